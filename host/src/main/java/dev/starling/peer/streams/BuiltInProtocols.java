@@ -3,7 +3,7 @@ package dev.starling.peer.streams;
 import dev.starling.peer.host.WorldDriver;
 import dev.starling.peer.link.LinkLoop;
 import dev.starling.peer.protocol.HostProtocol;
-import dev.starling.peer.streams.known.PeerRecordCache;
+import dev.starling.peer.streams.cache.PeerRecordCache;
 import dev.starling.peer.streams.self.LocalIdentifyInfo;
 import java.util.List;
 

@@ -5,7 +5,7 @@ import dev.starling.identity.HostCertificates;
 import dev.starling.identity.Identity;
 import dev.starling.peer.PeerException;
 import dev.starling.peer.link.LinkLoop;
-import dev.starling.peer.streams.known.CachingProofVerifier;
+import dev.starling.peer.streams.cache.CachingProofVerifier;
 import dev.starling.secure.NoiseLimits;
 import dev.starling.secure.NoiseMachine;
 import dev.starling.secure.NoiseSetup;

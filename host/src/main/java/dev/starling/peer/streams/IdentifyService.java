@@ -11,7 +11,7 @@ import dev.starling.peer.protocol.HostProtocol;
 import dev.starling.peer.protocol.ProtocolHost;
 import dev.starling.peer.protocol.StreamService;
 import dev.starling.peer.protocol.StreamUse;
-import dev.starling.peer.streams.known.PeerRecordCache;
+import dev.starling.peer.streams.cache.PeerRecordCache;
 import dev.starling.peer.streams.self.LocalIdentifyInfo;
 import dev.starling.peer.streams.self.IdentifyInterner;
 import java.util.List;

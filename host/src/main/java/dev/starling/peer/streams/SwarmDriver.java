@@ -20,7 +20,7 @@ import dev.starling.peer.link.LinkHandler;
 import dev.starling.peer.link.LinkLoop;
 import dev.starling.peer.link.LoopEnv;
 import dev.starling.peer.protocol.ProtocolHost;
-import dev.starling.peer.streams.known.SecurityProtocolCache;
+import dev.starling.peer.streams.cache.SecurityProtocolCache;
 import dev.starling.peer.streams.share.ConnectionResources;
 import dev.starling.peerstore.PeerBook;
 import dev.starling.peerstore.PeerBookConfig;

@@ -16,7 +16,7 @@ import dev.starling.peer.link.Resolving;
 import dev.starling.peer.link.TextLink;
 import dev.starling.peer.link.Transport;
 import dev.starling.peer.proxy.ProxyDialer;
-import dev.starling.peer.streams.known.LruCache;
+import dev.starling.peer.streams.cache.LruCache;
 import dev.starling.peerstore.PeerBook;
 import java.net.URI;
 import java.util.List;

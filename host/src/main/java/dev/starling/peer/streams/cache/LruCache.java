@@ -1,4 +1,4 @@
-package dev.starling.peer.streams.known;
+package dev.starling.peer.streams.cache;
 
 import java.util.LinkedHashMap;
 import java.util.Map;

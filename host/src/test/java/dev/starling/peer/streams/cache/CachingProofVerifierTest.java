@@ -1,4 +1,4 @@
-package dev.starling.peer.streams.known;
+package dev.starling.peer.streams.cache;
 
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;

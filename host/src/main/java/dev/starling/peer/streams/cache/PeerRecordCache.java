@@ -1,4 +1,4 @@
-package dev.starling.peer.streams.known;
+package dev.starling.peer.streams.cache;
 
 import dev.starling.identify.PeerRecord;
 import dev.starling.identity.SignedEnvelope;

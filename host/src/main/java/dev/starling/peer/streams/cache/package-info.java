@@ -3,6 +3,6 @@
  * remote peers.
  */
 @NullMarked
-package dev.starling.peer.streams.known;
+package dev.starling.peer.streams.cache;
 
 import org.jspecify.annotations.NullMarked;
