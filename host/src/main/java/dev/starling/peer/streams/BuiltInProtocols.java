@@ -4,7 +4,7 @@ import dev.starling.peer.host.WorldDriver;
 import dev.starling.peer.link.LinkLoop;
 import dev.starling.peer.protocol.HostProtocol;
 import dev.starling.peer.streams.cache.PeerRecordCache;
-import dev.starling.peer.streams.self.LocalIdentifyInfo;
+import dev.starling.peer.streams.identify.LocalIdentifyInfo;
 import java.util.List;
 
 /** Creates the protocols that every host runs: identify and ping. */

@@ -1,6 +1,6 @@
 package dev.starling.peer.streams;
 
-import dev.starling.peer.streams.self.LocalIdentifyInfo;
+import dev.starling.peer.streams.identify.LocalIdentifyInfo;
 
 /**
  * Tracks which version of this host's identify information one remote peer has. Confined to the connection's event

@@ -24,7 +24,7 @@ import dev.starling.peer.protocol.HostProtocol;
 import dev.starling.peer.protocol.ProtocolHost;
 import dev.starling.peer.streams.cache.PeerRecordCache;
 import dev.starling.peer.streams.cache.CachingProofVerifier;
-import dev.starling.peer.streams.self.LocalIdentifyInfo;
+import dev.starling.peer.streams.identify.LocalIdentifyInfo;
 import dev.starling.swarm.ConnectionSetup;
 import dev.starling.swarm.SwarmInput;
 import java.time.Duration;

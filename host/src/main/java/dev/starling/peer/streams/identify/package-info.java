@@ -1,5 +1,5 @@
 /** Builds the host's own identify information and selects the addresses that each remote peer receives. */
 @NullMarked
-package dev.starling.peer.streams.self;
+package dev.starling.peer.streams.identify;
 
 import org.jspecify.annotations.NullMarked;

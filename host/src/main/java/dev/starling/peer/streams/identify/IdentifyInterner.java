@@ -1,4 +1,4 @@
-package dev.starling.peer.streams.self;
+package dev.starling.peer.streams.identify;
 
 import dev.starling.encoding.Multiaddr;
 import dev.starling.identify.IdentifyMessage;

@@ -1,4 +1,4 @@
-package dev.starling.peer.streams.self;
+package dev.starling.peer.streams.identify;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
