@@ -9,7 +9,7 @@ import dev.starling.peer.link.Link;
 import dev.starling.peer.link.LinkHandler;
 import dev.starling.peer.link.LinkLoop;
 import dev.starling.peer.protocol.ProtocolHost;
-import dev.starling.peer.streams.share.ConnectionResources;
+import dev.starling.peer.streams.resources.ConnectionResources;
 import dev.starling.resources.ConnectionScope;
 import java.time.Duration;
 import java.util.Optional;

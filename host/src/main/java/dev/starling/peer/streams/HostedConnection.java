@@ -23,7 +23,7 @@ import dev.starling.peer.protocol.StreamUse;
 import dev.starling.peer.protocol.Traffic;
 import dev.starling.peer.streams.PendingStreamOpens.OpenRequest;
 import dev.starling.peer.streams.buffer.LazyQueue;
-import dev.starling.peer.streams.share.ConnectionResources;
+import dev.starling.peer.streams.resources.ConnectionResources;
 import dev.starling.resources.ConnectionScope;
 import dev.starling.resources.Refusal;
 import dev.starling.secure.Secured;

@@ -3,7 +3,7 @@ package dev.starling.peer.streams;
 import dev.starling.core.Sparse;
 import dev.starling.peer.PeerException;
 import dev.starling.peer.Pending;
-import dev.starling.peer.streams.share.ConnectionResources;
+import dev.starling.peer.streams.resources.ConnectionResources;
 import dev.starling.resources.StreamScope;
 import dev.starling.text.Times;
 import java.time.Duration;

@@ -21,7 +21,7 @@ import dev.starling.peer.link.LinkLoop;
 import dev.starling.peer.link.LoopEnv;
 import dev.starling.peer.protocol.ProtocolHost;
 import dev.starling.peer.streams.cache.SecurityProtocolCache;
-import dev.starling.peer.streams.share.ConnectionResources;
+import dev.starling.peer.streams.resources.ConnectionResources;
 import dev.starling.peerstore.PeerBook;
 import dev.starling.peerstore.PeerBookConfig;
 import dev.starling.resources.ConnectionScope;

@@ -1,4 +1,4 @@
-package dev.starling.peer.streams.share;
+package dev.starling.peer.streams.resources;
 
 import static org.assertj.core.api.Assertions.assertThat;
 

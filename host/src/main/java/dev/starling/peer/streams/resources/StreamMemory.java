@@ -1,4 +1,4 @@
-package dev.starling.peer.streams.share;
+package dev.starling.peer.streams.resources;
 
 import dev.starling.mux.YamuxConfig;
 import dev.starling.resources.Reservation;
