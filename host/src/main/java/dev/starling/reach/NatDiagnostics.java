@@ -10,7 +10,7 @@ import dev.starling.peer.Connection.Identified;
 import dev.starling.peer.protocol.HostConnection;
 import dev.starling.peer.protocol.HostProtocol;
 import dev.starling.peer.protocol.ProtocolHost;
-import dev.starling.peer.streams.cache.LruCache;
+import dev.starling.peer.libp2p.cache.LruCache;
 import java.util.List;
 import java.util.Optional;
 import java.util.stream.Stream;

@@ -377,7 +377,7 @@ final class Endurance {
         checks.check(names.isEmpty(), "the closed world has no thread%s", Growth.text(names));
         Remains end = Remains.of(List.of());
         List<String> classes = end.instances().entrySet().stream()
-                .filter(entry -> entry.getKey().startsWith("dev.starling.peer.streams.Hosted")
+                .filter(entry -> entry.getKey().startsWith("dev.starling.peer.libp2p.Hosted")
                         || entry.getKey().startsWith("dev.starling.net.tcp.TcpLink")
                         || entry.getKey().startsWith("dev.starling.mux.")
                         || entry.getKey().startsWith("dev.starling.secure."))

@@ -1,0 +1,295 @@
+package dev.starling.peer.libp2p;
+
+import dev.starling.core.Endpoint;
+import dev.starling.core.IpAddress;
+import dev.starling.encoding.Multiaddr;
+import dev.starling.encoding.PeerId;
+import dev.starling.peer.PeerException;
+import dev.starling.peer.link.LinkDriver;
+import dev.starling.peer.link.LinkLoop;
+import dev.starling.peerstore.PeerBook;
+import dev.starling.swarm.SwarmInput;
+import dev.starling.swarm.SwarmOutput;
+import java.util.ArrayList;
+import java.util.HashMap;
+import java.util.LinkedHashMap;
+import java.util.LinkedHashSet;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+import java.util.function.Consumer;
+import java.util.function.LongSupplier;
+import java.util.function.Predicate;
+import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Tracks connection requests and their results. IP addresses are dialed at once, and DNS names join the race as they
+ * resolve. Every address that a remote peer has supplied passes {@link PeerBook#acceptable} after resolution. Runs on
+ * the host's event loop.
+ */
+final class ConnectRequests {
+    /**
+     * Returns the source of the addresses that the remote peer reports. A relayed peer may be anywhere, so it gets the
+     * least trust.
+     */
+    static Optional<IpAddress> addressSource(HostedConnection connection) {
+        return connection.relayed()
+                ? PeerBook.ANYBODY
+                : connection.remoteAddress().endpoint().map(Endpoint::ip).or(() -> PeerBook.ANYBODY);
+    }
+
+    /** The callback for the result of a request. */
+    interface Callback {
+        void reached(HostedConnection connection);
+
+        /** Called before {@link #failed} with the result of each attempt. */
+        default void tried(List<SwarmOutput.Unreachable.Attempt> attempts) {}
+
+        void failed(PeerException why);
+    }
+
+    /**
+     * A connection request.
+     *
+     * @param peer the expected peer, or empty to accept any peer
+     * @param source the remote peer that supplied {@code to}; empty if the application did
+     * @param forceNew whether to dial a new connection even if one exists
+     */
+    record ConnectRequest(
+            Optional<PeerId> peer,
+            List<Multiaddr> to,
+            Optional<IpAddress> source,
+            boolean forceNew,
+            long timeoutNs,
+            Callback callback) {
+        /** A request for addresses that the application has supplied. */
+        ConnectRequest(Optional<PeerId> peer, List<Multiaddr> to, boolean forceNew, long timeoutNs, Callback callback) {
+            this(peer, to, Optional.empty(), forceNew, timeoutNs, callback);
+        }
+    }
+
+    private final LinkLoop home;
+    private final NameResolver resolver;
+    private final PeerBook book;
+    private final LongSupplier tokens;
+    private final Consumer<SwarmInput> swarm;
+    private final Predicate<PeerId> connected;
+    private final Runnable rejected;
+    private final Map<Long, PendingRequest> requests = new HashMap<>();
+    /** The requests by the tokens of their unanswered {@link SwarmInput.Connect} inputs. */
+    private final Map<Long, PendingRequest> byDial = new HashMap<>();
+
+    /**
+     * @param tokens supplies numbers that are never used twice
+     * @param rejected counts an address that a remote peer was not allowed to supply
+     */
+    ConnectRequests(
+            LinkDriver links,
+            PeerBook book,
+            LongSupplier tokens,
+            Consumer<SwarmInput> swarm,
+            Predicate<PeerId> connected,
+            Runnable rejected) {
+        home = links.home();
+        resolver = new NameResolver(links);
+        this.book = book;
+        this.tokens = tokens;
+        this.swarm = swarm;
+        this.connected = connected;
+        this.rejected = rejected;
+    }
+
+    NameResolver resolver() {
+        return resolver;
+    }
+
+    /**
+     * Starts a request.
+     *
+     * @param token a unique id for the request
+     */
+    void submit(long token, ConnectRequest spec) {
+        PendingRequest request = new PendingRequest(token, spec);
+        requests.put(token, request);
+        request.begin();
+    }
+
+    void cancel(long token) {
+        PendingRequest request = requests.get(token);
+        if (request != null) {
+            request.end();
+        }
+    }
+
+    void reached(long dial, @Nullable HostedConnection connection) {
+        PendingRequest request = takeRequest(dial);
+        if (request == null) {
+            return;
+        }
+        request.end();
+        if (connection == null) {
+            request.spec
+                    .callback()
+                    .failed(new PeerException(PeerException.Code.UNREACHABLE, "the connection ended at once"));
+        } else {
+            request.spec.callback().reached(connection);
+        }
+    }
+
+    void unreachable(SwarmOutput.Unreachable why) {
+        PendingRequest request = takeRequest(why.token());
+        if (request != null) {
+            request.failure = why;
+            why.attempts().forEach(attempt -> request.attempts.putIfAbsent(attempt.address(), attempt));
+            request.failIfExhausted();
+        }
+    }
+
+    private @Nullable PendingRequest takeRequest(long dial) {
+        PendingRequest request = byDial.remove(dial);
+        if (request != null) {
+            request.dials.remove(dial);
+        }
+        return request;
+    }
+
+    /** The state of one request, with its DNS lookups and its dials. */
+    private final class PendingRequest {
+        private final long token;
+        private final ConnectRequest spec;
+        private final long sinceNs = home.nowNs();
+        private final Set<Long> dials = new LinkedHashSet<>();
+        private final Map<Multiaddr, SwarmOutput.Unreachable.Attempt> attempts = new LinkedHashMap<>();
+        private final Set<String> problems = new LinkedHashSet<>();
+        private SwarmOutput.@Nullable Unreachable failure;
+        private NameResolver.@Nullable Lookup lookup;
+        private boolean resolving;
+
+        PendingRequest(long token, ConnectRequest spec) {
+            this.token = token;
+            this.spec = spec;
+        }
+
+        void begin() {
+            List<Multiaddr> known =
+                    spec.peer().map(id -> book.addresses(id, sinceNs)).orElse(List.of());
+            List<Multiaddr> names = Stream.concat(spec.to().stream(), known.stream())
+                    .filter(NameResolver::hasDnsName)
+                    .toList();
+            List<Multiaddr> direct = permitted(
+                    spec.to().stream().filter(to -> !NameResolver.hasDnsName(to)).toList(), spec.source());
+            boolean isConnected =
+                    !spec.forceNew() && spec.peer().filter(connected).isPresent();
+            resolving = !isConnected && !names.isEmpty();
+            if (!resolving || !direct.isEmpty() || !known.stream().allMatch(NameResolver::hasDnsName)) {
+                dial(direct);
+            }
+            if (resolving && isOpen()) {
+                lookup = resolver.resolve(names, spec.timeoutNs(), this::resolved, this::lookupEnded);
+            }
+        }
+
+        private void resolved(Multiaddr name, List<Multiaddr> found) {
+            if (spec.to().contains(name)) {
+                List<Multiaddr> to = permitted(found, spec.source());
+                if (!to.isEmpty()) {
+                    dial(to);
+                }
+                return;
+            }
+            // The peer store does not record who supplied a name, so its names lead to public addresses only.
+            List<Multiaddr> to = permitted(found, PeerBook.ANYBODY);
+            if (book.learned(spec.peer().orElseThrow(), to, PeerBook.ANYBODY, home.nowNs()) > 0) {
+                dial(List.of());
+            }
+        }
+
+        private void lookupEnded(NameResolver.Result answer) {
+            resolving = false;
+            problems.addAll(answer.problems());
+            if (dials.isEmpty() && failure == null) {
+                // No name was usable. The swarm reports that, unless the peer has connected in the meantime.
+                dial(List.of());
+            } else {
+                failIfExhausted();
+            }
+        }
+
+        private List<Multiaddr> permitted(List<Multiaddr> addresses, Optional<IpAddress> source) {
+            List<Multiaddr> permitted = new ArrayList<>();
+            for (Multiaddr address : addresses) {
+                if (source.isEmpty() || PeerBook.acceptable(address, source)) {
+                    permitted.add(address);
+                } else {
+                    rejected.run();
+                    problems.add(address + ": not dialed, because a remote peer may not supply such an address");
+                }
+            }
+            return permitted;
+        }
+
+        private void dial(List<Multiaddr> to) {
+            long dial = tokens.getAsLong();
+            dials.add(dial);
+            byDial.put(dial, this);
+            long leftNs = Math.max(1, spec.timeoutNs() - (home.nowNs() - sinceNs));
+            swarm.accept(new SwarmInput.Connect(
+                    dial, spec.peer(), to.stream().distinct().toList(), spec.forceNew(), leftNs));
+        }
+
+        private void failIfExhausted() {
+            SwarmOutput.Unreachable last = failure;
+            if (last == null || resolving || !dials.isEmpty()) {
+                return;
+            }
+            end();
+            SwarmOutput.Unreachable why =
+                    new SwarmOutput.Unreachable(token, last.code(), last.reason(), List.copyOf(attempts.values()));
+            spec.callback().tried(why.attempts());
+            spec.callback()
+                    .failed(new PeerException(PeerException.Code.UNREACHABLE, text(why, List.copyOf(problems))));
+        }
+
+        private boolean isOpen() {
+            return requests.containsKey(token);
+        }
+
+        private void end() {
+            requests.remove(token);
+            if (lookup != null) {
+                lookup.cancel();
+            }
+            List<Long> open = List.copyOf(dials);
+            dials.clear();
+            open.forEach(byDial::remove);
+            open.forEach(dial -> swarm.accept(new SwarmInput.GiveUp(dial)));
+        }
+    }
+
+    private static String text(SwarmOutput.Unreachable why, List<String> problems) {
+        if (why.attempts().size() == 1 && problems.isEmpty()) {
+            return text(why.attempts().getFirst());
+        }
+        List<String> parts = new ArrayList<>();
+        if (!why.attempts().isEmpty() || problems.isEmpty()) {
+            parts.add(why.reason());
+        }
+        why.attempts().forEach(attempt -> parts.add(text(attempt)));
+        parts.addAll(problems);
+        return String.join("; ", parts);
+    }
+
+    private static String text(SwarmOutput.Unreachable.Attempt attempt) {
+        String address = attempt.address().toString();
+        return attempt.reason().contains(address) ? attempt.reason() : address + ": " + attempt.reason();
+    }
+
+    /** Fails all pending requests after the world has closed the links. */
+    void closed() {
+        PeerException cause = new PeerException(PeerException.Code.CLOSED, "the peer is closed");
+        List.copyOf(requests.values())
+                .forEach(request -> request.spec.callback().failed(cause));
+    }
+}

@@ -1,0 +1,213 @@
+package dev.starling.peer.libp2p;
+
+import dev.starling.peer.Pending;
+import dev.starling.peer.protocol.StreamService;
+import dev.starling.peer.libp2p.PendingStreamOpens.OpenRequest;
+import dev.starling.peer.libp2p.buffer.LazyQueue;
+import dev.starling.peer.libp2p.resources.ConnectionResources;
+import dev.starling.peer.libp2p.resources.StreamMemory;
+import dev.starling.peer.libp2p.resources.StreamResources;
+import dev.starling.resources.Refusal;
+import dev.starling.resources.Reserved;
+import dev.starling.resources.StreamScope;
+import dev.starling.swarm.ConnectionInput;
+import java.nio.ByteBuffer;
+import java.util.List;
+import java.util.Objects;
+import java.util.Optional;
+import java.util.function.BooleanSupplier;
+import java.util.function.Consumer;
+import java.util.function.Function;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Manages the streams of one connection from the open request to their end, including their listeners and resource
+ * reservations. Runs on the connection's event loop.
+ */
+final class ConnectionStreams {
+    final StreamTable listeners = new StreamTable();
+    final StreamResources resources = new StreamResources();
+
+    private final HostedConnection connection;
+    private final Consumer<ConnectionInput> later;
+    private final Runnable useChanged;
+    private final PendingStreamOpens pendingOpens = new PendingStreamOpens();
+    /** The streams with new data whose readers have not been woken yet. */
+    private final LazyQueue<HostedStream> unsignalled = new LazyQueue<>();
+
+    private volatile int count;
+
+    /**
+     * @param later queues an input for the connection's machine, to be handled after the current one
+     * @param useChanged called when the first stream opens and when the last one ends
+     */
+    ConnectionStreams(HostedConnection connection, Consumer<ConnectionInput> later, Runnable useChanged) {
+        this.connection = connection;
+        this.later = later;
+        this.useChanged = useChanged;
+    }
+
+    /** Returns the number of streams in use. May be called from any thread. */
+    int count() {
+        return count;
+    }
+
+    /** Requests an outbound stream. Returns null, or the refusal if a resource limit is reached. */
+    @Nullable
+    Refusal requestOpen(List<String> protocols, Function<StreamScope, OpenRequest> by) {
+        return switch (resources.reserveOutbound()) {
+            case Reserved.Refused<StreamScope>(Refusal refusal) -> refusal;
+            case Reserved.Granted<StreamScope>(StreamScope scope) -> {
+                long token = pendingOpens.add(by.apply(scope));
+                connection.feed(new ConnectionInput.Open(token, protocols));
+                yield null;
+            }
+        };
+    }
+
+    void refused(long token, String code, String reason) {
+        pendingOpens.refuse(token, code, reason);
+    }
+
+    /** Fails all pending open requests. */
+    void failPendingOpens(String reason) {
+        pendingOpens.refuseAll("closed", reason);
+    }
+
+    /** Handles an outbound stream that has been opened. */
+    void opened(long token, long stream, String protocol) {
+        OpenRequest by = pendingOpens.take(token);
+        Optional<Refusal> refusal = by == null ? Optional.empty() : resources.attributeToProtocol(stream, protocol, by.scope());
+        if (by == null || refusal.isPresent()) {
+            later.accept(new ConnectionInput.Reset(stream));
+            refusal.ifPresent(why -> PendingStreamOpens.fail(Objects.requireNonNull(by), ConnectionResources.CODE, why.reason()));
+            return;
+        }
+        switch (by) {
+            case OpenRequest.ForApplication(Pending<HostedStream> pending, StreamScope scope) -> {
+                HostedStream user = new HostedStream(connection, stream, protocol, true, new StreamMemory(scope));
+                if (pending.complete(user)) {
+                    put(stream, user);
+                    connection.host().streamOpened(user);
+                } else {
+                    releaseAndReset(stream);
+                }
+            }
+            case OpenRequest.ForProtocol(MachineStream<?> user, StreamScope scope) -> {
+                if (user.hasEnded()) {
+                    // The protocol has already reset the stream.
+                    releaseAndReset(stream);
+                } else {
+                    begin(stream, user);
+                }
+            }
+        }
+    }
+
+    /** Handles a stream that the remote peer has opened. */
+    void accepted(long stream, String protocol) {
+        Libp2pHost host = connection.host();
+        InboundStreamHandler service = host.service(protocol);
+        if (service == null
+                || refuses(service)
+                || resources.accept(stream, protocol).isPresent()) {
+            later.accept(new ConnectionInput.Reset(stream));
+            return;
+        }
+        switch (service) {
+            case InboundStreamHandler.NonBlocking(var machines, var joined) -> serve(stream, machines, joined);
+            case InboundStreamHandler.Blocking(var handler) -> {
+                HostedStream user = new HostedStream(connection, stream, protocol, false, resources.memory(stream));
+                put(stream, user);
+                host.streamOpened(user);
+                host.serve(user, handler);
+            }
+        }
+    }
+
+    /**
+     * Returns whether new streams are reset. Rejecting the protocol instead would be wrong, and the remote peer would
+     * cache that. A closing connection still answers pings, because js-libp2p drops the connection and all its unread
+     * data if a ping fails.
+     */
+    private boolean refuses(InboundStreamHandler service) {
+        return connection.hasEnded() || (connection.gracefulClose().begun() && service instanceof InboundStreamHandler.Blocking);
+    }
+
+    /** Serves a stream if its protocol is currently registered. An exception resets only this stream. */
+    private void serve(long stream, StreamService machines, BooleanSupplier joined) {
+        try {
+            if (joined.getAsBoolean()) {
+                begin(stream, new MachineStream<>(connection, machines.serve(connection)));
+                return;
+            }
+        } catch (RuntimeException e) {
+            connection.host().protocolFailed("a protocol that serves streams", e);
+        }
+        releaseAndReset(stream);
+    }
+
+    private void releaseAndReset(long stream) {
+        resources.release(stream);
+        later.accept(new ConnectionInput.Reset(stream));
+    }
+
+    private void begin(long stream, MachineStream<?> user) {
+        put(stream, user);
+        user.begin(stream);
+    }
+
+    private void put(long stream, StreamListener user) {
+        listeners.put(stream, user);
+        recount();
+    }
+
+    void forget(long stream) {
+        listeners.remove(stream);
+        resources.release(stream);
+        recount();
+    }
+
+    private void recount() {
+        boolean used = count > 0;
+        count = listeners.count();
+        if (used != count > 0 && !connection.hasEnded()) {
+            useChanged.run();
+        }
+    }
+
+    void use(long stream, Consumer<StreamListener> action) {
+        StreamListener user = listeners.get(stream);
+        if (user != null) {
+            action.accept(user);
+        }
+    }
+
+    void data(long stream, ByteBuffer data) {
+        StreamListener user = listeners.get(stream);
+        if (user == null) {
+            later.accept(new ConnectionInput.Consumed(stream, data.remaining()));
+        } else {
+            user.data(data);
+        }
+    }
+
+    /** Schedules the stream's readers to be woken at the next {@link #wakeReaders}. */
+    void wakeLater(HostedStream stream) {
+        unsignalled.add(stream);
+    }
+
+    void wakeReaders() {
+        for (HostedStream next = unsignalled.poll(); next != null; next = unsignalled.poll()) {
+            next.wakeReader();
+        }
+    }
+
+    /** Ends all streams because the connection has closed. */
+    void connectionClosed(String code, String reason) {
+        listeners.takeAll().forEach(user -> user.connectionLost(code, reason));
+        resources.releaseAll();
+        count = 0;
+        failPendingOpens("the connection is closed: " + reason);
+    }
+}

@@ -1,0 +1,294 @@
+package dev.starling.peer.libp2p;
+
+import dev.starling.core.IpAddress;
+import dev.starling.encoding.Multiaddr;
+import dev.starling.encoding.PeerId;
+import dev.starling.identity.Identity;
+import dev.starling.peer.PeerException;
+import dev.starling.peer.PeerStore;
+import dev.starling.peer.Pending;
+import dev.starling.peer.Shelf;
+import dev.starling.peer.Subscription;
+import dev.starling.peer.host.Mailbox;
+import dev.starling.peer.host.WorldDriver;
+import dev.starling.peer.link.DatagramDriver;
+import dev.starling.peer.link.Dialing;
+import dev.starling.peer.link.LinkAcceptor;
+import dev.starling.peer.link.LinkLoop;
+import dev.starling.peer.link.Listening;
+import dev.starling.peer.link.TextLink;
+import dev.starling.peer.protocol.DatagramDoor;
+import dev.starling.peer.protocol.HostConnection;
+import dev.starling.peer.protocol.HostProtocol;
+import dev.starling.peer.protocol.Inbox;
+import dev.starling.peer.protocol.ProtocolHost;
+import dev.starling.peer.protocol.TextStreams;
+import dev.starling.peer.proxy.ProxyDialer;
+import dev.starling.peerstore.PeerBook;
+import java.net.URI;
+import java.time.Duration;
+import java.util.List;
+import java.util.Optional;
+import java.util.function.Consumer;
+import java.util.function.Predicate;
+import java.util.function.ToIntFunction;
+
+/** The implementation of {@link ProtocolHost}, which exposes a host to its protocols. */
+record DefaultProtocolHost(
+        Libp2pHost host, Identity identity, LinkLoop home, TransportRegistry links, WorldDriver driver, SwarmDriver swarm)
+        implements ProtocolHost, ProxyDialer {
+    @Override
+    public Subscription add(HostProtocol protocol) {
+        return host.add(protocol);
+    }
+
+    @Override
+    public <T extends HostProtocol> Optional<T> joined(Class<T> kind) {
+        return host.protocols().joined(kind);
+    }
+
+    @Override
+    public List<Multiaddr> addresses() {
+        return host.addresses().stream()
+                .map(address -> address.withoutPeerId().orElse(address))
+                .toList();
+    }
+
+    @Override
+    public List<Multiaddr> bound() {
+        return host.hostAddresses().bound();
+    }
+
+    @Override
+    public List<Multiaddr> addressesFor(Multiaddr observed) {
+        return host.addressesFor(observed);
+    }
+
+    @Override
+    public void reachedAt(String source, List<Multiaddr> addresses) {
+        home.execute(() -> host.hostAddresses().setFromSource(source, addresses));
+    }
+
+    @Override
+    public List<DatagramDoor> doors() {
+        return host.mappableSockets();
+    }
+
+    @Override
+    public void protect(PeerId peer, String reason, boolean wanted) {
+        host.tag(peer, reason, 0, wanted);
+    }
+
+    @Override
+    public void prefer(PeerId peer, String reason, int weight) {
+        host.tag(peer, reason, weight, false);
+    }
+
+    @Override
+    public boolean beginsWith(PeerId peer) {
+        return swarm.isBootstrapPeer(peer);
+    }
+
+    @Override
+    public List<Multiaddr> bootstrap() {
+        return host.bootstrap();
+    }
+
+    @Override
+    public boolean hasApproached(IpAddress ip) {
+        return links.hasContacted(ip);
+    }
+
+    @Override
+    public boolean dials(Multiaddr address) {
+        return links.dials(address);
+    }
+
+    @Override
+    public boolean prepares(Multiaddr address) {
+        if (!links.dials(address)) {
+            return false;
+        }
+        links.prepare(address);
+        return true;
+    }
+
+    @Override
+    public List<HostConnection> connections() {
+        return List.copyOf(swarm.established());
+    }
+
+    @Override
+    public void connect(PeerId peer, List<Multiaddr> known, Duration timeout, Answer answer) {
+        submit(Optional.of(peer), known, false, timeout, answer);
+    }
+
+    @Override
+    public void connectUntrusted(
+            PeerId peer, List<Multiaddr> addresses, IpAddress source, Duration timeout, Answer answer) {
+        submit(new ConnectRequests.ConnectRequest(
+                Optional.of(peer), addresses, Optional.of(source), false, timeout.toNanos(), adapt(answer)));
+    }
+
+    @Override
+    public void connectAt(Multiaddr to, Duration timeout, Answer answer) {
+        submit(Optional.empty(), List.of(to), true, timeout, answer);
+    }
+
+    @Override
+    public void connectDirectly(PeerId peer, List<Multiaddr> to, boolean meeting, Duration timeout, Answer answer) {
+        connectFrom(meeting ? TransportRegistry.SourcePort.LISTENING : TransportRegistry.SourcePort.ANY, peer, to, timeout, answer);
+    }
+
+    @Override
+    public void connectFrom(int port, PeerId peer, Multiaddr to, Duration timeout, Answer answer) {
+        connectFrom(new TransportRegistry.SourcePort.Port(port), peer, List.of(to), timeout, answer);
+    }
+
+    private void connectFrom(TransportRegistry.SourcePort from, PeerId peer, List<Multiaddr> to, Duration timeout, Answer answer) {
+        links.dialFrom(from, to);
+        submit(Optional.of(peer), to, true, timeout, new Answer() {
+            @Override
+            public void connected(HostConnection connection) {
+                links.forgetPorts(to);
+                answer.connected(connection);
+            }
+
+            @Override
+            public void failed(PeerException why) {
+                links.forgetPorts(to);
+                answer.failed(why);
+            }
+        });
+    }
+
+    private void submit(Optional<PeerId> peer, List<Multiaddr> known, boolean forceNew, Duration timeout, Answer answer) {
+        submit(new ConnectRequests.ConnectRequest(peer, known, forceNew, timeout.toNanos(), adapt(answer)));
+    }
+
+    private void submit(ConnectRequests.ConnectRequest request) {
+        home.execute(() -> swarm.requestConnection(request));
+    }
+
+    private ConnectRequests.Callback adapt(Answer answer) {
+        return new ConnectRequests.Callback() {
+            @Override
+            public void reached(HostedConnection connection) {
+                guarded(() -> answer.connected(connection));
+            }
+
+            @Override
+            public void failed(PeerException why) {
+                guarded(() -> answer.failed(why));
+            }
+        };
+    }
+
+    @Override
+    public void tryOut(PeerId peer, Multiaddr address, Duration timeout, Answer answer) {
+        home.execute(() -> swarm.dialBack(peer, address, timeout, new Answer() {
+            @Override
+            public void connected(HostConnection connection) {
+                guarded(() -> answer.connected(connection));
+            }
+
+            @Override
+            public void failed(PeerException why) {
+                guarded(() -> answer.failed(why));
+            }
+        }));
+    }
+
+    @Override
+    public Dialing meet(Multiaddr address, Dialing.Failure failure) {
+        return links.meet(address, swarm::incoming, failure);
+    }
+
+    @Override
+    public Listening listen(Multiaddr address) {
+        return links.listen(address, swarm::incoming);
+    }
+
+    @Override
+    public void apart(String name, Runnable task) {
+        driver.spawn(name, () -> guarded(task));
+    }
+
+    @Override
+    public Dialing dialPlainly(Multiaddr address, LinkAcceptor connected, Dialing.Failure failure) {
+        return NameResolver.hasDnsName(address)
+                ? ResolvingDial.begin(links, home, address, connected, failure)
+                : links.dialFromAnyPort(address, connected, failure);
+    }
+
+    @Override
+    public Listening listenPlainly(Multiaddr address, LinkAcceptor acceptor) {
+        return links.listen(address, acceptor);
+    }
+
+    @Override
+    public Optional<Dialing> dialThroughProxy(
+            String host, int port, Predicate<IpAddress> allowed, LinkAcceptor connected, Dialing.Failure failure) {
+        return ProxyDialer.of(links).dialThroughProxy(host, port, allowed, connected, failure);
+    }
+
+    @Override
+    public TextLink converse(URI server, TextLink.Handler handler) {
+        return TextStreams.isUrl(server)
+                ? TextStreams.converse(this, server, handler)
+                : links.converse(server, handler);
+    }
+
+    @Override
+    public LinkAcceptor acceptor() {
+        return swarm::incoming;
+    }
+
+    @Override
+    public void book(Consumer<? super PeerBook> use) {
+        home.execute(() -> guarded(() -> swarm.useBook(use)));
+    }
+
+    /** Runs a protocol's callback so that its exceptions do not affect the swarm. */
+    private void guarded(Runnable action) {
+        try {
+            action.run();
+        } catch (RuntimeException e) {
+            host.protocolFailed("a protocol's callback", e);
+        }
+    }
+
+    @Override
+    public Shelf shelf(String name) {
+        return host.shelf(name);
+    }
+
+    @Override
+    public Optional<PeerStore> store() {
+        return host.store();
+    }
+
+    @Override
+    public DatagramDriver datagrams() {
+        return driver.datagrams();
+    }
+
+    @Override
+    public <T> Pending<T> pending() {
+        return new Pending<>(driver.waitPoint());
+    }
+
+    @Override
+    public <T> Inbox<T> inbox(
+            String name,
+            Consumer<? super T> handler,
+            ToIntFunction<? super T> bytesOf,
+            Consumer<? super Inbox<T>> closed) {
+        return new Mailbox<>(driver, name, handler, bytesOf, closed);
+    }
+
+    @Override
+    public void count(String name) {
+        host.count(name);
+    }
+}

@@ -1,0 +1,120 @@
+package dev.starling.peer.libp2p;
+
+import dev.starling.core.IpAddress;
+import dev.starling.discovery.DnsaddrOutput;
+import dev.starling.discovery.MdnsEvent;
+import dev.starling.encoding.Multiaddr;
+import dev.starling.encoding.PeerId;
+import dev.starling.peer.PathDelay;
+import dev.starling.peer.link.Dialing;
+import dev.starling.peer.link.Link;
+import dev.starling.peer.link.LinkAcceptor;
+import dev.starling.peer.link.LinkDriver;
+import dev.starling.peer.link.LinkHandler;
+import dev.starling.peer.link.LinkLoop;
+import dev.starling.peer.link.Listening;
+import dev.starling.peer.link.LocalDiscovery;
+import dev.starling.peer.link.Resolving;
+import dev.starling.peer.link.TextLink;
+import dev.starling.peer.proxy.ProxyDialer;
+import java.net.URI;
+import java.util.Optional;
+import java.util.SortedMap;
+import java.util.function.Consumer;
+import java.util.function.Predicate;
+
+/** A link driver decorator that delays the inbound bytes of its links. Connection setup is not delayed. */
+record DelayedLinkDriver(LinkDriver links, PathDelay delay) implements LinkDriver, ProxyDialer {
+    @Override
+    public LinkLoop home() {
+        return links.home();
+    }
+
+    @Override
+    public boolean dials(Multiaddr address) {
+        return links.dials(address);
+    }
+
+    @Override
+    public void prepare(Multiaddr address) {
+        links.prepare(address);
+    }
+
+    @Override
+    public Listening listen(Multiaddr address, LinkAcceptor acceptor) {
+        return links.listen(address, link -> wrap(link, acceptor));
+    }
+
+    @Override
+    public Dialing dial(Multiaddr address, LinkAcceptor connected, Dialing.Failure failure) {
+        return links.dial(
+                address,
+                link -> {
+                    link.localAddress().endpoint().ifPresent(delay::began);
+                    return wrap(link, connected);
+                },
+                failure);
+    }
+
+    @Override
+    public Dialing dialFromOwnPort(Multiaddr address, LinkAcceptor connected, Dialing.Failure failure) {
+        return links.dialFromOwnPort(address, connected, failure);
+    }
+
+    @Override
+    public Dialing dialFromPort(int port, Multiaddr address, LinkAcceptor connected, Dialing.Failure failure) {
+        return links.dialFromPort(port, address, connected, failure);
+    }
+
+    @Override
+    public Dialing meet(Multiaddr address, LinkAcceptor connected, Dialing.Failure failure) {
+        return links.meet(address, connected, failure);
+    }
+
+    @Override
+    public Dialing dialFromAnyPort(Multiaddr address, LinkAcceptor connected, Dialing.Failure failure) {
+        return links.dialFromAnyPort(address, connected, failure);
+    }
+
+    @Override
+    public Dialing dialUnnamed(Multiaddr address, LinkAcceptor connected, Dialing.Failure failure) {
+        return links.dialUnnamed(address, connected, failure);
+    }
+
+    private LinkHandler wrap(Link link, LinkAcceptor acceptor) {
+        DelayedLink held = new DelayedLink(link, delay);
+        held.setHandler(acceptor.accepted(held));
+        return held;
+    }
+
+    @Override
+    public Optional<Dialing> dialThroughProxy(
+            String host, int port, Predicate<IpAddress> allowed, LinkAcceptor connected, Dialing.Failure failure) {
+        return ProxyDialer.of(links).dialThroughProxy(host, port, allowed, connected, failure);
+    }
+
+    @Override
+    public TextLink converse(URI server, TextLink.Handler handler) {
+        return links.converse(server, handler);
+    }
+
+    @Override
+    public Resolving resolve(Multiaddr address, Consumer<? super DnsaddrOutput.Done> answer) {
+        return links.resolve(address, answer);
+    }
+
+    @Override
+    public LocalDiscovery discover(PeerId self, Consumer<? super MdnsEvent> events) {
+        return links.discover(self, events);
+    }
+
+    @Override
+    public SortedMap<String, Long> counters() {
+        return links.counters();
+    }
+
+    @Override
+    public void close() {
+        links.close();
+    }
+}

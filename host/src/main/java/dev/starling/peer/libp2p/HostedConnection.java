@@ -1,0 +1,521 @@
+package dev.starling.peer.libp2p;
+
+import dev.starling.encoding.Multiaddr;
+import dev.starling.encoding.MultiaddrProtocol;
+import dev.starling.encoding.PeerId;
+import dev.starling.identify.IdentifyMessage;
+import dev.starling.identity.PublicKey;
+import dev.starling.peer.Connection;
+import dev.starling.peer.PeerException;
+import dev.starling.peer.Pending;
+import dev.starling.peer.RelayLimit;
+import dev.starling.peer.Stream;
+import dev.starling.peer.link.Link;
+import dev.starling.peer.link.LinkHandler;
+import dev.starling.peer.link.LinkLoop;
+import dev.starling.peer.link.LoopEnv;
+import dev.starling.peer.link.SecuredLink;
+import dev.starling.peer.protocol.HostConnection;
+import dev.starling.peer.protocol.OpenedStream;
+import dev.starling.peer.protocol.Ration;
+import dev.starling.peer.protocol.StreamLink;
+import dev.starling.peer.protocol.StreamUse;
+import dev.starling.peer.protocol.Traffic;
+import dev.starling.peer.libp2p.PendingStreamOpens.OpenRequest;
+import dev.starling.peer.libp2p.buffer.LazyQueue;
+import dev.starling.peer.libp2p.resources.ConnectionResources;
+import dev.starling.resources.ConnectionScope;
+import dev.starling.resources.Refusal;
+import dev.starling.secure.Secured;
+import dev.starling.swarm.ConnectionInput;
+import dev.starling.swarm.ConnectionMachine;
+import dev.starling.swarm.ConnectionOutput;
+import dev.starling.swarm.ConnectionSetup;
+import dev.starling.swarm.ConnectionStack;
+import java.nio.ByteBuffer;
+import java.time.Duration;
+import java.util.List;
+import java.util.Objects;
+import java.util.Optional;
+import java.util.concurrent.atomic.AtomicBoolean;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * A libp2p connection, which drives a connection state machine on a link. It runs on the link's event loop, but the
+ * methods of {@link Connection} may be called from any thread. It reports its lifecycle to the host through
+ * {@link ConnectionLifecycleListener}, on the link's event loop.
+ */
+final class HostedConnection implements HostConnection, LinkHandler {
+    private final Libp2pHost host;
+    private final long number;
+    private final Link link;
+    private final boolean outbound;
+    /** Cached because it is frequently queried for all connections. */
+    private final boolean relayed;
+
+    private final ConnectionLifecycleListener lifecycle;
+    private final ConnectionStack machine;
+    private final LoopEnv<ConnectionOutput> env;
+    private final DeadlineTimer deadlineTimer;
+    private final LinkWriter writer;
+    private final GracefulClose gracefulClose;
+    /** The inputs that wait until the machine has finished the current one. */
+    private final LazyQueue<ConnectionInput> later = new LazyQueue<>();
+
+    private final ConnectionStreams streams;
+    private final IdentifyPushState pushState;
+    private final RemoteIdentifyState remoteIdentify;
+    private final @Nullable Ration quota;
+    private volatile @Nullable Secured secured;
+    private volatile String muxer = "";
+
+    private volatile boolean open = true;
+    private volatile boolean over;
+    private final AtomicBoolean usageReportPending = new AtomicBoolean();
+    private boolean handling;
+    private boolean inBatch;
+    private boolean flushAsked;
+    private @Nullable String closeCode;
+    private String closeReason = "";
+    /** Whether the link has closed. Inputs that arrive later from other loops are ignored. */
+    private boolean linkClosed;
+
+    HostedConnection(Libp2pHost host, long number, Link link, ConnectionSetup setup, ConnectionLifecycleListener lifecycle) {
+        this.host = host;
+        this.number = number;
+        this.link = link;
+        this.lifecycle = lifecycle;
+        outbound = setup.dialer();
+        relayed = link.remoteAddress().has(MultiaddrProtocol.P2P_CIRCUIT);
+        writer = new LinkWriter(link);
+        ConnectionSetup own = new ConnectionSetup(
+                setup.dialer(), setup.security(), setup.supported(), setup.yamux(), setup.upgradeNs());
+        streams = new ConnectionStreams(this, later::add, () -> lifecycle.usageChanged(this));
+        machine = link instanceof SecuredLink secure
+                ? secure.connection(own)
+                : new ConnectionMachine(own, streams.resources);
+        gracefulClose = new GracefulClose(this, machine, streams.listeners);
+        env = new LoopEnv<>(link.loop(), this::out);
+        deadlineTimer = new DeadlineTimer(link.loop(), machine::deadlineNs, () -> feed(new ConnectionInput.Tick()));
+        remoteIdentify = new RemoteIdentifyState(host.waitPoint());
+        pushState = new IdentifyPushState(host.selfVersion());
+        quota = link instanceof StreamLink<?> carried ? carried.ration() : null;
+        // Suspend reading until the upgrade begins.
+        link.reading(false);
+    }
+
+    @Override
+    public LinkLoop loop() {
+        return link.loop();
+    }
+
+    Libp2pHost host() {
+        return host;
+    }
+
+    // ---- the link's loop ----
+
+    /** Starts the security and multiplexer upgrade. */
+    void begin(ConnectionScope scope) {
+        streams.resources.begin(scope);
+        feed(new ConnectionInput.Begin());
+        feed(new ConnectionInput.Room(LinkWriter.UNSENT_BYTES_MAX));
+        link.reading(true);
+    }
+
+    /** Passes an input to the machine, or queues it if the machine is busy. */
+    void feed(ConnectionInput input) {
+        if (linkClosed) {
+            return;
+        }
+        if (input instanceof ConnectionInput.Finish(long stream)) {
+            gracefulClose.finishes(stream);
+        }
+        if (handling) {
+            later.add(input);
+            return;
+        }
+        writer.beforeInput(input);
+        handling = true;
+        try {
+            for (ConnectionInput next = input; next != null; next = later.poll()) {
+                machine.handle(next, env.now());
+            }
+        } finally {
+            handling = false;
+        }
+        gracefulClose.advance();
+        deadlineTimer.update();
+        flushSoon();
+    }
+
+    void forget(long stream) {
+        streams.forget(stream);
+    }
+
+    /** Schedules one flush for everything written in this iteration of the event loop. */
+    void flushSoon() {
+        if (!inBatch && !flushAsked) {
+            flushAsked = true;
+            loop().execute(this::flush);
+        }
+    }
+
+    private void flush() {
+        flushAsked = false;
+        writer.flush();
+        deadlineTimer.update(); // A link with its own multiplexing learns only during the flush that some data has to wait.
+    }
+
+    @Override
+    public void received(ByteBuffer data) {
+        inBatch = true;
+        traffic().heard();
+        feed(new ConnectionInput.FromBelow(data));
+    }
+
+    @Override
+    public void pause() {
+        inBatch = false;
+        streams.wakeReaders();
+        flush();
+    }
+
+    /** Wakes a stream's readers after the link has delivered its current batch of data. */
+    void wakeAfterBatch(HostedStream stream) {
+        streams.wakeLater(stream);
+        if (!inBatch) {
+            loop().execute(streams::wakeReaders);
+        }
+    }
+
+    @Override
+    public void sent(int bytes) {
+        writer.sent(bytes);
+        int room = writer.moreRoom(machine.roomBytes());
+        if (room > 0) {
+            feed(new ConnectionInput.Room(room));
+        }
+        writer.finishIfSent();
+    }
+
+    @Override
+    public void ended() {
+        feed(new ConnectionInput.EndBelow());
+    }
+
+    @Override
+    public void closed(String code, String reason) {
+        writer.closed();
+        terminate(code, reason);
+        linkClosed = true;
+        deadlineTimer.stop();
+        gracefulClose.closed();
+        lifecycle.linkClosed(this);
+    }
+
+    private void out(ConnectionOutput output) {
+        switch (output) {
+            case ConnectionOutput.Down(ByteBuffer data) -> writer.write(data);
+            case ConnectionOutput.Ready(Secured channel, String id) -> {
+                secured = channel;
+                muxer = id;
+                Optional<Refusal> refusal = streams.resources.attributeToPeer(channel.remoteId());
+                if (refusal.isPresent()) {
+                    abort(ConnectionResources.CODE, refusal.get().reason());
+                } else {
+                    lifecycle.secured(this);
+                    // From then on, new requests get another connection. This one stays open because hole punching uses
+                    // it.
+                    limit().ifPresent(limit -> limit.nearlyReached().onValue(message -> lifecycle.closing(this)));
+                }
+            }
+            case ConnectionOutput.Opened(long token, long stream, String protocol) ->
+                streams.opened(token, stream, protocol);
+            case ConnectionOutput.Refused(long token, String code, String reason) ->
+                streams.refused(token, code, reason);
+            case ConnectionOutput.Accepted(long stream, String protocol) -> streams.accepted(stream, protocol);
+            case ConnectionOutput.Data(long stream, ByteBuffer data) -> {
+                traffic().heard();
+                streams.data(stream, data);
+            }
+            case ConnectionOutput.Finished(long stream) -> streams.use(stream, StreamListener::finished);
+            case ConnectionOutput.WasReset(long stream, String code) ->
+                streams.use(stream, user -> user.wasReset(code));
+            case ConnectionOutput.Writable(long stream, int bytes) -> streams.use(stream, user -> user.writable(bytes));
+            case ConnectionOutput.Gone(long stream) -> {
+                streams.use(stream, StreamListener::released);
+                streams.forget(stream);
+            }
+            case ConnectionOutput.Pong unused -> {}
+            case ConnectionOutput.GoneAway() -> markClosing();
+            case ConnectionOutput.Closed(String code, String reason) -> {
+                lifecycle.draining(this);
+                terminate(code, reason);
+                writer.finish();
+                flushSoon();
+            }
+        }
+    }
+
+    /**
+     * Excludes this connection from new connection requests, while its streams continue. May be called from any thread.
+     */
+    private void markClosing() {
+        open = false;
+        lifecycle.closing(this);
+    }
+
+    /**
+     * Accounts for an application's write before it happens. May be called from any thread.
+     *
+     * @throws PeerException if the write would exceed the relay's limit
+     */
+    void beforeWrite(int bytes) {
+        traffic().used();
+        if (quota != null) {
+            quota.take(bytes);
+        }
+    }
+
+    private void terminate(String code, String why) {
+        if (closeCode != null) {
+            return;
+        }
+        String reason = quota != null && quota.isLimited() ? why + "; " + quota.text() : why;
+        long lost = machine.undeliveredBytes() + streams.listeners.waitingBytes();
+        closeCode = code;
+        closeReason = lost == 0 ? reason : reason + "; " + lost + " bytes that were written have not been delivered";
+        over = true;
+        open = false;
+        streams.connectionClosed(code, closeReason);
+        remoteIdentify.failIfMissing(PeerException.Code.CLOSED, "the connection is closed: " + closeReason);
+        host.undelivered(lost);
+        lifecycle.ended(this, code, closeReason);
+    }
+
+    /** Starts the graceful close and refuses new streams. Runs on the link's event loop. */
+    private void beginGracefulClose() {
+        if (!gracefulClose.begun() && closeCode == null) {
+            open = false;
+            streams.failPendingOpens("the connection is being closed");
+            gracefulClose.begin();
+        }
+    }
+
+    /**
+     * Closes all open streams after their written data, and then the connection, because the peer is closing. May be
+     * called from any thread.
+     */
+    void end() {
+        loop().execute(() -> {
+            streams.listeners.applications().forEach(HostedStream::end);
+            beginGracefulClose();
+        });
+    }
+
+    /** Wakes all blocked readers because the peer is about to close. May be called from any thread. */
+    void interruptReaders() {
+        loop().execute(() -> streams.listeners.applications().forEach(HostedStream::interruptReaders));
+    }
+
+    @Override
+    public Traffic traffic() {
+        return writer.traffic;
+    }
+
+    @Override
+    public void abort(String code, String reason) {
+        terminate(code, reason);
+        link.abort();
+    }
+
+    @Override
+    public OpenedStream open(List<String> protocols, StreamUse<?> use) {
+        MachineStream<?> stream = new MachineStream<>(this, use);
+        if (linkClosed || gracefulClose.begun() || closeCode != null) {
+            stream.connectionLost("closed", "the connection is closed: " + closeReason);
+            return stream;
+        }
+        Refusal refusal = streams.requestOpen(protocols, scope -> new OpenRequest.ForProtocol(stream, scope));
+        if (refusal != null) {
+            stream.connectionLost(ConnectionResources.CODE, refusal.reason());
+        }
+        return stream;
+    }
+
+    /** Records an identify message from the remote peer, either the first one or a push. */
+    void onIdentify(IdentifyMessage message, boolean recordVerified, boolean pushed) {
+        host.identified(this, remoteIdentify.update(message, recordVerified, pushed), pushed);
+    }
+
+    void onIdentifyFailed(String code, String reason) {
+        remoteIdentify.failIfMissing(
+                PeerException.Code.PROTOCOL, remote() + " did not send an identify message (" + code + "): " + reason);
+    }
+
+    IdentifyPushState pushState() {
+        return pushState;
+    }
+
+    Secured channel() {
+        Secured channel = secured;
+        if (channel == null) {
+            throw new IllegalStateException("connection " + number + " is not secure yet");
+        }
+        return channel;
+    }
+
+    /**
+     * Returns whether the connection has ended. A stale result on the host's event loop is harmless, because
+     * {@link ConnectionLifecycleListener#ended} follows.
+     */
+    boolean hasEnded() {
+        return over;
+    }
+
+    /**
+     * Returns whether the host must be asked to read {@link #takeUsage()}. This is false while an earlier request is still
+     * pending.
+     */
+    boolean claimUsageReport() {
+        return usageReportPending.compareAndSet(false, true);
+    }
+
+    GracefulClose gracefulClose() {
+        return gracefulClose;
+    }
+
+    /** Returns the number of streams in use, and clears the pending request. */
+    int takeUsage() {
+        usageReportPending.set(false);
+        return streams.count();
+    }
+
+    @Override
+    public boolean speaks(String protocol) {
+        return remoteIdentify.speaks(protocol);
+    }
+
+    // ---- any thread ----
+
+    @Override
+    public long number() {
+        return number;
+    }
+
+    /** Returns the remote peer's authenticated public key. */
+    PublicKey remoteKey() {
+        return Objects.requireNonNull(secured).remoteKey();
+    }
+
+    @Override
+    public PeerId remote() {
+        return channel().remoteId();
+    }
+
+    @Override
+    public Multiaddr remoteAddress() {
+        return link.remoteAddress();
+    }
+
+    @Override
+    public Multiaddr localAddress() {
+        return link.localAddress();
+    }
+
+    @Override
+    public boolean relayed() {
+        return relayed;
+    }
+
+    @Override
+    public boolean outbound() {
+        return outbound;
+    }
+
+    @Override
+    public Optional<RelayLimit> limit() {
+        return quota != null && quota.isLimited() ? Optional.of(quota) : Optional.empty();
+    }
+
+    @Override
+    public String security() {
+        return channel().protocol();
+    }
+
+    @Override
+    public String muxer() {
+        return muxer;
+    }
+
+    @Override
+    public boolean earlyMuxer() {
+        return channel().muxer().isPresent();
+    }
+
+    @Override
+    public Stream open(String... protocols) {
+        return open(host.openTimeout(), protocols);
+    }
+
+    @Override
+    public Stream open(Duration timeout, String... protocols) {
+        List<String> list = List.of(protocols);
+        if (list.isEmpty()) {
+            throw new PeerException(PeerException.Code.PROTOCOL, "name at least one protocol, such as /echo/1.0.0");
+        }
+        HostedConnection direct = host.directReplacement(this);
+        if (direct != null) {
+            return direct.open(timeout, protocols);
+        }
+        Pending<HostedStream> pending = new Pending<>(host.waitPoint());
+        loop().execute(() -> {
+            if (closeCode != null || gracefulClose.begun()) {
+                pending.fail(new PeerException(
+                        PeerException.Code.CLOSED,
+                        "the connection with " + remote()
+                                + (closeCode == null ? " is being closed" : " is closed: " + closeReason)));
+                return;
+            }
+            Refusal refusal = streams.requestOpen(list, scope -> new OpenRequest.ForApplication(pending, scope));
+            if (refusal != null) {
+                pending.fail(new PeerException(PeerException.Code.BUSY, refusal.reason()));
+            }
+        });
+        return PendingStreamOpens.await(pending, list, timeout);
+    }
+
+    @Override
+    public Pending<Identified> identified() {
+        return remoteIdentify.latest();
+    }
+
+    @Override
+    public Duration ping(Duration timeout) {
+        return host.protocols().joined(PingService.class).orElseThrow().ping(this, timeout);
+    }
+
+    @Override
+    public int streams() {
+        return streams.count();
+    }
+
+    @Override
+    public boolean isOpen() {
+        return open;
+    }
+
+    @Override
+    public void close() {
+        markClosing();
+        loop().execute(this::beginGracefulClose);
+    }
+
+    @Override
+    public String toString() {
+        Secured channel = secured;
+        return "Connection[" + number + (outbound ? " to " : " from ") + link.remoteAddress()
+                + (channel == null ? "" : "/p2p/" + channel.remoteId()) + "]";
+    }
+}

@@ -1,0 +1,598 @@
+package dev.starling.peer.libp2p;
+
+import dev.starling.peer.Connection;
+import dev.starling.peer.PeerException;
+import dev.starling.peer.Stream;
+import dev.starling.peer.host.WaitPoint;
+import dev.starling.peer.libp2p.buffer.ReceiveBuffer;
+import dev.starling.peer.libp2p.buffer.SendBuffer;
+import dev.starling.peer.libp2p.resources.ConnectionResources;
+import dev.starling.peer.libp2p.resources.StreamMemory;
+import dev.starling.swarm.ConnectionInput;
+import java.io.ByteArrayOutputStream;
+import java.io.InputStream;
+import java.io.OutputStream;
+import java.nio.ByteBuffer;
+import java.time.Duration;
+import java.util.Objects;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * The implementation of {@link Stream} for applications. Two buffers separate the application's threads from the
+ * connection's event loop. The receive buffer is bounded by the window that the multiplexer has granted, and the send
+ * buffer by the credit that it has given. The methods below are grouped by the thread that runs them.
+ */
+final class HostedStream implements Stream, StreamListener {
+    private static final Duration FOREVER = Duration.ofDays(3650);
+    private static final int READ_MAX = 64 << 10;
+    /** Consumed bytes are reported in batches, because a window update is sent only after half a window (128 KiB). */
+    private static final int REPORT_BYTES = 64 << 10;
+    /** A blocked reader is woken when this many bytes have arrived, or at the end of the link's current batch. */
+    private static final int WAKE_READER_BYTES = 256 << 10;
+    /** A blocked writer is woken only for this much credit, unless the multiplexer's buffer is smaller. */
+    private static final int WAKE_WRITER_BYTES = 128 << 10;
+
+    private final HostedConnection connection;
+    private final long number;
+    private final String protocol;
+    private final boolean outbound;
+    private final Object lock = new Object();
+    private final Object writers = new Object();
+    private final WaitPoint readable;
+    private final WaitPoint writable;
+    private final ReceiveBuffer in = new ReceiveBuffer();
+    private final SendBuffer out = new SendBuffer();
+    private final StreamMemory memory;
+    private Duration timeout = FOREVER;
+    private int credit;
+    /** The credit that is available when nothing is waiting to be sent. */
+    private int creditMax;
+    /** The bytes received since the readers were last woken. */
+    private int unsignalledBytes;
+
+    private int unreported;
+    private boolean ended;
+    private boolean readClosed;
+    private boolean writeClosed;
+    private boolean finishSent;
+    private boolean pumping;
+    private boolean closeReported;
+    private final InFlightWrites writes = new InFlightWrites();
+    private @Nullable PeerException failure;
+
+    HostedStream(HostedConnection connection, long number, String protocol, boolean outbound, StreamMemory memory) {
+        this.connection = connection;
+        this.number = number;
+        this.protocol = protocol;
+        this.outbound = outbound;
+        this.memory = memory;
+        readable = connection.host().waitPoint();
+        writable = connection.host().waitPoint();
+    }
+
+    boolean outbound() {
+        return outbound;
+    }
+
+    // ---- the connection's loop ----
+
+    @Override
+    public void data(ByteBuffer data) {
+        int bytes = data.remaining();
+        int left = bytes;
+        boolean refused = false;
+        boolean full = false;
+        while (data.hasRemaining() && !refused && !full) {
+            // Bytes that were buffered before a concurrent closeRead are reported by that call.
+            left = data.remaining();
+            ReceiveBuffer.Piece whole = ReceiveBuffer.copyLargePiece(data);
+            synchronized (lock) {
+                refused = readClosed || failure != null;
+                if (!refused && whole != null) {
+                    in.add(whole);
+                } else if (!refused) {
+                    in.put(data);
+                }
+                full = !refused && !memory.reserve(in.size());
+            }
+        }
+        if (refused) {
+            connection.feed(new ConnectionInput.Consumed(number, left));
+            return;
+        }
+        if (full) {
+            abort(PeerException.Code.BUSY, "was reset because there is no memory for its unread data", ConnectionResources.CODE);
+            return;
+        }
+        if (unsignalledBytes == 0) {
+            connection.wakeAfterBatch(this);
+        }
+        unsignalledBytes += bytes;
+        if (unsignalledBytes >= WAKE_READER_BYTES) {
+            wakeReader();
+        }
+    }
+
+    /** Wakes the reader once for each batch, to avoid a context switch for every frame. */
+    void wakeReader() {
+        if (unsignalledBytes > 0) {
+            unsignalledBytes = 0;
+            readable.signal();
+        }
+    }
+
+    private void abort(PeerException.Code code, String why, String closeCode) {
+        markFailed(new PeerException(code, "the stream for " + protocol + " " + why), true);
+        connection.feed(new ConnectionInput.Reset(number));
+        connection.forget(number);
+        connection.host().streamClosed(this, closeCode);
+    }
+
+    @Override
+    public void finished() {
+        synchronized (lock) {
+            ended = true;
+        }
+        readable.signal();
+    }
+
+    @Override
+    public void writable(int bytes) {
+        boolean wake;
+        synchronized (lock) {
+            credit += bytes;
+            creditMax = Math.max(creditMax, credit);
+            wake = credit >= wakeBytes();
+        }
+        if (wake) {
+            writable.signal();
+        }
+    }
+
+    @Override
+    public void wasReset(String code) {
+        boolean whole;
+        synchronized (lock) {
+            whole = ended;
+        }
+        // Data that arrived before the remote FIN can still be read, as in go-yamux.
+        markFailed(StreamExceptions.reset(this, code), !whole || code.equals("refused"));
+        connection.host().streamClosed(this, StreamExceptions.withoutNumber(code));
+    }
+
+    @Override
+    public long waitingBytes() {
+        synchronized (lock) {
+            return out.bytes();
+        }
+    }
+
+    /** Wakes blocked readers and refuses new writes because the peer is about to close. */
+    void interruptReaders() {
+        synchronized (lock) {
+            writes.close();
+        }
+        readable.signal();
+    }
+
+    boolean isClosing() {
+        synchronized (lock) {
+            return writes.closing();
+        }
+    }
+
+    /** Closes the stream after its handler has returned. */
+    void endOfHandler() {
+        if (isClosing()) {
+            end();
+        } else {
+            close();
+        }
+    }
+
+    /** Ends the stream because the peer is closing: after its written data, or with a reset if a write was refused. */
+    void end() {
+        InFlightWrites.End how;
+        synchronized (lock) {
+            how = writeClosed ? InFlightWrites.End.WHOLE : writes.end();
+        }
+        switch (how) {
+            case LATER -> {}
+            case WHOLE -> close();
+            case PARTIAL -> reset();
+        }
+    }
+
+    @Override
+    public void connectionLost(String code, String reason) {
+        markFailed(new PeerException(PeerException.Code.CLOSED, "the connection is closed (" + code + "): " + reason), false);
+        connection.host().streamClosed(this, code);
+    }
+
+    @Override
+    public void released() {
+        markFailed(new PeerException(PeerException.Code.CLOSED, "the stream for " + protocol + " has ended"), false);
+        connection.host().streamClosed(this, "finished");
+    }
+
+    /** Returns whether the application has finished with this stream. The remote side may still be open. */
+    boolean isClosed() {
+        synchronized (lock) {
+            return failure != null || (finishSent && readClosed);
+        }
+    }
+
+    /** Returns true only the first time, so that the end of the stream is reported once. */
+    boolean claimCloseReport() {
+        synchronized (lock) {
+            boolean first = !closeReported;
+            closeReported = true;
+            return first;
+        }
+    }
+
+    /** Returns the credit at which a writer is woken. The caller holds the lock. */
+    private int wakeBytes() {
+        return Math.min(WAKE_WRITER_BYTES, (creditMax + 1) / 2);
+    }
+
+    private void markFailed(PeerException cause, boolean discard) {
+        synchronized (lock) {
+            if (failure != null) {
+                return;
+            }
+            failure = cause;
+            memory.release();
+            out.clear();
+            if (discard) {
+                in.clear();
+            }
+        }
+        readable.signal();
+        writable.signal();
+    }
+
+    /** Passes the written data to the multiplexer, followed by the FIN if the stream is closed for writing. */
+    private void pump() {
+        while (true) {
+            SendBuffer.Chunk chunk;
+            boolean finish;
+            synchronized (lock) {
+                chunk = out.poll();
+                if (chunk == null) {
+                    pumping = false;
+                }
+                finish = chunk == null && writeClosed && !finishSent && failure == null;
+                finishSent |= finish;
+            }
+            if (chunk != null) {
+                connection.feed(chunk.to(number));
+                SendBuffer.recycle(chunk);
+                continue;
+            }
+            if (finish) {
+                connection.feed(new ConnectionInput.Finish(number));
+            }
+            return;
+        }
+    }
+
+    private void report() {
+        int bytes;
+        synchronized (lock) {
+            bytes = unreported;
+            unreported = 0;
+        }
+        if (bytes > 0) {
+            connection.feed(new ConnectionInput.Consumed(number, bytes));
+        }
+    }
+
+    // ---- any thread ----
+
+    @Override
+    public String protocol() {
+        return protocol;
+    }
+
+    @Override
+    public Connection connection() {
+        return connection;
+    }
+
+    @Override
+    public int read(byte[] into, int offset, int length) {
+        Objects.checkFromIndexSize(offset, length, into.length);
+        if (length == 0) {
+            return 0;
+        }
+        awaitReadable();
+        int bytes;
+        boolean report;
+        ReceiveBuffer.Piece whole;
+        synchronized (lock) {
+            whole = in.takeWhole(length);
+            bytes = whole == null ? in.take(into, offset, length) : whole.length();
+            if (bytes == 0) {
+                bytes = endOfStreamOrThrow();
+                report = isRestToReport();
+            } else {
+                report = count(bytes);
+            }
+        }
+        if (whole != null) {
+            whole.moveTo(into, offset);
+        }
+        if (report) {
+            connection.loop().execute(this::report);
+        }
+        return bytes;
+    }
+
+    /** Counts consumed bytes and returns whether to report them to the multiplexer now. The caller holds the lock. */
+    private boolean count(int bytes) {
+        if (in.size() == 0) {
+            memory.release();
+        }
+        boolean before = unreported >= REPORT_BYTES;
+        unreported += bytes;
+        return !before && unreported >= REPORT_BYTES;
+    }
+
+    /** Returns whether unreported bytes make the multiplexer retain the ended stream. The caller holds the lock. */
+    private boolean isRestToReport() {
+        return unreported > 0 && failure == null;
+    }
+
+    private int endOfStreamOrThrow() {
+        if (ended && !readClosed) {
+            return -1;
+        }
+        PeerException cause = failure;
+        if (cause != null) {
+            throw StreamExceptions.withCallerStack(cause);
+        }
+        throw new PeerException(
+                PeerException.Code.CLOSED,
+                writes.closing()
+                        ? "the peer is being closed"
+                        : "the stream for " + protocol + " was closed for reading");
+    }
+
+    private void awaitReadable() {
+        if (!readable.await(this::isReadable, timeout)) {
+            throw StreamExceptions.timedOut(this, "nothing to read", timeout);
+        }
+    }
+
+    private boolean isReadable() {
+        synchronized (lock) {
+            return in.size() > 0 || ended || readClosed || writes.closing() || failure != null;
+        }
+    }
+
+    @Override
+    public byte[] read() {
+        awaitReadable();
+        byte[] bytes;
+        boolean report;
+        synchronized (lock) {
+            bytes = new byte[Math.min(READ_MAX, in.size())];
+            if (bytes.length == 0) {
+                endOfStreamOrThrow();
+                report = isRestToReport();
+            } else {
+                in.take(bytes, 0, bytes.length);
+                report = count(bytes.length);
+            }
+        }
+        if (report) {
+            connection.loop().execute(this::report);
+        }
+        return bytes;
+    }
+
+    @Override
+    public byte[] readExactly(int length) {
+        byte[] all = new byte[length];
+        int at = 0;
+        while (at < length) {
+            int bytes = read(all, at, length - at);
+            if (bytes < 0) {
+                throw new PeerException(
+                        PeerException.Code.RESET,
+                        "the stream for " + protocol + " ended after " + at + " of " + length + " bytes");
+            }
+            at += bytes;
+        }
+        return all;
+    }
+
+    @Override
+    public byte[] readAll(int max) {
+        ByteArrayOutputStream all = new ByteArrayOutputStream();
+        for (byte[] part = read(); part.length > 0; part = read()) {
+            if (all.size() + part.length > max) {
+                throw new PeerException(
+                        PeerException.Code.TOO_LARGE, "more than " + max + " bytes came on the stream for " + protocol);
+            }
+            all.writeBytes(part);
+        }
+        return all.toByteArray();
+    }
+
+    @Override
+    public void write(byte[] from, int offset, int length) {
+        Objects.checkFromIndexSize(offset, length, from.length);
+        synchronized (lock) {
+            checkWritable();
+            writes.begin();
+        }
+        try {
+            connection.beforeWrite(length);
+            writeAll(from, offset, offset + length);
+        } finally {
+            boolean last;
+            synchronized (lock) {
+                last = writes.finish();
+            }
+            if (last) {
+                end();
+            }
+        }
+    }
+
+    private void writeAll(byte[] from, int offset, int end) {
+        int at = offset;
+        do {
+            int left = end - at;
+            if (!writable.await(() -> isWritable(left), timeout)) {
+                throw StreamExceptions.timedOut(this, "no room to write", timeout);
+            }
+            int bytes;
+            synchronized (writers) {
+                bytes = reserve(left);
+                put(from, at, bytes);
+            }
+            at += bytes;
+        } while (at < end);
+    }
+
+    /** Takes up to {@code wanted} bytes of credit and returns the amount taken. */
+    private int reserve(int wanted) {
+        synchronized (lock) {
+            checkWritable();
+            int bytes = Math.min(wanted, credit);
+            credit -= bytes;
+            return bytes;
+        }
+    }
+
+    /** Buffers data, copying large pieces outside the stream's lock. The writers' lock prevents interleaving. */
+    private void put(byte[] from, int offset, int length) {
+        int at = offset;
+        int end = offset + length;
+        while (at < end) {
+            if (end - at >= SendBuffer.WHOLE_BYTES) {
+                synchronized (lock) {
+                    at += out.fill(from, at, end - at);
+                }
+            }
+            SendBuffer.Chunk whole = SendBuffer.copyLargeChunk(from, at, end - at);
+            boolean start;
+            synchronized (lock) {
+                checkWritable();
+                if (whole == null) {
+                    out.put(from, at, end - at);
+                    at = end;
+                } else {
+                    out.add(whole);
+                    at += whole.length();
+                }
+                start = !pumping;
+                pumping = true;
+            }
+            if (start) {
+                connection.loop().execute(this::pump);
+            }
+        }
+    }
+
+    private boolean isWritable(int bytes) {
+        synchronized (lock) {
+            return credit >= Math.min(bytes, wakeBytes()) || writeClosed || failure != null;
+        }
+    }
+
+    private void checkWritable() {
+        PeerException cause = failure;
+        if (cause != null) {
+            throw StreamExceptions.withCallerStack(cause);
+        }
+        if (writeClosed) {
+            throw new PeerException(
+                    PeerException.Code.CLOSED, "the stream for " + protocol + " was closed for writing");
+        }
+    }
+
+    @Override
+    public void closeWrite() {
+        boolean start;
+        synchronized (lock) {
+            if (writeClosed || failure != null) {
+                return;
+            }
+            writeClosed = true;
+            start = !pumping;
+            pumping = true;
+        }
+        writable.signal();
+        if (start) {
+            connection.loop().execute(this::pump);
+        }
+    }
+
+    @Override
+    public void closeRead() {
+        synchronized (lock) {
+            if (readClosed) {
+                return;
+            }
+            readClosed = true;
+            if (!ended) {
+                unreported += in.size();
+            }
+            in.clear();
+            memory.release();
+            if (failure != null) {
+                return;
+            }
+        }
+        readable.signal();
+        connection.loop().execute(() -> {
+            report();
+            connection.feed(new ConnectionInput.StopReading(number));
+        });
+    }
+
+    @Override
+    public void reset() {
+        synchronized (lock) {
+            if (failure != null) {
+                return;
+            }
+        }
+        markFailed(new PeerException(PeerException.Code.RESET, "the stream for " + protocol + " was reset locally"), true);
+        connection.loop().execute(() -> {
+            connection.feed(new ConnectionInput.Reset(number));
+            connection.forget(number);
+            connection.host().streamClosed(this, "reset-here");
+        });
+    }
+
+    @Override
+    public void timeout(Duration each) {
+        timeout = each.isZero() ? FOREVER : each;
+    }
+
+    @Override
+    public InputStream input() {
+        return new JavaIoAdapters.In(this);
+    }
+
+    @Override
+    public OutputStream output() {
+        return new JavaIoAdapters.Out(this);
+    }
+
+    @Override
+    public void close() {
+        closeWrite();
+        closeRead();
+    }
+
+    @Override
+    public String toString() {
+        return "Stream[" + protocol + " " + number + " of " + connection + "]";
+    }
+}

@@ -1,0 +1,173 @@
+package dev.starling.peer.libp2p;
+
+import dev.starling.encoding.PeerId;
+import dev.starling.identify.IdentifyMessage;
+import dev.starling.identify.IdentifyReceiver;
+import dev.starling.identify.IdentifySender;
+import dev.starling.identity.SignedEnvelope;
+import dev.starling.peer.link.LinkLoop;
+import dev.starling.peer.protocol.HostConnection;
+import dev.starling.peer.protocol.HostProtocol;
+import dev.starling.peer.protocol.ProtocolHost;
+import dev.starling.peer.protocol.StreamService;
+import dev.starling.peer.protocol.StreamUse;
+import dev.starling.peer.libp2p.cache.PeerRecordCache;
+import dev.starling.peer.libp2p.identify.LocalIdentifyInfo;
+import dev.starling.peer.libp2p.identify.IdentifyInterner;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import org.jspecify.annotations.Nullable;
+
+/** Runs the identify and identify-push protocols (identify/README.md) on the event loop of each connection. */
+final class IdentifyService implements HostProtocol {
+    private static final int PUSHES_MAX = 4;
+    /** The base of the retry backoff. The first retry waits twice this long. */
+    private static final long PUSH_BACKOFF_NS = 250_000_000L;
+
+    private final LocalIdentifyInfo self;
+    private final PeerRecordCache records;
+    private volatile @Nullable ProtocolHost host;
+
+    /** @param records the cache that verifies signed peer records */
+    IdentifyService(LocalIdentifyInfo self, PeerRecordCache records) {
+        this.self = self;
+        this.records = records;
+    }
+
+    @Override
+    public Map<String, StreamService> serves() {
+        return Map.of(
+                IdentifyMessage.PROTOCOL,
+                this::respond,
+                IdentifyMessage.PUSH_PROTOCOL,
+                connection -> new StreamUse<>(new IdentifyReceiver(), new IdentifyResult(hosted(connection), true)));
+    }
+
+    /**
+     * Returns the implementation class. The remote peer's identify state is part of the connection, so this protocol
+     * needs more access than others.
+     */
+    private static HostedConnection hosted(HostConnection connection) {
+        return (HostedConnection) connection;
+    }
+
+    private StreamUse<?> respond(HostConnection connection) {
+        hosted(connection).pushState().version = self.version();
+        return StreamUse.of(new IdentifySender(self.message(connection.remoteAddress())));
+    }
+
+    @Override
+    public void begin(ProtocolHost given) {
+        host = given;
+    }
+
+    /** Sends the identify request on a new connection. */
+    @Override
+    public void opened(HostConnection connection) {
+        connection.open(
+                List.of(IdentifyMessage.PROTOCOL),
+                new StreamUse<>(new IdentifyReceiver(), new IdentifyResult(hosted(connection), false)));
+    }
+
+    @Override
+    public void hostChanged() {
+        ProtocolHost present = host;
+        if (present != null) {
+            present.connections().forEach(connection -> connection.loop().execute(() -> pushIfChanged(hosted(connection))));
+        }
+    }
+
+    /**
+     * Pushes the current state if it has changed and the remote peer supports pushes. Only one push is in flight at a
+     * time, because js-libp2p rejects a second one.
+     */
+    private void pushIfChanged(HostedConnection connection) {
+        IdentifyPushState pushState = connection.pushState();
+        int now = self.version();
+        if (pushState.pushing || pushState.version == now || !connection.speaks(IdentifyMessage.PUSH_PROTOCOL)) {
+            return;
+        }
+        pushState.pushing = true;
+        connection.open(
+                List.of(IdentifyMessage.PUSH_PROTOCOL),
+                new StreamUse<>(
+                        new IdentifySender(self.message(connection.remoteAddress())), new PushResult(connection, now)));
+    }
+
+    /** Handles the result of a push. */
+    private final class PushResult implements StreamUse.Result<IdentifyMessage> {
+        private final HostedConnection connection;
+        private final int version;
+
+        PushResult(HostedConnection connection, int version) {
+            this.connection = connection;
+            this.version = version;
+        }
+
+        /** Called for every push stream, whether or not it succeeded. */
+        @Override
+        public void ended(String code, String reason) {
+            IdentifyPushState pushState = connection.pushState();
+            pushState.pushing = false;
+            if (connection.hasEnded()) {
+                return;
+            }
+            boolean arrived = code.equals(StreamUse.DONE);
+            pushState.failed = arrived ? 0 : pushState.failed + 1;
+            if (arrived || pushState.failed > PUSHES_MAX) {
+                // After several failures, stop retrying until the next change.
+                pushState.version = version;
+                pushState.failed = 0;
+                pushIfChanged(connection);
+                return;
+            }
+            connection.host().count("push-again");
+            LinkLoop loop = connection.loop();
+            loop.timer(() -> pushIfChanged(connection)).at(loop.nowNs() + (PUSH_BACKOFF_NS << pushState.failed));
+        }
+    }
+
+    /** Receives the remote peer's identify message. */
+    private final class IdentifyResult implements StreamUse.Result<IdentifyMessage> {
+        private final HostedConnection connection;
+        private final boolean pushed;
+
+        IdentifyResult(HostedConnection connection, boolean pushed) {
+            this.connection = connection;
+            this.pushed = pushed;
+        }
+
+        @Override
+        public void ready(IdentifyMessage message) {
+            boolean foreign =
+                    message.key().isPresent() && !message.key().get().peerId().equals(connection.remote());
+            // The field is optional (identify/README.md), because the handshake has already authenticated the key.
+            if (foreign) {
+                ended("identify-key", "the key in its identify message differs from the key of its handshake");
+                return;
+            }
+            connection.onIdentify(
+                    IdentifyInterner.of(message, connection.remoteKey(), self),
+                    isValidRecord(message.record(), connection.remote()),
+                    pushed);
+            pushIfChanged(connection);
+        }
+
+        private boolean isValidRecord(Optional<SignedEnvelope> record, PeerId remote) {
+            try {
+                return record.isPresent() && records.open(record.get()).peerId().equals(remote);
+            } catch (IllegalArgumentException e) {
+                return false;
+            }
+        }
+
+        @Override
+        public void ended(String code, String reason) {
+            if (!pushed) {
+                connection.onIdentifyFailed(code, reason);
+            }
+            connection.host().count(code);
+        }
+    }
+}

@@ -1,0 +1,54 @@
+package dev.starling.peer.libp2p;
+
+import dev.starling.peer.PeerException;
+
+/**
+ * Tracks the write calls on a stream during shutdown. Calls in progress continue and new ones are refused. If one was
+ * refused, the stream must be reset, so that the remote peer does not mistake partial data for the whole. Guarded by
+ * the stream's lock.
+ */
+final class InFlightWrites {
+    /** The way in which the stream must end. */
+    enum End {
+        /** Wait until the last write call has returned. */
+        LATER,
+        /** Close the stream after the written data. */
+        WHOLE,
+        /** Reset the stream, because a write was refused. */
+        PARTIAL
+    }
+
+    private boolean closing;
+    private boolean refused;
+    private boolean endDue;
+    private int inFlight;
+
+    boolean closing() {
+        return closing;
+    }
+
+    /** Refuses further write calls. */
+    void close() {
+        closing = true;
+    }
+
+    /** Requests the end of the stream and returns how it must end. */
+    End end() {
+        closing = true;
+        endDue = inFlight > 0;
+        return endDue ? End.LATER : refused ? End.PARTIAL : End.WHOLE;
+    }
+
+    void begin() {
+        if (closing) {
+            refused = true;
+            throw new PeerException(PeerException.Code.CLOSED, "the peer is being closed");
+        }
+        inFlight++;
+    }
+
+    /** Records that a call has returned. Returns whether the stream can now end. */
+    boolean finish() {
+        return --inFlight == 0 && endDue;
+    }
+}

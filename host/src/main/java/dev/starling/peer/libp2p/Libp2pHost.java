@@ -1,0 +1,510 @@
+package dev.starling.peer.libp2p;
+
+import dev.starling.encoding.Multiaddr;
+import dev.starling.encoding.PeerId;
+import dev.starling.identity.Identity;
+import dev.starling.peer.Connection;
+import dev.starling.peer.ConnectionEvent;
+import dev.starling.peer.PathDelay;
+import dev.starling.peer.PeerException;
+import dev.starling.peer.PeerStore;
+import dev.starling.peer.Pending;
+import dev.starling.peer.Shelf;
+import dev.starling.peer.StreamHandler;
+import dev.starling.peer.Subscription;
+import dev.starling.peer.host.Uninterrupted;
+import dev.starling.peer.host.WaitPoint;
+import dev.starling.peer.host.WorldDriver;
+import dev.starling.peer.link.LinkDriver;
+import dev.starling.peer.link.LinkLoop;
+import dev.starling.peer.link.Listening;
+import dev.starling.peer.link.LocalDiscovery;
+import dev.starling.peer.protocol.DatagramDoor;
+import dev.starling.peer.protocol.HostProtocol;
+import dev.starling.peer.protocol.ProtocolHost;
+import dev.starling.peer.libp2p.cache.PeerRecordCache;
+import dev.starling.peer.libp2p.cache.CachingProofVerifier;
+import dev.starling.peer.libp2p.identify.LocalIdentifyInfo;
+import dev.starling.swarm.ConnectionSetup;
+import dev.starling.swarm.SwarmInput;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.SortedMap;
+import java.util.TreeMap;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.CopyOnWriteArrayList;
+import java.util.concurrent.atomic.AtomicLong;
+import java.util.function.Consumer;
+import java.util.function.Predicate;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * The libp2p host of one peer, with its listeners, connections and stream handlers. It is created on first use, so a
+ * peer that uses only SRP has no host. Methods may be called from any thread unless they state otherwise.
+ */
+public final class Libp2pHost implements AutoCloseable {
+    private static final Duration OPEN_TIMEOUT = Duration.ofSeconds(30);
+    /** The time that a protocol gets for its cleanup when the host closes. */
+    private static final Duration CLEANUP_TIMEOUT = Duration.ofSeconds(2);
+
+    private static final long REACHABLE_POLL_NS = 50_000_000L;
+
+    private static final List<String> SECURITY = List.of("noise", "tls");
+
+    private final HostOptions options;
+    private final WorldDriver driver;
+    private final TransportRegistry links;
+    private final ProtocolRegistry protocols;
+    private final DefaultProtocolHost protocolHost;
+    private final List<Consumer<? super ConnectionEvent>> listeners = new CopyOnWriteArrayList<>();
+    private final Map<String, Long> counts = new ConcurrentHashMap<>();
+    private final Map<String, Shelf> shelves = new ConcurrentHashMap<>();
+
+    private final HostAddresses hostAddresses;
+    private final LocalIdentifyInfo self;
+    private final SwarmDriver swarm;
+    private final WaitPoint changed;
+    private final FailureReporter failures;
+    private final StreamHandlerRunner handlers;
+    private final AtomicLong undelivered = new AtomicLong();
+    private final CachingProofVerifier verified = new CachingProofVerifier();
+    private final PeerRecordCache records = new PeerRecordCache();
+    private final HandshakeCredentials credentials;
+    private volatile @Nullable LocalDiscovery discovery;
+    private volatile boolean closed;
+
+    /** Creates the host without listening or dialing. */
+    public Libp2pHost(HostOptions options, WorldDriver driver) {
+        if (options.peerOptions().security().isEmpty()
+                || !SECURITY.containsAll(options.peerOptions().security())) {
+            throw new PeerException(
+                    PeerException.Code.UNSUPPORTED,
+                    "security must be one or more of " + SECURITY + ", not "
+                            + options.peerOptions().security());
+        }
+        this.options = options;
+        this.driver = driver;
+        PathDelay delay = options.peerOptions().pathDelay();
+        LinkDriver world = driver.links();
+        links = new TransportRegistry(delay == null ? world : new DelayedLinkDriver(world, delay), this::protocolFailed);
+        listeners.addAll(options.peerOptions().listeners());
+        hostAddresses = new HostAddresses(links.home(), options.peerOptions().announced(), this::addressesChanged);
+        credentials = new HandshakeCredentials(options.identity(), verified);
+        self = new LocalIdentifyInfo(options.identity(), options.agent());
+        changed = driver.waitPoint();
+        failures = new FailureReporter(driver, links.home()::nowNs);
+        handlers = new StreamHandlerRunner(driver, failures, this::count);
+        swarm = new SwarmDriver(this, links, options);
+        protocols = new ProtocolRegistry(links, links.home()::execute, this::protocolFailed);
+        protocolHost = new DefaultProtocolHost(this, options.identity(), links.home(), links, driver, swarm);
+        BuiltInProtocols.of(self, records, links.home(), driver).forEach(protocol -> protocols.add(protocol, protocolHost));
+        options.peerOptions().protocols().forEach(protocol -> protocols.add(protocol, protocolHost));
+        options.peerOptions().brought().forEach(this::addBuiltIn);
+        protocolsChanged();
+        PeerStore store = options.peerOptions().store();
+        if (store != null) {
+            swarm.restore(store.book());
+            protocolHost.book(links::markRestoredContacted);
+        }
+        // A host without listeners also has an (empty) peer record, which supersedes its older records at other peers.
+        links.home().execute(() -> self.addresses(List.of(), links.home().epochMs()));
+    }
+
+    /** Adds a built-in protocol, unless the application has registered its own handler for the same id. */
+    private void addBuiltIn(HostProtocol protocol) {
+        try {
+            protocols.add(protocol, protocolHost);
+        } catch (PeerException alreadyHandled) {
+            count("protocol-left-to-the-application");
+        }
+    }
+
+    void protocolFailed(String what, RuntimeException cause) {
+        count("protocol-failed");
+        failures.report(what, cause);
+    }
+
+    /** Returns the interface through which protocols use this host. */
+    public ProtocolHost protocolHost() {
+        return protocolHost;
+    }
+
+    /**
+     * Binds the configured addresses and starts bootstrapping and discovery. Call this once.
+     *
+     * @throws PeerException if an address cannot be bound; earlier addresses stay bound until {@link #close}
+     */
+    public void listen() {
+        for (Multiaddr address : options.peerOptions().streamAddresses()) {
+            hostAddresses.add(links.listen(address, swarm::incoming));
+        }
+        options.peerOptions().defaultStreamAddresses().forEach(this::listenIfPossible);
+        hostAddresses.bind();
+        List<Multiaddr> bound = hostAddresses.bound();
+        links.home().execute(() -> {
+            hostAddresses.begin();
+            swarm.begin(bound);
+        });
+        if (options.peerOptions().mdns()) {
+            LocalDiscovery activeDiscovery = links.discover(options.identity().peerId(), swarm::onMdnsEvent);
+            activeDiscovery.addresses(bound);
+            discovery = activeDiscovery;
+        }
+    }
+
+    /** The application has not asked for this listener, so a failure, such as a missing IP family, does not stop the peer. */
+    private void listenIfPossible(Multiaddr address) {
+        try {
+            hostAddresses.add(links.listen(address, swarm::incoming));
+        } catch (PeerException e) {
+            count("default-listener-failed");
+            driver.warn("other peers cannot connect at " + address, String.valueOf(e.getMessage()));
+        }
+    }
+
+    /** Starts the protocols for a peer that needs them only to map ports. {@link #listen} may follow later. */
+    public void startWithoutListening() {
+        links.home().execute(hostAddresses::begin);
+    }
+
+    /** Implements {@link dev.starling.peer.Peer#awaitReachable}. */
+    public boolean awaitReachable(Duration timeout) {
+        Pending<Boolean> reachable = protocolHost.pending();
+        links.home().execute(() -> pollReachable(reachable));
+        try {
+            return reachable.await(timeout).orElse(false);
+        } finally {
+            // This ends the polling.
+            reachable.complete(false);
+        }
+    }
+
+    private void pollReachable(Pending<Boolean> reachable) {
+        if (closed) {
+            reachable.fail(new PeerException(PeerException.Code.CLOSED, "the peer is closed"));
+        } else if (protocols.makeReachable()) {
+            reachable.complete(true);
+        } else if (!reachable.isDone()) {
+            links.home().timer(() -> pollReachable(reachable)).at(links.home().nowNs() + REACHABLE_POLL_NS);
+        }
+    }
+
+    /** Propagates a change of this host's addresses. Runs on the host's event loop. */
+    private void addressesChanged() {
+        self.addresses(hostAddresses.advertised(), links.home().epochMs());
+        swarm.listens(hostAddresses.bound());
+        LocalDiscovery activeDiscovery = discovery;
+        if (activeDiscovery != null) {
+            activeDiscovery.addresses(hostAddresses.bound());
+        }
+        protocols.hostChanged();
+    }
+
+    List<DatagramDoor> mappableSockets() {
+        return options.mappableSockets();
+    }
+
+    HostAddresses hostAddresses() {
+        return hostAddresses;
+    }
+
+    List<Multiaddr> addressesFor(Multiaddr observed) {
+        return self.addressesFor(observed);
+    }
+
+    /** Returns the addresses at which others can reach this host, each with its peer id. */
+    public List<Multiaddr> addresses() {
+        PeerId id = options.identity().peerId();
+        return hostAddresses.reached().stream().map(address -> address.withPeerId(id)).toList();
+    }
+
+    /** Registers a stream handler until the subscription is closed. */
+    public Subscription handle(String protocol, StreamHandler handler) {
+        InboundStreamHandler service = new InboundStreamHandler.Blocking(handler);
+        protocols.serve(protocol, service);
+        protocolsChanged();
+        return closing(() -> {
+            if (protocols.remove(protocol, service)) {
+                protocolsChanged();
+            }
+        });
+    }
+
+    Optional<PeerStore> store() {
+        return Optional.ofNullable(options.peerOptions().store());
+    }
+
+    /** Returns the storage area with the given name, which is the same object each time, even without a store. */
+    Shelf shelf(String name) {
+        PeerStore store = options.peerOptions().store();
+        return shelves.computeIfAbsent(name, key -> store == null ? Shelf.inMemory() : store.shelf(key));
+    }
+
+    Subscription add(HostProtocol protocol) {
+        Runnable remove = protocols.add(protocol, protocolHost);
+        protocolsChanged();
+        return closing(() -> {
+            remove.run();
+            protocolsChanged();
+        });
+    }
+
+    private static Subscription closing(Runnable action) {
+        return new Subscription() {
+            @Override
+            public long dropped() {
+                return 0;
+            }
+
+            @Override
+            public void close() {
+                action.run();
+            }
+        };
+    }
+
+    private void protocolsChanged() {
+        self.protocols(protocols.ids());
+        links.home().execute(protocols::hostChanged);
+    }
+
+    /** Adds a listener that receives all events in order on the host's event loop and must not block. */
+    public Subscription onEvent(Consumer<? super ConnectionEvent> listener) {
+        listeners.add(listener);
+        return closing(() -> listeners.remove(listener));
+    }
+
+    /**
+     * Returns an existing connection, or dials a new one and blocks until it is established.
+     *
+     * @param peer the expected peer, or empty to accept any peer
+     * @throws PeerException with {@code UNREACHABLE} and the result of each attempt, {@code BAD_ADDRESS} or
+     *     {@code TIMEOUT}
+     */
+    public Connection connect(Optional<PeerId> peer, List<Multiaddr> to, boolean forceNew, Duration timeout) {
+        if (closed) {
+            throw new PeerException(PeerException.Code.CLOSED, "the peer is closed");
+        }
+        return swarm.connect(peer, to, forceNew, timeout);
+    }
+
+    /**
+     * Drops a peer's connections, and neither dials nor accepts it for the given duration. A zero duration lifts the
+     * ban.
+     */
+    public void ban(PeerId peer, Duration duration) {
+        swarm.submit(new SwarmInput.Ban(peer, duration.toNanos()));
+    }
+
+    /** Sets a connection manager tag for a peer. */
+    public void tag(PeerId peer, String name, int value, boolean protect) {
+        swarm.submit(new SwarmInput.Tag(peer, name, value, protect));
+    }
+
+    /** Returns the established connections, oldest first. */
+    public List<Connection> connections() {
+        return List.copyOf(swarm.established());
+    }
+
+    /** Returns the counters of the host, its links, its resources, the swarm and mDNS. */
+    public SortedMap<String, Long> counters() {
+        SortedMap<String, Long> all = new TreeMap<>();
+        counts.forEach((name, value) -> all.put("host." + name, value));
+        if (undelivered.get() > 0) {
+            all.put("host.undelivered-bytes", undelivered.get());
+        }
+        links.counters().forEach((name, value) -> all.put("links." + name, value));
+        swarm.resources().forEach((name, value) -> all.put("resources." + name, value));
+        all.putAll(swarm.counters());
+        LocalDiscovery activeDiscovery = discovery;
+        if (activeDiscovery != null) {
+            activeDiscovery.counters().forEach((name, value) -> all.put("mdns." + name, value));
+        }
+        return all;
+    }
+
+    /**
+     * Closes all streams and connections gracefully, and then releases everything else. It waits as long as remote
+     * peers accept the written data. Undelivered data is counted and reported.
+     */
+    @Override
+    public void close() {
+        if (closed) {
+            return;
+        }
+        closed = true;
+        swarm.end();
+        LocalDiscovery activeDiscovery = discovery;
+        if (activeDiscovery != null) {
+            activeDiscovery.close();
+        }
+        hostAddresses.listeners().forEach(Listening::close);
+        long before = undelivered.get();
+        List<Pending<Boolean>> cleanups = protocols.leave();
+        new GracefulShutdown(swarm, handlers, changed).run();
+        cleanups.forEach(cleanup -> Uninterrupted.get(() -> cleanup.await(CLEANUP_TIMEOUT)));
+        links.home().execute(() -> {
+            hostAddresses.stop();
+            protocols.end();
+        });
+        if (options.peerOptions().store() != null) {
+            swarm.persistBook();
+        }
+        links.close();
+        swarm.closed();
+        long lost = undelivered.get() - before;
+        if (lost > 0) {
+            driver.warn(
+                    lost + " bytes were not delivered before this peer closed",
+                    "a remote peer stopped reading or disconnected");
+        }
+    }
+
+    // ---- for this package ----
+
+    /**
+     * Returns the setup for a new connection. Runs on the link's event loop.
+     *
+     * @param only the single security protocol to propose, or empty to negotiate among all at the cost of a round trip
+     */
+    ConnectionSetup setup(LinkLoop loop, boolean dialer, Optional<String> only, Optional<PeerId> expected) {
+        return setup(credentials, protocols::serves, loop, dialer, only, expected);
+    }
+
+    /**
+     * Returns a setup with a throwaway identity and no protocols, so that the dialed peer does not mistake it for a
+     * connection to this host.
+     */
+    ConnectionSetup anonymousSetup(LinkLoop loop, PeerId expected) {
+        HandshakeCredentials throwaway = new HandshakeCredentials(Identity.generate(loop.random()), verified);
+        return setup(throwaway, id -> false, loop, true, Optional.empty(), Optional.of(expected));
+    }
+
+    private ConnectionSetup setup(
+            HandshakeCredentials as,
+            Predicate<String> serves,
+            LinkLoop loop,
+            boolean dialer,
+            Optional<String> only,
+            Optional<PeerId> expected) {
+        List<ConnectionSetup.Security> security = new ArrayList<>();
+        for (String name : only.map(List::of).orElse(options.peerOptions().security())) {
+            security.add(as.security(name, loop, dialer, expected));
+        }
+        return new ConnectionSetup(dialer, security, serves, options.peerOptions().yamux(), ConnectionSetup.UPGRADE_NS);
+    }
+
+    WaitPoint waitPoint() {
+        return driver.waitPoint();
+    }
+
+    Duration openTimeout() {
+        return OPEN_TIMEOUT;
+    }
+
+    TransportRegistry transports() {
+        return links;
+    }
+
+    ProtocolRegistry protocols() {
+        return protocols;
+    }
+
+    /** Returns the cache of verified peer records. */
+    PeerRecordCache records() {
+        return records;
+    }
+
+    /** Returns the current version of this host's identify information. */
+    int selfVersion() {
+        return self.version();
+    }
+
+    /** Registers a handler for one of the host's own protocols, replacing any earlier one. */
+    void serve(String protocol, InboundStreamHandler service) {
+        protocols.replace(protocol, service);
+    }
+
+    @Nullable
+    InboundStreamHandler service(String protocol) {
+        return protocols.service(protocol);
+    }
+
+    void serve(HostedStream stream, StreamHandler handler) {
+        handlers.serve(stream, handler);
+    }
+
+    FailureReporter failures() {
+        return failures;
+    }
+
+    /** Counts bytes that were written to a connection but not delivered before it ended. */
+    void undelivered(long bytes) {
+        undelivered.addAndGet(bytes);
+    }
+
+    void identified(HostedConnection connection, Connection.Identified identified, boolean pushed) {
+        swarm.identified(connection, identified);
+        publishEvent(new ConnectionEvent.Told(connection, identified, pushed));
+    }
+
+    void streamOpened(HostedStream stream) {
+        publishEvent(new ConnectionEvent.StreamOpened(stream.connection(), stream.protocol(), stream.outbound()));
+    }
+
+    void streamClosed(HostedStream stream, String code) {
+        if (stream.claimCloseReport()) {
+            publishEvent(new ConnectionEvent.StreamClosed(stream.connection(), stream.protocol(), stream.outbound(), code));
+        }
+    }
+
+    /**
+     * Returns the direct connection that new streams should use instead of a relayed one, or null if there is no such
+     * connection.
+     */
+    @Nullable
+    HostedConnection directReplacement(HostedConnection connection) {
+        return connection.relayed() ? swarm.direct(connection.remote()) : null;
+    }
+
+    /**
+     * Delivers an event to the listeners. May be called on any event loop. Delivery goes through the host's event loop,
+     * so a connection's events stay behind its {@code Opened} event.
+     */
+    void publishEvent(ConnectionEvent event) {
+        if (listeners.isEmpty()) {
+            return;
+        }
+        if (links.home().inLoop()) {
+            listeners.forEach(listener -> publishEvent(listener, event));
+        } else {
+            links.home().execute(() -> listeners.forEach(listener -> publishEvent(listener, event)));
+        }
+    }
+
+    /** Calls one listener, so that its exceptions do not affect the connection, other listeners or the event loop. */
+    private void publishEvent(Consumer<? super ConnectionEvent> listener, ConnectionEvent event) {
+        try {
+            listener.accept(event);
+        } catch (RuntimeException e) {
+            count("listener-failed");
+            failures.report("a listener for connections", e);
+        }
+    }
+
+    void count(String code) {
+        counts.merge(code, 1L, Long::sum);
+    }
+
+    /** Wakes the threads that wait for the set of connections to change. */
+    void connectionsChanged() {
+        changed.signal();
+    }
+
+    List<Multiaddr> bootstrap() {
+        return options.peerOptions().streamBootstrap();
+    }
+}

@@ -1,0 +1,146 @@
+package dev.starling.peer.libp2p;
+
+import dev.starling.core.Env;
+import dev.starling.discovery.DnsaddrMachine;
+import dev.starling.discovery.DnsaddrOutput;
+import dev.starling.encoding.Multiaddr;
+import dev.starling.peer.link.LinkDriver;
+import dev.starling.peer.link.LinkLoop;
+import dev.starling.peer.link.Resolving;
+import java.util.ArrayList;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.function.BiConsumer;
+import java.util.function.Consumer;
+
+/** Resolves the DNS names in multiaddrs concurrently. Runs on the host's event loop. */
+final class NameResolver {
+    /** The maximum number of names in one request. Further names are skipped. */
+    private static final int NAMES_MAX = 8;
+
+    /** The maximum number of concurrent lookups over all requests. */
+    private static final int RUNNING_MAX = 64;
+
+    private final LinkDriver links;
+    private final LinkLoop home;
+    private int running;
+
+    NameResolver(LinkDriver links) {
+        this.links = links;
+        home = links.home();
+    }
+
+    static boolean hasDnsName(Multiaddr address) {
+        return DnsaddrMachine.isNamed(address);
+    }
+
+    int running() {
+        return running;
+    }
+
+    /**
+     * The result of a request.
+     *
+     * @param found the addresses of each name that has been resolved
+     * @param problems human-readable descriptions of the failures
+     */
+    record Result(Map<Multiaddr, List<Multiaddr>> found, List<String> problems) {
+        List<Multiaddr> all() {
+            return found.values().stream().flatMap(List::stream).distinct().toList();
+        }
+    }
+
+    /**
+     * Resolves the names.
+     *
+     * @param timeoutNs the timeout, after which unfinished lookups are abandoned
+     * @param answer called once unless the request is cancelled, possibly inside this call
+     */
+    Lookup resolve(List<Multiaddr> named, long timeoutNs, Consumer<Result> answer) {
+        return resolve(named, timeoutNs, (name, found) -> {}, answer);
+    }
+
+    /** Resolves the names, and also passes the addresses of each name to {@code each} as soon as they are known. */
+    Lookup resolve(
+            List<Multiaddr> named,
+            long timeoutNs,
+            BiConsumer<Multiaddr, List<Multiaddr>> each,
+            Consumer<Result> answer) {
+        Lookup lookup = new Lookup(each, answer);
+        lookup.begin(named, timeoutNs);
+        return lookup;
+    }
+
+    /** The lookups of one request. */
+    final class Lookup {
+        private final BiConsumer<Multiaddr, List<Multiaddr>> each;
+        private final Consumer<Result> answer;
+        private final Map<Multiaddr, Resolving> open = new LinkedHashMap<>();
+        private final Map<Multiaddr, List<Multiaddr>> found = new LinkedHashMap<>();
+        private final List<String> problems = new ArrayList<>();
+        private final LinkLoop.Timer timer = home.timer(this::onTimeout);
+        private boolean over;
+
+        private Lookup(BiConsumer<Multiaddr, List<Multiaddr>> each, Consumer<Result> answer) {
+            this.each = each;
+            this.answer = answer;
+        }
+
+        private void begin(List<Multiaddr> named, long timeoutNs) {
+            for (Multiaddr name : named) {
+                if (open.containsKey(name)) {
+                    continue;
+                }
+                if (open.size() >= NAMES_MAX || running >= RUNNING_MAX) {
+                    problems.add(name + ": skipped because too many DNS lookups are in progress");
+                } else {
+                    running++;
+                    open.put(name, links.resolve(name, done -> answered(name, done)));
+                }
+            }
+            timer.at(home.nowNs() + timeoutNs);
+            endIfAnswered();
+        }
+
+        private void answered(Multiaddr name, DnsaddrOutput.Done done) {
+            if (open.remove(name) == null) {
+                return;
+            }
+            running--;
+            found.put(name, done.addresses());
+            if (done.addresses().isEmpty()) {
+                problems.addAll(done.problems());
+            }
+            each.accept(name, done.addresses());
+            endIfAnswered();
+        }
+
+        private void onTimeout() {
+            open.keySet().forEach(name -> problems.add(name + ": no answer in time"));
+            stop();
+            endIfAnswered();
+        }
+
+        private void endIfAnswered() {
+            if (open.isEmpty() && !over) {
+                stop();
+                over = true;
+                answer.accept(new Result(found, problems));
+            }
+        }
+
+        private void stop() {
+            timer.at(Env.NEVER);
+            open.values().forEach(Resolving::cancel);
+            running -= open.size();
+            open.clear();
+        }
+
+        /** Cancels the request, so that its callback is not called. */
+        void cancel() {
+            over = true;
+            stop();
+        }
+    }
+}

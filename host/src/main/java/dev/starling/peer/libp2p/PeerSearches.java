@@ -1,0 +1,241 @@
+package dev.starling.peer.libp2p;
+
+import dev.starling.core.Env;
+import dev.starling.core.IpAddress;
+import dev.starling.encoding.Multiaddr;
+import dev.starling.encoding.PeerId;
+import dev.starling.peer.PeerException;
+import dev.starling.peer.link.LinkLoop;
+import dev.starling.peer.protocol.PeerSearch;
+import dev.starling.swarm.SwarmOutput;
+import java.util.HashMap;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+import java.util.function.BooleanSupplier;
+import java.util.function.Consumer;
+import java.util.function.LongSupplier;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Connects to peers that are given only by their id. It first dials the known addresses, and then those that the host's
+ * protocols find. Runs on the host's event loop.
+ */
+final class PeerSearches {
+    /**
+     * The time to wait for a peer that could help: a bootstrap peer that is being dialed, or a peer whose identify is
+     * pending.
+     */
+    private static final long HELPER_WAIT_NS = 5_000_000_000L;
+
+    /** The head start of the known addresses. It is limited because a stale address may never respond. */
+    private static final long KNOWN_ADDRESS_HEAD_START_NS = 1_000_000_000L;
+
+    private final LinkLoop home;
+    private final ConnectRequests requests;
+    private final LongSupplier tokens;
+    private final Consumer<PeerSearch> protocols;
+    private final BooleanSupplier joining;
+    private final Map<Long, Search> open = new HashMap<>();
+    /** The connections whose identify has not finished. */
+    private final Set<Long> unidentified = new HashSet<>();
+
+    /**
+     * @param tokens supplies unique request ids
+     * @param protocols passes a search to all protocols
+     * @param joining returns whether the host is still dialing its bootstrap peers
+     */
+    PeerSearches(
+            LinkLoop home,
+            ConnectRequests requests,
+            LongSupplier tokens,
+            Consumer<PeerSearch> protocols,
+            BooleanSupplier joining) {
+        this.home = home;
+        this.requests = requests;
+        this.tokens = tokens;
+        this.protocols = protocols;
+        this.joining = joining;
+    }
+
+    /** Starts a request. One that has addresses goes directly to {@link ConnectRequests#submit}. */
+    void submit(long token, ConnectRequests.ConnectRequest request) {
+        Optional<PeerId> peer = request.peer();
+        if (peer.isEmpty() || !request.to().isEmpty() || request.forceNew()) {
+            requests.submit(token, request);
+            return;
+        }
+        Search search = new Search(token, peer.get(), request);
+        open.put(token, search);
+        search.begin();
+    }
+
+    void cancel(long token) {
+        Search search = open.remove(token);
+        if (search == null) {
+            requests.cancel(token);
+        } else {
+            search.end();
+        }
+    }
+
+    void connectionOpened(HostedConnection connection) {
+        unidentified.add(connection.number());
+    }
+
+    /** Called when the protocols have received a connection's identify information, or the connection has closed. */
+    void connectionIdentified(HostedConnection connection) {
+        if (unidentified.remove(connection.number())) {
+            reevaluate();
+        }
+    }
+
+    /** Fails all pending searches after the world has closed the links. */
+    void closed(PeerException cause) {
+        List<Search> all = List.copyOf(open.values());
+        open.clear();
+        all.forEach(search -> search.request.callback().failed(cause));
+    }
+
+    /** Checks whether any search should now fail. */
+    void reevaluate() {
+        List.copyOf(open.values()).forEach(Search::reevaluate);
+    }
+
+    private final class Search implements PeerSearch {
+        private final long token;
+        private final PeerId peer;
+        private final ConnectRequests.ConnectRequest request;
+        private final long endNs;
+        private final LinkLoop.Timer timer;
+        private final Set<Multiaddr> found = new HashSet<>();
+        private final Set<Long> dials = new HashSet<>();
+        private @Nullable PeerException failure;
+        private long helperDeadlineNs;
+        private boolean protocolsAsked;
+        private int activeLookups;
+
+        Search(long token, PeerId peer, ConnectRequests.ConnectRequest request) {
+            this.token = token;
+            this.peer = peer;
+            this.request = request;
+            endNs = home.nowNs() + request.timeoutNs();
+            timer = home.timer(this::due);
+        }
+
+        /** Dials the known addresses and schedules the search for more. */
+        void begin() {
+            timer.at(home.nowNs() + KNOWN_ADDRESS_HEAD_START_NS);
+            dial(List.of(), Optional.empty());
+        }
+
+        private void dial(List<Multiaddr> to, Optional<IpAddress> source) {
+            long dial = tokens.getAsLong();
+            dials.add(dial);
+            long leftNs = Math.max(1, endNs - home.nowNs());
+            requests.submit(
+                    dial, new ConnectRequests.ConnectRequest(Optional.of(peer), to, source, false, leftNs, new ConnectRequests.Callback() {
+                        @Override
+                        public void reached(HostedConnection connection) {
+                            dials.remove(dial);
+                            if (open.remove(token) != null) {
+                                end();
+                                request.callback().reached(connection);
+                            }
+                        }
+
+                        @Override
+                        public void tried(List<SwarmOutput.Unreachable.Attempt> attempts) {
+                            request.callback().tried(attempts);
+                        }
+
+                        @Override
+                        public void failed(PeerException why) {
+                            dials.remove(dial);
+                            // The failure of a discovered address is more informative than "no address known".
+                            failure = failure == null || !to.isEmpty() ? why : failure;
+                            due();
+                        }
+                    }));
+        }
+
+        private void due() {
+            if (!protocolsAsked && !isOver()) {
+                protocolsAsked = true;
+                helperDeadlineNs = Math.min(endNs, home.nowNs() + HELPER_WAIT_NS);
+                protocols.accept(this);
+            }
+            reevaluate();
+        }
+
+        private void reevaluate() {
+            if (isOver() || !protocolsAsked) {
+                return;
+            }
+            long nowNs = home.nowNs();
+            boolean mayFindMore = activeLookups > 0 || (nowNs < helperDeadlineNs && (joining.getAsBoolean() || !unidentified.isEmpty()));
+            if (nowNs >= endNs || (dials.isEmpty() && !mayFindMore)) {
+                open.remove(token);
+                end();
+                request.callback().failed(failure());
+            } else {
+                timer.at(nowNs < helperDeadlineNs ? helperDeadlineNs : endNs);
+            }
+        }
+
+        private PeerException failure() {
+            PeerException known = failure;
+            return known == null
+                    ? new PeerException(PeerException.Code.UNREACHABLE, "timed out while looking for " + peer)
+                    : known;
+        }
+
+        private void end() {
+            timer.at(Env.NEVER);
+            List.copyOf(dials).forEach(requests::cancel);
+            dials.clear();
+        }
+
+        @Override
+        public PeerId peer() {
+            return peer;
+        }
+
+        @Override
+        public void found(List<Multiaddr> addresses) {
+            add(addresses, Optional.empty());
+        }
+
+        @Override
+        public void foundUntrusted(List<Multiaddr> addresses, IpAddress source) {
+            add(addresses, Optional.of(source));
+        }
+
+        private void add(List<Multiaddr> addresses, Optional<IpAddress> source) {
+            List<Multiaddr> fresh = addresses.stream().filter(found::add).toList();
+            if (!isOver() && !fresh.isEmpty()) {
+                dial(fresh, source);
+            }
+        }
+
+        @Override
+        public Runnable looking() {
+            activeLookups++;
+            boolean[] finished = new boolean[1];
+            return () -> {
+                if (!finished[0]) {
+                    finished[0] = true;
+                    activeLookups--;
+                    reevaluate();
+                }
+            };
+        }
+
+        @Override
+        public boolean isOver() {
+            return !open.containsKey(token);
+        }
+    }
+}

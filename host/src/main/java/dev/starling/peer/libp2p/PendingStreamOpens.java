@@ -1,0 +1,99 @@
+package dev.starling.peer.libp2p;
+
+import dev.starling.core.Sparse;
+import dev.starling.peer.PeerException;
+import dev.starling.peer.Pending;
+import dev.starling.peer.libp2p.resources.ConnectionResources;
+import dev.starling.resources.StreamScope;
+import dev.starling.text.Times;
+import java.time.Duration;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * The outbound streams that have been requested but are not open yet, by token. It holds no map while there are no
+ * requests. Confined to the connection's event loop.
+ */
+final class PendingStreamOpens {
+    /** The requester of a stream: an application or a host protocol. */
+    sealed interface OpenRequest {
+        record ForApplication(Pending<HostedStream> pending, StreamScope scope) implements OpenRequest {}
+
+        record ForProtocol(MachineStream<?> stream, StreamScope scope) implements OpenRequest {}
+
+        StreamScope scope();
+    }
+
+    private Map<Long, OpenRequest> byToken = Map.of();
+    private long tokens;
+
+    PendingStreamOpens() {}
+
+    /** Registers a request and returns its token. */
+    long add(OpenRequest request) {
+        byToken = Sparse.with(byToken, ++tokens, request);
+        return tokens;
+    }
+
+    @Nullable
+    OpenRequest take(long token) {
+        OpenRequest request = byToken.get(token);
+        byToken = Sparse.without(byToken, token);
+        return request;
+    }
+
+    /** Fails a request and releases its resources. */
+    void refuse(long token, String code, String reason) {
+        OpenRequest request = take(token);
+        if (request != null) {
+            request.scope().release();
+            fail(request, code, reason);
+        }
+    }
+
+    void refuseAll(String code, String reason) {
+        List.copyOf(byToken.keySet()).forEach(token -> refuse(token, code, reason));
+    }
+
+    static void fail(OpenRequest request, String code, String reason) {
+        switch (request) {
+            case OpenRequest.ForApplication(Pending<HostedStream> pending, StreamScope scope) ->
+                pending.fail(new PeerException(cause(code), reason));
+            case OpenRequest.ForProtocol(MachineStream<?> stream, StreamScope scope) -> stream.connectionLost(code, reason);
+        }
+    }
+
+    /** Blocks until the requested stream is open. A stream that opens after the timeout is reset. */
+    static HostedStream await(Pending<HostedStream> pending, List<String> protocols, Duration timeout) {
+        try {
+            Optional<HostedStream> stream = pending.await(timeout);
+            if (stream.isPresent()) {
+                return stream.get();
+            }
+            PeerException timedOut = new PeerException(
+                    PeerException.Code.TIMEOUT,
+                    "no stream for " + protocols + " within " + Times.text(timeout)
+                            + ": the connection has reached its stream limit, or the other side does not respond");
+            pending.fail(timedOut);
+            // The stream may have opened at this very moment.
+            return pending.await(Duration.ZERO).orElseThrow(() -> timedOut);
+        } catch (PeerException e) {
+            if (e.code() == PeerException.Code.INTERRUPTED && !pending.fail(e)) {
+                pending.onValue(HostedStream::reset);
+            }
+            throw e;
+        }
+    }
+
+    private static PeerException.Code cause(String code) {
+        return switch (code) {
+            case "closed", "gone-away" -> PeerException.Code.CLOSED;
+            case "too-many", "too-many-waiting", "full", ConnectionResources.CODE -> PeerException.Code.BUSY;
+            case "reset" -> PeerException.Code.RESET;
+            case "timeout" -> PeerException.Code.TIMEOUT;
+            default -> PeerException.Code.PROTOCOL;
+        };
+    }
+}

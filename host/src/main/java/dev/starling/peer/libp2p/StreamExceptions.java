@@ -1,0 +1,61 @@
+package dev.starling.peer.libp2p;
+
+import dev.starling.mux.ErrorCodes;
+import dev.starling.peer.PeerException;
+import dev.starling.peer.PeerException.Code;
+import dev.starling.peer.protocol.Ration;
+import dev.starling.swarm.ConnectionOutput.WasReset;
+import dev.starling.text.Times;
+import java.time.Duration;
+
+/** Creates the exceptions for failed stream operations. */
+final class StreamExceptions {
+    private StreamExceptions() {}
+
+    /**
+     * Returns the exception for a reset stream.
+     *
+     * @param code the code of {@link WasReset}
+     */
+    static PeerException reset(HostedStream stream, String code) {
+        if (code.equals("refused")) {
+            return new PeerException(
+                    Code.PROTOCOL, stream.connection().remote() + " does not support " + stream.protocol());
+        }
+        // A peer whose write exceeds the relay's limit can signal that only by a reset.
+        String limit = stream.connection().limit().orElse(null) instanceof Ration ration
+                ? "; " + ration.text() + ", which may be the reason"
+                : "";
+        return new PeerException(Code.RESET, "the stream for " + stream.protocol() + " " + describe(code) + limit);
+    }
+
+    private static String describe(String code) {
+        if (code.startsWith(WasReset.WITH_CODE)) {
+            long number = Long.parseLong(code.substring(WasReset.WITH_CODE.length()));
+            return "was reset by the other side with " + ErrorCodes.ofStream(number);
+        }
+        return switch (code) {
+            case "reset" -> "was reset by the other side";
+            case WasReset.NOT_TAKEN -> "was reset because the other side stopped reading";
+            default -> "has ended (" + code + ")";
+        };
+    }
+
+    /**
+     * Removes the numeric error code for counters and events, so that a remote peer cannot create unlimited counter
+     * names.
+     */
+    static String withoutNumber(String code) {
+        return code.startsWith(WasReset.WITH_CODE) ? "reset" : code;
+    }
+
+    static PeerException timedOut(HostedStream stream, String what, Duration timeout) {
+        return new PeerException(
+                Code.TIMEOUT, what + " on the stream for " + stream.protocol() + " within " + Times.text(timeout));
+    }
+
+    /** Returns a copy of the exception with the caller's stack trace. */
+    static PeerException withCallerStack(PeerException cause) {
+        return new PeerException(cause.code(), String.valueOf(cause.getMessage()), cause);
+    }
+}

@@ -1,0 +1,65 @@
+package dev.starling.peer.libp2p;
+
+import dev.starling.peer.PeerException;
+import dev.starling.peer.StreamHandler;
+import dev.starling.peer.host.WaitPoint;
+import dev.starling.peer.host.WorldDriver;
+import java.time.Duration;
+import java.util.Locale;
+import java.util.concurrent.atomic.AtomicInteger;
+import java.util.function.Consumer;
+
+/**
+ * Runs the application's stream handlers on their own threads and ends their streams afterwards. This class is
+ * thread-safe.
+ */
+final class StreamHandlerRunner {
+    private final WorldDriver driver;
+    private final FailureReporter failures;
+    private final Consumer<String> counter;
+    private final AtomicInteger running = new AtomicInteger();
+    private final WaitPoint ended;
+
+    /** @param counter receives a code for each handler that fails */
+    StreamHandlerRunner(WorldDriver driver, FailureReporter failures, Consumer<String> counter) {
+        this.driver = driver;
+        this.failures = failures;
+        this.counter = counter;
+        ended = driver.waitPoint();
+    }
+
+    void serve(HostedStream stream, StreamHandler handler) {
+        running.incrementAndGet();
+        driver.spawn(stream.protocol() + " " + stream.connection().number(), () -> {
+            try {
+                run(stream, handler);
+            } finally {
+                running.decrementAndGet();
+                ended.signal();
+            }
+        });
+    }
+
+    private void run(HostedStream stream, StreamHandler handler) {
+        try {
+            handler.serve(stream);
+            stream.endOfHandler();
+        } catch (PeerException e) {
+            if (stream.isClosing()) {
+                stream.endOfHandler();
+            } else {
+                stream.reset();
+            }
+            counter.accept("handler-" + e.code().name().toLowerCase(Locale.ROOT));
+        } catch (Exception e) {
+            stream.reset();
+            counter.accept("handler-failed");
+            failures.report("the handler of " + stream.protocol(), e);
+        }
+    }
+
+    /** Blocks until no handler is running. Returns false if the timeout elapses first. */
+    boolean awaitNone(Duration timeout) {
+        return ended.await(() -> running.get() == 0, timeout);
+    }
+}

@@ -1,0 +1,74 @@
+package dev.starling.peer.libp2p;
+
+import dev.starling.core.Sparse;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import org.jspecify.annotations.Nullable;
+
+/** The listeners of a connection's streams, by stream number. Confined to the connection's event loop. */
+final class StreamTable {
+    private Map<Long, StreamListener> all = Map.of();
+
+    @Nullable
+    StreamListener get(long stream) {
+        return all.get(stream);
+    }
+
+    void put(long stream, StreamListener listener) {
+        all = Sparse.with(all, stream, listener);
+    }
+
+    void remove(long stream) {
+        all = Sparse.without(all, stream);
+    }
+
+    int count() {
+        return all.size();
+    }
+
+    /** Returns whether an application still uses one of the streams. */
+    boolean hasApplications() {
+        return all.values().stream().anyMatch(listener -> listener instanceof HostedStream stream && !stream.isClosed());
+    }
+
+    /** Returns whether one of the streams carries another connection. */
+    boolean carryLinks() {
+        return all.values().stream().anyMatch(listener -> listener instanceof MachineStream<?> layer && layer.carriesLink());
+    }
+
+    /** Returns whether a host protocol uses one of the streams. */
+    boolean hasProtocolStreams() {
+        return all.values().stream().anyMatch(MachineStream.class::isInstance);
+    }
+
+    List<HostedStream> applications() {
+        List<HostedStream> streams = new ArrayList<>();
+        for (Object listener : all.values()) {
+            if (listener instanceof HostedStream stream) {
+                streams.add(stream);
+            }
+        }
+        return streams;
+    }
+
+    /** Returns the number of written bytes that have not been passed to the multiplexer. */
+    long waitingBytes() {
+        long bytes = 0;
+        for (StreamListener listener : all.values()) {
+            bytes += listener.waitingBytes();
+        }
+        return bytes;
+    }
+
+    List<Map.Entry<Long, StreamListener>> entries() {
+        return List.copyOf(all.entrySet());
+    }
+
+    /** Removes and returns all listeners. */
+    List<StreamListener> takeAll() {
+        List<StreamListener> taken = List.copyOf(all.values());
+        all = Map.of();
+        return taken;
+    }
+}

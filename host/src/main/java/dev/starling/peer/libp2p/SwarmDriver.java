@@ -1,0 +1,578 @@
+package dev.starling.peer.libp2p;
+
+import dev.starling.core.Bytes;
+import dev.starling.core.IpAddress;
+import dev.starling.discovery.MdnsEvent;
+import dev.starling.encoding.Multiaddr;
+import dev.starling.encoding.PeerId;
+import dev.starling.identify.IdentifyMessage;
+import dev.starling.peer.Connection;
+import dev.starling.peer.Connection.Identified;
+import dev.starling.peer.ConnectionEvent;
+import dev.starling.peer.ConnectionGate;
+import dev.starling.peer.PeerException;
+import dev.starling.peer.Pending;
+import dev.starling.peer.host.Uninterrupted;
+import dev.starling.peer.link.Dialing;
+import dev.starling.peer.link.Link;
+import dev.starling.peer.link.LinkDriver;
+import dev.starling.peer.link.LinkHandler;
+import dev.starling.peer.link.LinkLoop;
+import dev.starling.peer.link.LoopEnv;
+import dev.starling.peer.protocol.ProtocolHost;
+import dev.starling.peer.libp2p.cache.SecurityProtocolCache;
+import dev.starling.peer.libp2p.resources.ConnectionResources;
+import dev.starling.peerstore.PeerBook;
+import dev.starling.peerstore.PeerBookConfig;
+import dev.starling.resources.ConnectionScope;
+import dev.starling.swarm.SwarmInput;
+import dev.starling.swarm.SwarmMachine;
+import dev.starling.swarm.SwarmOutput;
+import java.time.Duration;
+import java.util.ArrayDeque;
+import java.util.Collection;
+import java.util.Deque;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+import java.util.SortedMap;
+import java.util.TreeMap;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.ConcurrentSkipListMap;
+import java.util.concurrent.atomic.AtomicLong;
+import java.util.function.Consumer;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Drives the swarm state machine and performs its outputs: it starts and cancels dials, and admits, establishes and
+ * drops connections. Everything runs on the host's event loop unless a method states otherwise.
+ */
+final class SwarmDriver implements ConnectionLifecycleListener {
+    private static final String GATED = SwarmInput.GATED;
+
+    private final Libp2pHost host;
+    private final LinkDriver links;
+    private final LinkLoop home;
+    private final PeerBook book = new PeerBook(PeerBookConfig.DEFAULT);
+    private final SwarmMachine machine;
+    private final LoopEnv<SwarmOutput> env;
+    private final DeadlineTimer deadlineTimer;
+    private final Deque<SwarmInput> later = new ArrayDeque<>();
+    private final Map<Long, Dialing> dials = new HashMap<>();
+    /**
+     * The dials that are repeated with all security protocols if the remote peer no longer supports the proposed one.
+     */
+    private final Map<Long, Attempt> attempts = new HashMap<>();
+    /** All connections that have a link, including those still in their handshake. */
+    private final Map<Long, HostedConnection> live = new HashMap<>();
+    /** The established connections. Read from any thread. */
+    private final ConcurrentSkipListMap<Long, HostedConnection> established = new ConcurrentSkipListMap<>();
+
+    private final ConnectionGate gate;
+    private final ConnectionResources connectionResources;
+    private final SecurityProtocolCache securityCache;
+    /** The connections that have ended but are still sending their last data. Accessed from any thread. */
+    private final Set<HostedConnection> draining = ConcurrentHashMap.newKeySet();
+
+    private final ConnectRequests requests;
+    private final PeerSearches searches;
+    private final PeerBookPersister bookPersister;
+    private final BootstrapDialer bootstrap;
+    private final MdnsPeerTracker mdnsPeers;
+    private final AtomicLong inbound = new AtomicLong();
+    private final AtomicLong tokens = new AtomicLong();
+    private boolean handling;
+
+    SwarmDriver(Libp2pHost host, LinkDriver links, HostOptions options) {
+        this.host = host;
+        this.links = links;
+        home = links.home();
+        machine = new SwarmMachine(options.identity().peerId(), options.peerOptions().swarm(), book, links::dials);
+        ConnectionGate given = options.peerOptions().gate();
+        gate = (address, peer, outbound) -> {
+            try {
+                return given.permits(address, peer, outbound);
+            } catch (RuntimeException e) {
+                host.count("gate-failed");
+                host.failures().report("the connection gate", e);
+                return false;
+            }
+        };
+        connectionResources = new ConnectionResources(options.peerOptions().resources());
+        securityCache = new SecurityProtocolCache(options.peerOptions().security());
+        requests = new ConnectRequests(
+                links,
+                book,
+                tokens::incrementAndGet,
+                this::feed,
+                peer -> machine.connection(peer).isPresent(),
+                () -> host.count("untrusted-address-rejected"));
+        bookPersister = new PeerBookPersister(book, options.peerOptions().store(), home);
+        mdnsPeers = new MdnsPeerTracker(options.peerOptions().mdnsDials(), home, book, peer -> established(peer) != null, this::requestConnection);
+        bootstrap = new BootstrapDialer(
+                options.peerOptions().streamBootstrap(),
+                options.peerOptions().bootstrapBelow(),
+                options.peerOptions().bootstrapNews(),
+                new BootstrapDialer.HostServices(
+                        home, requests.resolver(), established::size, peer -> established(peer) != null, this::requestConnection, this::dialed));
+        searches = new PeerSearches(
+                home,
+                requests,
+                tokens::incrementAndGet,
+                search -> host.protocols().search(search),
+                bootstrap::isDialing);
+        env = new LoopEnv<>(home, this::out);
+        deadlineTimer = new DeadlineTimer(home, machine::deadlineNs, () -> feed(new SwarmInput.Tick()));
+    }
+
+    private void feed(SwarmInput input) {
+        later.add(input);
+        if (handling) {
+            return;
+        }
+        handling = true;
+        try {
+            for (SwarmInput next = later.poll(); next != null; next = later.poll()) {
+                machine.handle(next, env.now());
+            }
+        } finally {
+            handling = false;
+        }
+        deadlineTimer.update();
+    }
+
+    /** Runs a task on the host's event loop, immediately if the caller is already on it. */
+    private void onHostLoop(Runnable task) {
+        if (home.inLoop()) {
+            task.run();
+        } else {
+            home.execute(task);
+        }
+    }
+
+    private void out(SwarmOutput output) {
+        switch (output) {
+            case SwarmOutput.Dial(long link, Multiaddr address, Optional<PeerId> expected) ->
+                dial(new Attempt(
+                        link,
+                        address,
+                        expected,
+                        securityCache.of(address, expected, host.transports().isHolePunching(address))));
+            case SwarmOutput.Admit(long link) -> with(link, this::admit);
+            case SwarmOutput.Keep keep -> with(keep.link(), this::establish);
+            case SwarmOutput.Drop(long link, String code, String reason) -> drop(link, code, reason);
+            case SwarmOutput.Reached(long token, long link) -> requests.reached(token, live.get(link));
+            case SwarmOutput.Unreachable unreachable -> requests.unreachable(unreachable);
+            case SwarmOutput.Presence(PeerId peer, boolean connected) ->
+                host.protocols().presence(peer, connected);
+        }
+    }
+
+    private void admit(HostedConnection connection) {
+        long number = connection.number();
+        Multiaddr remote = connection.remoteAddress();
+        if (!gate.permits(remote, Optional.empty(), false)) {
+            refuse(connection, GATED, "the application's connection gate rejected the connection from " + remote);
+            return;
+        }
+        connectionResources.reserve(number, true, remote)
+                .ifPresentOrElse(reason -> refuse(connection, ConnectionResources.CODE, reason), () -> begin(connection));
+    }
+
+    /** Rejects a connection because of a local decision. */
+    private void refuse(HostedConnection connection, String code, String reason) {
+        drop(connection.number(), code, reason);
+        feed(new SwarmInput.Gone(connection.number(), code, reason));
+    }
+
+    private void begin(HostedConnection connection) {
+        ConnectionScope scope = connectionResources.of(connection.number());
+        if (scope != null) {
+            on(connection, () -> connection.begin(scope));
+        }
+    }
+
+    private void with(long link, Consumer<HostedConnection> action) {
+        HostedConnection connection = live.get(link);
+        if (connection != null) {
+            action.accept(connection);
+        }
+    }
+
+    private static void on(HostedConnection connection, Runnable task) {
+        connection.loop().execute(task);
+    }
+
+    // ---- dialing ----
+
+    /**
+     * A dial, or its connection until the handshake is complete.
+     *
+     * @param only the security protocol that the remote peer used before. It is proposed together with its first
+     *     message, which saves a round trip (connections, multistream-select). That message would corrupt the
+     *     negotiation of any other protocol, so for unknown peers this is empty and all protocols are proposed in turn
+     */
+    private record Attempt(long number, Multiaddr address, Optional<PeerId> expected, Optional<String> only) {}
+
+    private void dial(Attempt attempt) {
+        long number = attempt.number();
+        if (!gate.permits(attempt.address(), attempt.expected(), true)) {
+            feed(new SwarmInput.Gone(number, GATED, "the application's connection gate rejected this address"));
+            return;
+        }
+        Optional<String> refusal = connectionResources.reserve(number, false, attempt.address());
+        if (refusal.isPresent()) {
+            feed(new SwarmInput.Gone(number, ConnectionResources.CODE, refusal.get()));
+            return;
+        }
+        Dialing dialing = links.dial(
+                attempt.expected().map(attempt.address()::withPeerId).orElse(attempt.address()),
+                link -> arrived(attempt, link),
+                (code, reason) -> {
+                    if (dials.remove(number) != null) {
+                        connectionResources.release(number);
+                        feed(new SwarmInput.Gone(number, code, reason));
+                    }
+                });
+        dials.put(number, dialing);
+    }
+
+    /** Handles a successfully dialed link. Runs on the link's event loop. */
+    private LinkHandler arrived(Attempt attempt, Link link) {
+        long number = attempt.number();
+        HostedConnection connection = new HostedConnection(
+                host, number, link, host.setup(link.loop(), true, attempt.only(), attempt.expected()), this);
+        home.execute(() -> {
+            if (dials.remove(number) == null) {
+                on(connection, () -> connection.abort("cancelled", "the dial was cancelled"));
+                return;
+            }
+            if (connection.hasEnded()) {
+                connectionResources.release(number);
+                feed(new SwarmInput.Gone(number, "ended-early", "the connection ended at once"));
+                return;
+            }
+            live.put(number, connection);
+            if (attempt.only().isPresent() && securityCache.several()) {
+                attempts.put(number, attempt);
+            }
+            feed(new SwarmInput.Arrived(number));
+            begin(connection);
+        });
+        return connection;
+    }
+
+    /**
+     * Dials once more with all security protocols if the peer has rejected the cached one, and returns whether it did.
+     * If the peer closes immediately, its rejection can be lost, because some systems discard data that precedes a
+     * reset. In that case only the cache entry is removed, so the next dial proposes all protocols.
+     */
+    private boolean retryWithAllSecurity(HostedConnection connection, String code) {
+        Attempt attempt = attempts.remove(connection.number());
+        if (attempt == null) {
+            return false;
+        }
+        securityCache.forget(attempt.address(), attempt.expected());
+        if (!code.startsWith("security-")) {
+            return false;
+        }
+        dial(new Attempt(attempt.number(), attempt.address(), attempt.expected(), Optional.empty()));
+        return true;
+    }
+
+    /** Handles an inbound link. Runs on the link's event loop. */
+    LinkHandler incoming(Link link) {
+        long number = 2 * inbound.incrementAndGet();
+        boolean holePunch = host.transports().isHolePunching(link.remoteAddress());
+        HostedConnection connection = new HostedConnection(
+                host, number, link, host.setup(link.loop(), holePunch, Optional.empty(), Optional.empty()), this);
+        home.execute(() -> {
+            if (connection.hasEnded()) {
+                return;
+            }
+            live.put(number, connection);
+            feed(new SwarmInput.Incoming(number, link.remoteAddress()));
+        });
+        return connection;
+    }
+
+    // ---- connection lifecycle ----
+
+    @Override
+    public void secured(HostedConnection connection) {
+        onHostLoop(() -> {
+            attempts.remove(connection.number());
+            if (connection.outbound()) {
+                securityCache.put(connection.remoteAddress(), connection.remote(), connection.security());
+            }
+            if (!gate.permits(connection.remoteAddress(), Optional.of(connection.remote()), connection.outbound())) {
+                refuse(
+                        connection,
+                        GATED,
+                        "the application's connection gate rejected the connection with " + connection.remote());
+                return;
+            }
+            feed(new SwarmInput.Secured(connection.number(), connection.remote()));
+        });
+    }
+
+    @Override
+    public void ended(HostedConnection connection, String code, String reason) {
+        onHostLoop(() -> {
+            if (live.remove(connection.number()) == null) {
+                return;
+            }
+            connectionResources.release(connection.number());
+            if (retryWithAllSecurity(connection, code)) {
+                return;
+            }
+            if (established.remove(connection.number()) != null) {
+                host.publishEvent(new ConnectionEvent.Closed(connection, code, reason));
+                searches.connectionIdentified(connection);
+                changed();
+            } else if (!connection.outbound()) {
+                host.publishEvent(new ConnectionEvent.Refused(connection.remoteAddress(), code, reason));
+            }
+            host.count("over-" + code);
+            feed(new SwarmInput.Gone(connection.number(), code, reason));
+        });
+    }
+
+    @Override
+    public void usageChanged(HostedConnection connection) {
+        if (connection.claimUsageReport()) {
+            home.execute(() -> feed(new SwarmInput.Streams(connection.number(), connection.takeUsage())));
+        }
+    }
+
+    @Override
+    public void closing(HostedConnection connection) {
+        onHostLoop(() -> feed(new SwarmInput.Leaving(connection.number())));
+    }
+
+    @Override
+    public void draining(HostedConnection connection) {
+        draining.add(connection);
+    }
+
+    @Override
+    public void linkClosed(HostedConnection connection) {
+        if (draining.remove(connection)) {
+            host.connectionsChanged();
+        }
+    }
+
+    private void establish(HostedConnection connection) {
+        established.put(connection.number(), connection);
+        searches.connectionOpened(connection);
+        host.publishEvent(new ConnectionEvent.Opened(connection));
+        on(connection, () -> host.protocols().opened(connection));
+        changed();
+    }
+
+    private void drop(long link, String code, String reason) {
+        attempts.remove(link);
+        connectionResources.release(link);
+        Dialing dialing = dials.remove(link);
+        if (dialing != null) {
+            dialing.cancel();
+        }
+        HostedConnection connection = live.remove(link);
+        if (connection == null) {
+            return;
+        }
+        host.count("dropped-" + code);
+        Optional<ConnectionEvent> end = Optional.empty();
+        if (established.remove(link) != null) {
+            end = Optional.of(new ConnectionEvent.Closed(connection, code, reason));
+            searches.connectionIdentified(connection);
+            changed();
+        } else if (!connection.outbound()) {
+            end = Optional.of(new ConnectionEvent.Refused(connection.remoteAddress(), code, reason));
+        }
+        Optional<ConnectionEvent> last = end;
+        on(connection, () -> {
+            // The events for the streams precede the event for the connection.
+            connection.abort(code, reason);
+            last.ifPresent(host::publishEvent);
+        });
+    }
+
+    /** Adds a remote peer's identify information to the peer store and notifies the protocols. */
+    void identified(HostedConnection connection, Identified identified) {
+        home.execute(() -> {
+            long nowNs = home.nowNs();
+            IdentifyMessage message = identified.message();
+            Optional<IpAddress> source = ConnectRequests.addressSource(connection);
+            book.identified(connection.remote(), message.protocols(), message.agentVersion(), nowNs);
+            book.learned(connection.remote(), message.listenAddresses(), source, nowNs);
+            if (identified.recordVerified()) {
+                message.record()
+                        .ifPresent(
+                                record -> book.certified(record, host.records().open(record), source, nowNs));
+            }
+            bookPersister.changed();
+            host.protocols().identified(connection, identified);
+            searches.connectionIdentified(connection);
+        });
+    }
+
+    /** Passes the peer store to {@code use} and schedules it to be persisted. */
+    void useBook(Consumer<? super PeerBook> use) {
+        use.accept(book);
+        bookPersister.changed();
+    }
+
+    /** Sets the listen addresses and starts bootstrapping. */
+    void begin(List<Multiaddr> addresses) {
+        listens(addresses);
+        bootstrap.begin();
+    }
+
+    /** Updates the swarm with this host's own addresses. */
+    void listens(List<Multiaddr> addresses) {
+        feed(new SwarmInput.Listens(addresses));
+    }
+
+    /** Performs a dial-back, which tests whether a peer can be dialed at an address. */
+    void dialBack(PeerId peer, Multiaddr address, Duration timeout, ProtocolHost.Answer answer) {
+        new DialBackConnection(host, connectionResources, home, 2 * inbound.incrementAndGet(), peer, answer)
+                .begin(host.transports(), address, timeout);
+    }
+
+    /** Starts a connection request. */
+    void requestConnection(ConnectRequests.ConnectRequest request) {
+        searches.submit(tokens.incrementAndGet(), request);
+    }
+
+    /** Handles an mDNS event. */
+    void onMdnsEvent(MdnsEvent event) {
+        mdnsPeers.onEvent(event);
+        bookPersister.changed();
+    }
+
+    /** Returns whether a peer is a bootstrap peer. */
+    boolean isBootstrapPeer(PeerId peer) {
+        return bootstrap.includes(peer);
+    }
+
+    /** Called when a round of bootstrap dials has finished. */
+    private void dialed() {
+        searches.reevaluate();
+    }
+
+    /** Called when the set of connections has changed. */
+    private void changed() {
+        host.connectionsChanged();
+        bootstrap.reschedule();
+        bookPersister.changed();
+    }
+
+    /** Stops bootstrapping and dialing mDNS peers. May be called from any thread. */
+    void end() {
+        home.execute(() -> {
+            bootstrap.stop();
+            mdnsPeers.stop();
+        });
+    }
+
+    // ---- any thread ----
+
+    /** Restores the peer store of the previous run. */
+    void restore(Bytes snapshot) {
+        home.execute(() -> bookPersister.restore(snapshot));
+    }
+
+    /** Passes a snapshot of the peer store to persistent storage, and blocks until that is done. */
+    void persistBook() {
+        Pending<Boolean> done = new Pending<>(host.waitPoint());
+        home.execute(() -> {
+            bookPersister.changed();
+            bookPersister.write();
+            done.complete(true);
+        });
+        Uninterrupted.get(() -> done.await(Duration.ofSeconds(5)));
+    }
+
+    void submit(SwarmInput input) {
+        home.execute(() -> feed(input));
+    }
+
+    Connection connect(Optional<PeerId> peer, List<Multiaddr> to, boolean forceNew, Duration timeout) {
+        long token = tokens.incrementAndGet();
+        BlockingConnect call = new BlockingConnect(host, book, bootstrap, peer, forceNew);
+        home.execute(() -> searches.submit(token, new ConnectRequests.ConnectRequest(peer, to, forceNew, timeout.toNanos(), call)));
+        return call.await(to, timeout, () -> home.execute(() -> searches.cancel(token)));
+    }
+
+    /** Returns whether all established connections have closed and sent their last data. */
+    boolean isEmpty() {
+        return established.isEmpty() && draining.isEmpty();
+    }
+
+    /** Returns whether a closing connection still has data that is worth waiting for. */
+    boolean isAwaited() {
+        return established.values().stream()
+                .anyMatch(connection -> connection.gracefulClose().isAwaited());
+    }
+
+    /** Returns the total number of bytes that closing connections have sent. */
+    long takenBytes() {
+        return established.values().stream()
+                .mapToLong(connection -> connection.gracefulClose().takenBytes())
+                .sum();
+    }
+
+    Collection<HostedConnection> established() {
+        return established.values();
+    }
+
+    @Nullable
+    HostedConnection established(PeerId peer) {
+        for (HostedConnection connection : established.values()) {
+            if (connection.remote().equals(peer) && connection.isOpen()) {
+                return connection;
+            }
+        }
+        return null;
+    }
+
+    /** Returns an open direct connection to a peer, or null. */
+    @Nullable
+    HostedConnection direct(PeerId peer) {
+        for (HostedConnection connection : established.values()) {
+            if (!connection.relayed() && connection.remote().equals(peer) && connection.isOpen()) {
+                return connection;
+            }
+        }
+        return null;
+    }
+
+    /** Collects the counters of the components on the host's event loop, and blocks for the result. */
+    SortedMap<String, Long> counters() {
+        Pending<SortedMap<String, Long>> answer = new Pending<>(host.waitPoint());
+        home.execute(() -> {
+            SortedMap<String, Long> all = new TreeMap<>();
+            machine.counters().forEach((name, value) -> all.put("swarm." + name, value));
+            bootstrap.counters(all);
+            mdnsPeers.counters(all);
+            bookPersister.counters(all);
+            all.put("names.running", (long) requests.resolver().running());
+            answer.complete(all);
+        });
+        return answer.await(Duration.ofSeconds(5)).orElseGet(TreeMap::new);
+    }
+
+    /** Returns the resource usage of connections and streams, and the number of refusals. */
+    SortedMap<String, Long> resources() {
+        return connectionResources.usage();
+    }
+
+    /** Fails all pending requests after the world has closed the links. */
+    void closed() {
+        searches.closed(new PeerException(PeerException.Code.CLOSED, "the peer is closed"));
+        requests.closed();
+    }
+}

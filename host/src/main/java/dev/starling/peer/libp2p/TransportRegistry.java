@@ -1,0 +1,263 @@
+package dev.starling.peer.libp2p;
+
+import dev.starling.core.Endpoint;
+import dev.starling.core.IpAddress;
+import dev.starling.discovery.DnsaddrOutput;
+import dev.starling.discovery.MdnsEvent;
+import dev.starling.encoding.Multiaddr;
+import dev.starling.encoding.PeerId;
+import dev.starling.peer.link.Dialing;
+import dev.starling.peer.link.LinkAcceptor;
+import dev.starling.peer.link.LinkDriver;
+import dev.starling.peer.link.LinkLoop;
+import dev.starling.peer.link.Listening;
+import dev.starling.peer.link.LocalDiscovery;
+import dev.starling.peer.link.Resolving;
+import dev.starling.peer.link.TextLink;
+import dev.starling.peer.link.Transport;
+import dev.starling.peer.proxy.ProxyDialer;
+import dev.starling.peer.libp2p.cache.LruCache;
+import dev.starling.peerstore.PeerBook;
+import java.net.URI;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.SortedMap;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.CopyOnWriteArrayList;
+import java.util.function.BiConsumer;
+import java.util.function.Consumer;
+import java.util.function.Predicate;
+
+/**
+ * Routes each address to its transport. The transports that protocols provide take precedence over those of the world.
+ */
+final class TransportRegistry implements LinkDriver, ProxyDialer {
+    /** The choice of the local port for a dial. */
+    sealed interface SourcePort {
+        SourcePort LISTENING = new ListenPort();
+        SourcePort ANY = new Any();
+
+        /** A listening port. */
+        record ListenPort() implements SourcePort {}
+
+        /** Any port that is not listening. */
+        record Any() implements SourcePort {}
+
+        /** One specific port. */
+        record Port(int number) implements SourcePort {}
+    }
+
+    private static final int CONTACTED_MAX = 4096;
+
+    private final LinkDriver world;
+    private final List<Transport> others = new CopyOnWriteArrayList<>();
+
+    private final BiConsumer<String, RuntimeException> failed;
+    private final Map<Multiaddr, SourcePort> ports = new ConcurrentHashMap<>();
+
+    /** The public IP addresses to which a listening port may have sent packets. */
+    private final LruCache<IpAddress, Boolean> contacted = new LruCache<>(CONTACTED_MAX);
+
+    /** @param failed receives the exceptions that the protocols' transports throw */
+    TransportRegistry(LinkDriver world, BiConsumer<String, RuntimeException> failed) {
+        this.world = world;
+        this.failed = failed;
+    }
+
+    void add(List<Transport> transports) {
+        others.addAll(transports);
+    }
+
+    void remove(List<Transport> transports) {
+        others.removeAll(transports);
+    }
+
+    /**
+     * Returns the transport for an address. The fallback is the world, whose error message lists the supported
+     * addresses.
+     */
+    private Transport transportFor(Multiaddr address) {
+        return protocolTransport(address).orElse(world);
+    }
+
+    private Optional<Transport> protocolTransport(Multiaddr address) {
+        for (Transport transport : others) {
+            try {
+                if (transport.dials(address)) {
+                    return Optional.of(transport);
+                }
+            } catch (RuntimeException e) {
+                failed.accept(
+                        "a transport's address check for "
+                                + address.components().getFirst(),
+                        e);
+            }
+        }
+        return Optional.empty();
+    }
+
+    @Override
+    public LinkLoop home() {
+        return world.home();
+    }
+
+    @Override
+    public boolean dials(Multiaddr address) {
+        return transportFor(address).dials(address);
+    }
+
+    @Override
+    public void prepare(Multiaddr address) {
+        transportFor(address).prepare(address);
+    }
+
+    @Override
+    public Listening listen(Multiaddr address, LinkAcceptor acceptor) {
+        return transportFor(address).listen(address, acceptor);
+    }
+
+    @Override
+    public Dialing dial(Multiaddr address, LinkAcceptor connected, Dialing.Failure failure) {
+        Optional<Transport> other = protocolTransport(address);
+        if (other.isPresent()) {
+            // The failure callback must never run inside this call, whatever the transport does.
+            Dialing.Failure later = (code, reason) -> home().execute(() -> failure.failed(code, reason));
+            try {
+                return other.get().dial(address, connected, later);
+            } catch (RuntimeException e) {
+                failed.accept("a transport's dial", e);
+                later.failed(
+                        "transport-failed", "the transport for " + address + " threw an exception: " + e.getMessage());
+                return () -> {};
+            }
+        }
+        // The world's transports take an address without a peer id. Others, such as circuit relay, need the id.
+        Multiaddr location = address.withoutPeerId().orElse(address);
+        SourcePort from = ports.get(location);
+        if (from == null || from instanceof SourcePort.ListenPort) {
+            markContacted(location);
+        }
+        if (from == null) {
+            return world.dial(location, connected, failure);
+        }
+        return switch (from) {
+            case SourcePort.ListenPort() -> world.dialFromOwnPort(location, connected, failure);
+            case SourcePort.Any() -> world.dialFromAnyPort(location, connected, failure);
+            case SourcePort.Port(int number) -> world.dialFromPort(number, location, connected, failure);
+        };
+    }
+
+    private void markContacted(Multiaddr location) {
+        location.endpoint()
+                .map(Endpoint::ip)
+                .filter(ip -> !ip.isLoopback() && !ip.isPrivate())
+                .ifPresent(ip -> contacted.put(ip, true));
+    }
+
+    /**
+     * Marks the addresses in a restored peer store as contacted. NAT mappings survive a restart of the host for as long
+     * as those peers send traffic.
+     */
+    void markRestoredContacted(PeerBook restored) {
+        long nowNs = home().nowNs();
+        restored.peers().forEach(peer -> restored.addresses(peer, nowNs).forEach(this::markContacted));
+    }
+
+    /** Returns whether an address-restricted NAT might admit this IP address because it was contacted before. */
+    boolean hasContacted(IpAddress ip) {
+        return contacted.get(ip) != null;
+    }
+
+    private static List<Multiaddr> withoutPeerIds(List<Multiaddr> addresses) {
+        return addresses.stream()
+                .flatMap(address -> address.withoutPeerId().stream())
+                .toList();
+    }
+
+    /** Selects the local port for later dials to these addresses. */
+    void dialFrom(SourcePort port, List<Multiaddr> to) {
+        withoutPeerIds(to).forEach(location -> ports.put(location, port));
+    }
+
+    /** Removes the port selection for these addresses. */
+    void forgetPorts(List<Multiaddr> to) {
+        withoutPeerIds(to).forEach(ports::remove);
+    }
+
+    /**
+     * Returns whether a hole punch with this remote address is in progress. An inbound link from it then counts as this
+     * host's own dial.
+     */
+    boolean isHolePunching(Multiaddr remote) {
+        return !ports.isEmpty()
+                && remote.endpoint()
+                        .map(Endpoint::ip)
+                        .filter(ip -> ports.entrySet().stream()
+                                .anyMatch(one -> one.getValue() instanceof SourcePort.ListenPort
+                                        && one.getKey()
+                                                .endpoint()
+                                                .map(Endpoint::ip)
+                                                .equals(Optional.of(ip))))
+                        .isPresent();
+    }
+
+    @Override
+    public Dialing dialFromOwnPort(Multiaddr address, LinkAcceptor connected, Dialing.Failure failure) {
+        markContacted(address);
+        return world.dialFromOwnPort(address.withoutPeerId().orElse(address), connected, failure);
+    }
+
+    @Override
+    public Dialing dialFromPort(int port, Multiaddr address, LinkAcceptor connected, Dialing.Failure failure) {
+        return world.dialFromPort(port, address.withoutPeerId().orElse(address), connected, failure);
+    }
+
+    @Override
+    public Dialing meet(Multiaddr address, LinkAcceptor connected, Dialing.Failure failure) {
+        markContacted(address);
+        return world.meet(address.withoutPeerId().orElse(address), connected, failure);
+    }
+
+    /** Always uses the world, because only its transports have ports. */
+    @Override
+    public Dialing dialFromAnyPort(Multiaddr address, LinkAcceptor connected, Dialing.Failure failure) {
+        return world.dialFromAnyPort(address, connected, failure);
+    }
+
+    @Override
+    public Dialing dialUnnamed(Multiaddr address, LinkAcceptor connected, Dialing.Failure failure) {
+        return world.dialUnnamed(address, connected, failure);
+    }
+
+    @Override
+    public Optional<Dialing> dialThroughProxy(
+            String host, int port, Predicate<IpAddress> allowed, LinkAcceptor connected, Dialing.Failure failure) {
+        return ProxyDialer.of(world).dialThroughProxy(host, port, allowed, connected, failure);
+    }
+
+    @Override
+    public TextLink converse(URI server, TextLink.Handler handler) {
+        return world.converse(server, handler);
+    }
+
+    @Override
+    public Resolving resolve(Multiaddr address, Consumer<? super DnsaddrOutput.Done> answer) {
+        return world.resolve(address, answer);
+    }
+
+    @Override
+    public LocalDiscovery discover(PeerId self, Consumer<? super MdnsEvent> events) {
+        return world.discover(self, events);
+    }
+
+    @Override
+    public SortedMap<String, Long> counters() {
+        return world.counters();
+    }
+
+    @Override
+    public void close() {
+        world.close();
+    }
+}

@@ -1,0 +1,33 @@
+package dev.starling.peer.libp2p.cache;
+
+import dev.starling.identify.PeerRecord;
+import dev.starling.identity.SignedEnvelope;
+
+/**
+ * A cache of the last few hundred verified peer records. A peer that reconnects or pushes unchanged addresses sends the
+ * same bytes, and verifying them is a tenth of the cost of a connection. This class is thread-safe.
+ */
+public final class PeerRecordCache {
+    private static final int RECORDS_MAX = 256;
+    /** Records with a longer payload are verified each time. */
+    private static final int PAYLOAD_BYTES_MAX = 2048;
+
+    private final LruCache<SignedEnvelope, PeerRecord> opened = new LruCache<>(RECORDS_MAX);
+
+    /**
+     * Verifies an envelope and returns its record, like {@link PeerRecord#open}.
+     *
+     * @throws IllegalArgumentException if the record is malformed or its signature is invalid
+     */
+    public PeerRecord open(SignedEnvelope envelope) {
+        PeerRecord known = opened.get(envelope);
+        if (known != null) {
+            return known;
+        }
+        PeerRecord record = PeerRecord.open(envelope);
+        if (envelope.payload().length() <= PAYLOAD_BYTES_MAX) {
+            opened.put(envelope, record);
+        }
+        return record;
+    }
+}

@@ -1,0 +1,101 @@
+package dev.starling.peer.libp2p.identify;
+
+import dev.starling.encoding.Multiaddr;
+import dev.starling.identify.IdentifyMessage;
+import dev.starling.identify.PeerRecord;
+import dev.starling.identity.Identity;
+import dev.starling.identity.PublicKey;
+import dev.starling.identity.SignedEnvelope;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.atomic.AtomicInteger;
+
+/**
+ * This host's identify information. Each remote peer receives only the addresses that it can use. It is written on the
+ * host's event loop and read from any thread.
+ */
+public final class LocalIdentifyInfo {
+    static final String PROTOCOL_VERSION = "ipfs/0.1.0";
+
+    /** The addresses and the signed record for one network scope. */
+    private record Advertisement(List<Multiaddr> addresses, SignedEnvelope record) {}
+
+    /** One version of the addresses. The subset for each network scope is signed on first use. */
+    private final class AddressVersion {
+        final List<Multiaddr> all;
+        final long sequence;
+        final Map<NetworkScope, Advertisement> advertisements = new ConcurrentHashMap<>(4);
+
+        AddressVersion(List<Multiaddr> all, long sequence) {
+            this.all = List.copyOf(all);
+            this.sequence = sequence;
+        }
+
+        Advertisement to(NetworkScope audience) {
+            return advertisements.computeIfAbsent(audience, scope -> {
+                List<Multiaddr> useful = all.stream().filter(scope::canUse).toList();
+                return new Advertisement(useful, PeerRecord.seal(identity, sequence, useful));
+            });
+        }
+    }
+
+    private final Identity identity;
+    private final String agent;
+    private volatile AddressVersion addresses = new AddressVersion(List.of(), 0);
+    private volatile List<String> protocols = List.of();
+    private final AtomicInteger version = new AtomicInteger();
+
+    public LocalIdentifyInfo(Identity identity, String agent) {
+        this.identity = identity;
+        this.agent = agent;
+    }
+
+    /** Returns a number that increases with each change. Read it before building a message. */
+    public int version() {
+        return version.get();
+    }
+
+    public String agent() {
+        return agent;
+    }
+
+    public List<String> protocols() {
+        return protocols;
+    }
+
+    /** Returns all addresses, regardless of scope. */
+    public List<Multiaddr> addresses() {
+        return addresses.all;
+    }
+
+    /** Returns the addresses to advertise to a peer with this remote address. */
+    public List<Multiaddr> addressesFor(Multiaddr observed) {
+        return addresses.to(NetworkScope.at(observed)).addresses();
+    }
+
+    /** Sets new addresses. Their record gets a higher sequence number than all earlier ones (RFC 0003). */
+    public void addresses(List<Multiaddr> now, long epochMs) {
+        addresses = new AddressVersion(now, Math.max(addresses.sequence + 1, epochMs));
+        version.incrementAndGet();
+    }
+
+    public void protocols(List<String> now) {
+        protocols = List.copyOf(now);
+        version.incrementAndGet();
+    }
+
+    /** Returns the identify message for a connection with this remote address. */
+    public IdentifyMessage message(Multiaddr observed) {
+        Advertisement advertisement = addresses.to(NetworkScope.at(observed));
+        return new IdentifyMessage(
+                Optional.of(PublicKey.ed25519(identity.publicKey())),
+                advertisement.addresses(),
+                protocols,
+                Optional.of(observed),
+                Optional.of(PROTOCOL_VERSION),
+                Optional.of(agent),
+                Optional.of(advertisement.record()));
+    }
+}

@@ -1,0 +1,123 @@
+package dev.starling.peer.libp2p.resources;
+
+import dev.starling.core.Sparse;
+import dev.starling.encoding.PeerId;
+import dev.starling.mux.YamuxMachine;
+import dev.starling.resources.ConnectionScope;
+import dev.starling.resources.Refusal;
+import dev.starling.resources.Reservation;
+import dev.starling.resources.Reserved;
+import dev.starling.resources.Resources.Priority;
+import dev.starling.resources.StreamScope;
+import java.util.Map;
+import java.util.Optional;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Holds the resource reservations of one connection's streams. Outbound streams count from the open request. Inbound
+ * streams count once their protocol is known, and only the multiplexer's limit applies before that. It also reserves
+ * memory when a window grows beyond its initial size. Runs on the connection's event loop.
+ */
+public final class StreamResources implements YamuxMachine.Growth {
+    private Map<Long, StreamScope> scopes = Map.of();
+    private @Nullable ConnectionScope connection;
+    /** The memory reservations for the growth of each stream's window. */
+    private Map<Long, Reservation> grown = Map.of();
+
+    public void begin(ConnectionScope scope) {
+        connection = scope;
+    }
+
+    /**
+     * Attributes the connection to its authenticated peer.
+     *
+     * @return the refusal if that peer's limit is reached
+     */
+    public Optional<Refusal> attributeToPeer(PeerId peer) {
+        ConnectionScope scope = connection;
+        return scope == null ? Optional.empty() : scope.attribute(peer);
+    }
+
+    private ConnectionScope connection() {
+        ConnectionScope scope = connection;
+        if (scope == null) {
+            throw new IllegalStateException("the connection has no resource scope yet");
+        }
+        return scope;
+    }
+
+    /** Reserves an outbound stream. */
+    public Reserved<StreamScope> reserveOutbound() {
+        return connection().openStream(false);
+    }
+
+    /** Reserves an inbound stream and attributes it to its protocol. */
+    public Optional<Refusal> accept(long stream, String protocol) {
+        return switch (connection().openStream(true)) {
+            case Reserved.Refused<StreamScope>(Refusal refusal) -> Optional.of(refusal);
+            case Reserved.Granted<StreamScope>(StreamScope scope) -> attributeToProtocol(stream, protocol, scope);
+        };
+    }
+
+    /** Attributes a stream to its negotiated protocol. */
+    public Optional<Refusal> attributeToProtocol(long stream, String protocol, StreamScope scope) {
+        Optional<Refusal> refusal = scope.attribute(protocol);
+        if (refusal.isPresent()) {
+            scope.release();
+        } else {
+            scopes = Sparse.with(scopes, stream, scope);
+        }
+        return refusal;
+    }
+
+    public StreamMemory memory(long stream) {
+        StreamScope scope = scopes.get(stream);
+        if (scope == null) {
+            throw new IllegalStateException("stream " + stream + " has no resource scope");
+        }
+        return new StreamMemory(scope);
+    }
+
+    public void release(long stream) {
+        StreamScope scope = scopes.get(stream);
+        if (scope != null) {
+            scopes = Sparse.without(scopes, stream);
+            scope.release();
+        }
+    }
+
+    /** Lets a window grow only while memory is plentiful, because initial windows have priority. */
+    @Override
+    public boolean take(long stream, int bytes) {
+        StreamScope scope = scopes.get(stream);
+        if (scope == null) {
+            // The window of a stream does not grow until its protocol is known.
+            return false;
+        }
+        Reservation present = grown.get(stream);
+        if (present != null) {
+            return present.resize(present.bytes() + bytes, Priority.MEDIUM).isEmpty();
+        }
+        Optional<Reservation> first =
+                scope.reserveMemory(bytes, Priority.MEDIUM).granted();
+        first.ifPresent(reservation -> grown = Sparse.with(grown, stream, reservation));
+        return first.isPresent();
+    }
+
+    /** Releases a window's growth after the multiplexer has released the stream. */
+    @Override
+    public void giveBack(long stream) {
+        Reservation present = grown.get(stream);
+        if (present != null) {
+            grown = Sparse.without(grown, stream);
+            present.release();
+        }
+    }
+
+    public void releaseAll() {
+        grown.values().forEach(Reservation::release);
+        grown = Map.of();
+        scopes.values().forEach(StreamScope::release);
+        scopes = Map.of();
+    }
+}
