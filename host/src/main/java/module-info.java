@@ -24,7 +24,7 @@ module dev.starling.host {
             dev.starling.documents,
             dev.starling.net;
     exports dev.starling.peer.link;
-    exports dev.starling.peer.local to
+    exports dev.starling.peer.mdns to
             dev.starling.net,
             dev.starling.simulator;
     exports dev.starling.peer.protocol;

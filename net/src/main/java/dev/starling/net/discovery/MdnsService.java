@@ -8,7 +8,7 @@ import dev.starling.net.udp.LocalNetworks;
 import dev.starling.net.udp.UdpDatagramDriver;
 import dev.starling.net.udp.WorldClock;
 import dev.starling.peer.link.LocalDiscovery;
-import dev.starling.peer.local.MdnsDiscovery;
+import dev.starling.peer.mdns.MdnsDiscovery;
 import java.util.List;
 import java.util.SortedMap;
 import java.util.function.Consumer;

@@ -17,7 +17,7 @@ import dev.starling.peer.link.Listening;
 import dev.starling.peer.link.LocalDiscovery;
 import dev.starling.peer.link.Resolving;
 import dev.starling.peer.link.TextLink;
-import dev.starling.peer.local.MdnsDiscovery;
+import dev.starling.peer.mdns.MdnsDiscovery;
 import dev.starling.sim.tcp.TcpStack;
 import dev.starling.sim.time.SimEvent;
 import dev.starling.sim.time.VirtualTime;

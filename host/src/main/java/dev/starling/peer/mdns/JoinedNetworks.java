@@ -1,4 +1,4 @@
-package dev.starling.peer.local;
+package dev.starling.peer.mdns;
 
 import dev.starling.core.Endpoint;
 import dev.starling.core.IpAddress;
