@@ -1,7 +1,7 @@
 package dev.starling.sim;
 
-import dev.starling.sim.chance.Distributions;
-import dev.starling.sim.chance.RandomStreams;
+import dev.starling.sim.random.Distributions;
+import dev.starling.sim.random.RandomStreams;
 import java.util.SplittableRandom;
 import org.jspecify.annotations.Nullable;
 

@@ -1,6 +1,6 @@
 package dev.starling.sim;
 
-import dev.starling.sim.chance.Distributions;
+import dev.starling.sim.random.Distributions;
 import java.time.Duration;
 import java.util.random.RandomGenerator;
 

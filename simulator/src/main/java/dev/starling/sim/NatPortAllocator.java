@@ -1,7 +1,7 @@
 package dev.starling.sim;
 
 import dev.starling.core.IpAddress;
-import dev.starling.sim.chance.Distributions;
+import dev.starling.sim.random.Distributions;
 import java.util.LinkedHashMap;
 import java.util.Map;
 import java.util.SplittableRandom;

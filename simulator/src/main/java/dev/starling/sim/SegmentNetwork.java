@@ -1,7 +1,7 @@
 package dev.starling.sim;
 
 import dev.starling.core.Endpoint;
-import dev.starling.sim.chance.RandomStreams;
+import dev.starling.sim.random.RandomStreams;
 import dev.starling.sim.tcp.TcpSegment;
 import dev.starling.sim.tcp.TcpConnection;
 import dev.starling.sim.tcp.TcpParameters;

@@ -5,7 +5,7 @@ import dev.starling.core.DatagramOutput;
 import dev.starling.core.Endpoint;
 import dev.starling.core.IpAddress;
 import dev.starling.core.Machine;
-import dev.starling.sim.chance.RandomStreams;
+import dev.starling.sim.random.RandomStreams;
 import dev.starling.sim.link.SimTextServers;
 import dev.starling.sim.time.SimEvent;
 import dev.starling.sim.time.VirtualTime;

@@ -1,7 +1,7 @@
 package dev.starling.sim;
 
 import dev.starling.core.IpAddress;
-import dev.starling.sim.chance.RandomStreams;
+import dev.starling.sim.random.RandomStreams;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.SplittableRandom;

@@ -1,4 +1,4 @@
-package dev.starling.sim.chance;
+package dev.starling.sim.random;
 
 import java.util.SplittableRandom;
 
