@@ -17,10 +17,10 @@ import dev.starling.encoding.LengthPrefixed;
 import dev.starling.encoding.Multiaddr;
 import dev.starling.encoding.PeerId;
 import dev.starling.identity.Identity;
-import dev.starling.path.PathCommand;
-import dev.starling.path.PathConfig;
-import dev.starling.path.PathMachine;
-import dev.starling.path.ObservedAddressReply;
+import dev.starling.nat.holepunch.PathCommand;
+import dev.starling.nat.holepunch.PathConfig;
+import dev.starling.nat.holepunch.PathMachine;
+import dev.starling.nat.holepunch.ObservedAddressReply;
 import java.util.List;
 import java.util.Random;
 

@@ -1,4 +1,4 @@
-package dev.starling.path;
+package dev.starling.nat.holepunch;
 
 /**
  * The configuration of a traversal attempt. Times are in nanoseconds.

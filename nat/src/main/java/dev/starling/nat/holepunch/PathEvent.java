@@ -1,4 +1,4 @@
-package dev.starling.path;
+package dev.starling.nat.holepunch;
 
 import dev.starling.core.Bytes;
 import dev.starling.core.Endpoint;
