@@ -16,7 +16,7 @@ module dev.starling.libp2p {
     exports dev.starling.gossipsub;
     exports dev.starling.identify;
     exports dev.starling.kad;
-    exports dev.starling.kad.search to
+    exports dev.starling.kad.lookup to
             dev.starling.lab;
     exports dev.starling.kad.value;
     exports dev.starling.kad.wire;

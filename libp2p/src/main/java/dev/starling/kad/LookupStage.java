@@ -1,7 +1,7 @@
 package dev.starling.kad;
 
 import dev.starling.core.Bytes;
-import dev.starling.kad.search.Lookup;
+import dev.starling.kad.lookup.Lookup;
 import dev.starling.kad.wire.KadKey;
 import dev.starling.kad.wire.KadMessage;
 import dev.starling.kad.wire.KadPeer;

@@ -5,7 +5,7 @@ import dev.starling.core.Machine;
 import dev.starling.core.OverlayInput;
 import dev.starling.core.OverlayOutput;
 import dev.starling.kad.KadConfig;
-import dev.starling.kad.search.Lookup;
+import dev.starling.kad.lookup.Lookup;
 import dev.starling.kad.wire.KadKey;
 import java.util.List;
 import org.jspecify.annotations.Nullable;

@@ -1,7 +1,7 @@
 package dev.starling.testbed.lab;
 
 import dev.starling.kad.KadConfig;
-import dev.starling.kad.search.Lookup;
+import dev.starling.kad.lookup.Lookup;
 import dev.starling.kad.wire.KadKey;
 import dev.starling.lab.kad.KeySpace;
 import dev.starling.lab.kad.LookupNode;

@@ -1,4 +1,4 @@
-package dev.starling.kad.search;
+package dev.starling.kad.lookup;
 
 import static org.assertj.core.api.Assertions.assertThat;
 

@@ -3,6 +3,6 @@
  * million simulated ones.
  */
 @NullMarked
-package dev.starling.kad.search;
+package dev.starling.kad.lookup;
 
 import org.jspecify.annotations.NullMarked;

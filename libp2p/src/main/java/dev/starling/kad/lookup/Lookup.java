@@ -1,4 +1,4 @@
-package dev.starling.kad.search;
+package dev.starling.kad.lookup;
 
 import dev.starling.kad.wire.KadKey;
 import java.util.ArrayList;
