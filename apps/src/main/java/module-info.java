@@ -25,7 +25,7 @@ module dev.starling.apps {
             info.picocli;
     opens dev.starling.cli.compute to
             info.picocli;
-    opens dev.starling.cli.find to
+    opens dev.starling.cli.dht to
             info.picocli;
     opens dev.starling.cli.frame to
             info.picocli;

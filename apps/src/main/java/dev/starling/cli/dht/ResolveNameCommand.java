@@ -1,4 +1,4 @@
-package dev.starling.cli.find;
+package dev.starling.cli.dht;
 
 import dev.starling.cli.frame.CliCommand;
 import dev.starling.cli.frame.Console;

@@ -1,4 +1,4 @@
-package dev.starling.cli.find;
+package dev.starling.cli.dht;
 
 import dev.starling.cli.frame.Console;
 import dev.starling.cli.frame.JsonLine;

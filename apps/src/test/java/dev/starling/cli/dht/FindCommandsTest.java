@@ -1,4 +1,4 @@
-package dev.starling.cli.find;
+package dev.starling.cli.dht;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
