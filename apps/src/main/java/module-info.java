@@ -41,7 +41,7 @@ module dev.starling.apps {
             info.picocli;
     opens dev.starling.cli.seed to
             info.picocli;
-    opens dev.starling.cli.send to
+    opens dev.starling.cli.transfer to
             info.picocli;
     opens dev.starling.cli.session to
             info.picocli;

@@ -3,7 +3,7 @@ package dev.starling.cli.sharing;
 import dev.starling.cli.frame.CliCommand;
 import dev.starling.cli.frame.CommandFailed;
 import dev.starling.cli.frame.Shell;
-import dev.starling.cli.send.Destination;
+import dev.starling.cli.transfer.Destination;
 import dev.starling.core.Endpoint;
 import dev.starling.encoding.Multiaddr;
 import java.nio.file.Path;

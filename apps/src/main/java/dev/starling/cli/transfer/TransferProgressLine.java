@@ -1,4 +1,4 @@
-package dev.starling.cli.send;
+package dev.starling.cli.transfer;
 
 import dev.starling.cli.frame.ByteSize;
 import dev.starling.cli.frame.Console;

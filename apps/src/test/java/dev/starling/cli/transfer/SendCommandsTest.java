@@ -1,4 +1,4 @@
-package dev.starling.cli.send;
+package dev.starling.cli.transfer;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
