@@ -10,6 +10,8 @@
  *        ▼
  *  blocks to write, pieces to verify, blocks to upload
  * </pre>
+ *
+ * <p><b>Low-level API.</b> It stays compatible, but applications rarely need it.
  */
 @NullMarked
 package dev.starling.bittorrent;

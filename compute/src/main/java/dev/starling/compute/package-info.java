@@ -7,6 +7,8 @@
  *                                                                      ▲ input                  │
  *                                                                      └── output or failure ◄──┘
  * </pre>
+ *
+ * <p><b>Low-level API.</b> It stays compatible, but applications rarely need it.
  */
 @NullMarked
 package dev.starling.compute;

@@ -8,6 +8,8 @@
  * a socket, reads a clock or generates randomness.
  *
  * <p>A driver calls a machine on its event loop, one input at a time, so a machine needs no locks and must never block.
+ *
+ * <p><b>Extension API.</b> It is for authors of protocols, transports and tools.
  */
 @NullMarked
 package dev.starling.core;

@@ -16,6 +16,8 @@
  * PeerId remote = server.peerId().orElseThrow();
  * System.out.println(remote + " listens on port " + endpoint.port());
  * }</pre>
+ *
+ * <p><b>Application API.</b>
  */
 @NullMarked
 package dev.starling.encoding;

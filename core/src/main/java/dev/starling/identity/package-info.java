@@ -19,6 +19,8 @@
  * Peer server = world.peer(identity, options -> options.listen("/ip4/0.0.0.0/tcp/4001"));
  * System.out.println(server.peerId());
  * }</pre>
+ *
+ * <p><b>Application API.</b>
  */
 @NullMarked
 package dev.starling.identity;

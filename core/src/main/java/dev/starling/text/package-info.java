@@ -2,6 +2,8 @@
  * Parses human-written durations, sizes, fractions and text files. There is one parser for each, so all commands,
  * scenario files and web pages accept the same forms. Every error message names the invalid value and shows a valid
  * form.
+ *
+ * <p><b>Low-level API.</b> It stays compatible, but applications rarely need it.
  */
 @NullMarked
 package dev.starling.text;

@@ -15,6 +15,8 @@
  * ben.apply(ann.difference(ben.stateVector()));
  * System.out.println(ben.text("plan"));
  * }</pre>
+ *
+ * <p><b>Application API.</b>
  */
 @NullMarked
 package dev.starling.document;

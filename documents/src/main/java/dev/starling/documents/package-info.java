@@ -13,6 +13,8 @@
  *     boolean replicated = plan.share(Duration.ofSeconds(10));
  * }
  * }</pre>
+ *
+ * <p><b>Application API.</b>
  */
 @NullMarked
 package dev.starling.documents;

@@ -8,6 +8,8 @@
  * <p>In this package, a <i>visitor</i> is a connected browser, a <i>door</i> is the URL of a peer's web server, a
  * <i>word</i> is a presence message between peers, and a <i>glimpse</i> is an ephemeral update such as a cursor
  * position. See docs/protocol/rooms.md.
+ *
+ * <p><b>Low-level API.</b> It stays compatible, but applications rarely need it.
  */
 @NullMarked
 package dev.starling.rooms;

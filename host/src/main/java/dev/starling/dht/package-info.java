@@ -16,6 +16,8 @@
  *     System.out.println(provider.id() + " at " + provider.addresses());
  * }
  * }</pre>
+ *
+ * <p><b>Application API.</b>
  */
 @NullMarked
 package dev.starling.dht;

@@ -34,6 +34,8 @@
  *     System.out.println(Bytes.wrap(stream.readAll(1024)).text());
  * }
  * }</pre>
+ *
+ * <p><b>Application API.</b>
  */
 @NullMarked
 package dev.starling.peer;

@@ -21,6 +21,8 @@
  * System.out.println("connected: " + dev.starling.reach.Paths.of(client, connection).code());
  * Reach.nat(client).ifPresent(System.out::println);
  * }</pre>
+ *
+ * <p><b>Application API.</b>
  */
 @NullMarked
 package dev.starling.reach;

@@ -17,6 +17,8 @@
  *
  * <p>Internally, the gossipsub machine runs on the host's event loop. Each neighbour has one outbound and one inbound
  * stream, which run on the connection's event loop.
+ *
+ * <p><b>Application API.</b>
  */
 @NullMarked
 package dev.starling.topics;

@@ -14,6 +14,8 @@
  *
  * <p>Two parts of mDNS are not implemented. Probing for name conflicts (RFC 6762 §8.1) is unnecessary, because names
  * consist of 36 random characters. Unicast responses (§5.4, §6.7) would allow reflection attacks.
+ *
+ * <p><b>Low-level API.</b> It stays compatible, but applications rarely need it.
  */
 @NullMarked
 package dev.starling.discovery;

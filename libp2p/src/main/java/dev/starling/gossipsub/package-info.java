@@ -12,6 +12,8 @@
  *
  * <p>{@link dev.starling.gossipsub.GossipMachine} contains all protocol logic. Its driver provides streams, connections
  * and threads. The partial messages extension is still a draft and is not implemented.
+ *
+ * <p><b>Low-level API.</b> It stays compatible, but applications rarely need it.
  */
 @NullMarked
 package dev.starling.gossipsub;

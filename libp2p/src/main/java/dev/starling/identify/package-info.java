@@ -9,6 +9,8 @@
  *
  * <p>A message may arrive in up to ten length-prefixed parts, which are merged. The public key must be the one that
  * authenticated the connection, and a peer record is accepted only if that key has signed it.
+ *
+ * <p><b>Low-level API.</b> It stays compatible, but applications rarely need it.
  */
 @NullMarked
 package dev.starling.identify;

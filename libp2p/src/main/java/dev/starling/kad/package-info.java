@@ -15,6 +15,8 @@
  * <p>A {@link dev.starling.kad.KadMachine} is one DHT node. It handles whole messages and leaves streams to its driver,
  * so that simulations with many nodes run the same code. The deprecated PING message and optimistic provide (publishing
  * to peers that are only estimated to be close) are not implemented.
+ *
+ * <p><b>Low-level API.</b> It stays compatible, but applications rarely need it.
  */
 @NullMarked
 package dev.starling.kad;

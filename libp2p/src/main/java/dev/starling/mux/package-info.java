@@ -20,6 +20,8 @@
  *
  * <p>{@link dev.starling.mux.YamuxMachine} implements yamux (libp2p specs, yamux; see docs/protocol/yamux.md). Its
  * interface, {@link dev.starling.mux.MuxInput} and {@link dev.starling.mux.MuxOutput}, also suits other multiplexers.
+ *
+ * <p><b>Low-level API.</b> It stays compatible, but applications rarely need it.
  */
 @NullMarked
 package dev.starling.mux;

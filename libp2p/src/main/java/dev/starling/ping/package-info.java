@@ -2,6 +2,8 @@
  * The ping protocol (libp2p specs, ping/ping.md, {@code /ipfs/ping/1.0.0}). The responder echoes blocks of 32 random
  * bytes until the initiator half-closes the stream. This package contains the responder; the initiator is
  * {@code Connection.ping}.
+ *
+ * <p><b>Low-level API.</b> It stays compatible, but applications rarely need it.
  */
 @NullMarked
 package dev.starling.ping;

@@ -10,6 +10,8 @@
  *
  * <p>{@link dev.starling.relay.RelayTalk} runs on each of these streams, and {@link dev.starling.relay.RelayBook}
  * enforces the relay's limits. Opening the streams is the job of the host.
+ *
+ * <p><b>Low-level API.</b> It stays compatible, but applications rarely need it.
  */
 @NullMarked
 package dev.starling.relay;

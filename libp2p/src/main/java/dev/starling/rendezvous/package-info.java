@@ -9,6 +9,8 @@
  *
  * <p>{@link dev.starling.rendezvous.RendezvousBook} stores the registrations of a point, and
  * {@link dev.starling.rendezvous.RendezvousTalk} runs on each stream. Opening the streams is the job of the host.
+ *
+ * <p><b>Low-level API.</b> It stays compatible, but applications rarely need it.
  */
 @NullMarked
 package dev.starling.rendezvous;

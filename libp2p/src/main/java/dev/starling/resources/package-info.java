@@ -11,6 +11,8 @@
  *
  * <p>Unlike the rest of this module, this package is thread-safe, because connections run on several event loops. It
  * contains no state machine, and no machine depends on the order in which threads reserve resources.
+ *
+ * <p><b>Low-level API.</b> It stays compatible, but applications rarely need it.
  */
 @NullMarked
 package dev.starling.resources;

@@ -47,6 +47,8 @@
  *   TlsHandshake                       the shared steps: transcript, certificates, Finished
  *   TlsRecordReader, TlsRecordWriter   the record layer
  * </pre>
+ *
+ * <p><b>Low-level API.</b> It stays compatible, but applications rarely need it.
  */
 @NullMarked
 package dev.starling.secure;

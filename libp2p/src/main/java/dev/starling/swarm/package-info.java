@@ -33,6 +33,8 @@
  *
  * <p>Every {@code Connect} request ends in one {@code Reached} or {@code Unreachable}, unless it is cancelled.
  * docs/protocol/swarm.md describes address ranking, limits and the eviction order.
+ *
+ * <p><b>Low-level API.</b> It stays compatible, but applications rarely need it.
  */
 @NullMarked
 package dev.starling.swarm;

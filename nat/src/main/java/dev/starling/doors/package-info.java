@@ -22,6 +22,8 @@
  *
  * <p>IPv6 pinholes, PCP's PEER opcode, its FILTER and THIRD_PARTY options, and multicast announcements are not
  * implemented (docs/protocol/doors.md).
+ *
+ * <p><b>Low-level API.</b> It stays compatible, but applications rarely need it.
  */
 @NullMarked
 package dev.starling.doors;

@@ -11,6 +11,8 @@
  *
  * <p>STUN over TCP and TLS, authentication of Binding requests, ALTERNATE-SERVER and responses with PADDING are not
  * implemented. Attributes are generic, so that TURN and ICE can use this codec.
+ *
+ * <p><b>Low-level API.</b> It stays compatible, but applications rarely need it.
  */
 @NullMarked
 package dev.starling.stun;

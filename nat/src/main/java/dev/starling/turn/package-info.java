@@ -9,6 +9,8 @@
  * <p>The server also responds to STUN Binding requests on its listening sockets, like
  * {@link dev.starling.stun.StunServerMachine}. TURN over TCP, TLS and DTLS, ALTERNATE-SERVER and dual-family
  * allocations are not implemented.
+ *
+ * <p><b>Low-level API.</b> It stays compatible, but applications rarely need it.
  */
 @NullMarked
 package dev.starling.turn;

@@ -18,6 +18,8 @@
  * a store has one more thread for writing. A world has up to eight event loops for byte streams. Each handler runs on a
  * virtual thread. All queues between these threads are bounded, and {@code Peer.status().counters()} counts the drops
  * under names that start with {@code net.}.
+ *
+ * <p><b>Application API.</b>
  */
 @NullMarked
 package dev.starling.net;

@@ -15,6 +15,8 @@
  *
  * <p>The sources are "The Gnutella Protocol Specification v0.4" (Clip2), the draft "Gnutella 0.6" (Klingberg, Manfredi)
  * and the behaviour of gtk-gnutella. {@code docs/protocol/gnutella.md} lists the formats and the deviations.
+ *
+ * <p><b>Low-level API.</b> It stays compatible, but applications rarely need it.
  */
 @NullMarked
 package dev.starling.gnutella;

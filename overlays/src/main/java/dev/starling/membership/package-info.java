@@ -12,6 +12,8 @@
  *   hyparview   an active and a passive view         partial, symmetric   a broken link is replaced at once
  *   swim        a list of all members                full                 round-robin probes, results spread by gossip
  * </pre>
+ *
+ * <p><b>Low-level API.</b> It stays compatible, but applications rarely need it.
  */
 @NullMarked
 package dev.starling.membership;

@@ -14,6 +14,8 @@
  *
  * <p>The server handles requests sequentially at a fixed rate and refuses them when its queue is full. It is a single
  * point of failure. The message formats are those of OpenNap ({@code docs/protocol/napster.md}).
+ *
+ * <p><b>Low-level API.</b> It stays compatible, but applications rarely need it.
  */
 @NullMarked
 package dev.starling.napster;

@@ -9,6 +9,8 @@
  * <p>EigenTrust (Kamvar, Schlosser, Garcia-Molina 2003) is implemented in its basic distributed form, in which each
  * peer computes its own value. Score managers, which prevent a peer from lying about that value, are not implemented.
  * Colluding peers lie in their ratings instead.
+ *
+ * <p><b>Low-level API.</b> It stays compatible, but applications rarely need it.
  */
 @NullMarked
 package dev.starling.reputation;

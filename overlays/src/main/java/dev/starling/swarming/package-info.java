@@ -11,6 +11,8 @@
  *
  * <p>A peer requests either the piece that is rarest among its neighbours, with ties broken at random, or a random
  * piece. A seeder unchokes the interested peers round-robin. A free rider unchokes no peer.
+ *
+ * <p><b>Low-level API.</b> It stays compatible, but applications rarely need it.
  */
 @NullMarked
 package dev.starling.swarming;

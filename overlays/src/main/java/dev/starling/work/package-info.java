@@ -13,6 +13,8 @@
  * another worker agrees with it. After ten confirmed results a worker is trusted and computes alone, except that one
  * unit in ten is secretly replicated as a spot check. If two results differ, the submitter computes the unit itself.
  * All units that depend only on the worker that was wrong are then recomputed.
+ *
+ * <p><b>Low-level API.</b> It stays compatible, but applications rarely need it.
  */
 @NullMarked
 package dev.starling.work;

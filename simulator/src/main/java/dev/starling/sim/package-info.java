@@ -39,6 +39,8 @@
  * <p><b>Not modelled</b> are ICMP and resets from NATs (they drop silently), IPv6 addresses, IP fragmentation (an
  * oversized datagram is lost), routers between sites (all congestion is at the ends of a path) and CPU time. A
  * WebSocket consists of its opening handshake followed by the unframed stream.
+ *
+ * <p><b>Application API.</b>
  */
 @NullMarked
 package dev.starling.sim;

@@ -26,6 +26,8 @@
  *
  * <p>Restoring from a snapshot and snapshots among mutually untrusted processes are not implemented.
  * docs/protocol/snapshot.md specifies the wire format.
+ *
+ * <p><b>Low-level API.</b> It stays compatible, but applications rarely need it.
  */
 @NullMarked
 package dev.starling.snapshot;

@@ -48,6 +48,8 @@
  *        ├─► srp.sending   rate limits, priorities and congestion control
  *        └─► nat           NAT behaviour, independent of the protocol
  * </pre>
+ *
+ * <p><b>Low-level API.</b> It stays compatible, but applications rarely need it.
  */
 @NullMarked
 package dev.starling.srp;

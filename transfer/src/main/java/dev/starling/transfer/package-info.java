@@ -13,6 +13,8 @@
  *     sending.await();
  * }
  * }</pre>
+ *
+ * <p><b>Application API.</b>
  */
 @NullMarked
 package dev.starling.transfer;

@@ -5,6 +5,8 @@
  * <p>Each side runs a {@link dev.starling.wormhole.WormholeMachine}. The two meet at a mailbox server under the code's
  * number, the nameplate, and derive {@link dev.starling.wormhole.WormholeKeys} from the whole code by SPAKE2. File data
  * then uses the transit protocol in {@code dev.starling.wormhole.transit}. See docs/protocol/wormhole.md.
+ *
+ * <p><b>Low-level API.</b> It stays compatible, but applications rarely need it.
  */
 @NullMarked
 package dev.starling.wormhole;

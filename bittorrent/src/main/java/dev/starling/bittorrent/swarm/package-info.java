@@ -11,6 +11,8 @@
  *
  * <p>The driver reads and writes the blocks. The machine fetches a magnet link's metadata from peers (BEP 9) and
  * exchanges peer addresses (BEP 11). A web seed acts as a peer ({@link dev.starling.bittorrent.swarm.WebSeed}).
+ *
+ * <p><b>Low-level API.</b> It stays compatible, but applications rarely need it.
  */
 @NullMarked
 package dev.starling.bittorrent.swarm;

@@ -5,6 +5,8 @@
  * <p>JavaScript values are represented as {@code null}, {@link dev.starling.document.wire.Undefined}, Boolean, Long
  * (for whole numbers other than −0), Double, BigInteger, String, {@link dev.starling.core.Bytes}, List, and Map with
  * string keys.
+ *
+ * <p><b>Low-level API.</b> It stays compatible, but applications rarely need it.
  */
 @NullMarked
 package dev.starling.document.wire;

@@ -4,6 +4,8 @@
  * <p>For each peer, a world implements a {@link dev.starling.peer.host.WorldDriver} and opens a
  * {@link dev.starling.peer.host.PeerHost} on it. The host then requests the datagram sockets and byte streams that the
  * peer needs. The peer calls its driver from application threads and from event loops, so a driver must be thread-safe.
+ *
+ * <p><b>Extension API.</b> It is for authors of protocols, transports and tools.
  */
 @NullMarked
 package dev.starling.peer.host;

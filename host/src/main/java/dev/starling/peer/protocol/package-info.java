@@ -20,6 +20,8 @@
  * {@link dev.starling.peer.link.LinkLoop#execute}. No code on an event loop may block. Use
  * {@link dev.starling.peer.protocol.ProtocolHost#apart} or {@link dev.starling.peer.protocol.ProtocolHost#inbox} for
  * blocking work.
+ *
+ * <p><b>Extension API.</b> It is for authors of protocols, transports and tools.
  */
 @NullMarked
 package dev.starling.peer.protocol;

@@ -12,6 +12,8 @@
  *     }
  * }
  * }</pre>
+ *
+ * <p><b>Application API.</b>
  */
 @NullMarked
 package dev.starling.net.files;

@@ -8,6 +8,8 @@
  *       mailbox server. Other machines can reach both. Neither has TLS.
  *   <li>{@link dev.starling.net.web.TextClient} is a WebSocket client.
  * </ul>
+ *
+ * <p><b>Extension API.</b> It is for authors of protocols, transports and tools.
  */
 @NullMarked
 package dev.starling.net.web;

@@ -25,6 +25,8 @@
  *
  * <p>A digest lists every id, so sets of thousands of items would need set reconciliation. Deletions, which need death
  * certificates, are not implemented.
+ *
+ * <p><b>Low-level API.</b> It stays compatible, but applications rarely need it.
  */
 @NullMarked
 package dev.starling.epidemic.antientropy;

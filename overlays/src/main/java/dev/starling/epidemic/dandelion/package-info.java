@@ -10,6 +10,8 @@
  *
  * <p>A stem has 1/q links on average and adds as many hops of delay. In each epoch a peer draws two neighbours as stem
  * relays and maps each incoming link to one of them.
+ *
+ * <p><b>Low-level API.</b> It stays compatible, but applications rarely need it.
  */
 @NullMarked
 package dev.starling.epidemic.dandelion;

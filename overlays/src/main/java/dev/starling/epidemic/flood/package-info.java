@@ -15,6 +15,8 @@
  *
  * <p>Only the first copy is forwarded. If latencies differ, that copy may have taken more hops and have a lower TTL
  * than a later one, which reduces the reach.
+ *
+ * <p><b>Low-level API.</b> It stays compatible, but applications rarely need it.
  */
 @NullMarked
 package dev.starling.epidemic.flood;

@@ -24,6 +24,8 @@
  *
  * <p>A pull request lists every known id instead of a summary. This suits items that are few or short-lived; thousands
  * of items would need set reconciliation.
+ *
+ * <p><b>Low-level API.</b> It stays compatible, but applications rarely need it.
  */
 @NullMarked
 package dev.starling.epidemic.gossip;

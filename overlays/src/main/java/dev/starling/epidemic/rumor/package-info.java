@@ -24,6 +24,8 @@
  * <p>Cycles are synchronous: a rumor that arrives during a cycle is hot from the next cycle on. A contact is also
  * unnecessary if the recipient got the rumor earlier in the same cycle. Connection limits, hunting, minimization and
  * death certificates are not implemented.
+ *
+ * <p><b>Low-level API.</b> It stays compatible, but applications rarely need it.
  */
 @NullMarked
 package dev.starling.epidemic.rumor;

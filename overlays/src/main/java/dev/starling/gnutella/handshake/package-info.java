@@ -15,6 +15,8 @@
  * <p>A peer that wants to be an ultrapeer sends {@code X-Ultrapeer: True}. An ultrapeer that sees no need for more
  * ultrapeers responds with {@code X-Ultrapeer-Needed: False}. If the initiator has no links yet, it then declares
  * itself a leaf in the third header block.
+ *
+ * <p><b>Low-level API.</b> It stays compatible, but applications rarely need it.
  */
 @NullMarked
 package dev.starling.gnutella.handshake;

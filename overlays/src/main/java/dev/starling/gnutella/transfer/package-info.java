@@ -5,6 +5,8 @@
  * GET /get/INDEX/NAME HTTP/1.1        ───►   200, 206 with Content-Range, 404, 416, or 503 with Retry-After
  * Range: bytes=FROM-                  ◄───   the bytes; with keep-alive the next request may follow
  * </pre>
+ *
+ * <p><b>Low-level API.</b> It stays compatible, but applications rarely need it.
  */
 @NullMarked
 package dev.starling.gnutella.transfer;

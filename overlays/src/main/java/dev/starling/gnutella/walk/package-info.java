@@ -12,6 +12,8 @@
  * <p>Two parts of GIA (Chawathe et al. 2003) are optional: walkers may prefer high-capacity neighbours, and peers may
  * index the content of their neighbours (one-hop replication). A peer that finds the key responds directly to the
  * origin.
+ *
+ * <p><b>Low-level API.</b> It stays compatible, but applications rarely need it.
  */
 @NullMarked
 package dev.starling.gnutella.walk;

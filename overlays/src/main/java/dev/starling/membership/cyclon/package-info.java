@@ -20,6 +20,8 @@
  *
  * <p>The target of a shuffle is reported as {@code Down} without {@code failed}, because it leaves the view. If it has
  * not replied by the next period, it is reported again as failed.
+ *
+ * <p><b>Low-level API.</b> It stays compatible, but applications rarely need it.
  */
 @NullMarked
 package dev.starling.membership.cyclon;

@@ -33,6 +33,8 @@
  *       repairs asymmetric links.
  *   <li>DISCONNECT states whether its sender is leaving permanently and is therefore no longer a candidate.
  * </ul>
+ *
+ * <p><b>Low-level API.</b> It stays compatible, but applications rarely need it.
  */
 @NullMarked
 package dev.starling.membership.hyparview;

@@ -11,6 +11,8 @@
  * <p>If {@code viewMax} is as large as the group, this yields the full view that theoretical models assume. It is the
  * simplest membership protocol, and its drawbacks motivate the others: a seed's load grows with the group, to N
  * responses of {@code viewMax} entries per period, and no peer discovers another once the seeds are down.
+ *
+ * <p><b>Low-level API.</b> It stays compatible, but applications rarely need it.
  */
 @NullMarked
 package dev.starling.membership.seeds;

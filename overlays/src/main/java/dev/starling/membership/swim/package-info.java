@@ -44,6 +44,8 @@
  *   <li>A joining member uses the current time as its incarnation, which overrides all updates about its earlier runs.
  *   <li>Initial members that are alive in incarnation 0 take no memory; only deviations from that state are stored.
  * </ul>
+ *
+ * <p><b>Low-level API.</b> It stays compatible, but applications rarely need it.
  */
 @NullMarked
 package dev.starling.membership.swim;

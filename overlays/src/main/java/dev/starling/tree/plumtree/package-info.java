@@ -20,6 +20,8 @@
  * <p>If a path is at least {@code thresholdHops} longer than an announced one, the peer switches (§3.8 of the paper):
  * it sends GRAFT to the announcer and PRUNE to its old parent. With several sources, a threshold well below the
  * overlay's diameter makes the tree unstable.
+ *
+ * <p><b>Low-level API.</b> It stays compatible, but applications rarely need it.
  */
 @NullMarked
 package dev.starling.tree.plumtree;

@@ -34,6 +34,8 @@
  * this, root ports send hellos like designated ports, and a port announces when it becomes blocked. Protocol migration
  * for 802.1D-1998 bridges (§17.24), port priorities, link speeds and shared media are not implemented. A link between
  * two ports of the same bridge is possible and yields a backup port.
+ *
+ * <p><b>Low-level API.</b> It stays compatible, but applications rarely need it.
  */
 @NullMarked
 package dev.starling.tree.rstp;

@@ -22,6 +22,8 @@
  *
  * <p>Topology change notifications (no addresses are learned here), port priorities, the hold time and RSTP's proposals
  * are not implemented. Without the hold time, a cold start costs a few hundred hellos per bridge.
+ *
+ * <p><b>Low-level API.</b> It stays compatible, but applications rarely need it.
  */
 @NullMarked
 package dev.starling.tree.stp;

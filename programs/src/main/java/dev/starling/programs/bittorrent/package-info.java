@@ -19,6 +19,8 @@
  *     torrent.over().await(Duration.ofHours(1));
  * }
  * }</pre>
+ *
+ * <p><b>Application API.</b>
  */
 @NullMarked
 package dev.starling.programs.bittorrent;

@@ -10,6 +10,8 @@
  *     world.sleep(Duration.ofHours(1));
  * }
  * }</pre>
+ *
+ * <p><b>Application API.</b>
  */
 @NullMarked
 package dev.starling.programs.jobs;

@@ -7,6 +7,8 @@
  * peer receives its inputs in the order in which they were scheduled, and the order of peers is fixed, so a run is a
  * function of its seed. {@link dev.starling.sim.crowd.RunSeeds} provides independent random streams for the topology,
  * failures, loss, latency and each peer's machine.
+ *
+ * <p><b>Low-level API.</b> It stays compatible, but applications rarely need it.
  */
 @NullMarked
 package dev.starling.sim.crowd;

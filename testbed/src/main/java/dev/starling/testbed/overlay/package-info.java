@@ -11,6 +11,8 @@
  *     ├─ GnutellaOverlay   programs.gnutella, with files from SyntheticFiles
  *     └─ NapsterOverlay    programs.napster, with the same files
  * </pre>
+ *
+ * <p><b>Low-level API.</b> It stays compatible, but applications rarely need it.
  */
 @NullMarked
 package dev.starling.testbed.overlay;
