@@ -20,8 +20,6 @@ import dev.starling.cli.interop.InteropCommand;
 import dev.starling.cli.key.KeyCommand;
 import dev.starling.cli.netcheck.NetcheckCommand;
 import dev.starling.cli.seed.SeedCommand;
-import dev.starling.cli.transfer.GetCommand;
-import dev.starling.cli.transfer.SendCommand;
 import dev.starling.cli.sharing.LiveGnutellaCommand;
 import dev.starling.cli.sharing.LiveNapsterCommand;
 import dev.starling.cli.simulate.LabCommand;
@@ -32,6 +30,8 @@ import dev.starling.cli.topic.CursorsCommand;
 import dev.starling.cli.topic.TopicCommand;
 import dev.starling.cli.torrent.TorrentCommand;
 import dev.starling.cli.torrent.TrackerCommand;
+import dev.starling.cli.transfer.GetCommand;
+import dev.starling.cli.transfer.SendCommand;
 import java.util.ArrayList;
 import java.util.List;
 

@@ -32,7 +32,8 @@ public final class Starling {
         if (Boolean.getBoolean("starling.bulk")) {
             CipherWarmUp.begin();
         }
-        RealEnvironment worlds = Boolean.getBoolean("starling.connects") ? RealEnvironment.withPreloading() : new RealEnvironment();
+        RealEnvironment worlds =
+                Boolean.getBoolean("starling.connects") ? RealEnvironment.withPreloading() : new RealEnvironment();
         Map<String, String> environment = System.getenv();
         if (args.length == 1 && args[0].equals("--train")) {
             Training.run(worlds);

@@ -1,12 +1,12 @@
 package dev.starling.cli;
 
-import dev.starling.cli.frame.WebServer;
+import dev.starling.cli.frame.CommandEnvironment;
 import dev.starling.cli.frame.ExitCode;
 import dev.starling.cli.frame.FileAccess;
 import dev.starling.cli.frame.RealEnvironment;
 import dev.starling.cli.frame.Shell;
 import dev.starling.cli.frame.StopSignal;
-import dev.starling.cli.frame.CommandEnvironment;
+import dev.starling.cli.frame.WebServer;
 import dev.starling.core.IpAddress;
 import dev.starling.identity.Identity;
 import dev.starling.identity.KeyFormat;
@@ -216,9 +216,12 @@ final class Training {
             Files.write(film, new byte[BULK_BYTES]);
             command("", "torrent", "create", film.toString(), "--output", torrent.toString());
             String[] own = {torrent.toString(), "--host", "127.0.0.1", "--port", "0", "--no-dht", "--json"};
-            for (String port : awaitOutput(background(threads, own, "torrent", "seed", "--files", film.toString()), PORT)) {
+            for (String port :
+                    awaitOutput(background(threads, own, "torrent", "seed", "--files", film.toString()), PORT)) {
                 String peer = "127.0.0.1:" + port;
-                awaitOutput(background(threads, own, "torrent", "get", "--output", got.toString(), "--peer", peer), RECEIVED);
+                awaitOutput(
+                        background(threads, own, "torrent", "get", "--output", got.toString(), "--peer", peer),
+                        RECEIVED);
             }
         } finally {
             end(threads);
@@ -242,7 +245,9 @@ final class Training {
 
     private ByteArrayOutputStream background(List<Thread> threads, String... arguments) {
         ByteArrayOutputStream out = new ByteArrayOutputStream();
-        threads.add(Thread.ofPlatform().daemon().start(() -> new CommandDispatcher(shell("", out)).run(List.of(arguments))));
+        threads.add(Thread.ofPlatform()
+                .daemon()
+                .start(() -> new CommandDispatcher(shell("", out)).run(List.of(arguments))));
         return out;
     }
 

@@ -1,6 +1,6 @@
 package dev.starling.cli;
 
-import dev.starling.cli.frame.WebServer;
+import dev.starling.cli.frame.CommandEnvironment;
 import dev.starling.cli.frame.ExitCode;
 import dev.starling.cli.frame.FileAccess;
 import dev.starling.cli.frame.FilePageServer;
@@ -8,7 +8,7 @@ import dev.starling.cli.frame.RealEnvironment;
 import dev.starling.cli.frame.Shell;
 import dev.starling.cli.frame.StopSignal;
 import dev.starling.cli.frame.TlsFiles;
-import dev.starling.cli.frame.CommandEnvironment;
+import dev.starling.cli.frame.WebServer;
 import dev.starling.core.IpAddress;
 import dev.starling.documents.BrowserRooms;
 import dev.starling.net.RealWorld;
@@ -274,7 +274,8 @@ public final class Cli {
             }
 
             @Override
-            public StatusRegistration serveStatus(Map<String, String> variables, @Nullable Path state, Supplier<String> status) {
+            public StatusRegistration serveStatus(
+                    Map<String, String> variables, @Nullable Path state, Supplier<String> status) {
                 return real.serveStatus(variables, state, status);
             }
 

@@ -25,8 +25,8 @@ class ManPagesTest {
     @Test
     void the_program_and_every_command_have_a_page() {
         int parts = CommandTable.COMMANDS.entries().stream()
-                .mapToInt(
-                        command -> command.make().apply(SHELL).subcommands().entries().size())
+                .mapToInt(command ->
+                        command.make().apply(SHELL).subcommands().entries().size())
                 .sum();
         assertThat(pages)
                 .hasSize(1 + CommandTable.COMMANDS.entries().size() + parts)

@@ -145,7 +145,8 @@ final class FileTree {
         attributes.add(TorrentPaths.attributes(file, original));
         pathChars += original.length();
         if (pathChars > PATH_CHARS_MAX) {
-            throw new IllegalArgumentException("the torrent's paths have more than " + PATH_CHARS_MAX + " letters in all");
+            throw new IllegalArgumentException(
+                    "the torrent's paths have more than " + PATH_CHARS_MAX + " letters in all");
         }
         if (Math.ceilDiv(at + length, pieceBytes) > PIECES_MAX) {
             throw new IllegalArgumentException("the torrent has more than " + PIECES_MAX + " pieces");

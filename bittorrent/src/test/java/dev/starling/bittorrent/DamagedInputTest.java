@@ -81,7 +81,8 @@ class DamagedInputTest {
         readOrRefused("magnet:?xt=urn:btih:" + "A".repeat(32) + "&dn=a%20b&x.pe=" + FROM, b -> Magnet.parse(text(b)));
         readOrRefused("d8:intervali900e5:peersld2:ip9:192.0.2.14:porti7000eeee", HttpTracker::parseResponse);
         readOrRefused(
-                "info_hash=" + "%68".repeat(20) + "&peer_id=" + HASH + "&port=7", b -> HttpTracker.parseRequest(text(b)));
+                "info_hash=" + "%68".repeat(20) + "&peer_id=" + HASH + "&port=7",
+                b -> HttpTracker.parseRequest(text(b)));
     }
 
     @Test

@@ -144,6 +144,7 @@ class ModuleValidatorTest {
     @Test
     void as_many_pieces_of_data_as_go_makes_pass() {
         byte[] data = joined(number(100_000), many(100_000, 1, 0));
-        assertThat(ModuleValidator.instrument(with().data(data).toBytes(), PAGES)).endsWith(data);
+        assertThat(ModuleValidator.instrument(with().data(data).toBytes(), PAGES))
+                .endsWith(data);
     }
 }

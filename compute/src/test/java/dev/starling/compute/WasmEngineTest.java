@@ -36,7 +36,8 @@ class WasmEngineTest {
         AtomicReference<Outcome> outcome = new AtomicReference<>();
         Thread program = new Thread(
                 null,
-                () -> outcome.set(new WasmEngine(ModuleValidator.instrument(module, 256)).run(new byte[0], FUEL, 1_000)),
+                () -> outcome.set(
+                        new WasmEngine(ModuleValidator.instrument(module, 256)).run(new byte[0], FUEL, 1_000)),
                 "program",
                 64L << 20);
         program.start();

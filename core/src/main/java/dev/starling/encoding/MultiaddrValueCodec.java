@@ -14,7 +14,11 @@ import java.util.function.Function;
 @SuppressWarnings("ImmutableEnumChecker") // The functions are stateless.
 enum MultiaddrValueCodec {
     NONE(0, text -> Bytes.EMPTY, bytes -> "", bytes -> {}),
-    IPV4(4, MultiaddrValueCodec::parseIpv4, bytes -> IpAddress.of(bytes.shared()).toString(), bytes -> {}),
+    IPV4(
+            4,
+            MultiaddrValueCodec::parseIpv4,
+            bytes -> IpAddress.of(bytes.shared()).toString(),
+            bytes -> {}),
     IPV6(16, MultiaddrValueCodec::parseIpv6, MultiaddrValueCodec::formatIpv6, bytes -> {}),
     PORT(2, text -> bigEndian(decimal(text, 65535), 2), bytes -> Long.toString(number(bytes, 0, 2)), bytes -> {}),
     PREFIX_LENGTH(
@@ -69,7 +73,8 @@ enum MultiaddrValueCodec {
     private final Function<Bytes, String> format;
     private final Consumer<Bytes> check;
 
-    MultiaddrValueCodec(int size, Function<String, Bytes> parse, Function<Bytes, String> format, Consumer<Bytes> check) {
+    MultiaddrValueCodec(
+            int size, Function<String, Bytes> parse, Function<Bytes, String> format, Consumer<Bytes> check) {
         this.size = size;
         this.parse = parse;
         this.format = format;

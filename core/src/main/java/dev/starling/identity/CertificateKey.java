@@ -73,13 +73,17 @@ final class CertificateKey {
                 kind == Kind.ED25519
                         && Ed25519.verify(
                                 spki.slice(kind.prefix.length(), spki.length()).shared(), message, signature);
-            case ECDSA_SECP384R1_SHA384 -> kind == Kind.P384 && verifyWithJdk("EC", "SHA384withECDSA", null, message, signature);
+            case ECDSA_SECP384R1_SHA384 ->
+                kind == Kind.P384 && verifyWithJdk("EC", "SHA384withECDSA", null, message, signature);
             case RSA_PSS_RSAE_SHA256 -> kind == Kind.RSA && verifyPss("SHA-256", 32, message, signature);
             case RSA_PSS_RSAE_SHA384 -> kind == Kind.RSA && verifyPss("SHA-384", 48, message, signature);
             case RSA_PSS_RSAE_SHA512 -> kind == Kind.RSA && verifyPss("SHA-512", 64, message, signature);
-            case RSA_PKCS1_SHA256 -> kind == Kind.RSA && verifyWithJdk("RSA", "SHA256withRSA", null, message, signature);
-            case RSA_PKCS1_SHA384 -> kind == Kind.RSA && verifyWithJdk("RSA", "SHA384withRSA", null, message, signature);
-            case RSA_PKCS1_SHA512 -> kind == Kind.RSA && verifyWithJdk("RSA", "SHA512withRSA", null, message, signature);
+            case RSA_PKCS1_SHA256 ->
+                kind == Kind.RSA && verifyWithJdk("RSA", "SHA256withRSA", null, message, signature);
+            case RSA_PKCS1_SHA384 ->
+                kind == Kind.RSA && verifyWithJdk("RSA", "SHA384withRSA", null, message, signature);
+            case RSA_PKCS1_SHA512 ->
+                kind == Kind.RSA && verifyWithJdk("RSA", "SHA512withRSA", null, message, signature);
         };
     }
 

@@ -121,7 +121,8 @@ public final class Awareness {
             if (states.remove(clientId) != null) {
                 removed.add(clientId);
                 if (clientId == client) {
-                    lastUpdates.compute(client, (same, last) -> new LastUpdate(last == null ? 0 : last.clock + 1, nowMs));
+                    lastUpdates.compute(
+                            client, (same, last) -> new LastUpdate(last == null ? 0 : last.clock + 1, nowMs));
                 }
             }
         }
@@ -205,7 +206,8 @@ public final class Awareness {
                 }
             }
         }
-        notifyListeners(new News(added, different, removed, origin, true), new News(added, updated, removed, origin, false));
+        notifyListeners(
+                new News(added, different, removed, origin, true), new News(added, updated, removed, origin, false));
     }
 
     @SuppressWarnings("unchecked") // JSON objects have string keys.

@@ -46,7 +46,8 @@ final class CollectionEdits {
     }
 
     /** Inserts values after an item. Adjacent plain values share one item. */
-    private static void insertAfter(Transaction transaction, TypeNode list, @Nullable Item behind, List<?> unconverted) {
+    private static void insertAfter(
+            Transaction transaction, TypeNode list, @Nullable Item behind, List<?> unconverted) {
         List<@Nullable Object> values = LocalValues.elements(unconverted);
         Item left = behind;
         Item right = behind == null ? list.first : behind.right;

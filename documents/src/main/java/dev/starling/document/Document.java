@@ -346,7 +346,8 @@ public final class Document {
         return out.toBytes();
     }
 
-    private static void notifyListeners(List<UpdateListener> all, byte @Nullable [] update, Transaction completed, ListenerErrors errors) {
+    private static void notifyListeners(
+            List<UpdateListener> all, byte @Nullable [] update, Transaction completed, ListenerErrors errors) {
         if (update != null) {
             List.copyOf(all).forEach(listener -> errors.tell(() -> listener.updated(update, completed.origin())));
         }

@@ -69,7 +69,13 @@ final class Item extends Struct {
     }
 
     /** Creates a local item between two neighbours. */
-    Item(Transaction by, @Nullable Item left, @Nullable Item right, TypeNode parent, @Nullable String key, ItemContent of) {
+    Item(
+            Transaction by,
+            @Nullable Item left,
+            @Nullable Item right,
+            TypeNode parent,
+            @Nullable String key,
+            ItemContent of) {
         this(
                 by.document().own(),
                 by.document().own().nextClock(),
@@ -132,7 +138,9 @@ final class Item extends Struct {
 
     @Override
     long weight() {
-        return ownWeight() + content.weight() + (parent instanceof ItemParent.Root(String name) ? 2L * name.length() : 0);
+        return ownWeight()
+                + content.weight()
+                + (parent instanceof ItemParent.Root(String name) ? 2L * name.length() : 0);
     }
 
     @Override
@@ -333,7 +341,13 @@ final class Item extends Struct {
     /** Splits the item, and returns the part from {@code at} onwards. The caller must add that part to the store. */
     Item split(Transaction transaction, long at) {
         Item rest = new Item(
-                client, clock + at, new StructId(client, clock + at - 1), rightOrigin(), parent, key, content.split(at));
+                client,
+                clock + at,
+                new StructId(client, clock + at - 1),
+                rightOrigin(),
+                parent,
+                key,
+                content.split(at));
         length = at;
         rest.left = this;
         rest.right = right;
@@ -466,6 +480,7 @@ final class Item extends Struct {
     @Override
     Item without(long first) {
         ItemContent rest = content.copy().split(first);
-        return new Item(client, clock + first, new StructId(client, clock + first - 1), rightOrigin(), parent, key, rest);
+        return new Item(
+                client, clock + first, new StructId(client, clock + first - 1), rightOrigin(), parent, key, rest);
     }
 }

@@ -12,7 +12,13 @@ import org.jspecify.annotations.Nullable;
 
 /** The content of an item. {@link #ref} returns the number of its kind in the update format. */
 abstract sealed class ItemContent
-        permits ArrayContent, ItemContent.Deleted, ItemContent.Binary, ItemContent.Embed, ItemContent.Format, ItemContent.Nested, ItemContent.SubDocumentRef {
+        permits ArrayContent,
+                ItemContent.Deleted,
+                ItemContent.Binary,
+                ItemContent.Embed,
+                ItemContent.Format,
+                ItemContent.Nested,
+                ItemContent.SubDocumentRef {
     abstract int ref();
 
     long length() {

@@ -90,7 +90,9 @@ public final class SharedText extends SharedType {
     }
 
     private static ItemContent embedded(@Nullable Object value) {
-        return value instanceof SharedType type ? new ItemContent.Nested(type.detachedNode()) : new ItemContent.Embed(value);
+        return value instanceof SharedType type
+                ? new ItemContent.Nested(type.detachedNode())
+                : new ItemContent.Embed(value);
     }
 
     /** Deletes up to {@code count} units from an index onwards. */

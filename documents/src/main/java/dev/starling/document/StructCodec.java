@@ -61,13 +61,17 @@ final class StructCodec {
         if (ref == SkipStruct.REF) {
             return new SkipStruct(client, clock, in.number());
         }
-        StructId origin = (info & Item.HAS_ORIGIN) == 0 ? null : new StructId(store.named(in.leftClient()), in.leftClock());
-        StructId rightOrigin =
-                (info & Item.HAS_RIGHT_ORIGIN) == 0 ? null : new StructId(store.named(in.rightClient()), in.rightClock());
+        StructId origin =
+                (info & Item.HAS_ORIGIN) == 0 ? null : new StructId(store.named(in.leftClient()), in.leftClock());
+        StructId rightOrigin = (info & Item.HAS_RIGHT_ORIGIN) == 0
+                ? null
+                : new StructId(store.named(in.rightClient()), in.rightClock());
         ItemParent parent = null;
         String key = null;
         if (origin == null && rightOrigin == null) {
-            parent = in.root() ? new ItemParent.Root(in.string()) : new StructId(store.named(in.leftClient()), in.leftClock());
+            parent = in.root()
+                    ? new ItemParent.Root(in.string())
+                    : new StructId(store.named(in.leftClient()), in.leftClock());
             key = (info & Item.HAS_KEY) == 0 ? null : in.string();
         }
         if (isBeyond(origin) || isBeyond(rightOrigin) || isBeyond(parent)) {

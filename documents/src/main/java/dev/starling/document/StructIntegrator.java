@@ -96,7 +96,9 @@ final class StructIntegrator {
         if (struct.clock > struct.client.nextClock()) {
             return struct.client;
         }
-        return struct instanceof Item item && struct.end() > struct.client.nextClock() ? item.missingDependency() : null;
+        return struct instanceof Item item && struct.end() > struct.client.nextClock()
+                ? item.missingDependency()
+                : null;
     }
 
     /** Takes a client's next struct, and removes its queue when it is exhausted. */

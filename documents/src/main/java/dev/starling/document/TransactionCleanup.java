@@ -58,7 +58,8 @@ final class TransactionCleanup {
      * @param newFrom the first clock of this transaction; later structs are merged elsewhere, whether they are deleted
      *     or not
      */
-    private static void mergeDeleted(ClientStructs client, DeleteSet.ClockRanges spans, long newFrom, StructStore store) {
+    private static void mergeDeleted(
+            ClientStructs client, DeleteSet.ClockRanges spans, long newFrom, StructStore store) {
         int old = 0;
         while (old < spans.size() && spans.from(old) < newFrom) {
             old++;

@@ -99,8 +99,8 @@ final class TypeNode implements ItemParent {
         if (kind == Kind.UNKNOWN) {
             kind = wanted;
         } else if (kind != wanted) {
-            throw new IllegalArgumentException(
-                    "\"" + name + "\" is " + kind.description + " already, and cannot be " + wanted.description + ", too");
+            throw new IllegalArgumentException("\"" + name + "\" is " + kind.description + " already, and cannot be "
+                    + wanted.description + ", too");
         }
     }
 

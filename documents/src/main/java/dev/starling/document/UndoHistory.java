@@ -231,7 +231,8 @@ public final class UndoHistory {
             }
             holder = latest(holder, transaction);
         }
-        TypeNode type = holder != null && holder.content instanceof ItemContent.Nested nested ? nested.type : gone.parentType();
+        TypeNode type =
+                holder != null && holder.content instanceof ItemContent.Nested nested ? nested.type : gone.parentType();
         Item left;
         Item right = null;
         if (gone.key == null) {

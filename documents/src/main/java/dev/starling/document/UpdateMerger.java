@@ -48,9 +48,7 @@ final class UpdateMerger {
                     struct = struct.without(end - struct.clock);
                 }
                 // Structs that one update keeps separate stay separate.
-                if (part.source != source
-                        && joined.getLast() instanceof GcStruct last
-                        && struct instanceof GcStruct) {
+                if (part.source != source && joined.getLast() instanceof GcStruct last && struct instanceof GcStruct) {
                     joined.removeLast();
                     struct = new GcStruct(client, last.clock, last.length + struct.length);
                 }

@@ -43,8 +43,8 @@ public sealed class XmlFragment extends SharedType permits XmlElement {
             if (!(child instanceof XmlFragment
                     || child instanceof XmlHook
                     || (child instanceof SharedText text && text.isXml()))) {
-                throw new IllegalArgumentException(
-                        "an XML fragment can contain only elements and XML texts, not " + child.node.kind().description);
+                throw new IllegalArgumentException("an XML fragment can contain only elements and XML texts, not "
+                        + child.node.kind().description);
             }
         }
         if (node.document() == null) {

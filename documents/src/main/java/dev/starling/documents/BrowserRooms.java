@@ -125,7 +125,9 @@ public final class BrowserRooms implements AutoCloseable {
         } else {
             refuse(browser, FORBIDDEN, fault, RoomRefusal.MALFORMED);
         }
-        return openRoom == null ? RefusedSession.HERE : new BrowserSession(openRoom, openRoom.document.presence(options.limits()), browser);
+        return openRoom == null
+                ? RefusedSession.HERE
+                : new BrowserSession(openRoom, openRoom.document.presence(options.limits()), browser);
     }
 
     /** Returns why a room name or password is invalid, or an empty string. */
@@ -228,7 +230,9 @@ public final class BrowserRooms implements AutoCloseable {
     /** Returns the number of browsers in this peer's rooms. */
     public int browsers() {
         synchronized (lock) {
-            return rooms.values().stream().mapToInt(openRoom -> openRoom.browsers).sum();
+            return rooms.values().stream()
+                    .mapToInt(openRoom -> openRoom.browsers)
+                    .sum();
         }
     }
 

@@ -133,7 +133,8 @@ final class DocumentJournals {
         if (more == 0) {
             return true;
         }
-        if ((before == null && guests.size() >= GUESTS_MAX) || (more > 0 && !evictExpired(more, use.bytesMax.getAsLong()))) {
+        if ((before == null && guests.size() >= GUESTS_MAX)
+                || (more > 0 && !evictExpired(more, use.bytesMax.getAsLong()))) {
             return false;
         }
         guests.put(name, new Guest(bytes, epochMs.getAsLong()));

@@ -43,7 +43,12 @@ final class DocumentStore {
      *
      * @param guestBytesMax see {@link DocumentJournals#open}
      */
-    DocumentStore(DocumentJournals journals, DocumentKeys keys, OptionalLong guestBytesMax, Document document, ProblemReporter problems) {
+    DocumentStore(
+            DocumentJournals journals,
+            DocumentKeys keys,
+            OptionalLong guestBytesMax,
+            Document document,
+            ProblemReporter problems) {
         this.journals = journals;
         this.document = document;
         this.problems = problems;

@@ -47,7 +47,8 @@ final class EphemeralStreams {
     private final Set<Stream> open = ConcurrentHashMap.newKeySet();
     private volatile boolean closed;
 
-    EphemeralStreams(Peer peer, ProtocolHost host, DocumentKeys keys, RandomGenerator random, Consumer<RoomInput> machine) {
+    EphemeralStreams(
+            Peer peer, ProtocolHost host, DocumentKeys keys, RandomGenerator random, Consumer<RoomInput> machine) {
         this.peer = peer;
         this.host = host;
         this.keys = keys;

@@ -321,7 +321,9 @@ public final class OpenDocument implements AutoCloseable {
                     .put(kind)
                     .put(content)
                     .array();
-            topic.publish(keys.encrypt(message, random)).toCompletionStage().whenComplete((sent, failure) -> left.run());
+            topic.publish(keys.encrypt(message, random))
+                    .toCompletionStage()
+                    .whenComplete((sent, failure) -> left.run());
         }
     }
 

@@ -209,12 +209,14 @@ public final class Presence {
                     browser.dismiss(code, why);
                 }
             }
-            case RoomOutput.Publish(Bytes payload) -> publish.accept(payload, () -> soon.put(new RoomInput.Published()));
+            case RoomOutput.Publish(Bytes payload) ->
+                publish.accept(payload, () -> soon.put(new RoomInput.Published()));
             case RoomOutput.Glimpse(PeerId neighbour, Bytes glimpses) -> sendEphemeral.accept(neighbour, glimpses);
             case RoomOutput.Rest rest ->
                 host.home().execute(() -> resting.at(host.home().nowNs() + BATCH_NS));
             case RoomOutput.Changed changed -> changes.put(true);
-            case RoomOutput.Refused refused -> RejectionReporter.report(refused.why(), browsers.get(currentVisitor), host);
+            case RoomOutput.Refused refused ->
+                RejectionReporter.report(refused.why(), browsers.get(currentVisitor), host);
         }
     }
 

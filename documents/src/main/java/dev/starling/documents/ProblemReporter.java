@@ -58,7 +58,8 @@ final class ProblemReporter {
     /** Records that the document is completely stored again, so that a later failure is reported again. */
     void reportRecovery() {
         if (wasNotKept()) {
-            listener.accept("the document \"" + name + "\" is stored again, including all changes made in the meantime");
+            listener.accept(
+                    "the document \"" + name + "\" is stored again, including all changes made in the meantime");
         }
     }
 

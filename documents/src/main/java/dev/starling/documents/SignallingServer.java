@@ -137,7 +137,8 @@ final class SignallingServer implements AutoCloseable {
                 }
             }
             case SignalOutput.Wanted(String room, boolean wanted) -> wanted(room, wanted);
-            case SignalOutput.Refused refused -> RejectionReporter.report(refused.why(), browsers.get(currentVisitor), host);
+            case SignalOutput.Refused refused ->
+                RejectionReporter.report(refused.why(), browsers.get(currentVisitor), host);
         }
     }
 

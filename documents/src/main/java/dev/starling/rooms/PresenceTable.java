@@ -101,7 +101,9 @@ final class PresenceTable {
                     case PresenceSource.Visitor visitor ->
                         visitor.clients.isEmpty() && update.clock() >= known.clock + (visitor.answered ? 1 : 0);
                     case PresenceSource.Member member ->
-                        known.source instanceof PresenceSource.Member ? update.clock() >= known.clock : update.clock() > known.clock;
+                        known.source instanceof PresenceSource.Member
+                                ? update.clock() >= known.clock
+                                : update.clock() > known.clock;
                 };
     }
 
@@ -137,7 +139,10 @@ final class PresenceTable {
     /** Stores a client's ephemeral update, and returns whether it is new. */
     boolean setEphemeral(long client, PresenceSource by, Bytes ephemeral) {
         Presence presence = all.get(client);
-        if (presence == null || presence.source != by || presence.json == null || presence.ephemeral.equals(ephemeral)) {
+        if (presence == null
+                || presence.source != by
+                || presence.json == null
+                || presence.ephemeral.equals(ephemeral)) {
             return false;
         }
         presence.ephemeral = ephemeral;

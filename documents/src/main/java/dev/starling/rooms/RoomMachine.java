@@ -185,7 +185,10 @@ public final class RoomMachine implements Machine<RoomInput, RoomOutput> {
 
     @Override
     public long deadlineNs() {
-        boolean due = !edits.isEmpty() || presences.hasChanges() || (presences.hasEphemeralChanges() && !batching) || urlsChanged;
+        boolean due = !edits.isEmpty()
+                || presences.hasChanges()
+                || (presences.hasEphemeralChanges() && !batching)
+                || urlsChanged;
         return due ? Long.MIN_VALUE : Math.min(reportNs, renewalNs);
     }
 
@@ -290,7 +293,8 @@ public final class RoomMachine implements Machine<RoomInput, RoomOutput> {
      * Acts on the result of an update. A client that was wrongly removed is notified, so that it announces itself with
      * a higher clock.
      */
-    private void answer(PresenceTable.Result taken, long client, Env<? super RoomOutput> env, RemovalNotice contradiction) {
+    private void answer(
+            PresenceTable.Result taken, long client, Env<? super RoomOutput> env, RemovalNotice contradiction) {
         switch (taken) {
             case NEWS, KNOWN -> {}
             case GONE_SINCE -> contradiction.deliver(presences.state(client));
@@ -379,7 +383,9 @@ public final class RoomMachine implements Machine<RoomInput, RoomOutput> {
         long silenceNs = Math.min(presence.silenceMs(), 600_000) * 1_000_000;
         member.silentFromNs = env.nowNs() + silenceNs;
         for (ClientState state : presence.states()) {
-            if (state.json() == null && presences.isLocal(state.client()) && presences.sourceOf(state.client()) != null) {
+            if (state.json() == null
+                    && presences.isLocal(state.client())
+                    && presences.sourceOf(state.client()) != null) {
                 contradicted(state, env);
             } else {
                 PresenceTable.Result taken = presences.apply(state, member, env.nowNs());
@@ -398,7 +404,9 @@ public final class RoomMachine implements Machine<RoomInput, RoomOutput> {
         if (member != null) {
             member.direct = !encoded.isEmpty();
             try {
-                onPeerEphemeral(member, member.direct ? PresenceMessage.readEphemeral(new ByteReader(encoded.shared())) : Map.of());
+                onPeerEphemeral(
+                        member,
+                        member.direct ? PresenceMessage.readEphemeral(new ByteReader(encoded.shared())) : Map.of());
             } catch (MalformedUpdate wrong) {
                 refuse(RoomRefusal.MALFORMED, env);
             }

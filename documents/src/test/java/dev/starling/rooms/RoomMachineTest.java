@@ -112,7 +112,8 @@ class RoomMachineTest {
     }
 
     private void heard(long silenceMs, ClientState... states) {
-        give(new RoomInput.Heard(OTHER, new PresenceMessage(silenceMs, List.of(), List.of(states), Map.of()).encoded()));
+        give(new RoomInput.Heard(
+                OTHER, new PresenceMessage(silenceMs, List.of(), List.of(states), Map.of()).encoded()));
     }
 
     private void writes(long visitor, byte[] update) {

@@ -26,7 +26,12 @@ final class DhtClient {
     private final TrafficCounter traffic;
 
     /** @param machine receives the responses and failures, on the host's event loop */
-    DhtClient(ProtocolHost host, AddressPolicy addressPolicy, List<String> protocols, Consumer<KadInput> machine, TrafficCounter traffic) {
+    DhtClient(
+            ProtocolHost host,
+            AddressPolicy addressPolicy,
+            List<String> protocols,
+            Consumer<KadInput> machine,
+            TrafficCounter traffic) {
         this.host = host;
         this.addressPolicy = addressPolicy;
         this.protocols = protocols;
@@ -35,25 +40,26 @@ final class DhtClient {
     }
 
     void send(long number, KadPeer to, KadMessage request) {
-        host.connectUntrusted(to.id(), to.addresses(), addressPolicy.source(), CONNECT_TIMEOUT, new ProtocolHost.Answer() {
-            @Override
-            public void connected(HostConnection connection) {
-                ByteBuffer framed = traffic.count(KadStream.framed(request));
-                connection
-                        .loop()
-                        .execute(() -> connection.open(
-                                protocols,
-                                new StreamUse<>(
-                                        KadStream.asking(request.type(), framed),
-                                        new ResponseHandler(number, connection, request.type()))));
-            }
+        host.connectUntrusted(
+                to.id(), to.addresses(), addressPolicy.source(), CONNECT_TIMEOUT, new ProtocolHost.Answer() {
+                    @Override
+                    public void connected(HostConnection connection) {
+                        ByteBuffer framed = traffic.count(KadStream.framed(request));
+                        connection
+                                .loop()
+                                .execute(() -> connection.open(
+                                        protocols,
+                                        new StreamUse<>(
+                                                KadStream.asking(request.type(), framed),
+                                                new ResponseHandler(number, connection, request.type()))));
+                    }
 
-            @Override
-            public void failed(PeerException why) {
-                host.count("kad-unreachable");
-                machine.accept(new KadInput.Unanswered(number));
-            }
-        });
+                    @Override
+                    public void failed(PeerException why) {
+                        host.count("kad-unreachable");
+                        machine.accept(new KadInput.Unanswered(number));
+                    }
+                });
     }
 
     /** Receives the response to one request. Runs on the connection's event loop. */

@@ -101,7 +101,9 @@ final class DhtDiscovery implements Discovery {
     /** Announces this peer if its addresses have changed or the last announcement is about to expire. */
     private void announce(NameState state, long nowNs) {
         List<Multiaddr> addresses = service.addresses();
-        if (state.announcing || addresses.isEmpty() || (addresses.equals(state.announced) && nowNs < state.announcedUntilNs)) {
+        if (state.announcing
+                || addresses.isEmpty()
+                || (addresses.equals(state.announced) && nowNs < state.announcedUntilNs)) {
             return;
         }
         state.announcing = true;

@@ -43,8 +43,8 @@ final class DhtServer implements HostProtocol {
     @Override
     public Map<String, StreamService> serves() {
         Map<String, StreamService> services = new HashMap<>();
-        protocols.forEach(protocol ->
-                services.put(protocol, connection -> new StreamUse<>(KadStream.serving(), new InboundStream(connection))));
+        protocols.forEach(protocol -> services.put(
+                protocol, connection -> new StreamUse<>(KadStream.serving(), new InboundStream(connection))));
         return services;
     }
 

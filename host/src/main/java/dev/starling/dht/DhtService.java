@@ -101,7 +101,11 @@ final class DhtService implements HostProtocol {
         this.options = options;
         addressPolicy = new AddressPolicy(options.withPrivateAddresses());
         machine = new KadMachine(
-                host.identity().peerId(), options.config(), options.validators(), addressPolicy::mayBeDialed, addressPolicy::isSubnetLimited);
+                host.identity().peerId(),
+                options.config(),
+                options.validators(),
+                addressPolicy::mayBeDialed,
+                addressPolicy::isSubnetLimited);
         client = new DhtClient(host, addressPolicy, options.protocols(), this::feed, traffic);
         server = new DhtServer(host, options.protocols(), this::feed, traffic);
         LinkLoop home = host.home();
@@ -188,7 +192,10 @@ final class DhtService implements HostProtocol {
     /** Adds the addresses of a peer that the DHT has returned to the peer store, so that it can be dialed. */
     void addToPeerStore(KadPeer peer) {
         host.book(book -> book.learned(
-                peer.id(), peer.addresses(), addressPolicy.assumedSource(), host.home().nowNs()));
+                peer.id(),
+                peer.addresses(),
+                addressPolicy.assumedSource(),
+                host.home().nowNs()));
     }
 
     Connection connect(KadPeer peer, Duration timeout) {
@@ -399,7 +406,8 @@ final class DhtService implements HostProtocol {
      */
     void renew(PeerId name, LongFunction<KadWish> command) {
         renewals.put(
-                name, new Renewal(command, host.home().nowNs() + options.config().republishNs()));
+                name,
+                new Renewal(command, host.home().nowNs() + options.config().republishNs()));
     }
 
     private void renewDue() {

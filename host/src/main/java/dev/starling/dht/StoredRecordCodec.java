@@ -81,7 +81,8 @@ final class StoredRecordCodec {
                 }
                 if (before.size() == piece.count) {
                     incomplete.remove(piece.entryId);
-                    all.add(decodeRecord(Bytes.concat(before.stream().map(Piece::bytes).toArray(Bytes[]::new))));
+                    all.add(decodeRecord(
+                            Bytes.concat(before.stream().map(Piece::bytes).toArray(Bytes[]::new))));
                 }
             } catch (IllegalArgumentException corrupt) {
                 // A corrupt record does not affect the others.

@@ -1,9 +1,9 @@
 package dev.starling.reach;
 
-import dev.starling.autonat.DialRequestClient;
-import dev.starling.autonat.DialBackStream;
-import dev.starling.autonat.DialBackResult;
 import dev.starling.autonat.AutoNatV1Stream;
+import dev.starling.autonat.DialBackResult;
+import dev.starling.autonat.DialBackStream;
+import dev.starling.autonat.DialRequestClient;
 import dev.starling.core.Endpoint;
 import dev.starling.core.Env;
 import dev.starling.core.IpAddress;

@@ -1,11 +1,11 @@
 package dev.starling.reach;
 
-import dev.starling.autonat.DialRequestClient;
-import dev.starling.autonat.DialBackStream;
-import dev.starling.autonat.DialBackOrder;
-import dev.starling.autonat.DialRequestServer;
-import dev.starling.autonat.DialBackResult;
 import dev.starling.autonat.AutoNatV1Stream;
+import dev.starling.autonat.DialBackOrder;
+import dev.starling.autonat.DialBackResult;
+import dev.starling.autonat.DialBackStream;
+import dev.starling.autonat.DialRequestClient;
+import dev.starling.autonat.DialRequestServer;
 import dev.starling.core.Endpoint;
 import dev.starling.core.IpAddress;
 import dev.starling.encoding.Multiaddr;
@@ -53,9 +53,11 @@ final class AutoNatServer implements HostProtocol {
     private static final int OTHER_IP_PER_MINUTE = 12;
 
     private volatile @Nullable ProtocolHost host;
-    private final RateTable<PeerId> perPeerRate = new RateTable<>(PER_PEER_PER_MINUTE, MINUTE_NS, PER_PEER_PER_MINUTE, PEERS_MAX);
+    private final RateTable<PeerId> perPeerRate =
+            new RateTable<>(PER_PEER_PER_MINUTE, MINUTE_NS, PER_PEER_PER_MINUTE, PEERS_MAX);
     private final RateTable<String> totalRate = new RateTable<>(TOTAL_PER_MINUTE, MINUTE_NS, TOTAL_PER_MINUTE, 1);
-    private final RateTable<String> otherIpRate = new RateTable<>(OTHER_IP_PER_MINUTE, MINUTE_NS, OTHER_IP_PER_MINUTE, 1);
+    private final RateTable<String> otherIpRate =
+            new RateTable<>(OTHER_IP_PER_MINUTE, MINUTE_NS, OTHER_IP_PER_MINUTE, 1);
     /** The number of requests in progress for each client. */
     private final Map<PeerId, Integer> inFlight = new HashMap<>();
 
@@ -191,7 +193,9 @@ final class AutoNatServer implements HostProtocol {
         if (ip(address).equals(ip(client.remoteAddress()))) {
             return DialRequestServer.Decision.DIAL;
         }
-        return mayDialOtherIp(client.loop().nowNs()) ? DialRequestServer.Decision.DIAL_FOR_DATA : DialRequestServer.Decision.PASS;
+        return mayDialOtherIp(client.loop().nowNs())
+                ? DialRequestServer.Decision.DIAL_FOR_DATA
+                : DialRequestServer.Decision.PASS;
     }
 
     private synchronized boolean mayDialOtherIp(long nowNs) {

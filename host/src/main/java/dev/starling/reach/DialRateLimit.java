@@ -29,8 +29,9 @@ final class DialRateLimit {
     /** Returns the addresses that may be dialed now, and takes a token for each. */
     synchronized List<Multiaddr> take(List<Multiaddr> claimed, long nowNs) {
         return claimed.stream()
-                .filter(address ->
-                        targetKey(address).filter(ip -> attempts.take(ip, 1, nowNs)).isPresent())
+                .filter(address -> targetKey(address)
+                        .filter(ip -> attempts.take(ip, 1, nowNs))
+                        .isPresent())
                 .toList();
     }
 

@@ -105,26 +105,27 @@ final class HolePuncher implements HostProtocol {
     private StreamUse<?> respond(HostConnection connection) {
         PeerId peer = connection.remote();
         boolean allowed = connection.relayed() && connection.outbound();
-        return new StreamUse<>(HolePunchStream.responder(allowed ? offered : List.of()), new StreamUse.Result<HolePunchPlan>() {
-            @Override
-            public void ready(HolePunchPlan plan) {
-                if (!allowed || !responding.add(peer)) {
-                    return;
-                }
-                List<Multiaddr> to = toBeDialed(plan.addresses(), connection);
-                if (to.isEmpty()) {
-                    responding.remove(peer);
-                } else {
-                    host().home().execute(() -> paths.punchStarted(peer, /* sprayed= */ false));
-                    host().connectDirectly(peer, to, true, PUNCH_TIMEOUT, new ResponderDial(peer));
-                }
-            }
+        return new StreamUse<>(
+                HolePunchStream.responder(allowed ? offered : List.of()), new StreamUse.Result<HolePunchPlan>() {
+                    @Override
+                    public void ready(HolePunchPlan plan) {
+                        if (!allowed || !responding.add(peer)) {
+                            return;
+                        }
+                        List<Multiaddr> to = toBeDialed(plan.addresses(), connection);
+                        if (to.isEmpty()) {
+                            responding.remove(peer);
+                        } else {
+                            host().home().execute(() -> paths.punchStarted(peer, /* sprayed= */ false));
+                            host().connectDirectly(peer, to, true, PUNCH_TIMEOUT, new ResponderDial(peer));
+                        }
+                    }
 
-            @Override
-            public void ended(String code, String reason) {
-                host().count(code.equals(StreamUse.DONE) ? "punch-answered" : code);
-            }
-        });
+                    @Override
+                    public void ended(String code, String reason) {
+                        host().count(code.equals(StreamUse.DONE) ? "punch-answered" : code);
+                    }
+                });
     }
 
     /**
@@ -142,8 +143,8 @@ final class HolePuncher implements HostProtocol {
                 .filter(address -> PeerBook.acceptable(address, source))
                 .filter(address -> address.endpoint()
                         .filter(at -> at.port() >= PORT_MIN)
-                        .filter(at ->
-                                at.ip().equals(ipByFamily.computeIfAbsent(at.ip().v4(), family -> at.ip())))
+                        .filter(at -> at.ip()
+                                .equals(ipByFamily.computeIfAbsent(at.ip().v4(), family -> at.ip())))
                         .isPresent())
                 .distinct()
                 .limit(ADDRESSES_MAX)
@@ -258,7 +259,8 @@ final class HolePuncher implements HostProtocol {
         connection
                 .loop()
                 .execute(() -> connection.open(
-                        List.of(HolePunchStream.PROTOCOL), new StreamUse<>(talk, new PunchAttempt(connection, attempt))));
+                        List.of(HolePunchStream.PROTOCOL),
+                        new StreamUse<>(talk, new PunchAttempt(connection, attempt))));
     }
 
     /** One attempt. Its stream runs on the connection's event loop, and the dials on the host's event loop. */

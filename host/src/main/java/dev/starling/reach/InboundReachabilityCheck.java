@@ -1,8 +1,8 @@
 package dev.starling.reach;
 
-import dev.starling.autonat.DialRequestClient;
-import dev.starling.autonat.DialBackResult;
 import dev.starling.autonat.AutoNatV1Stream;
+import dev.starling.autonat.DialBackResult;
+import dev.starling.autonat.DialRequestClient;
 import dev.starling.core.Endpoint;
 import dev.starling.core.Env;
 import dev.starling.encoding.Multiaddr;
@@ -94,7 +94,8 @@ final class InboundReachabilityCheck implements HostProtocol {
                 .anyMatch(own -> own.endpoint().map(Endpoint::port).equals(port));
         if (listens) {
             observed.observedByAtLeast(1).stream()
-                    .filter(address -> ObservedAddresses.protocolsOf(address).equals(ObservedAddresses.protocolsOf(localAddress)))
+                    .filter(address ->
+                            ObservedAddresses.protocolsOf(address).equals(ObservedAddresses.protocolsOf(localAddress)))
                     .forEach(autoNat::unsolicitedSucceeded);
         }
     }
@@ -185,9 +186,10 @@ final class InboundReachabilityCheck implements HostProtocol {
             public void ended(String code, String reason) {}
         };
         if (server.speaks(DialRequestClient.PROTOCOL)) {
-            DialRequestClient asker =
-                    new DialRequestClient(List.of(address), host().home().random().nextLong());
-            server.loop().execute(() -> server.open(List.of(DialRequestClient.PROTOCOL), new StreamUse<>(asker, answer)));
+            DialRequestClient asker = new DialRequestClient(
+                    List.of(address), host().home().random().nextLong());
+            server.loop()
+                    .execute(() -> server.open(List.of(DialRequestClient.PROTOCOL), new StreamUse<>(asker, answer)));
         } else if (server.speaks(AutoNatV1Stream.PROTOCOL)) {
             AutoNatV1Stream<DialBackResult> asker =
                     AutoNatV1Stream.client(host().identity().peerId(), List.of(address));

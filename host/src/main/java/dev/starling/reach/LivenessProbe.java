@@ -274,8 +274,9 @@ final class LivenessProbe {
         secondaryProbes++;
         long sinceNs = home.nowNs();
         other.loop()
-                .execute(() ->
-                        sendProbe(other, new ProbeStream(ProbeType.AWAKE, () -> answeredOn(other, sinceNs), () -> secondaryProbes--)));
+                .execute(() -> sendProbe(
+                        other,
+                        new ProbeStream(ProbeType.AWAKE, () -> answeredOn(other, sinceNs), () -> secondaryProbes--)));
     }
 
     /**
@@ -306,8 +307,9 @@ final class LivenessProbe {
         } else if (connection.relayed()) {
             // The relay may be the busy party. If it is silent too, its own probe handles that.
             monitor.relayOf(connection)
-                    .ifPresent(relay ->
-                            relay.loop().execute(() -> sendProbe(relay, new ProbeStream(ProbeType.AWAKE, this::abortIfStillSilent, () -> {}))));
+                    .ifPresent(relay -> relay.loop()
+                            .execute(() -> sendProbe(
+                                    relay, new ProbeStream(ProbeType.AWAKE, this::abortIfStillSilent, () -> {}))));
         } else {
             abortIfStillSilent();
         }

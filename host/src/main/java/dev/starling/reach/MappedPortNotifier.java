@@ -39,7 +39,8 @@ final class MappedPortNotifier implements HostProtocol {
     public void identified(HostConnection connection, Identified identified) {
         if (connection.outbound()
                 || connection.relayed()
-                || identified.message()
+                || identified
+                        .message()
                         .observedAddress()
                         .filter(mapped.get()::contains)
                         .isEmpty()) {

@@ -7,10 +7,10 @@ import dev.starling.encoding.MultiaddrProtocol;
 import dev.starling.encoding.PeerId;
 import dev.starling.nat.holepunch.NatDescription;
 import dev.starling.peer.Connection.Identified;
+import dev.starling.peer.libp2p.cache.LruCache;
 import dev.starling.peer.protocol.HostConnection;
 import dev.starling.peer.protocol.HostProtocol;
 import dev.starling.peer.protocol.ProtocolHost;
-import dev.starling.peer.libp2p.cache.LruCache;
 import java.util.List;
 import java.util.Optional;
 import java.util.stream.Stream;
@@ -95,12 +95,15 @@ final class NatDiagnostics implements HostProtocol {
                 .anyMatch(own -> own.port() == at.port());
         String nat = ports > 1
                 ? "a symmetric NAT"
-                : portPreserved ? "a router that keeps its ports" : "a NAT that changes its ports, perhaps a symmetric one";
+                : portPreserved
+                        ? "a router that keeps its ports"
+                        : "a NAT that changes its ports, perhaps a symmetric one";
         return Optional.of(new NatDescription(at.ip(), nat).text());
     }
 
     private String describeLocalOrGuess(ProtocolHost present) {
-        return describeLocal().or(() -> publicEndpoints(present.bound()).findFirst().map(at -> "at the public address " + at.ip()))
+        return describeLocal()
+                .or(() -> publicEndpoints(present.bound()).findFirst().map(at -> "at the public address " + at.ip()))
                 .orElse("possibly behind a NAT of unknown type (run 'starling netcheck')");
     }
 
@@ -120,11 +123,13 @@ final class NatDiagnostics implements HostProtocol {
         boolean far = addresses.isEmpty()
                 ? !observedAt.isEmpty()
                 : addresses.stream()
-                        .anyMatch(address -> ObservedAddresses.isPublic(isRelayed(address) ? relayEndpoint(address) : address));
+                        .anyMatch(address ->
+                                ObservedAddresses.isPublic(isRelayed(address) ? relayEndpoint(address) : address));
         if (present == null || !far) {
             return Optional.empty();
         }
-        return Optional.of("this side is " + describeLocalOrGuess(present) + ", and the other peer " + describeRemote(peer, addresses)
+        return Optional.of("this side is " + describeLocalOrGuess(present) + ", and the other peer "
+                + describeRemote(peer, addresses)
                 + "; to reach it by its peer id, connect both peers to the same relay (--bootstrap of a 'starling seed"
                 + " --relay'), or forward a port on its router (--map-ports, or --announce)");
     }

@@ -2,8 +2,8 @@ package dev.starling.reach;
 
 import dev.starling.core.Bytes;
 import dev.starling.encoding.PeerId;
-import dev.starling.nat.holepunch.PathSignallingStream;
 import dev.starling.nat.holepunch.ObservedAddressReply;
+import dev.starling.nat.holepunch.PathSignallingStream;
 import dev.starling.peer.protocol.HostConnection;
 import dev.starling.peer.protocol.OpenedStream;
 import dev.starling.peer.protocol.StreamUse;
@@ -13,7 +13,8 @@ import java.util.Optional;
 import java.util.function.Consumer;
 
 /** Asks a relay for its STUN ports and for a peer's observed address. Runs on the connection's event loop. */
-record ObservedAddressQuery(Bytes request, Consumer<ObservedAddressReply> callback) implements StreamUse.Result<Boolean> {
+record ObservedAddressQuery(Bytes request, Consumer<ObservedAddressReply> callback)
+        implements StreamUse.Result<Boolean> {
     /**
      * Sends the query, about a peer or only for the STUN ports. May be called from any thread, and the callback runs on
      * the relay connection's event loop.
@@ -24,7 +25,9 @@ record ObservedAddressQuery(Bytes request, Consumer<ObservedAddressReply> callba
         relay.loop()
                 .execute(() -> relay.open(
                         List.of(PathSignallingStream.WITNESS),
-                        new StreamUse<>(new PathSignallingStream(), new ObservedAddressQuery(ObservedAddressReply.encodeRequest(about), callback))));
+                        new StreamUse<>(
+                                new PathSignallingStream(),
+                                new ObservedAddressQuery(ObservedAddressReply.encodeRequest(about), callback))));
     }
 
     @Override

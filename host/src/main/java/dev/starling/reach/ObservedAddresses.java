@@ -71,7 +71,8 @@ final class ObservedAddresses implements HostProtocol {
      */
     void record(Multiaddr address, PeerId peer, IpAddress network) {
         observations.forEach((known, by) -> {
-            if (protocolsOf(known).equals(protocolsOf(address)) || (isSameFamily(known, address) && !isSameIp(known, address))) {
+            if (protocolsOf(known).equals(protocolsOf(address))
+                    || (isSameFamily(known, address) && !isSameIp(known, address))) {
                 by.remove(peer);
             }
         });

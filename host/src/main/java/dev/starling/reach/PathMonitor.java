@@ -225,7 +225,8 @@ final class PathMonitor implements HostProtocol {
             List<HostConnection> all = present.connections().stream()
                     .filter(PathMonitor::isBehindNat)
                     .toList();
-            List<HostConnection> relays = all.stream().filter(PathMonitor::isRelay).toList();
+            List<HostConnection> relays =
+                    all.stream().filter(PathMonitor::isRelay).toList();
             relays.forEach(this::probe);
             // While a relay responds, the local path has not failed.
             boolean own = relays.isEmpty() || relays.stream().anyMatch(one -> one.number() == probe.number());
@@ -339,7 +340,8 @@ final class PathMonitor implements HostProtocol {
 
     @Override
     public Map<String, StreamService> serves() {
-        return Map.of(PROTOCOL, connection -> new StreamUse<>(new PathSignallingStream(), new ProbeResponder(connection)));
+        return Map.of(
+                PROTOCOL, connection -> new StreamUse<>(new PathSignallingStream(), new ProbeResponder(connection)));
     }
 
     /** Responds to one probe. Runs on the connection's event loop. */

@@ -238,7 +238,8 @@ final class PortMapper implements HostProtocol {
     /** Returns the mapped public addresses, whether or not they have been found reachable. */
     List<Multiaddr> addresses() {
         List<Multiaddr> all = new ArrayList<>();
-        external.forEach((mapping, at) -> wanted.getOrDefault(mapping, List.of()).forEach(inner -> all.add(moved(inner, at))));
+        external.forEach(
+                (mapping, at) -> wanted.getOrDefault(mapping, List.of()).forEach(inner -> all.add(moved(inner, at))));
         return all.stream().filter(ObservedAddresses::isPublic).toList();
     }
 
@@ -255,8 +256,9 @@ final class PortMapper implements HostProtocol {
      * because the router is behind another NAT.
      */
     void refresh() {
-        List<Multiaddr> now =
-                addresses().stream().filter(address -> !unreachable.test(address)).toList();
+        List<Multiaddr> now = addresses().stream()
+                .filter(address -> !unreachable.test(address))
+                .toList();
         if (!now.equals(advertised)) {
             advertised = now;
             host().reachedAt(ADDRESS_SOURCE, now);
@@ -267,7 +269,8 @@ final class PortMapper implements HostProtocol {
                             external.get(new Door(Door.Kind.UDP, socket.local().port())))
                     .filter(endpoint -> ObservedAddresses.isPublic(Multiaddr.of(endpoint, "udp")));
             if (!at.equals(Optional.ofNullable(reportedToSockets.get(socket)))) {
-                at.ifPresentOrElse(endpoint -> reportedToSockets.put(socket, endpoint), () -> reportedToSockets.remove(socket));
+                at.ifPresentOrElse(
+                        endpoint -> reportedToSockets.put(socket, endpoint), () -> reportedToSockets.remove(socket));
                 socket.mapped(at);
             }
         }

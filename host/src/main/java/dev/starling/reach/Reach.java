@@ -60,7 +60,9 @@ public final class Reach {
      * its addresses. Call this on the host's event loop.
      */
     public static boolean isByStrangers(ProtocolHost host) {
-        return host.joined(AutoNatClient.class).filter(AutoNatClient::anyReachable).isPresent();
+        return host.joined(AutoNatClient.class)
+                .filter(AutoNatClient::anyReachable)
+                .isPresent();
     }
 
     /**
@@ -70,7 +72,9 @@ public final class Reach {
      * @return a task that removes the callback
      */
     public static Runnable watch(ProtocolHost host, Runnable changed) {
-        return host.joined(AutoNatClient.class).map(autoNat -> autoNat.watch(changed)).orElse(() -> {});
+        return host.joined(AutoNatClient.class)
+                .map(autoNat -> autoNat.watch(changed))
+                .orElse(() -> {});
     }
 
     /**
@@ -97,7 +101,10 @@ public final class Reach {
 
     /** Returns the STUN endpoints that the peer's connected relays have reported. */
     public static List<Endpoint> reflectors(Peer peer) {
-        return ProtocolHost.of(peer).joined(UdpTraversalService.class).map(UdpTraversalService::reflectors).orElse(List.of());
+        return ProtocolHost.of(peer)
+                .joined(UdpTraversalService.class)
+                .map(UdpTraversalService::reflectors)
+                .orElse(List.of());
     }
 
     /**

@@ -9,8 +9,8 @@ import dev.starling.core.Machine;
 import dev.starling.encoding.Multiaddr;
 import dev.starling.encoding.MultiaddrProtocol;
 import dev.starling.encoding.PeerId;
-import dev.starling.nat.holepunch.PathSignallingStream;
 import dev.starling.nat.holepunch.ObservedAddressReply;
+import dev.starling.nat.holepunch.PathSignallingStream;
 import dev.starling.peer.PeerException;
 import dev.starling.peer.link.DatagramJob;
 import dev.starling.peer.link.DatagramRun;
@@ -91,8 +91,9 @@ final class RelayAddressReflector {
     }
 
     private synchronized ObservedAddressReply about(PeerId asker, Optional<PeerId> peer) {
-        List<Multiaddr> observed =
-                peer.filter(one -> hasCircuit.test(asker, one)).map(this::observedAddresses).orElse(List.of());
+        List<Multiaddr> observed = peer.filter(one -> hasCircuit.test(asker, one))
+                .map(this::observedAddresses)
+                .orElse(List.of());
         Optional<IpAddress> at = observed.stream()
                 .flatMap(address -> address.endpoint().stream())
                 .map(Endpoint::ip)
@@ -166,8 +167,9 @@ final class RelayAddressReflector {
 
             private void answer(OpenedStream open, Bytes query) {
                 try {
-                    open.write(PathSignallingStream.framed(about(connection.remote(), ObservedAddressReply.requestedPeer(query))
-                            .encoded()));
+                    open.write(PathSignallingStream.framed(
+                            about(connection.remote(), ObservedAddressReply.requestedPeer(query))
+                                    .encoded()));
                     open.finish();
                 } catch (IllegalArgumentException malformed) {
                     open.reset();

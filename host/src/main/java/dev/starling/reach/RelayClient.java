@@ -106,12 +106,15 @@ public final class RelayClient implements HostProtocol, Transport {
 
     /** Serves an inbound circuit, which is accepted only from a relay with a reservation. */
     private StreamUse<?> serveStop(HostConnection over) {
-        RelayStatus answer = reservationsByRelay.containsKey(over.remote()) ? RelayStatus.OK : RelayStatus.PERMISSION_DENIED;
+        RelayStatus answer =
+                reservationsByRelay.containsKey(over.remote()) ? RelayStatus.OK : RelayStatus.PERMISSION_DENIED;
         Multiaddr by = circuit(over);
         Ration quota = new Ration(over.loop(), host().pending());
         return new StreamUse<>(
                 new CircuitHandshake(
-                        RelayTalk.answering(RelayCodec.STOP, answer), quota, call -> assistedPunch.onInboundCircuit(over, call)),
+                        RelayTalk.answering(RelayCodec.STOP, answer),
+                        quota,
+                        call -> assistedPunch.onInboundCircuit(over, call)),
                 new StreamLink<RelayMessage>(over.loop(), by, by, host().acceptor(), (code, reason) -> {})
                         .rationed(quota));
     }
@@ -135,7 +138,9 @@ public final class RelayClient implements HostProtocol, Transport {
     }
 
     private void consider(HostConnection connection) {
-        if (PathMonitor.isRelay(connection) && candidates.size() < CANDIDATES_MAX && candidates.add(connection.remote())) {
+        if (PathMonitor.isRelay(connection)
+                && candidates.size() < CANDIDATES_MAX
+                && candidates.add(connection.remote())) {
             updateReservations();
         }
     }
@@ -192,7 +197,8 @@ public final class RelayClient implements HostProtocol, Transport {
     public boolean makesReachable() {
         AutoNatClient verdicts = autoNat;
         if (!reservationsByRelay.isEmpty() || verdicts == null) {
-            return reservationsByRelay.values().stream().anyMatch(reservation -> !reservation.addresses().isEmpty());
+            return reservationsByRelay.values().stream()
+                    .anyMatch(reservation -> !reservation.addresses().isEmpty());
         }
         boolean noRelayExpected = host().bootstrap().isEmpty()
                 || host().connections().stream()
@@ -200,8 +206,9 @@ public final class RelayClient implements HostProtocol, Transport {
         return verdicts.anyReachable()
                 || (noRelayExpected
                         && host().addressesFor(ANYWHERE).stream()
-                                .anyMatch(address ->
-                                        direct(address) && !verdicts.isUnreachable(address) && !verdicts.isOnlyObserved(address)));
+                                .anyMatch(address -> direct(address)
+                                        && !verdicts.isUnreachable(address)
+                                        && !verdicts.isOnlyObserved(address)));
     }
 
     private static boolean direct(Multiaddr address) {
@@ -319,7 +326,12 @@ public final class RelayClient implements HostProtocol, Transport {
         RelayDialing dialing = new RelayDialing(address, wanted, connected, failure);
         if (DnsaddrMachine.isNamed(address)) {
             // The application's names are resolved before they get here, so this one comes from the peer store.
-            host().connectUntrusted(circuitAddress.relayId(), circuitAddress.known(), PeerBook.ANYBODY.orElseThrow(), RELAY_DIAL_TIMEOUT, dialing);
+            host().connectUntrusted(
+                            circuitAddress.relayId(),
+                            circuitAddress.known(),
+                            PeerBook.ANYBODY.orElseThrow(),
+                            RELAY_DIAL_TIMEOUT,
+                            dialing);
         } else {
             host().connect(circuitAddress.relayId(), circuitAddress.known(), RELAY_DIAL_TIMEOUT, dialing);
         }

@@ -128,7 +128,8 @@ final class RelayReservation {
                 .execute(() -> connection.open(
                         List.of(RelayCodec.HOP.protocol()),
                         new StreamUse<>(
-                                RelayTalk.asking(RelayCodec.HOP, RelayMessage.reserve()), new ResponseHandler(connection))));
+                                RelayTalk.asking(RelayCodec.HOP, RelayMessage.reserve()),
+                                new ResponseHandler(connection))));
     }
 
     /** Receives the relay's response. Runs on the connection's event loop. */
@@ -195,7 +196,11 @@ final class RelayReservation {
             before.loop().execute(before.traffic()::neverIdle);
         }
         if (connection != null && connection.speaks(PathMonitor.PROTOCOL)) {
-            connection.loop().execute(() -> connection.traffic().whenIdle(KEEP_ALIVE_NS, () -> LivenessProbe.sendKeepAlive(connection)));
+            connection
+                    .loop()
+                    .execute(() -> connection
+                            .traffic()
+                            .whenIdle(KEEP_ALIVE_NS, () -> LivenessProbe.sendKeepAlive(connection)));
         }
     }
 

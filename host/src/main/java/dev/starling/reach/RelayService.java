@@ -101,8 +101,8 @@ public final class RelayService implements HostProtocol {
     public RelayService(RelayLimits limits, List<Integer> stunPorts) {
         this.limits = limits;
         book = new RelayBook(limits);
-        reflector =
-                new RelayAddressReflector((one, other) -> carried.stream().anyMatch(circuit -> circuit.joins(one, other)), stunPorts);
+        reflector = new RelayAddressReflector(
+                (one, other) -> carried.stream().anyMatch(circuit -> circuit.joins(one, other)), stunPorts);
     }
 
     private ProtocolHost host() {
@@ -159,7 +159,8 @@ public final class RelayService implements HostProtocol {
 
     @Override
     public void identified(HostConnection connection, Identified identified) {
-        reflector.recordListenAddresses(connection.remote(), identified.message().listenAddresses());
+        reflector.recordListenAddresses(
+                connection.remote(), identified.message().listenAddresses());
     }
 
     @Override
@@ -236,7 +237,9 @@ public final class RelayService implements HostProtocol {
             }
             host().count("relay-reserved");
             markLasting(connection);
-            circuitsByDestination.getOrDefault(connection.remote(), List.of()).forEach(one -> one.hop.openStopStream(one));
+            circuitsByDestination
+                    .getOrDefault(connection.remote(), List.of())
+                    .forEach(one -> one.hop.openStopStream(one));
             // Trimming this connection would make the client unreachable, so it is trimmed late.
             host().prefer(connection.remote(), TAG, WEIGHT);
             PeerId self = host().identity().peerId();
@@ -268,7 +271,9 @@ public final class RelayService implements HostProtocol {
                 return;
             }
             Circuit begun = new Circuit(this, wanted);
-            circuitsByDestination.computeIfAbsent(wanted, first -> new ArrayList<>()).add(begun);
+            circuitsByDestination
+                    .computeIfAbsent(wanted, first -> new ArrayList<>())
+                    .add(begun);
             circuit = begun;
             if (hasEnded()) {
                 begun.release();
@@ -288,7 +293,8 @@ public final class RelayService implements HostProtocol {
          */
         private synchronized boolean openStopStream(Circuit wanted) {
             StopStream before = stop;
-            HostConnection to = answered || hasEnded() ? null : connectionTo(wanted.to).orElse(null);
+            HostConnection to =
+                    answered || hasEnded() ? null : connectionTo(wanted.to).orElse(null);
             if (to == null || (before != null && to.number() <= before.connection.number())) {
                 return false;
             }
@@ -300,7 +306,8 @@ public final class RelayService implements HostProtocol {
             }
             RelayTalk calling = RelayTalk.asking(
                     RelayCodec.STOP,
-                    RelayMessage.connect(connection.remote(), limits.circuit(), reflector.observedAddresses(connection.remote())));
+                    RelayMessage.connect(
+                            connection.remote(), limits.circuit(), reflector.observedAddresses(connection.remote())));
             to.loop().execute(() -> to.open(List.of(RelayCodec.STOP.protocol()), new StreamUse<>(calling, other)));
             return true;
         }
@@ -359,7 +366,8 @@ public final class RelayService implements HostProtocol {
             host().count("relay-connected");
             long bytes = limits.circuit().bytes();
             hop.run(to -> {
-                hop.writeControl(to, RelayTalk.framed(RelayCodec.HOP, RelayMessage.answer(RelayStatus.OK, limits.circuit())));
+                hop.writeControl(
+                        to, RelayTalk.framed(RelayCodec.HOP, RelayMessage.answer(RelayStatus.OK, limits.circuit())));
                 hop.forwardTo(this, bytes);
                 forwardTo(hop, bytes);
             });
@@ -421,7 +429,8 @@ public final class RelayService implements HostProtocol {
                     if (timer != null) {
                         timer.at(Env.NEVER);
                     }
-                    circuitsByDestination.computeIfPresent(to, (same, all) -> all.remove(this) && all.isEmpty() ? null : all);
+                    circuitsByDestination.computeIfPresent(
+                            to, (same, all) -> all.remove(this) && all.isEmpty() ? null : all);
                     book.closed(from, to);
                 });
             }

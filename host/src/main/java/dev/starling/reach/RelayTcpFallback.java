@@ -58,7 +58,8 @@ final class RelayTcpFallback implements HostProtocol {
                 || !PathMonitor.isRelay(connection)) {
             return;
         }
-        boolean changed = identified.message()
+        boolean changed = identified
+                .message()
                 .observedAddress()
                 .filter(at -> !port(at).equals(port(connection.localAddress())))
                 .isPresent();

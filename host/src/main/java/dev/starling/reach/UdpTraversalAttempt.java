@@ -186,14 +186,16 @@ final class UdpTraversalAttempt implements StreamUse.Result<Boolean> {
             case PathEvent.SendMessage(Bytes message) -> sendMessage(message);
             case PathEvent.SprayStarted(IpAddress to) ->
                 host().home()
-                        .execute(() -> service.sprayLimit().recordSpray(to, host().home().nowNs()));
+                        .execute(() -> service.sprayLimit()
+                                .recordSpray(to, host().home().nowNs()));
             case PathEvent.Failed(String code) -> {
                 machine.diagnosis().ifPresent(why -> service.paths().obstructed(connection.remote(), why));
                 end("way-" + code);
             }
             case PathEvent.Found found -> {
                 host().home()
-                        .execute(() -> service.sprayLimit().answered(found.remote().ip()));
+                        .execute(() ->
+                                service.sprayLimit().answered(found.remote().ip()));
                 host().apart("starling-way", () -> usePath(found));
             }
         }

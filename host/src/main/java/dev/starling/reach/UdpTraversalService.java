@@ -214,8 +214,8 @@ final class UdpTraversalService implements HostProtocol {
     private UdpTraversalAttempt newAttempt(HostConnection connection) {
         // Under load, the remote peer often has no capacity either, so starting eagerly would waste sockets and a
         // thread.
-        UdpTraversalAttempt attempt =
-                new UdpTraversalAttempt(this, connection, /* chooses= */ !connection.outbound(), /* eager= */ attempts.isEmpty());
+        UdpTraversalAttempt attempt = new UdpTraversalAttempt(
+                this, connection, /* chooses= */ !connection.outbound(), /* eager= */ attempts.isEmpty());
         attempts.put(connection.remote(), attempt);
         return attempt;
     }
@@ -230,8 +230,9 @@ final class UdpTraversalService implements HostProtocol {
         if (attempt != null && attempt.claimStream(connection)) {
             connection
                     .loop()
-                    .execute(
-                            () -> connection.open(List.of(PathSignallingStream.PROTOCOL), new StreamUse<>(new PathSignallingStream(), attempt)));
+                    .execute(() -> connection.open(
+                            List.of(PathSignallingStream.PROTOCOL),
+                            new StreamUse<>(new PathSignallingStream(), attempt)));
         } else if (connection.isOpen()
                 && !isDirect(connection.remote())
                 && (attempt == null || attempt.connection().number() != connection.number())) {
@@ -306,7 +307,8 @@ final class UdpTraversalService implements HostProtocol {
         if (prepared != null && !prepared.isControlling() && prepared.claimStream(connection)) {
             return new StreamUse<>(new PathSignallingStream(), prepared);
         }
-        UdpTraversalAttempt attempt = new UdpTraversalAttempt(this, connection, /* chooses= */ false, /* eager= */ false);
+        UdpTraversalAttempt attempt =
+                new UdpTraversalAttempt(this, connection, /* chooses= */ false, /* eager= */ false);
         host().home().execute(() -> {
             if (connection.relayed() && connection.outbound() && shouldAttempt(connection)) {
                 attempts.put(connection.remote(), attempt);

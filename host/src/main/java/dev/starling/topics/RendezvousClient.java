@@ -55,7 +55,8 @@ final class RendezvousClient implements HostProtocol, Discovery {
     /** The registered addresses and the time at which the registration must be renewed. */
     private record Registration(List<Multiaddr> addresses, long renewAtNs) {}
 
-    RendezvousClient(ProtocolHost host, Function<HostConnection, Optional<IpAddress>> addressSource, Runnable onChange) {
+    RendezvousClient(
+            ProtocolHost host, Function<HostConnection, Optional<IpAddress>> addressSource, Runnable onChange) {
         this.host = host;
         this.addressSource = addressSource;
         this.onChange = onChange;
@@ -65,7 +66,9 @@ final class RendezvousClient implements HostProtocol, Discovery {
     public void connected(PeerId peer) {
         for (HostConnection connection : host.connections()) {
             if (connection.remote().equals(peer)) {
-                connection.identified().onValue(identified -> host.home().execute(() -> identified(connection, identified)));
+                connection
+                        .identified()
+                        .onValue(identified -> host.home().execute(() -> identified(connection, identified)));
             }
         }
     }

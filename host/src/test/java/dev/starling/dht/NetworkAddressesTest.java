@@ -24,14 +24,17 @@ final class NetworkAddressesTest {
         "/ip4/0.0.0.0/tcp/4001, false, false"
     })
     void the_public_network_is_for_public_addresses(String address, boolean open, boolean nearby) {
-        assertThat(new AddressPolicy(false).mayBeDialed(Multiaddr.parse(address))).isEqualTo(open);
-        assertThat(new AddressPolicy(true).mayBeDialed(Multiaddr.parse(address))).isEqualTo(nearby);
+        assertThat(new AddressPolicy(false).mayBeDialed(Multiaddr.parse(address)))
+                .isEqualTo(open);
+        assertThat(new AddressPolicy(true).mayBeDialed(Multiaddr.parse(address)))
+                .isEqualTo(nearby);
     }
 
     @ParameterizedTest
     @CsvSource({"52.1.2.3, true, true", "10.0.0.7, true, false", "127.0.0.1, true, false"})
     void a_home_is_one_network_for_all_who_live_there(String ip, boolean open, boolean nearby) {
-        assertThat(new AddressPolicy(false).isSubnetLimited(IpAddress.parse(ip))).isEqualTo(open);
+        assertThat(new AddressPolicy(false).isSubnetLimited(IpAddress.parse(ip)))
+                .isEqualTo(open);
         assertThat(new AddressPolicy(true).isSubnetLimited(IpAddress.parse(ip))).isEqualTo(nearby);
     }
 }

@@ -48,7 +48,8 @@ final class StoredRecordCodecTest {
         Left shortest = value(1);
         Left longest = value(KadCodec.VALUE_BYTES_MAX);
         Left between = value(5000);
-        assertThat(StoredRecordCodec.read(shelved(shortest, longest, between))).containsExactly(shortest, longest, between);
+        assertThat(StoredRecordCodec.read(shelved(shortest, longest, between)))
+                .containsExactly(shortest, longest, between);
     }
 
     @Test

@@ -176,7 +176,8 @@ public final class AutoNatV1Stream<R> implements Machine<LayerInput, LayerOutput
         switch (input) {
             case LayerInput.Begin() -> {
                 deadlineNs = env.nowNs() + TIMEOUT_NS;
-                request.ifPresent(encodedRequest -> env.out(new LayerOutput.Down<>(LengthPrefixed.framed(encodedRequest))));
+                request.ifPresent(
+                        encodedRequest -> env.out(new LayerOutput.Down<>(LengthPrefixed.framed(encodedRequest))));
             }
             case LayerInput.FromBelow(ByteBuffer data) -> {
                 try {

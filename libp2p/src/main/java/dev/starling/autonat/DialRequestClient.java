@@ -127,8 +127,8 @@ public final class DialRequestClient implements Machine<LayerInput, LayerOutput<
         Optional<Multiaddr> address =
                 response.index() < addresses.size() ? Optional.of(addresses.get(response.index())) : Optional.empty();
         boolean tried = response.status() == DialMessage.Response.OK && address.isPresent();
-        boolean known =
-                response.dialStatus() == DialMessage.Response.OK || response.dialStatus() == DialMessage.Response.DIAL_ERROR;
+        boolean known = response.dialStatus() == DialMessage.Response.OK
+                || response.dialStatus() == DialMessage.Response.DIAL_ERROR;
         DialBackResult.Outcome outcome = !tried || !known
                 ? DialBackResult.Outcome.NOT_TRIED
                 : response.dialStatus() == DialMessage.Response.OK

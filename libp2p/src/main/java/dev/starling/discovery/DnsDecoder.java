@@ -106,7 +106,8 @@ final class DnsDecoder {
                     isIn(rrClass) ? record(name, type, (rrClass & TOP_BIT) != 0, Math.max(0, ttl), end) : null;
             if (record != null) {
                 if (at != end) {
-                    throw new MalformedMessageException("a record of type " + type + " does not match its length field");
+                    throw new MalformedMessageException(
+                            "a record of type " + type + " does not match its length field");
                 }
                 records.add(record);
             }
@@ -115,7 +116,8 @@ final class DnsDecoder {
         return records;
     }
 
-    private @Nullable DnsRecord record(DnsName name, int type, boolean flush, int ttlS, int end) throws MalformedMessageException {
+    private @Nullable DnsRecord record(DnsName name, int type, boolean flush, int ttlS, int end)
+            throws MalformedMessageException {
         return switch (type) {
             case DnsRecord.PTR -> new DnsRecord.Ptr(name, ttlS, flush, name());
             case DnsRecord.TXT -> new DnsRecord.Txt(name, ttlS, flush, strings(end));
@@ -167,12 +169,14 @@ final class DnsDecoder {
                     throw new MalformedMessageException("a compression pointer does not point backwards");
                 }
                 if (++pointers > POINTERS_MAX) {
-                    throw new MalformedMessageException("more than " + POINTERS_MAX + " compression pointers in one name");
+                    throw new MalformedMessageException(
+                            "more than " + POINTERS_MAX + " compression pointers in one name");
                 }
                 before = target;
                 position = target;
             } else if (length > DnsName.LABEL_BYTES_MAX) {
-                throw new MalformedMessageException("a label begins with the reserved bits 0x" + Integer.toHexString(length));
+                throw new MalformedMessageException(
+                        "a label begins with the reserved bits 0x" + Integer.toHexString(length));
             } else if (length == 0) {
                 break;
             } else {

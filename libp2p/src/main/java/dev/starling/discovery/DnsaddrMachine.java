@@ -114,7 +114,8 @@ public final class DnsaddrMachine implements Machine<DnsaddrInput, DnsaddrOutput
         if (!seen.contains(address) && seen.size() >= config.addressesMost()) {
             addProblem(address.toString(), "skipped: more than " + config.addressesMost() + " addresses");
         } else if (seen.add(address)) {
-            DnsMultiaddr.of(address).ifPresentOrElse(named -> lookUp(new Waiter(named, depth)), () -> addResult(address));
+            DnsMultiaddr.of(address)
+                    .ifPresentOrElse(named -> lookUp(new Waiter(named, depth)), () -> addResult(address));
         }
     }
 

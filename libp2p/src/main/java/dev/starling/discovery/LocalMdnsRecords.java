@@ -95,7 +95,8 @@ final class LocalMdnsRecords {
                 parts.add(RecordKind.SRV);
             }
         }
-        if (question.name().equals(host) && (question.matchesType(DnsRecord.A) || question.matchesType(DnsRecord.AAAA))) {
+        if (question.name().equals(host)
+                && (question.matchesType(DnsRecord.A) || question.matchesType(DnsRecord.AAAA))) {
             parts.add(RecordKind.ADDRESS);
         }
         return parts;

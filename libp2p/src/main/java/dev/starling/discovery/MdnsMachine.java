@@ -86,7 +86,8 @@ public final class MdnsMachine implements Machine<DatagramInput<MdnsCommand>, Da
         }
     }
 
-    private static void onAddressesChanged(MdnsLink link, LocalMdnsRecords local, Env<? super DatagramOutput<MdnsEvent>> env) {
+    private static void onAddressesChanged(
+            MdnsLink link, LocalMdnsRecords local, Env<? super DatagramOutput<MdnsEvent>> env) {
         if (local.hasAddressFor(link)) {
             link.announce(env.nowNs());
         } else {
@@ -174,7 +175,11 @@ public final class MdnsMachine implements Machine<DatagramInput<MdnsCommand>, Da
     }
 
     private void onDatagram(
-            int socket, Endpoint from, byte[] data, LocalMdnsRecords local, Env<? super DatagramOutput<MdnsEvent>> env) {
+            int socket,
+            Endpoint from,
+            byte[] data,
+            LocalMdnsRecords local,
+            Env<? super DatagramOutput<MdnsEvent>> env) {
         MdnsLink link = links.get(socket);
         if (link == null) {
             reject(MdnsRejection.NO_LINK);

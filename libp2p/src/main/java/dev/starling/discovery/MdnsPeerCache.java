@@ -56,7 +56,10 @@ final class MdnsPeerCache {
         }
 
         long expiresNs() {
-            return addresses.values().stream().mapToLong(Validity::expiresNs).max().orElse(0);
+            return addresses.values().stream()
+                    .mapToLong(Validity::expiresNs)
+                    .max()
+                    .orElse(0);
         }
 
         long refreshNs() {
@@ -158,8 +161,8 @@ final class MdnsPeerCache {
         }
         if (announcement.flush()) {
             // RFC 6762 §10.2: records older than one second do not belong to this response and expire in one second.
-            sourceEntry.addresses.replaceAll(
-                    (address, validity) -> validity.receivedNs < nowNs - SECOND ? expiringSoon(validity, nowNs) : validity);
+            sourceEntry.addresses.replaceAll((address, validity) ->
+                    validity.receivedNs < nowNs - SECOND ? expiringSoon(validity, nowNs) : validity);
         }
         return all;
     }

@@ -136,7 +136,9 @@ final class GossipContext {
             int bytes = config.limits().controlBytes();
             for (GossipPeer peer : pendingPeers) {
                 if (neighbours.get(peer.id) == peer) {
-                    peer.pendingControl.takeEssential(bytes).forEach(frame -> send(List.of(peer), frame, GossipOutput.Weight.FIRM));
+                    peer.pendingControl
+                            .takeEssential(bytes)
+                            .forEach(frame -> send(List.of(peer), frame, GossipOutput.Weight.FIRM));
                     peer.pendingControl
                             .takeGossip(bytes)
                             .forEach(frame -> send(List.of(peer), frame, GossipOutput.Weight.GOSSIP));

@@ -95,7 +95,8 @@ final class GossipControl {
 
     /** Sends IHAVE for recent messages to a random selection of non-mesh peers. */
     void emitGossip(TopicState topic) {
-        List<MessageCache.CachedMessage> recent = context.cache.isEmpty() ? List.of() : context.cache.recent(topic.name);
+        List<MessageCache.CachedMessage> recent =
+                context.cache.isEmpty() ? List.of() : context.cache.recent(topic.name);
         if (recent.isEmpty()) {
             return;
         }
@@ -204,7 +205,9 @@ final class GossipControl {
         byForm.forEach((form, peers) -> {
             context.count(GossipCount.IDONTWANT_SENT, peers.size());
             context.send(
-                    peers, PendingControl.idontwant(write(peers.getFirst(), topic, id, message)), GossipOutput.Weight.GOSSIP);
+                    peers,
+                    PendingControl.idontwant(write(peers.getFirst(), topic, id, message)),
+                    GossipOutput.Weight.GOSSIP);
         });
     }
 

@@ -57,7 +57,10 @@ final class IWantPromises {
     }
 
     void removePeer(GossipPeer peer) {
-        deadlines.keySet().stream().filter(promise -> promise.promiser == peer).toList().forEach(this::remove);
+        deadlines.keySet().stream()
+                .filter(promise -> promise.promiser == peer)
+                .toList()
+                .forEach(this::remove);
     }
 
     private void remove(Promise promise) {

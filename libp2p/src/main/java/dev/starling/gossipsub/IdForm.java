@@ -81,7 +81,8 @@ public enum IdForm {
     }
 
     private static Bytes ofKey(Bytes wireId) {
-        if (wireId.length() == ED25519_ID_BYTES && wireId.slice(0, ED25519.length()).equals(ED25519)) {
+        if (wireId.length() == ED25519_ID_BYTES
+                && wireId.slice(0, ED25519.length()).equals(ED25519)) {
             return Bytes.concat(INLINE, wireId);
         }
         int keyBytes = wireId.length() - NUMBER_BYTES;

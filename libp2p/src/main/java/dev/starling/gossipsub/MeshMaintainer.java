@@ -30,7 +30,8 @@ final class MeshMaintainer {
             context.control(peer).subscription(topic.name, /* joins= */ true);
         }
         // Prefer the fanout peers, which are known to be subscribed.
-        context.choose(topic.fanout, config.wanted(), peer -> canGraft(topic, peer)).forEach(peer -> graft(topic, peer));
+        context.choose(topic.fanout, config.wanted(), peer -> canGraft(topic, peer))
+                .forEach(peer -> graft(topic, peer));
         topic.fanout.clear();
         fill(topic, config.wanted());
     }
@@ -93,7 +94,10 @@ final class MeshMaintainer {
         context.count(GossipCount.PRUNE_SENT);
         boolean old = !peer.version.hasBackOff();
         context.control(peer)
-                .prune(topic.name, old || !exchange ? List.of() : peersToExchange(topic, peer), old ? 0 : backOffNs / SECOND);
+                .prune(
+                        topic.name,
+                        old || !exchange ? List.of() : peersToExchange(topic, peer),
+                        old ? 0 : backOffNs / SECOND);
     }
 
     /** Selects the peers for peer exchange: other subscribers for which we have a signed peer record. */
@@ -238,7 +242,10 @@ final class MeshMaintainer {
         byScore.sort(Comparator.comparingDouble(GossipPeer::score));
         double median = byScore.get(byScore.size() / 2).score();
         if (median < context.config.scoring().thresholds().improve()) {
-            context.choose(topic.subscribers, config.improvePeers(), peer -> peer.score() > median && canGraft(topic, peer))
+            context.choose(
+                            topic.subscribers,
+                            config.improvePeers(),
+                            peer -> peer.score() > median && canGraft(topic, peer))
                     .forEach(peer -> graft(topic, peer));
         }
     }

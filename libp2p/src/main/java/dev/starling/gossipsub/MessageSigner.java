@@ -62,10 +62,7 @@ final class MessageSigner {
                     message.from() == null && seqno == null && message.signature() == null && message.key() == null;
             return bare ? Optional.empty() : Optional.of(GossipCount.SIGNED_THOUGH_UNWANTED);
         }
-        return message.from() == null
-                        || message.signature() == null
-                        || seqno == null
-                        || seqno.length() != NUMBER_BYTES
+        return message.from() == null || message.signature() == null || seqno == null || seqno.length() != NUMBER_BYTES
                 ? Optional.of(GossipCount.UNSIGNED)
                 : Optional.empty();
     }

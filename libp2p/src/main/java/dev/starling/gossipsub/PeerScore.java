@@ -130,7 +130,9 @@ final class PeerScore {
         if (counters == null) {
             return;
         }
-        double missing = counters.deliveriesRequired ? Math.max(0, counters.scoring.mesh().wanted() - counters.meshDeliveries) : 0;
+        double missing = counters.deliveriesRequired
+                ? Math.max(0, counters.scoring.mesh().wanted() - counters.meshDeliveries)
+                : 0;
         counters.meshFailurePenalty += missing * missing;
         counters.inMesh = false;
         counters.deliveriesRequired = false;
@@ -151,7 +153,8 @@ final class PeerScore {
 
     private void countMeshDelivery(TopicCounters counters) {
         if (counters.inMesh) {
-            counters.meshDeliveries = Math.min(counters.meshDeliveries + 1, counters.scoring.mesh().max());
+            counters.meshDeliveries = Math.min(
+                    counters.meshDeliveries + 1, counters.scoring.mesh().max());
         }
         stale = true;
     }

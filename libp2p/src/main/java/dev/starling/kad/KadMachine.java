@@ -109,7 +109,8 @@ public final class KadMachine implements Machine<KadInput, KadOutput> {
         table = new RoutingTable(selfKey, config, counted);
         values = new ValueStore(selfKey, config.store());
         providers = new ProviderStore(selfKey, config.store(), config.table().networkInAll());
-        requestHandler = new RequestHandler(table, values, providers, validators, config.closest(), this::reachable, counted);
+        requestHandler =
+                new RequestHandler(table, values, providers, validators, config.closest(), this::reachable, counted);
         size = new NetworkSizeEstimator(config.closest());
         requests = new PendingRequests(config.search().patienceNs());
     }
@@ -140,7 +141,8 @@ public final class KadMachine implements Machine<KadInput, KadOutput> {
             case KadInput.Reached(List<Multiaddr> now) -> addresses = List.copyOf(now);
             case KadInput.Known(List<KadPeer> peers) -> known(context.usable(peers));
             case KadInput.Kept(List<Left> left) ->
-                left.forEach(one -> requestHandler.restore(one, config.store().lifeNs(), env().nowNs(), env().epochMs()));
+                left.forEach(
+                        one -> requestHandler.restore(one, config.store().lifeNs(), env().nowNs(), env().epochMs()));
             case KadInput.Serves(KadPeer peer, Optional<IpAddress> seenAt) -> onServerAnnounced(peer, seenAt);
             case KadInput.ServesNoMore(KadPeer peer) -> table.remove(peer);
             case KadInput.Asked asked -> onRequest(asked);
@@ -323,7 +325,8 @@ public final class KadMachine implements Machine<KadInput, KadOutput> {
                 validators.check(key, value, env().epochMs());
                 publish(command);
                 String now = Instant.ofEpochMilli(env().epochMs()).toString();
-                if (requestHandler.validValue(key, env().nowNs(), env().epochMs())
+                if (requestHandler
+                        .validValue(key, env().nowNs(), env().epochMs())
                         .filter(held -> validators.isBetter(key, held, value))
                         .isEmpty()) {
                     values.put(new KadRecord(key, value, now), self, env().nowNs());
@@ -332,7 +335,8 @@ public final class KadMachine implements Machine<KadInput, KadOutput> {
             }
             case KadWish.Get(Bytes key, int enough) ->
                 new GetValueTarget(checkKey(key, KadCodec.KEY_BYTES_MAX), enough, validators, env().epochMs());
-            case KadWish.Closest(Bytes key) -> new ClosestPeersTarget(checkKey(key, KadCodec.KEY_BYTES_MAX), Optional.empty());
+            case KadWish.Closest(Bytes key) ->
+                new ClosestPeersTarget(checkKey(key, KadCodec.KEY_BYTES_MAX), Optional.empty());
         };
     }
 
@@ -521,7 +525,9 @@ public final class KadMachine implements Machine<KadInput, KadOutput> {
         @Override
         public KadMessage localResponse(KadMessage request) {
             return requestHandler.readResponse(
-                    new KadInput.Asked(0, self, Optional.empty(), request, Optional.empty()), selfPeer(), env().nowNs());
+                    new KadInput.Asked(0, self, Optional.empty(), request, Optional.empty()),
+                    selfPeer(),
+                    env().nowNs());
         }
 
         @Override

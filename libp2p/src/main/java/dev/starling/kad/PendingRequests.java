@@ -56,7 +56,9 @@ final class PendingRequests {
 
     /** Notifies the callbacks of the requests that have become slow. */
     void tick(long nowNs) {
-        for (SlowDeadline first = slowDeadlines.peek(); first != null && first.atNs <= nowNs; first = slowDeadlines.peek()) {
+        for (SlowDeadline first = slowDeadlines.peek();
+                first != null && first.atNs <= nowNs;
+                first = slowDeadlines.peek()) {
             slowDeadlines.remove();
             Request request = inFlight.get(first.number);
             if (request != null) {

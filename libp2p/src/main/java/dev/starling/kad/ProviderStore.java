@@ -53,7 +53,8 @@ final class ProviderStore {
 
     /** Returns whether the provider has announced this key after the given time. */
     boolean isStoredAfter(Bytes multihash, PeerId provider, long sinceNs) {
-        ProviderRecord entry = records.getOrDefault(KadKey.of(multihash), Map.of()).get(provider);
+        ProviderRecord entry =
+                records.getOrDefault(KadKey.of(multihash), Map.of()).get(provider);
         return entry != null && entry.sinceNs > sinceNs;
     }
 

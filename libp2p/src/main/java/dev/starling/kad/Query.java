@@ -99,7 +99,8 @@ final class Query {
      * Estimates the network size with a lookup of a random key. Without an estimate, a crowded key cannot be detected.
      */
     private void estimateNetworkSize(List<KadPeer> known) {
-        Bytes randomKey = NetworkSizeEstimator.idNear(main.target(), 0, context.env().random());
+        Bytes randomKey =
+                NetworkSizeEstimator.idNear(main.target(), 0, context.env().random());
         LookupStage[] search = new LookupStage[1];
         search[0] = LookupStage.of(context, randomKey, () -> {
             context.networkSize().addSample(search[0].target(), search[0].closest());
@@ -136,8 +137,8 @@ final class Query {
         Set<KadPeer> region = new LinkedHashSet<>();
         int[] left = {PARTS};
         for (int i = 0; i < PARTS; i++) {
-            Bytes near =
-                    NetworkSizeEstimator.idNear(main.target(), bits + i, context.env().random());
+            Bytes near = NetworkSizeEstimator.idNear(
+                    main.target(), bits + i, context.env().random());
             LookupStage[] search = new LookupStage[1];
             search[0] = LookupStage.of(context, near, () -> {
                 queried += search[0].queried();
@@ -165,7 +166,8 @@ final class Query {
             return;
         }
         stages.clear();
-        RequestBatch round = new RequestBatch(context, others, peer -> Optional.of(target.request()), this::onResponse, () -> store(all));
+        RequestBatch round = new RequestBatch(
+                context, others, peer -> Optional.of(target.request()), this::onResponse, () -> store(all));
         begin(round);
         round.begin();
     }

@@ -62,8 +62,8 @@ final class RequestHandler {
             int closest,
             UnaryOperator<KadPeer> reachable,
             Predicate<IpAddress> counted) {
-        addProviderRates =
-                RateTable.perSecond(REQUESTS_PER_SECOND, Math.max(REQUESTS_BURST, providers.perSenderMax()), CLIENTS_MAX);
+        addProviderRates = RateTable.perSecond(
+                REQUESTS_PER_SECOND, Math.max(REQUESTS_BURST, providers.perSenderMax()), CLIENTS_MAX);
         this.counted = counted;
         this.table = table;
         this.values = values;
@@ -135,7 +135,10 @@ final class RequestHandler {
         if (key.equals(self.id().bytes()) && !inbound.from().equals(self.id())) {
             closer.add(self);
         }
-        inbound.named().map(reachable).filter(peer -> !peer.addresses().isEmpty()).ifPresent(closer::add);
+        inbound.named()
+                .map(reachable)
+                .filter(peer -> !peer.addresses().isEmpty())
+                .ifPresent(closer::add);
         int special = closer.size();
         for (KadPeer peer : table.closest(KadKey.of(key), closest)) {
             if (!peer.is(inbound.from())
@@ -158,7 +161,8 @@ final class RequestHandler {
      * @param sinceNs the time at which the value was received
      * @return whether the value needs to be persisted
      */
-    private boolean storeValue(KadInput.Asked inbound, long sinceNs, long nowNs, long epochMs) throws RejectedRequestException {
+    private boolean storeValue(KadInput.Asked inbound, long sinceNs, long nowNs, long epochMs)
+            throws RejectedRequestException {
         Optional<KadRecord> record = inbound.question().record();
         if (record.isEmpty() || !record.get().key().equals(inbound.question().key())) {
             throw new RejectedRequestException("no-record");
@@ -174,7 +178,9 @@ final class RequestHandler {
         if (existing.isPresent() && !existing.get().equals(value) && !validators.isBetter(key, value, existing.get())) {
             throw new RejectedRequestException("older-value");
         }
-        boolean repeated = existing.isPresent() && existing.get().equals(value) && values.isStoredAfter(key, sinceNs - PERSIST_INTERVAL_NS);
+        boolean repeated = existing.isPresent()
+                && existing.get().equals(value)
+                && values.isStoredAfter(key, sinceNs - PERSIST_INTERVAL_NS);
         long receivedMs = epochMs - (nowNs - sinceNs) / 1_000_000;
         KadRecord fresh =
                 new KadRecord(key, value, Instant.ofEpochMilli(receivedMs).toString());
@@ -207,7 +213,8 @@ final class RequestHandler {
             throw new RejectedRequestException("not-the-provider");
         }
         Optional<IpAddress> network = inbound.seenAt().filter(counted).map(IpAddress::prefix);
-        boolean repeated = providers.isStoredAfter(inbound.question().key(), inbound.from(), nowNs - PERSIST_INTERVAL_NS);
+        boolean repeated =
+                providers.isStoredAfter(inbound.question().key(), inbound.from(), nowNs - PERSIST_INTERVAL_NS);
         if (!providers.add(inbound.question().key(), reachable.apply(provider.get()), network, nowNs)) {
             throw new RejectedRequestException("no-room");
         }

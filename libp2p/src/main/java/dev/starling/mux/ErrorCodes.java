@@ -34,6 +34,8 @@ public final class ErrorCodes {
 
     private static String text(long code, int first) {
         long at = code - first;
-        return at < 0 || at >= DESCRIPTIONS.length ? "error code " + code : "error code " + code + ": " + DESCRIPTIONS[(int) at];
+        return at < 0 || at >= DESCRIPTIONS.length
+                ? "error code " + code
+                : "error code " + code + ": " + DESCRIPTIONS[(int) at];
     }
 }

@@ -28,7 +28,8 @@ final class YamuxPings {
     /** One of our pings. */
     private record Ping(Purpose purpose, long token, long sinceNs, long sentBytes) {}
 
-    private static final SequencedMap<Long, Ping> NOTHING = Collections.unmodifiableSequencedMap(new LinkedHashMap<>(1));
+    private static final SequencedMap<Long, Ping> NOTHING =
+            Collections.unmodifiableSequencedMap(new LinkedHashMap<>(1));
 
     private final YamuxConfig.Pings config;
     /** The pings that wait to be sent, or null while the queue is empty. */

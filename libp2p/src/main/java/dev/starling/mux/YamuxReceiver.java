@@ -27,7 +27,11 @@ final class YamuxReceiver {
     private long resetCode;
 
     YamuxReceiver(
-            YamuxConfig config, YamuxStreamTable streams, YamuxPings pings, YamuxSender sender, YamuxCounters counters) {
+            YamuxConfig config,
+            YamuxStreamTable streams,
+            YamuxPings pings,
+            YamuxSender sender,
+            YamuxCounters counters) {
         this.config = config;
         this.streams = streams;
         this.pings = pings;

@@ -250,8 +250,8 @@ final class YamuxSender {
      * null. Returns false if nothing can be sent.
      */
     private boolean putData(YamuxStream stream, @Nullable ByteBuffer direct, int maxBytes, Env<? super MuxOutput> env) {
-        int wanted = (int)
-                Math.min(Math.min(maxBytes, stream.credit()), direct == null ? stream.buffer.size() : direct.remaining());
+        int wanted = (int) Math.min(
+                Math.min(maxBytes, stream.credit()), direct == null ? stream.buffer.size() : direct.remaining());
         ensureCapacity(YamuxCodec.HEADER_BYTES + wanted);
         if (scratch.remaining() < YamuxCodec.HEADER_BYTES + Math.min(wanted, FRAGMENT_BYTES_MIN)) {
             emit(env);

@@ -85,7 +85,8 @@ public final class PeerBook {
         return addAddresses(peer, addresses, AddressKind.LEARNED, reporter, nowNs);
     }
 
-    private int addAddresses(PeerId peer, List<Multiaddr> addresses, AddressKind kind, Optional<IpAddress> reporter, long nowNs) {
+    private int addAddresses(
+            PeerId peer, List<Multiaddr> addresses, AddressKind kind, Optional<IpAddress> reporter, long nowNs) {
         List<Multiaddr> accepted = new ArrayList<>();
         for (Multiaddr address : addresses) {
             boolean otherPeer =
@@ -165,15 +166,17 @@ public final class PeerBook {
             entry.reached = true;
             bare.ifPresent(known -> entry.addresses.put(
                     known.bytes(),
-                    new PeerEntry.AddressState(AddressKind.CONFIRMED, nowNs + config.life().confirmedNs(), 0)));
+                    new PeerEntry.AddressState(
+                            AddressKind.CONFIRMED, nowNs + config.life().confirmedNs(), 0)));
         });
     }
 
     /** Records a failed dial. */
     public void failed(PeerId peer, Multiaddr address, long nowNs) {
         PeerEntry entry = entries.get(peer);
-        PeerEntry.AddressState known =
-                entry == null ? null : address.withoutPeerId().map(entry::stateOf).orElse(null);
+        PeerEntry.AddressState known = entry == null
+                ? null
+                : address.withoutPeerId().map(entry::stateOf).orElse(null);
         if (known == null) {
             return;
         }

@@ -119,7 +119,8 @@ final class PeerEntry {
     static Comparator<AddressState> byValue() {
         return Comparator.comparingInt((AddressState k) -> k.failures)
                 .thenComparing(k -> k.kind)
-                .thenComparing(Comparator.comparingLong((AddressState k) -> k.untilNs).reversed());
+                .thenComparing(
+                        Comparator.comparingLong((AddressState k) -> k.untilNs).reversed());
     }
 
     List<Map.Entry<Bytes, AddressState>> ranked(long nowNs) {

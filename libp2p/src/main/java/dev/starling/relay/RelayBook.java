@@ -57,7 +57,8 @@ public final class RelayBook {
         ratesOfPeers = new RateTable<>(1, requestNs, REQUESTS_OF_PEER, 4 * capacity);
         ratesOfIps = new RateTable<>(1, REQUEST_OF_IP_NS, burst, 4 * capacity);
         connectRatesOfPeers = RateTable.perSecond(1, CONNECT_BURST, 4 * capacity);
-        connectRatesOfIps = RateTable.perSecond(PEERS_PER_NETWORK, (long) PEERS_PER_NETWORK * CONNECT_BURST, 4 * capacity);
+        connectRatesOfIps =
+                RateTable.perSecond(PEERS_PER_NETWORK, (long) PEERS_PER_NETWORK * CONNECT_BURST, 4 * capacity);
     }
 
     private static boolean exceedsRate(RateTable<IpAddress> rates, Optional<IpAddress> from, long nowNs) {
@@ -148,7 +149,8 @@ public final class RelayBook {
                 .filter(circuit -> circuit.site.isPresent() && circuit.site.equals(wanted.site))
                 .toList();
         return same.size() >= share(limits.circuits())
-                || same.stream().filter(circuit -> circuit.to.equals(wanted.to)).count() >= share(limits.circuitsOfPeer());
+                || same.stream().filter(circuit -> circuit.to.equals(wanted.to)).count()
+                        >= share(limits.circuitsOfPeer());
     }
 
     private static int share(int all) {

@@ -34,7 +34,11 @@ public final class RelayTalk implements Machine<LayerInput, LayerOutput<RelayMes
     private boolean refused;
     private long deadlineNs = Env.NEVER;
 
-    private RelayTalk(RelayCodec codec, Optional<RelayMessage> request, Optional<RelayStatus> responseStatus, boolean optimistic) {
+    private RelayTalk(
+            RelayCodec codec,
+            Optional<RelayMessage> request,
+            Optional<RelayStatus> responseStatus,
+            boolean optimistic) {
         this.optimistic = optimistic;
         this.codec = codec;
         this.request = request;

@@ -95,7 +95,8 @@ public final class RendezvousBook {
         }
         Key key = new Key(request.namespace(), from);
         remove(key, nowNs);
-        if (registrations.size() >= limits.registrations() || ofPeers.getOrDefault(from, 0) >= limits.registrationsOfPeer()) {
+        if (registrations.size() >= limits.registrations()
+                || ofPeers.getOrDefault(from, 0) >= limits.registrationsOfPeer()) {
             return refused(RendezvousStatus.UNAVAILABLE);
         }
         long untilNs = nowNs + seconds * SECOND;
@@ -180,7 +181,9 @@ public final class RendezvousBook {
      */
     private Bytes cookie(String namespace, long cursor) {
         return Bytes.concat(
-                Bytes.wrap(ByteBuffer.allocate(Long.BYTES).putLong(runId | cursor).array()), Bytes.utf8(namespace));
+                Bytes.wrap(
+                        ByteBuffer.allocate(Long.BYTES).putLong(runId | cursor).array()),
+                Bytes.utf8(namespace));
     }
 
     private static boolean isCookieOf(String namespace, Bytes cookie) {

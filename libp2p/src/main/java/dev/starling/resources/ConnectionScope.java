@@ -1,8 +1,8 @@
 package dev.starling.resources;
 
 import dev.starling.encoding.PeerId;
-import dev.starling.resources.Resources.Priority;
 import dev.starling.resources.ResourceScope.Kind;
+import dev.starling.resources.Resources.Priority;
 import java.util.Optional;
 import java.util.concurrent.atomic.AtomicReferenceFieldUpdater;
 import org.jspecify.annotations.Nullable;
@@ -15,7 +15,9 @@ import org.jspecify.annotations.Nullable;
 public final class ConnectionScope implements AutoCloseable {
     /** The scopes in which the connection is counted. Without a peer, it counts as transient. */
     private record Parents(
-            ResourceScope system, ResourceScope transients, @Nullable PeerScope peerScope) {}
+            ResourceScope system,
+            ResourceScope transients,
+            @Nullable PeerScope peerScope) {}
 
     /** The peer's scope, with a reference held in its table. */
     private record PeerScope(PeerId peer, ResourceScope scope) {}
@@ -59,7 +61,8 @@ public final class ConnectionScope implements AutoCloseable {
         }
         ResourceScope scope = resources.peers.acquire(peer);
         refusal = scope.add(Kind.CONNECTIONS, inbound);
-        Parents after = new Parents(system, moves ? resources.transients : before.transients, new PeerScope(peer, scope));
+        Parents after =
+                new Parents(system, moves ? resources.transients : before.transients, new PeerScope(peer, scope));
         if (refusal == null && PARENTS.compareAndSet(this, before, after)) {
             before.transients.remove(Kind.CONNECTIONS, inbound);
             if (moves) {

@@ -1,9 +1,9 @@
 package dev.starling.resources;
 
 import dev.starling.encoding.PeerId;
+import dev.starling.resources.ResourceScope.Kind;
 import dev.starling.resources.Resources.Priority;
 import dev.starling.resources.Resources.ProtocolOfPeer;
-import dev.starling.resources.ResourceScope.Kind;
 import java.util.Optional;
 import java.util.concurrent.atomic.AtomicReference;
 import org.jspecify.annotations.Nullable;
@@ -29,7 +29,8 @@ public final class StreamScope implements AutoCloseable {
     private final ResourceScope peerScope;
     private final ResourceScope system;
     private final ResourceScope transients;
-    private final AtomicReference<@Nullable ProtocolScopes> protocolScopes = new AtomicReference<>(new ProtocolScopes(null, null, null));
+    private final AtomicReference<@Nullable ProtocolScopes> protocolScopes =
+            new AtomicReference<>(new ProtocolScopes(null, null, null));
 
     /**
      * Creates the scope of a stream that is already counted.
@@ -62,7 +63,8 @@ public final class StreamScope implements AutoCloseable {
             throw new IllegalStateException("the stream is already attributed to " + before.key.protocol());
         }
         ProtocolOfPeer key = new ProtocolOfPeer(protocol, peer);
-        ProtocolScopes after = new ProtocolScopes(key, resources.protocols.acquire(protocol), resources.protocolsOfPeers.acquire(key));
+        ProtocolScopes after =
+                new ProtocolScopes(key, resources.protocols.acquire(protocol), resources.protocolsOfPeers.acquire(key));
         Refusal refusal = count(after);
         if (refusal == null) {
             if (protocolScopes.compareAndSet(before, after)) {

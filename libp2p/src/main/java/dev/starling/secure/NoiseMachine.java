@@ -119,7 +119,8 @@ public final class NoiseMachine implements Machine<LayerInput, LayerOutput<Secur
             if (transport != null) {
                 transport.receive(frames, env);
             } else {
-                onHandshakeMessage(Arrays.copyOfRange(frames.array(), frames.from(), frames.from() + frames.length()), env);
+                onHandshakeMessage(
+                        Arrays.copyOfRange(frames.array(), frames.from(), frames.from() + frames.length()), env);
             }
         }
     }

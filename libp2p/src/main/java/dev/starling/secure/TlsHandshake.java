@@ -230,7 +230,8 @@ final class TlsHandshake {
     void finished(byte[] message, byte[] handshakeSecret) throws TlsException {
         require(message, TlsHandshakeMessages.FINISHED);
         byte[] expected = TlsStructWriter.message(
-                TlsHandshakeMessages.FINISHED, body -> body.bytes(TlsKeySchedule.verifyData(handshakeSecret, transcript.soFar())));
+                TlsHandshakeMessages.FINISHED,
+                body -> body.bytes(TlsKeySchedule.verifyData(handshakeSecret, transcript.soFar())));
         if (!MessageDigest.isEqual(expected, message)) {
             throw new TlsException(
                     TlsAlert.DECRYPT_ERROR,

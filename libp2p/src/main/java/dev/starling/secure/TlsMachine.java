@@ -252,7 +252,8 @@ public final class TlsMachine implements Machine<LayerInput, LayerOutput<Secured
             stage = Stage.ENDED;
             env.out(new LayerOutput.End<>());
         } else if (number == TlsAlert.CLOSE_NOTIFY.number) {
-            throw new SecureChannelException("ended-early", "the remote peer closed the connection during the TLS handshake");
+            throw new SecureChannelException(
+                    "ended-early", "the remote peer closed the connection during the TLS handshake");
         } else {
             String code = TlsAlert.code(number);
             // A peer sends a certificate alert if its clock is outside our certificate's validity period.
@@ -273,7 +274,8 @@ public final class TlsMachine implements Machine<LayerInput, LayerOutput<Secured
 
     private void endAbove(Env<? super LayerOutput<Secured>> env) throws SecureChannelException {
         if (stage != Stage.TRANSPORT && stage != Stage.ENDED) {
-            throw new SecureChannelException("out-of-order", "the channel was closed before the handshake was complete");
+            throw new SecureChannelException(
+                    "out-of-order", "the channel was closed before the handshake was complete");
         }
         if (!endedAbove) {
             endedAbove = true;
@@ -286,7 +288,8 @@ public final class TlsMachine implements Machine<LayerInput, LayerOutput<Secured
             throw new SecureChannelException("truncated", "the connection ended without a TLS close_notify");
         }
         if (stage != Stage.ENDED) {
-            throw new SecureChannelException("ended-early", "the remote peer closed the connection during the TLS handshake");
+            throw new SecureChannelException(
+                    "ended-early", "the remote peer closed the connection during the TLS handshake");
         }
     }
 

@@ -95,7 +95,8 @@ final class TlsRecordReader {
         if (type != TlsRecordWriter.APPLICATION_DATA) {
             throw TlsException.unexpected("received an unencrypted record of type " + type);
         }
-        int opened = current.open(frames.array(), TlsRecordWriter.HEADER_BYTES, frames.from(), frames.length(), in, from);
+        int opened =
+                current.open(frames.array(), TlsRecordWriter.HEADER_BYTES, frames.from(), frames.length(), in, from);
         if (opened < 0) {
             throw new TlsException(
                     TlsAlert.BAD_RECORD_MAC,

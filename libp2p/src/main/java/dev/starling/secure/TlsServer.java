@@ -97,7 +97,8 @@ final class TlsServer implements TlsHandshake.Role {
                 TlsAlert.HANDSHAKE_FAILURE, "no-common-group", "the client offers no usable X25519 or P-256 key share");
     }
 
-    private void sendServerFlight(TlsHello.ClientHello hello, int group, byte[] clientKey, Env<?> env) throws TlsException {
+    private void sendServerFlight(TlsHello.ClientHello hello, int group, byte[] clientKey, Env<?> env)
+            throws TlsException {
         TlsKeyShare share = TlsKeyShare.generate(group, env);
         byte[] shared = share.agree(clientKey);
         byte[] random = new byte[TlsHello.RANDOM_BYTES];

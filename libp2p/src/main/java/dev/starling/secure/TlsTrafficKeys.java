@@ -29,7 +29,8 @@ final class TlsTrafficKeys {
 
     /** Returns the keys that apply after a KeyUpdate (RFC 8446 §7.2). */
     TlsTrafficKeys next() {
-        return new TlsTrafficKeys(TlsKeySchedule.expandLabel(secret, "traffic upd", TlsKeySchedule.NO_CONTEXT, TlsKeySchedule.HASH_BYTES));
+        return new TlsTrafficKeys(TlsKeySchedule.expandLabel(
+                secret, "traffic upd", TlsKeySchedule.NO_CONTEXT, TlsKeySchedule.HASH_BYTES));
     }
 
     /** Returns the number of records processed with these keys. */

@@ -26,7 +26,8 @@ final class ConnectionEntry extends TimerQueue.Timer {
     private long idleSinceNs;
 
     /** The properties of a connection at the time that it is established. */
-    record Origin(long link, PeerId peer, boolean outbound, Optional<IpAddress> ip, boolean relayed, boolean additional) {}
+    record Origin(
+            long link, PeerId peer, boolean outbound, Optional<IpAddress> ip, boolean relayed, boolean additional) {}
 
     ConnectionEntry(Origin origin, ConnectionTable connections, TimerQueue timers, long nowNs) {
         super(timers);

@@ -51,7 +51,10 @@ public final class ConnectionMachine implements ConnectionStack {
      * @param windows the driver's budget
      */
     public ConnectionMachine(ConnectionSetup setup, YamuxMachine.Growth windows) {
-        this(setup, above -> new ConnectionUpgrade(setup, above), () -> new YamuxMachine(setup.dialer(), setup.yamux(), windows));
+        this(
+                setup,
+                above -> new ConnectionUpgrade(setup, above),
+                () -> new YamuxMachine(setup.dialer(), setup.yamux(), windows));
     }
 
     /**
@@ -67,7 +70,9 @@ public final class ConnectionMachine implements ConnectionStack {
     }
 
     private ConnectionMachine(
-            ConnectionSetup setup, Function<SecureLayer.Listener, SecureLayer> below, Supplier<? extends Multiplexer> muxers) {
+            ConnectionSetup setup,
+            Function<SecureLayer.Listener, SecureLayer> below,
+            Supplier<? extends Multiplexer> muxers) {
         this.setup = setup;
         this.muxers = muxers;
         upgrade = below.apply(new UpgradeListener());
@@ -172,7 +177,8 @@ public final class ConnectionMachine implements ConnectionStack {
                     feedMuxer(new MuxInput.StopReading(stream), env);
                 }
             }
-            case ConnectionInput.Consumed(long stream, int bytes) -> feedMuxer(new MuxInput.Consumed(stream, bytes), env);
+            case ConnectionInput.Consumed(long stream, int bytes) ->
+                feedMuxer(new MuxInput.Consumed(stream, bytes), env);
             case ConnectionInput.Ping(long token) -> ping(token, env);
             case ConnectionInput.Close() -> goAway(MuxCode.NORMAL, env);
             case ConnectionInput.Abort() -> goAway(MuxCode.INTERNAL_ERROR, env);

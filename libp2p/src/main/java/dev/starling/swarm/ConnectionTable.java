@@ -151,8 +151,10 @@ final class ConnectionTable {
     private Comparator<ConnectionEntry> byPreference() {
         return Comparator.comparing((ConnectionEntry k) -> k.relayed)
                 .thenComparing(k -> !dialedBySmaller(k))
-                .thenComparing(Comparator.comparingLong((ConnectionEntry k) -> k.sinceNs).reversed())
-                .thenComparing(Comparator.comparingLong((ConnectionEntry k) -> k.link).reversed());
+                .thenComparing(Comparator.comparingLong((ConnectionEntry k) -> k.sinceNs)
+                        .reversed())
+                .thenComparing(
+                        Comparator.comparingLong((ConnectionEntry k) -> k.link).reversed());
     }
 
     private boolean dialedBySmaller(ConnectionEntry entry) {

@@ -98,7 +98,8 @@ final class ConnectionUpgrade implements SecureLayer {
         }
     }
 
-    private void negotiateSecurity(MultistreamMachine negotiation, LayerInput input, Env<? super ConnectionOutput> env) {
+    private void negotiateSecurity(
+            MultistreamMachine negotiation, LayerInput input, Env<? super ConnectionOutput> env) {
         negotiation.handle(input, env.as(output -> {
             switch (output) {
                 case LayerOutput.Down<String>(ByteBuffer data) -> env.out(new ConnectionOutput.Down(data));

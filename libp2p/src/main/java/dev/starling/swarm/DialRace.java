@@ -318,8 +318,8 @@ final class DialRace extends TimerQueue.Timer {
                     dialer.reached(waiter.getKey(), fallback.get(), env);
                     continue;
                 }
-                String reason = "no connection with " + targetName() + " in time; " + running.size() + " of " + seen.size()
-                        + " addresses were still being dialed";
+                String reason = "no connection with " + targetName() + " in time; " + running.size() + " of "
+                        + seen.size() + " addresses were still being dialed";
                 dialer.unreachable(waiter.getKey(), "timeout", reason, report(nowNs), env);
             }
         }
@@ -402,11 +402,17 @@ final class DialRace extends TimerQueue.Timer {
         }
         boolean backingOff = lanes.values().stream().anyMatch(lane -> !lane.candidates.isEmpty());
         if (backingOff) {
-            fail("backing-off", targetName() + " failed recently, and its dial backoff lasts longer than the timeout", env);
+            fail(
+                    "backing-off",
+                    targetName() + " failed recently, and its dial backoff lasts longer than the timeout",
+                    env);
         } else if (seen.isEmpty() && attempts.isEmpty()) {
             fail("no-address", "no address of " + targetName() + " is known", env);
         } else if (refused == attempts.size()) {
-            fail("no-usable-address", "none of " + attempts.size() + " addresses of " + targetName() + " can be dialed", env);
+            fail(
+                    "no-usable-address",
+                    "none of " + attempts.size() + " addresses of " + targetName() + " can be dialed",
+                    env);
         } else {
             dialer.peerFailed(this, env);
             fail("failed", "none of " + attempts.size() + " addresses led to " + targetName(), env);

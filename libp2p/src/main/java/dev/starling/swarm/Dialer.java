@@ -157,7 +157,8 @@ final class Dialer {
                 continue;
             }
             boolean unverified = !peerStore.confirmed(peer, address);
-            address.withoutPeerId().ifPresent(bare -> race.add(new Candidate(bare, Optional.of(peer), unverified), nowNs));
+            address.withoutPeerId()
+                    .ifPresent(bare -> race.add(new Candidate(bare, Optional.of(peer), unverified), nowNs));
         }
     }
 
@@ -236,7 +237,8 @@ final class Dialer {
         long notBeforeNs = addresses.untilNs(candidate.address(), nowNs, backoffMaxNs);
         if (candidate.expected().isPresent()) {
             PeerId peer = candidate.expected().get();
-            notBeforeNs = Math.max(notBeforeNs, addresses.untilNs(pair(candidate.address(), peer), nowNs, backoffMaxNs));
+            notBeforeNs =
+                    Math.max(notBeforeNs, addresses.untilNs(pair(candidate.address(), peer), nowNs, backoffMaxNs));
             if (candidate.unverified()) {
                 notBeforeNs = Math.max(notBeforeNs, peers.untilNs(peer, nowNs));
             }

@@ -68,12 +68,15 @@ final class EvictionPolicy {
                 order.add(entry);
             }
         }
-        Set<ConnectionEntry> shielded = shielded(order.stream().filter(k -> !k.outbound).toList());
+        Set<ConnectionEntry> shielded =
+                shielded(order.stream().filter(k -> !k.outbound).toList());
         shielded.stream().limit(shieldedMax).forEach(order::remove);
         order.sort(Comparator.comparingLong((ConnectionEntry k) -> tags.value(k.peer))
                 .thenComparing(k -> !k.isIdle())
-                .thenComparing(Comparator.comparingLong((ConnectionEntry k) -> k.sinceNs).reversed())
-                .thenComparing(Comparator.comparingLong((ConnectionEntry k) -> k.link).reversed()));
+                .thenComparing(Comparator.comparingLong((ConnectionEntry k) -> k.sinceNs)
+                        .reversed())
+                .thenComparing(
+                        Comparator.comparingLong((ConnectionEntry k) -> k.link).reversed()));
         return order;
     }
 
@@ -81,7 +84,11 @@ final class EvictionPolicy {
         Set<ConnectionEntry> shielded = new LinkedHashSet<>();
         List<ConnectionEntry> rest = new ArrayList<>(inbound);
         shield(rest, shielded, oldestOfGroups(rest), SHIELDED_GROUPS);
-        shield(rest, shielded, sorted(rest, k -> latencyNs.applyAsLong(k.peer), k -> hasLatency(k)), SHIELDED_LOW_LATENCY);
+        shield(
+                rest,
+                shielded,
+                sorted(rest, k -> latencyNs.applyAsLong(k.peer), k -> hasLatency(k)),
+                SHIELDED_LOW_LATENCY);
         shield(rest, shielded, sorted(rest, k -> -tags.value(k.peer), k -> tags.value(k.peer) > 0), SHIELDED_TAGGED);
         shield(rest, shielded, sorted(rest, k -> k.sinceNs, k -> !k.isIdle()), SHIELDED_IN_USE);
         shield(rest, shielded, sorted(rest, k -> k.sinceNs, k -> true), rest.size() / 2);
@@ -92,14 +99,17 @@ final class EvictionPolicy {
         return latencyNs.applyAsLong(entry.peer) != Long.MAX_VALUE;
     }
 
-    private static void shield(List<ConnectionEntry> rest, Set<ConnectionEntry> shielded, List<ConnectionEntry> candidates, int max) {
+    private static void shield(
+            List<ConnectionEntry> rest, Set<ConnectionEntry> shielded, List<ConnectionEntry> candidates, int max) {
         List<ConnectionEntry> chosen = candidates.subList(0, Math.min(max, candidates.size()));
         shielded.addAll(chosen);
         rest.removeAll(new LinkedHashSet<>(chosen));
     }
 
     private static List<ConnectionEntry> sorted(
-            List<ConnectionEntry> rest, ToLongFunction<ConnectionEntry> by, java.util.function.Predicate<ConnectionEntry> which) {
+            List<ConnectionEntry> rest,
+            ToLongFunction<ConnectionEntry> by,
+            java.util.function.Predicate<ConnectionEntry> which) {
         return rest.stream()
                 .filter(which)
                 .sorted(Comparator.comparingLong(by)
@@ -115,7 +125,8 @@ final class EvictionPolicy {
             oldest.merge(entry.group(), entry, (a, b) -> b.sinceNs < a.sinceNs ? b : a);
         }
         return oldest.values().stream()
-                .sorted(Comparator.comparingLong((ConnectionEntry k) -> mixed(k.group())).thenComparingLong(k -> k.link))
+                .sorted(Comparator.comparingLong((ConnectionEntry k) -> mixed(k.group()))
+                        .thenComparingLong(k -> k.link))
                 .toList();
     }
 

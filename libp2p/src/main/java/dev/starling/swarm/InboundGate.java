@@ -50,7 +50,8 @@ final class InboundGate {
     /** The pending connections, oldest first. */
     private final Map<Long, Pending> pending = new LinkedHashMap<>();
 
-    InboundGate(SwarmConfig.Inbound config, BanList bans, InboundIpLimiter ips, TimerQueue timers, SwarmCounters counters) {
+    InboundGate(
+            SwarmConfig.Inbound config, BanList bans, InboundIpLimiter ips, TimerQueue timers, SwarmCounters counters) {
         this.config = config;
         this.bans = bans;
         this.ips = ips;

@@ -281,7 +281,8 @@ final class StreamNegotiator {
 
     /** Handles the end of the connection by refusing all pending open requests. */
     void closed(Env<? super ConnectionOutput> env) {
-        requested.keySet()
+        requested
+                .keySet()
                 .forEach(token -> env.out(new ConnectionOutput.Refused(
                         token, "closed", "the connection ended before the stream was open")));
         all.values().stream()

@@ -99,7 +99,9 @@ final class DialTalksTest {
     private static DialRequestServer.Decision opinion(Multiaddr address) {
         return address.equals(HOME)
                 ? DialRequestServer.Decision.DIAL
-                : address.equals(ELSEWHERE) ? DialRequestServer.Decision.DIAL_FOR_DATA : DialRequestServer.Decision.PASS;
+                : address.equals(ELSEWHERE)
+                        ? DialRequestServer.Decision.DIAL_FOR_DATA
+                        : DialRequestServer.Decision.PASS;
     }
 
     @Test
@@ -141,7 +143,8 @@ final class DialTalksTest {
                 new DialRequestServer(false, address -> DialRequestServer.Decision.PASS))) {
             End<DialBackResult> client = new End<>(new DialRequestClient(List.of(HOME), 7));
             client.talk(new End<>(none));
-            assertThat(client.ready).containsExactly(new DialBackResult(DialBackResult.Outcome.NOT_TRIED, Optional.empty()));
+            assertThat(client.ready)
+                    .containsExactly(new DialBackResult(DialBackResult.Outcome.NOT_TRIED, Optional.empty()));
         }
     }
 
@@ -218,8 +221,8 @@ final class DialTalksTest {
         End<List<Multiaddr>> server = new End<>(
                 AutoNatV1Stream.server(Identity.generate(new Random(1)).peerId()));
         server.machine.handle(
-                new LayerInput.FromBelow(
-                        AutoNatV1Stream.response(new DialBackResult(DialBackResult.Outcome.REACHED, Optional.of(HOME)))),
+                new LayerInput.FromBelow(AutoNatV1Stream.response(
+                        new DialBackResult(DialBackResult.Outcome.REACHED, Optional.of(HOME)))),
                 server);
         assertThat(server.failures).containsExactly("autonat1-malformed");
     }

@@ -105,7 +105,8 @@ final class HolePunchStreamTest {
     @Test
     void the_numbers_are_those_of_the_specification() {
         assertThat(new HolePunchMessage(true, List.of()).encoded().hex()).isEqualTo("08ac02");
-        assertThat(new HolePunchMessage(false, OF_A).encoded().hex()).isEqualTo("0864" + "1208" + "04c6336401" + "060fa1");
+        assertThat(new HolePunchMessage(false, OF_A).encoded().hex())
+                .isEqualTo("0864" + "1208" + "04c6336401" + "060fa1");
         assertThat(HolePunchMessage.of(Bytes.fromHex("08ac02")).sync()).isTrue();
     }
 }

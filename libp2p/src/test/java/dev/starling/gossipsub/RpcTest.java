@@ -49,12 +49,13 @@ class RpcTest {
                 .containsExactly(new Rpc.Subscription("a", true), new Rpc.Subscription("b", false));
         assertThat(firm.grafts()).containsExactly("a");
         assertThat(firm.prunes())
-                .containsExactly(new Rpc.Prune(
-                        "b", List.of(new Rpc.PeerInfo(Bytes.of((byte) 7), Bytes.utf8("record"))), 3600));
+                .containsExactly(
+                        new Rpc.Prune("b", List.of(new Rpc.PeerInfo(Bytes.of((byte) 7), Bytes.utf8("record"))), 3600));
         assertThat(firm.testExtension()).isTrue();
         assertThat(gossip.ihaves()).containsExactly(new Rpc.IHave("a", List.of(Bytes.utf8("one"), Bytes.utf8("two"))));
         assertThat(gossip.iwantIds()).containsExactly(Bytes.utf8("three"));
-        assertThat(read(PendingControl.idontwant(Bytes.utf8("four"))).idontwantIds()).containsExactly(Bytes.utf8("four"));
+        assertThat(read(PendingControl.idontwant(Bytes.utf8("four"))).idontwantIds())
+                .containsExactly(Bytes.utf8("four"));
     }
 
     @Test

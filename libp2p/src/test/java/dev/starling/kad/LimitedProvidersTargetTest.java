@@ -26,8 +26,9 @@ final class LimitedProvidersTargetTest {
     }
 
     private boolean answers(QueryTarget aim, long node, long... providers) {
-        List<KadPeer> named =
-                LongStream.of(providers).mapToObj(LimitedProvidersTargetTest::peer).toList();
+        List<KadPeer> named = LongStream.of(providers)
+                .mapToObj(LimitedProvidersTargetTest::peer)
+                .toList();
         KadMessage answer = new KadMessage(KadMessage.Type.GET_PROVIDERS, KEY, Optional.empty(), List.of(), named);
         return aim.onResponse(peer(node), answer, news::add);
     }

@@ -73,7 +73,8 @@ class NoiseVectorsTest {
         transport(vector, initiator.split(100), responder.split(100));
     }
 
-    private static void transport(Vector vector, CipherState[] initiator, CipherState[] responder) throws NoiseException {
+    private static void transport(Vector vector, CipherState[] initiator, CipherState[] responder)
+            throws NoiseException {
         for (int i = 3; i < vector.messages().size(); i++) {
             Message message = vector.messages().get(i);
             boolean fromResponder = i % 2 == 1;

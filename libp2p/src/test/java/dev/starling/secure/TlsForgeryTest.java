@@ -117,7 +117,8 @@ class TlsForgeryTest {
     @Test
     void certificates_come_without_context_and_extensions() {
         UnaryOperator<byte[]> context = instead(
-                TlsHandshakeMessages.CERTIFICATE, body -> body.opaque(1, new byte[1]).opaque(3, new byte[0]));
+                TlsHandshakeMessages.CERTIFICATE,
+                body -> body.opaque(1, new byte[1]).opaque(3, new byte[0]));
         UnaryOperator<byte[]> extension = instead(
                 TlsHandshakeMessages.CERTIFICATE,
                 body -> body.opaque(1, new byte[0])
@@ -131,7 +132,8 @@ class TlsForgeryTest {
                                                         .toArray())
                                         .vector(2, extensions -> extensions.extension(5, in -> {}))));
         UnaryOperator<byte[]> none = instead(
-                TlsHandshakeMessages.CERTIFICATE, body -> body.opaque(1, new byte[0]).opaque(3, new byte[0]));
+                TlsHandshakeMessages.CERTIFICATE,
+                body -> body.opaque(1, new byte[0]).opaque(3, new byte[0]));
         UnaryOperator<byte[]> longer = message -> TlsStructWriter.message(
                 TlsHandshakeMessages.CERTIFICATE,
                 body -> body.opaque(1, new byte[0]).opaque(3, new byte[0]).number(1, 0));

@@ -101,7 +101,8 @@ final class EvictionPolicyTest {
         }
         Set<Long> victims = new HashSet<>();
         for (long secret = 0; secret < 50; secret++) {
-            EvictionPolicy eviction = new EvictionPolicy(new PeerTags(1), peer -> Long.MAX_VALUE, secret * 0x9e3779b97f4a7c15L);
+            EvictionPolicy eviction =
+                    new EvictionPolicy(new PeerTags(1), peer -> Long.MAX_VALUE, secret * 0x9e3779b97f4a7c15L);
             victims.add(eviction.victimForInbound(twelve).orElseThrow().link);
             assertThat(eviction.victimForInbound(twelve)).isEqualTo(eviction.victimForInbound(twelve));
         }

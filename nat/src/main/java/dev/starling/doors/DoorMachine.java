@@ -102,9 +102,14 @@ public final class DoorMachine implements Machine<DatagramInput<DoorCommand>, Da
                 }
             }
             case DoorCommand.Leave() -> leave();
-            case DoorCommand.Answered(long call, Bytes data) -> withSessionOf(call, session -> onResponse(session, data.toArray()));
+            case DoorCommand.Answered(long call, Bytes data) ->
+                withSessionOf(call, session -> onResponse(session, data.toArray()));
             case DoorCommand.Unanswered(long call, String reason) ->
-                withSessionOf(call, session -> step(session, session.protocol.onNoResponse(Objects.requireNonNull(session.request), reason)));
+                withSessionOf(
+                        call,
+                        session -> step(
+                                session,
+                                session.protocol.onNoResponse(Objects.requireNonNull(session.request), reason)));
         }
     }
 
@@ -146,8 +151,9 @@ public final class DoorMachine implements Machine<DatagramInput<DoorCommand>, Da
         for (MappingSession session : sessions) {
             MappingStep.Request request = session.request;
             // An SSDP response may come from any port of the device.
-            boolean matches =
-                    request != null && !request.http() && (request.port() == from.port() || request.port() == UpnpMessages.SEARCH_PORT);
+            boolean matches = request != null
+                    && !request.http()
+                    && (request.port() == from.port() || request.port() == UpnpMessages.SEARCH_PORT);
             if (matches && onResponse(session, data)) {
                 return;
             }
@@ -209,7 +215,9 @@ public final class DoorMachine implements Machine<DatagramInput<DoorCommand>, Da
             session.dueNs = nowNs + session.timeoutNs;
             session.timeoutNs *= 2;
             env().out(new DatagramOutput.Send<>(
-                    0, new Endpoint(config.router(), request.port()), request.payload().clone()));
+                    0,
+                    new Endpoint(config.router(), request.port()),
+                    request.payload().clone()));
             if (request.port() == UpnpMessages.SEARCH_PORT && session.tries > 1) {
                 repeatSearch(session.tries);
             }
@@ -222,10 +230,12 @@ public final class DoorMachine implements Machine<DatagramInput<DoorCommand>, Da
      */
     private void repeatSearch(int tries) {
         List<String> targets = UpnpMessages.TARGETS;
-        env().out(new DatagramOutput.Send<>(0, UpnpMessages.MULTICAST_GROUP, UpnpMessages.multicastSearch(targets.getFirst())));
+        env().out(new DatagramOutput.Send<>(
+                0, UpnpMessages.MULTICAST_GROUP, UpnpMessages.multicastSearch(targets.getFirst())));
         for (String target : targets.subList(1, targets.size())) {
             if (tries == 3) {
-                env().out(new DatagramOutput.Send<>(0, UpnpMessages.MULTICAST_GROUP, UpnpMessages.multicastSearch(target)));
+                env().out(new DatagramOutput.Send<>(
+                        0, UpnpMessages.MULTICAST_GROUP, UpnpMessages.multicastSearch(target)));
             } else if (tries > 3) {
                 Endpoint router = new Endpoint(config.router(), UpnpMessages.SEARCH_PORT);
                 env().out(new DatagramOutput.Send<>(0, router, UpnpMessages.search(config.router(), target)));
@@ -278,14 +288,18 @@ public final class DoorMachine implements Machine<DatagramInput<DoorCommand>, Da
     }
 
     private void map(MappingState mapping) {
-        Optional<MappingSession> selected = mapping.external != null ? Optional.ofNullable(mapping.session) : sessionFor(mapping);
+        Optional<MappingSession> selected =
+                mapping.external != null ? Optional.ofNullable(mapping.session) : sessionFor(mapping);
         if (selected.isEmpty()) {
             return;
         }
         MappingSession session = selected.get();
         if (!session.isBusy()) {
             mapping.session = session;
-            begin(session, session.protocol.createMapping(mapping.request()), end -> onMapResult(mapping, session, end));
+            begin(
+                    session,
+                    session.protocol.createMapping(mapping.request()),
+                    end -> onMapResult(mapping, session, end));
         }
     }
 

@@ -82,7 +82,9 @@ final class NatPmpClient implements MappingProtocol {
     public MappingStep createMapping(MappingRequest wanted) {
         return request(
                 new NatPmpMessage.AddressRequest(),
-                message -> message instanceof NatPmpMessage.AddressResponse(long since, IpAddress ip) ? map(wanted, ip) : null);
+                message -> message instanceof NatPmpMessage.AddressResponse(long since, IpAddress ip)
+                        ? map(wanted, ip)
+                        : null);
     }
 
     private MappingStep map(MappingRequest wanted, IpAddress ip) {

@@ -95,7 +95,8 @@ final class NatPmpCodec {
             return Optional.empty();
         }
         return localPort(opcode, in.getShort())
-                .map(mappedPort -> new NatPmpMessage.MapResponse(epochSeconds, mappedPort, in.getShort() & 0xffff, in.getInt()));
+                .map(mappedPort ->
+                        new NatPmpMessage.MapResponse(epochSeconds, mappedPort, in.getShort() & 0xffff, in.getInt()));
     }
 
     private static Optional<Door> localPort(int opcode, short port) {

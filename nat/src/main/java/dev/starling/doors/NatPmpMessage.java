@@ -23,7 +23,8 @@ sealed interface NatPmpMessage {
     record AddressResponse(long epochSeconds, IpAddress external) implements NatPmpMessage {}
 
     /** The response that confirms a mapping, or its deletion if the lease is 0. */
-    record MapResponse(long epochSeconds, Door localPort, int externalPort, int leaseSeconds) implements NatPmpMessage {}
+    record MapResponse(long epochSeconds, Door localPort, int externalPort, int leaseSeconds)
+            implements NatPmpMessage {}
 
     /**
      * An error response.

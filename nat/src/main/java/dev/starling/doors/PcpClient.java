@@ -73,7 +73,9 @@ final class PcpClient implements MappingProtocol {
     private MappingStep.Request map(MappingRequest wanted, int externalPort, int seconds, ResponseHandler handler) {
         return request(
                 new PcpMessage.MapRequest(
-                        self, new PcpMessage.Mapping(wanted.nonce(), wanted.localPort(), externalPort, IpAddress.ANY), seconds),
+                        self,
+                        new PcpMessage.Mapping(wanted.nonce(), wanted.localPort(), externalPort, IpAddress.ANY),
+                        seconds),
                 handler);
     }
 
@@ -88,10 +90,12 @@ final class PcpClient implements MappingProtocol {
                 wanted,
                 wanted.externalPort(),
                 leaseSeconds,
-                message -> message instanceof PcpMessage.MapResponse(long since, PcpMessage.Mapping mapping, int seconds)
-                                && matches(wanted, mapping)
-                        ? NatPmpClient.granted(new Endpoint(mapping.external(), mapping.externalPort()), seconds)
-                        : null);
+                message ->
+                        message instanceof PcpMessage.MapResponse(long since, PcpMessage.Mapping mapping, int seconds)
+                                        && matches(wanted, mapping)
+                                ? NatPmpClient.granted(
+                                        new Endpoint(mapping.external(), mapping.externalPort()), seconds)
+                                : null);
     }
 
     @Override

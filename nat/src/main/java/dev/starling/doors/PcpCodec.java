@@ -113,7 +113,8 @@ final class PcpCodec {
         IpAddress external = address(in);
         for (Door.Kind kind : Door.Kind.values()) {
             if (kind.number == protocol && port != 0) {
-                return Optional.of(new PcpMessage.Mapping(Bytes.wrap(nonce), new Door(kind, port), externalPort, external));
+                return Optional.of(
+                        new PcpMessage.Mapping(Bytes.wrap(nonce), new Door(kind, port), externalPort, external));
             }
         }
         return Optional.empty();

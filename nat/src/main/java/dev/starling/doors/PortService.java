@@ -66,7 +66,8 @@ public final class PortService {
 
     private Optional<NatPmpMessage> answer(IpAddress client, NatPmpMessage request, long epoch, long nowNs) {
         return switch (request) {
-            case NatPmpMessage.AddressRequest() -> Optional.of(new NatPmpMessage.AddressResponse(epoch, table.external()));
+            case NatPmpMessage.AddressRequest() ->
+                Optional.of(new NatPmpMessage.AddressResponse(epoch, table.external()));
             case NatPmpMessage.MapRequest(Door localPort, int externalPort, int requested) -> {
                 OptionalInt port = map(client, localPort, externalPort, lease(requested), nowNs);
                 yield Optional.of(
@@ -87,13 +88,17 @@ public final class PortService {
                 if (!claimed.equals(client)) {
                     yield Optional.of(new PcpMessage.ErrorResponse(1, ADDRESS_MISMATCH, epoch));
                 }
-                OptionalInt port = map(client, suggested.localPort(), suggested.externalPort(), lease(requested), nowNs);
+                OptionalInt port =
+                        map(client, suggested.localPort(), suggested.externalPort(), lease(requested), nowNs);
                 yield Optional.of(
                         port.isPresent()
                                 ? new PcpMessage.MapResponse(
                                         epoch,
                                         new PcpMessage.Mapping(
-                                                suggested.nonce(), suggested.localPort(), port.getAsInt(), table.external()),
+                                                suggested.nonce(),
+                                                suggested.localPort(),
+                                                port.getAsInt(),
+                                                table.external()),
                                         lease(requested))
                                 : new PcpMessage.ErrorResponse(1, REFUSED, epoch));
             }

@@ -199,7 +199,8 @@ final class UpnpClient implements MappingProtocol {
         arguments.put("NewInternalPort", String.valueOf(wanted.localPort().port()));
         arguments.put("NewInternalClient", self.toString());
         arguments.put("NewEnabled", "1");
-        arguments.put("NewPortMappingDescription", "Starling " + wanted.localPort().port());
+        arguments.put(
+                "NewPortMappingDescription", "Starling " + wanted.localPort().port());
         arguments.put("NewLeaseDuration", String.valueOf(permanent ? 0 : leaseSeconds));
         return invoke(
                 "AddPortMapping",

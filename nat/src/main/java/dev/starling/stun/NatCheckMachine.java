@@ -259,7 +259,8 @@ public final class NatCheckMachine implements Machine<DatagramInput<Void>, Datag
     }
 
     private NatClassifier classifier() {
-        return new NatClassifier(List.copyOf(reflectors.values()), sampled, Objects.requireNonNull(sockets.get(0)), own);
+        return new NatClassifier(
+                List.copyOf(reflectors.values()), sampled, Objects.requireNonNull(sockets.get(0)), own);
     }
 
     /**
@@ -326,7 +327,9 @@ public final class NatCheckMachine implements Machine<DatagramInput<Void>, Datag
 
     @Override
     public long deadlineNs() {
-        return finished ? Env.NEVER : Math.min(transactions.nextNs(), Math.min(settled ? Env.NEVER : settleNs, nextHairpinNs));
+        return finished
+                ? Env.NEVER
+                : Math.min(transactions.nextNs(), Math.min(settled ? Env.NEVER : settleNs, nextHairpinNs));
     }
 
     /** Returns the number of dropped datagrams, by reason. */

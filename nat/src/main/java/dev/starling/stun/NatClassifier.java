@@ -28,11 +28,13 @@ import java.util.stream.Collectors;
  * @param local the local endpoint of the first socket
  * @param own this machine's addresses
  */
-record NatClassifier(List<Reflector> reflectors, Map<Integer, Integer> localPorts, Endpoint local, List<IpAddress> own) {
+record NatClassifier(
+        List<Reflector> reflectors, Map<Integer, Integer> localPorts, Endpoint local, List<IpAddress> own) {
     private static final int MAJORITY_OF = 3;
 
     NatReport report(Optional<Boolean> hairpin) {
-        List<Reflector> voters = reflectors.stream().filter(Reflector::hasResponded).toList();
+        List<Reflector> voters =
+                reflectors.stream().filter(Reflector::hasResponded).toList();
         if (voters.isEmpty()) {
             return new NatReport(
                     reflectors.size(),
@@ -91,7 +93,9 @@ record NatClassifier(List<Reflector> reflectors, Map<Integer, Integer> localPort
     /** Returns the number of reflectors that observed the most frequently observed endpoint. */
     private static long agreeing(List<Reflector> voters) {
         Endpoint winner = majority(voters.stream().map(Reflector::firstObserved).toList());
-        return voters.stream().filter(voter -> voter.firstObserved().equals(winner)).count();
+        return voters.stream()
+                .filter(voter -> voter.firstObserved().equals(winner))
+                .count();
     }
 
     private Mapping mapping(List<Reflector> voters) {
@@ -114,7 +118,9 @@ record NatClassifier(List<Reflector> reflectors, Map<Integer, Integer> localPort
         }
         List<Boolean> byAddress =
                 voters.stream().flatMap(voter -> voter.sameByAddress().stream()).toList();
-        return !byAddress.isEmpty() && majority(byAddress) ? Mapping.ADDRESS_DEPENDENT : Mapping.ADDRESS_AND_PORT_DEPENDENT;
+        return !byAddress.isEmpty() && majority(byAddress)
+                ? Mapping.ADDRESS_DEPENDENT
+                : Mapping.ADDRESS_AND_PORT_DEPENDENT;
     }
 
     private static Optional<Filtering> filtering(List<Reflector> voters) {
@@ -123,7 +129,9 @@ record NatClassifier(List<Reflector> reflectors, Map<Integer, Integer> localPort
         boolean refused = voters.stream()
                 .anyMatch(voter -> voter.fromOtherPort == Reflector.Outcome.FILTERED
                         || voter.fromOtherAddress == Reflector.Outcome.FILTERED);
-        return otherAddresses || otherPorts || refused ? Optional.of(Filtering.of(otherAddresses, otherPorts)) : Optional.empty();
+        return otherAddresses || otherPorts || refused
+                ? Optional.of(Filtering.of(otherAddresses, otherPorts))
+                : Optional.empty();
     }
 
     private Optional<Allocation> allocation(List<Reflector> voters, Mapping mapping) {
@@ -139,7 +147,8 @@ record NatClassifier(List<Reflector> reflectors, Map<Integer, Integer> localPort
         if (votes.isEmpty()) {
             return Optional.empty();
         }
-        Class<?> winner = majority(votes.stream().<Class<?>>map(Allocation::getClass).toList());
+        Class<?> winner =
+                majority(votes.stream().<Class<?>>map(Allocation::getClass).toList());
         return votes.stream().filter(winner::isInstance).findFirst();
     }
 
@@ -164,7 +173,8 @@ record NatClassifier(List<Reflector> reflectors, Map<Integer, Integer> localPort
      */
     private static List<IpAddress> addresses(List<Reflector> voters) {
         Map<IpAddress, Long> votes = voters.stream()
-                .flatMap(voter -> voter.observed.values().stream().map(Endpoint::ip).distinct())
+                .flatMap(voter ->
+                        voter.observed.values().stream().map(Endpoint::ip).distinct())
                 .collect(Collectors.groupingBy(Function.identity(), LinkedHashMap::new, Collectors.counting()));
         boolean agreed = votes.values().stream().anyMatch(count -> count > 1);
         return votes.entrySet().stream()

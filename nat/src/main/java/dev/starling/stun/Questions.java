@@ -85,7 +85,8 @@ public final class Questions<T> {
     private <E> void send(Transaction<T> transaction, Env<? super DatagramOutput<E>> env) {
         transaction.sent++;
         transaction.nextNs = env.nowNs() + retransmission.afterNs(transaction.sent);
-        env.out(new DatagramOutput.Send<>(transaction.path.socket(), transaction.path.to(), transaction.request.clone()));
+        env.out(new DatagramOutput.Send<>(
+                transaction.path.socket(), transaction.path.to(), transaction.request.clone()));
     }
 
     /**

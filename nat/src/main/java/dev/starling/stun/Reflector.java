@@ -50,8 +50,9 @@ final class Reflector {
 
     /** Accepts an OTHER-ADDRESS only if it is plausible for this server. */
     void setAlternate(Optional<Endpoint> named) {
-        alternate = named.filter(
-                        candidate -> isInSameScope(candidate) && !candidate.ip().equals(endpoint.ip()) && candidate.port() != endpoint.port())
+        alternate = named.filter(candidate -> isInSameScope(candidate)
+                        && !candidate.ip().equals(endpoint.ip())
+                        && candidate.port() != endpoint.port())
                 .orElse(null);
     }
 
@@ -86,7 +87,9 @@ final class Reflector {
     /** Returns the server's other three endpoints, or an empty list if it has no alternate address. */
     List<Endpoint> others() {
         Endpoint remote = alternate;
-        return remote == null ? List.of() : List.of(otherPort(remote), new Endpoint(remote.ip(), endpoint.port()), remote);
+        return remote == null
+                ? List.of()
+                : List.of(otherPort(remote), new Endpoint(remote.ip(), endpoint.port()), remote);
     }
 
     Endpoint otherPort(Endpoint remote) {
@@ -95,7 +98,8 @@ final class Reflector {
 
     /** Returns whether all its observations are equal, or empty if they all come from one server address. */
     Optional<Boolean> sameEverywhere() {
-        boolean compared = observed.keySet().stream().map(Endpoint::ip).distinct().count() > 1;
+        boolean compared =
+                observed.keySet().stream().map(Endpoint::ip).distinct().count() > 1;
         return compared ? Optional.of(observed.values().stream().distinct().count() == 1) : Optional.empty();
     }
 

@@ -146,8 +146,9 @@ public final class StunServerMachine implements Machine<DatagramInput<Void>, Dat
             return;
         }
         answered++;
-        List<StunAttribute> wanted =
-                request.old() ? legacyResponseAttributes(socket, sender, from) : responseAttributes(socket, sender, from, request.transaction());
+        List<StunAttribute> wanted = request.old()
+                ? legacyResponseAttributes(socket, sender, from)
+                : responseAttributes(socket, sender, from, request.transaction());
         StunMessage response = request.answer(StunMessage.Type.SUCCESS, fitting(data, wanted));
         send(sender, new Endpoint(from.ip(), port), response, data, env);
     }

@@ -31,7 +31,8 @@ final class Allocation {
     private final ExpiringMap<Integer, Endpoint> peers;
     private final ExpiringMap<Endpoint, Integer> channels;
 
-    Allocation(FiveTuple client, Authenticator.User user, Bytes transaction, int socket, Endpoint relayed, int peersMax) {
+    Allocation(
+            FiveTuple client, Authenticator.User user, Bytes transaction, int socket, Endpoint relayed, int peersMax) {
         this.client = client;
         this.user = user;
         this.transaction = transaction;

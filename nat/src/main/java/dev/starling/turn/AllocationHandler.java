@@ -112,7 +112,10 @@ final class AllocationHandler {
     }
 
     private boolean allocate(
-            ResponseWriter reply, Authenticator.User user, @Nullable Allocation existing, Env<? super DatagramOutput<Void>> env) {
+            ResponseWriter reply,
+            Authenticator.User user,
+            @Nullable Allocation existing,
+            Env<? super DatagramOutput<Void>> env) {
         StunMessage request = reply.request();
         if (existing != null) {
             return existing.transaction.equals(request.transaction())
@@ -139,7 +142,8 @@ final class AllocationHandler {
         if (family.map(value -> value >>> 24).filter(value -> value != family()).isPresent()) {
             return reject(reply, env, 440, "Address Family not Supported");
         }
-        Reserved reservation = token.map(value -> reserved.get(value, env.nowNs())).orElse(null);
+        Reserved reservation =
+                token.map(value -> reserved.get(value, env.nowNs())).orElse(null);
         int more = reservation != null && reservation.user().equals(user) ? 0 : count(port(even));
         if (socketsByUser.getOrDefault(user, 0) + more > limits.ofUser()) {
             return reject(reply, env, 486, "Allocation Quota Reached");
@@ -207,7 +211,9 @@ final class AllocationHandler {
     private static RelaySockets.PortRequirement port(Optional<Bytes> even) {
         boolean pair =
                 even.filter(value -> value.length() > 0 && value.at(0) < 0).isPresent();
-        return pair ? RelaySockets.PortRequirement.PAIR : even.isPresent() ? RelaySockets.PortRequirement.EVEN : RelaySockets.PortRequirement.ANY;
+        return pair
+                ? RelaySockets.PortRequirement.PAIR
+                : even.isPresent() ? RelaySockets.PortRequirement.EVEN : RelaySockets.PortRequirement.ANY;
     }
 
     private static int count(RelaySockets.PortRequirement port) {
@@ -218,7 +224,11 @@ final class AllocationHandler {
         return peerFilter.relayAddress().v4() ? FAMILY_4 : FAMILY_6;
     }
 
-    private boolean createAllocation(ResponseWriter reply, Authenticator.User user, RelaySockets.RelayPort relayPort, Env<? super DatagramOutput<Void>> env) {
+    private boolean createAllocation(
+            ResponseWriter reply,
+            Authenticator.User user,
+            RelaySockets.RelayPort relayPort,
+            Env<? super DatagramOutput<Void>> env) {
         if (sockets.isBroken(relayPort.socket())) {
             sockets.close(relayPort.socket(), env);
             if (relayPort.isPair()) {
@@ -226,7 +236,8 @@ final class AllocationHandler {
             }
             return rejectAsFull(reply, env);
         }
-        Endpoint relayed = new Endpoint(peerFilter.relayAddress(), relayPort.local().port());
+        Endpoint relayed =
+                new Endpoint(peerFilter.relayAddress(), relayPort.local().port());
         Allocation allocation = new Allocation(
                 reply.client(), user, reply.request().transaction(), relayPort.socket(), relayed, limits.peers());
         int seconds = lifetimeSeconds(reply);
@@ -239,8 +250,8 @@ final class AllocationHandler {
             byte[] random = new byte[TOKEN_BYTES];
             env.random().nextBytes(random);
             token = Optional.of(Bytes.wrap(random));
-            RelaySockets.RelayPort next =
-                    new RelaySockets.RelayPort(relayPort.next(), new Endpoint(relayPort.local().ip(), relayed.port() + 1), -1);
+            RelaySockets.RelayPort next = new RelaySockets.RelayPort(
+                    relayPort.next(), new Endpoint(relayPort.local().ip(), relayed.port() + 1), -1);
             reserved.put(token.get(), new Reserved(next, user), env.nowNs() + RESERVED_NS);
         }
         allocation.token = token;
@@ -269,7 +280,8 @@ final class AllocationHandler {
         if (family.map(value -> value >>> 24).filter(value -> value != family()).isPresent()) {
             return reject(reply, env, 443, "Peer Address Family Mismatch");
         }
-        int seconds = reply.request().number(StunAttribute.LIFETIME).equals(Optional.of(0)) ? 0 : lifetimeSeconds(reply);
+        int seconds =
+                reply.request().number(StunAttribute.LIFETIME).equals(Optional.of(0)) ? 0 : lifetimeSeconds(reply);
         if (seconds == 0) {
             byClient.remove(existing.client, env.nowNs());
             delete(existing, env);
@@ -336,16 +348,22 @@ final class AllocationHandler {
     }
 
     private static boolean reject(
-            ResponseWriter reply, Env<? super DatagramOutput<Void>> env, int code, String reason, StunAttribute... more) {
+            ResponseWriter reply,
+            Env<? super DatagramOutput<Void>> env,
+            int code,
+            String reason,
+            StunAttribute... more) {
         reply.refuse(env, code, reason, more);
         return false;
     }
 
-    private static boolean succeed(ResponseWriter reply, Env<? super DatagramOutput<Void>> env, StunAttribute... attributes) {
+    private static boolean succeed(
+            ResponseWriter reply, Env<? super DatagramOutput<Void>> env, StunAttribute... attributes) {
         return succeed(reply, env, List.of(attributes));
     }
 
-    private static boolean succeed(ResponseWriter reply, Env<? super DatagramOutput<Void>> env, List<StunAttribute> attributes) {
+    private static boolean succeed(
+            ResponseWriter reply, Env<? super DatagramOutput<Void>> env, List<StunAttribute> attributes) {
         reply.success(env, attributes);
         return true;
     }

@@ -183,7 +183,8 @@ public final class TurnClientMachine
             indication(data, env);
             return;
         }
-        Questions.Answer<Request> response = transactions.received(0, from, data, candidate -> isSigned(candidate, data));
+        Questions.Answer<Request> response =
+                transactions.received(0, from, data, candidate -> isSigned(candidate, data));
         if (response == null) {
             return;
         }
@@ -296,7 +297,8 @@ public final class TurnClientMachine
             return;
         }
         StunMessage.Failure failure = response.failure().orElse(new StunMessage.Failure(0, "no reason given"));
-        if (failure.code() != TurnCodec.ALLOCATION_MISMATCH && purpose instanceof Request.Bind(int tries, Endpoint peer)) {
+        if (failure.code() != TurnCodec.ALLOCATION_MISMATCH
+                && purpose instanceof Request.Bind(int tries, Endpoint peer)) {
             channels.remove(peer, env.nowNs());
             emit(new Event.Refused(peer, failure.code(), failure.reason()), env);
         } else {
@@ -307,7 +309,8 @@ public final class TurnClientMachine
     private static @Nullable Request nextAttempt(Request purpose) {
         return switch (purpose) {
             case Request.Allocate(int tries) -> tries < TRIES ? new Request.Allocate(tries + 1) : null;
-            case Request.Refresh(int tries, int seconds) -> tries < TRIES ? new Request.Refresh(tries + 1, seconds) : null;
+            case Request.Refresh(int tries, int seconds) ->
+                tries < TRIES ? new Request.Refresh(tries + 1, seconds) : null;
             case Request.Bind(int tries, Endpoint peer) -> tries < TRIES ? new Request.Bind(tries + 1, peer) : null;
         };
     }

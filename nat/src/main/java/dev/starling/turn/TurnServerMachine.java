@@ -167,7 +167,8 @@ public final class TurnServerMachine implements Machine<DatagramInput<Void>, Dat
                 }
             }
             case Authenticator.Rejected(int code, String reason, boolean challenge) -> {
-                StunAttribute[] more = challenge ? authenticator.challenge(client.endpoint(), env) : new StunAttribute[0];
+                StunAttribute[] more =
+                        challenge ? authenticator.challenge(client.endpoint(), env) : new StunAttribute[0];
                 if (new ResponseWriter(client, request, data, null).refuse(env, code, reason, more)) {
                     refused++;
                 } else {

@@ -52,7 +52,10 @@ class TurnServerMachineTest {
 
     private static StunMessage request(int method, StunAttribute... attributes) {
         return new StunMessage(
-                StunMessage.Type.REQUEST, method, TurnCodec.transaction(new Bench<Void>().random()), List.of(attributes));
+                StunMessage.Type.REQUEST,
+                method,
+                TurnCodec.transaction(new Bench<Void>().random()),
+                List.of(attributes));
     }
 
     private StunMessage stranger(Endpoint from, StunMessage request) {
@@ -173,8 +176,11 @@ class TurnServerMachineTest {
         Endpoint elsewhere = Endpoint.parse("198.51.100.8:40000");
         assertThat(code(ask(elsewhere, TurnCodec.ALLOCATE, UDP))).isZero();
         StunAttribute over = StunAttribute.number(StunAttribute.LIFETIME, 0);
-        assertThat(code(ask(new Endpoint(ANN.ip(), 1000), TurnCodec.REFRESH, over))).isZero();
-        assertThat(code(ask(ANN, TurnCodec.ALLOCATE, UDP))).as("one was given back").isZero();
+        assertThat(code(ask(new Endpoint(ANN.ip(), 1000), TurnCodec.REFRESH, over)))
+                .isZero();
+        assertThat(code(ask(ANN, TurnCodec.ALLOCATE, UDP)))
+                .as("one was given back")
+                .isZero();
     }
 
     @Test
@@ -201,11 +207,13 @@ class TurnServerMachineTest {
         Bytes token = ask(ANN, TurnCodec.ALLOCATE, UDP, pair)
                 .value(StunAttribute.RESERVATION_TOKEN)
                 .orElseThrow();
-        assertThat(code(ask(new Endpoint(ANN.ip(), 1000), TurnCodec.ALLOCATE, UDP))).isZero();
+        assertThat(code(ask(new Endpoint(ANN.ip(), 1000), TurnCodec.ALLOCATE, UDP)))
+                .isZero();
         StunAttribute with = new StunAttribute(StunAttribute.RESERVATION_TOKEN, token);
         assertThat(code(ask(new Endpoint(ANN.ip(), 1001), TurnCodec.ALLOCATE, UDP, with)))
                 .isZero();
-        assertThat(code(ask(new Endpoint(ANN.ip(), 1002), TurnCodec.ALLOCATE, UDP))).isEqualTo(486);
+        assertThat(code(ask(new Endpoint(ANN.ip(), 1002), TurnCodec.ALLOCATE, UDP)))
+                .isEqualTo(486);
     }
 
     @Test
@@ -311,8 +319,9 @@ class TurnServerMachineTest {
                         six,
                         StunAttribute.number(StunAttribute.REQUESTED_ADDRESS_FAMILY, 1 << 24))))
                 .isEqualTo(400);
-        assertThat(code(ask(ANN, TurnCodec.ALLOCATE, UDP, six, new StunAttribute(StunAttribute.EVEN_PORT, Bytes.of((byte)
-                        0x80)))))
+        assertThat(code(ask(
+                        ANN, TurnCodec.ALLOCATE, UDP, six, new StunAttribute(StunAttribute.EVEN_PORT, Bytes.of((byte)
+                                0x80)))))
                 .isEqualTo(400);
         assertThat(ask(ANN, TurnCodec.ALLOCATE, UDP, six).value(StunAttribute.ADDRESS_ERROR_CODE))
                 .contains(Bytes.fromHex("02000428"));
@@ -340,7 +349,10 @@ class TurnServerMachineTest {
             List<StunAttribute> all =
                     List.of(peer(PEER), StunAttribute.text(StunAttribute.DATA, "hi"), StunAttribute.text(more, "x"));
             byte[] send = StunCodec.encode(new StunMessage(
-                    StunMessage.Type.INDICATION, TurnCodec.SEND, request(TurnCodec.SEND).transaction(), all));
+                    StunMessage.Type.INDICATION,
+                    TurnCodec.SEND,
+                    request(TurnCodec.SEND).transaction(),
+                    all));
             assertThat(give(ANN, send)).hasSize(more == StunAttribute.SOFTWARE ? 1 : 0);
         }
     }

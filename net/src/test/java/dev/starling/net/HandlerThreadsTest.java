@@ -11,7 +11,8 @@ import org.junit.jupiter.api.Test;
 
 class HandlerThreadsTest {
     private final BlockingQueue<String> said = new LinkedBlockingQueue<>();
-    private final HandlerThreads handlers = new HandlerThreads((name, thrown) -> said.add(name + " threw " + thrown.getMessage()));
+    private final HandlerThreads handlers =
+            new HandlerThreads((name, thrown) -> said.add(name + " threw " + thrown.getMessage()));
 
     private String next() throws InterruptedException {
         String next = said.poll(20, TimeUnit.SECONDS);

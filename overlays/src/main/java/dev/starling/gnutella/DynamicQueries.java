@@ -71,7 +71,8 @@ final class DynamicQueries {
         if (active.size() >= CONCURRENT_MAX) {
             return false;
         }
-        ActiveQuery made = new ActiveQuery(query, forLeaf ? RESULTS_WANTED_FOR_LEAF : RESULTS_WANTED, new ArrayList<>(ultrapeers));
+        ActiveQuery made =
+                new ActiveQuery(query, forLeaf ? RESULTS_WANTED_FOR_LEAF : RESULTS_WANTED, new ArrayList<>(ultrapeers));
         for (int i = 0; i < PROBES && !made.remainingPeers.isEmpty(); i++) {
             queryNextPeer(made, Math.min(PROBE_TTL, ttlMax), ultrapeers.size(), env);
         }

@@ -259,7 +259,10 @@ final class RouteTable {
                 throw new IllegalArgumentException("a patch is longer than the expected " + expectedBytes + " bytes");
             }
             if (next > count) {
-                apply(target, compressor == 1 ? inflated(data.toByteArray(), expectedBytes) : data.toByteArray(), expectedBytes);
+                apply(
+                        target,
+                        compressor == 1 ? inflated(data.toByteArray(), expectedBytes) : data.toByteArray(),
+                        expectedBytes);
                 complete = true;
                 expectFirst();
             }
@@ -267,7 +270,8 @@ final class RouteTable {
 
         private void apply(RouteTable target, byte[] changes, int expectedBytes) {
             if (changes.length != expectedBytes) {
-                throw new IllegalArgumentException("a patch has " + changes.length + " bytes instead of " + expectedBytes);
+                throw new IllegalArgumentException(
+                        "a patch has " + changes.length + " bytes instead of " + expectedBytes);
             }
             int perByte = Byte.SIZE / bits;
             for (int i = 0; i < changes.length; i++) {

@@ -114,12 +114,13 @@ public final class NapsterCodec {
             // This is the only file name without quotes, because servers look up the whole payload.
             case Unshare m -> MessageFields.unquoted(m.file());
             case Search m -> text(m);
-            case Result m -> text(m.tune()) + " " + MessageFields.word(m.nick()) + " " + number(m.ip()) + " " + m.link();
+            case Result m ->
+                text(m.tune()) + " " + MessageFields.word(m.nick()) + " " + number(m.ip()) + " " + m.link();
             case SearchEnd m -> "";
             case Download m -> ofUser(m.nick(), m.file());
             case DownloadAccepted m ->
-                MessageFields.word(m.nick()) + " " + number(m.ip()) + " " + m.port() + " " + MessageFields.quoted(m.file()) + " "
-                        + MessageFields.word(m.md5()) + " " + m.link();
+                MessageFields.word(m.nick()) + " " + number(m.ip()) + " " + m.port() + " "
+                        + MessageFields.quoted(m.file()) + " " + MessageFields.word(m.md5()) + " " + m.link();
             case NotAvailable m -> ofUser(m.nick(), m.file());
             case Statistics m -> m.users() + " " + m.files() + " " + m.gigabytes();
             case Refused m -> m.text();
@@ -143,7 +144,8 @@ public final class NapsterCodec {
      */
     public static Optional<DownloadAccepted> callAsked(Other message) {
         try {
-            return message.type() == ALTERNATE_DOWNLOAD_ACK && message(204, message.text()) instanceof DownloadAccepted where
+            return message.type() == ALTERNATE_DOWNLOAD_ACK
+                            && message(204, message.text()) instanceof DownloadAccepted where
                     ? Optional.of(where)
                     : Optional.empty();
         } catch (IllegalArgumentException unreadable) {
@@ -156,8 +158,8 @@ public final class NapsterCodec {
     }
 
     static String text(Tune tune) {
-        return MessageFields.quoted(tune.file()) + " " + MessageFields.word(tune.md5()) + " " + tune.size() + " " + tune.kbps() + " "
-                + tune.hertz() + " " + tune.seconds();
+        return MessageFields.quoted(tune.file()) + " " + MessageFields.word(tune.md5()) + " " + tune.size() + " "
+                + tune.kbps() + " " + tune.hertz() + " " + tune.seconds();
     }
 
     private static String text(Search search) {

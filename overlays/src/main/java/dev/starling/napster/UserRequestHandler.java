@@ -84,7 +84,8 @@ final class UserRequestHandler {
         }
     }
 
-    private void browse(FileIndex.User user, String nick, Env<? super OverlayOutput<NapsterMessage, NapsterEvent>> env) {
+    private void browse(
+            FileIndex.User user, String nick, Env<? super OverlayOutput<NapsterMessage, NapsterEvent>> env) {
         FileIndex.User other = index.user(nick);
         if (other != null) {
             for (Tune tune : index.tunes(other)) {
@@ -118,7 +119,8 @@ final class UserRequestHandler {
     }
 
     /** Forwards a message to the user named at the start of its text, replacing that nick with the sender's. */
-    private void forward(FileIndex.User from, Other request, Env<? super OverlayOutput<NapsterMessage, NapsterEvent>> env) {
+    private void forward(
+            FileIndex.User from, Other request, Env<? super OverlayOutput<NapsterMessage, NapsterEvent>> env) {
         int blank = request.text().indexOf(' ');
         String nick = blank < 0 ? request.text() : request.text().substring(0, blank);
         String rest = blank < 0 ? "" : request.text().substring(blank);

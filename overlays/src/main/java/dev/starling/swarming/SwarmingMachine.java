@@ -118,7 +118,9 @@ public final class SwarmingMachine
     }
 
     private void received(
-            SwarmNeighbour partner, SwarmingMessage message, Env<? super OverlayOutput<SwarmingMessage, SwarmingEvent>> env) {
+            SwarmNeighbour partner,
+            SwarmingMessage message,
+            Env<? super OverlayOutput<SwarmingMessage, SwarmingEvent>> env) {
         switch (message) {
             case Pieces m -> {
                 m.pieces().stream().limit(config.pieces()).forEach(piece -> recordPiece(partner, piece));
@@ -162,7 +164,8 @@ public final class SwarmingMachine
     }
 
     /** Notifies the neighbour if this peer's interest has changed, and requests a piece if it is unchoked. */
-    private void updateInterest(SwarmNeighbour partner, Env<? super OverlayOutput<SwarmingMessage, SwarmingEvent>> env) {
+    private void updateInterest(
+            SwarmNeighbour partner, Env<? super OverlayOutput<SwarmingMessage, SwarmingEvent>> env) {
         boolean wanted = false;
         for (int piece = partner.pieces.nextSetBit(0);
                 piece >= 0 && !wanted;
@@ -209,7 +212,8 @@ public final class SwarmingMachine
         return chosen;
     }
 
-    private void onPiece(SwarmNeighbour partner, int piece, Env<? super OverlayOutput<SwarmingMessage, SwarmingEvent>> env) {
+    private void onPiece(
+            SwarmNeighbour partner, int piece, Env<? super OverlayOutput<SwarmingMessage, SwarmingEvent>> env) {
         if (piece < 0 || piece >= config.pieces()) {
             return;
         }
@@ -290,7 +294,9 @@ public final class SwarmingMachine
     }
 
     private static void send(
-            SwarmNeighbour to, SwarmingMessage message, Env<? super OverlayOutput<SwarmingMessage, SwarmingEvent>> env) {
+            SwarmNeighbour to,
+            SwarmingMessage message,
+            Env<? super OverlayOutput<SwarmingMessage, SwarmingEvent>> env) {
         env.out(new OverlayOutput.Send<>(to.peer, message));
     }
 }

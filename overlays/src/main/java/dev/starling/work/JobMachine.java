@@ -306,7 +306,8 @@ public final class JobMachine
 
     // ---- messages from workers
 
-    private void received(WorkerState state, WorkMessage message, Env<? super OverlayOutput<WorkMessage, WorkEvent>> env) {
+    private void received(
+            WorkerState state, WorkMessage message, Env<? super OverlayOutput<WorkMessage, WorkEvent>> env) {
         switch (message) {
             case WorkMessage.Here m -> onHere(state, m, env);
             case WorkMessage.Result m -> {
@@ -330,7 +331,8 @@ public final class JobMachine
         return number >= 0 && number < units.length;
     }
 
-    private void onHere(WorkerState state, WorkMessage.Here here, Env<? super OverlayOutput<WorkMessage, WorkEvent>> env) {
+    private void onHere(
+            WorkerState state, WorkMessage.Here here, Env<? super OverlayOutput<WorkMessage, WorkEvent>> env) {
         state.capacity = Math.clamp(here.room(), 0, CAPACITY_MAX);
         Set<Integer> held = new HashSet<>(here.held());
         for (UnitLease lease : List.copyOf(state.leases)) {
@@ -368,7 +370,8 @@ public final class JobMachine
         return true;
     }
 
-    private void onResult(WorkerState state, WorkUnit unit, Answer answer, Env<? super OverlayOutput<WorkMessage, WorkEvent>> env) {
+    private void onResult(
+            WorkerState state, WorkUnit unit, Answer answer, Env<? super OverlayOutput<WorkMessage, WorkEvent>> env) {
         UnitLease lease = leaseOf(state, unit);
         boolean asked =
                 lease != null || (unit.late.remove(state) && !unit.involves(state)) || claim(state, unit, env.nowNs());
@@ -388,7 +391,8 @@ public final class JobMachine
         env.out(new OverlayOutput.Send<>(state.number, new WorkMessage.Thanks(unit.number, state.credit)));
     }
 
-    private void onReturn(WorkerState state, WorkUnit unit, Why reason, Env<? super OverlayOutput<WorkMessage, WorkEvent>> env) {
+    private void onReturn(
+            WorkerState state, WorkUnit unit, Why reason, Env<? super OverlayOutput<WorkMessage, WorkEvent>> env) {
         UnitLease lease = leaseOf(state, unit);
         if (lease != null) {
             endLease(lease);
@@ -417,14 +421,15 @@ public final class JobMachine
      * Counts a failed attempt at a unit. A unit that repeatedly kills its workers' processes is tried on the local
      * worker before it is abandoned.
      */
-    private void onFailedAttempt(WorkUnit unit, WorkerState state, Env<? super OverlayOutput<WorkMessage, WorkEvent>> env) {
+    private void onFailedAttempt(
+            WorkUnit unit, WorkerState state, Env<? super OverlayOutput<WorkMessage, WorkEvent>> env) {
         unit.tries++;
         if (state.local) {
             unit.localFailed = true;
             unit.disputed = false;
         }
-        boolean othersTry =
-                unit.tries < rules.tries() && workerStates.values().stream().anyMatch(other -> !other.local && !other.excluded);
+        boolean othersTry = unit.tries < rules.tries()
+                && workerStates.values().stream().anyMatch(other -> !other.local && !other.excluded);
         if (unit.isOver() || othersTry) {
             selector.changed(unit);
             return;
@@ -467,7 +472,8 @@ public final class JobMachine
     }
 
     private void startLease(WorkerState state, WorkUnit unit, long nowNs) {
-        UnitLease lease = new UnitLease(unit, state, nowNs, nowNs + rules.silence().toNanos(), leases++);
+        UnitLease lease =
+                new UnitLease(unit, state, nowNs, nowNs + rules.silence().toNanos(), leases++);
         unit.late.remove(state);
         unit.leases.add(lease);
         state.leases.add(lease);
@@ -539,7 +545,8 @@ public final class JobMachine
     private void leaseToIdleWorkers(Env<? super OverlayOutput<WorkMessage, WorkEvent>> env) {
         if (selector.hasAvailableUnits() || env.nowNs() >= rescanNs) {
             // Live workers announce themselves more than twice a minute.
-            idle.removeIf(state -> env.nowNs() - state.lastSeenNs > rules.silence().toNanos() * 3 / 4);
+            idle.removeIf(
+                    state -> env.nowNs() - state.lastSeenNs > rules.silence().toNanos() * 3 / 4);
             List.copyOf(idle).forEach(state -> leaseUnits(state, env));
             rescanNs = Env.NEVER;
         }
@@ -569,7 +576,10 @@ public final class JobMachine
                 return null;
             }
             WorkUnit unit = lease.unit;
-            if (!unit.isOver() && !unit.disputed && (state.local || unit.leasesNeeded() > -COPIES_MAX) && !unit.involves(state)) {
+            if (!unit.isOver()
+                    && !unit.disputed
+                    && (state.local || unit.leasesNeeded() > -COPIES_MAX)
+                    && !unit.involves(state)) {
                 return unit;
             }
         }

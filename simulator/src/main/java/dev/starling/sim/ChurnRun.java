@@ -27,7 +27,9 @@ public final class ChurnRun {
         this.joined = joined;
         present = new ArrayList<>(peers);
         for (Peer peer : peers) {
-            scheduleDeparture(peer, world.simulator().streams().of("churn", world.node(peer).number()));
+            scheduleDeparture(
+                    peer,
+                    world.simulator().streams().of("churn", world.node(peer).number()));
         }
     }
 

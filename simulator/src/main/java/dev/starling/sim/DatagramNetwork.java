@@ -169,7 +169,13 @@ final class DatagramNetwork {
     }
 
     private void applyRules(
-            SimNode<?, ?> node, NetworkSite here, NetworkSite there, Endpoint from, Endpoint to, byte[] data, long arrivesNs) {
+            SimNode<?, ?> node,
+            NetworkSite here,
+            NetworkSite there,
+            Endpoint from,
+            Endpoint to,
+            byte[] data,
+            long arrivesNs) {
         if (faults.isEmpty()) {
             scheduleArrival(node, from, to, data, arrivesNs);
         } else {

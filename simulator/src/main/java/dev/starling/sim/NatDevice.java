@@ -154,7 +154,8 @@ final class NatDevice {
     }
 
     void removeRequestedMapping(Endpoint inner) {
-        forwards.values().removeIf(mapping -> !mapping.manual() && mapping.inner().equals(inner));
+        forwards.values()
+                .removeIf(mapping -> !mapping.manual() && mapping.inner().equals(inner));
     }
 
     private boolean live(Mapping mapping, long nowNs) {

@@ -168,8 +168,9 @@ final class PacketRouter {
         public OptionalInt open(Door.Kind kind, Endpoint inner, int outerPort, long untilNs) {
             return switch (manner) {
                 case GRANTS, PRIVATE ->
-                    OptionalInt.of(
-                            table(kind).addRequestedMapping(inner, outerPort, untilNs).port());
+                    OptionalInt.of(table(kind)
+                            .addRequestedMapping(inner, outerPort, untilNs)
+                            .port());
                 case LIES -> OptionalInt.of(inner.port());
                 case REFUSES -> OptionalInt.empty();
             };

@@ -2,11 +2,11 @@ package dev.starling.sim;
 
 import dev.starling.core.Endpoint;
 import dev.starling.sim.random.RandomStreams;
-import dev.starling.sim.tcp.TcpSegment;
 import dev.starling.sim.tcp.TcpConnection;
-import dev.starling.sim.tcp.TcpParameters;
-import dev.starling.sim.tcp.TcpNode;
 import dev.starling.sim.tcp.TcpNetwork;
+import dev.starling.sim.tcp.TcpNode;
+import dev.starling.sim.tcp.TcpParameters;
+import dev.starling.sim.tcp.TcpSegment;
 import dev.starling.sim.time.VirtualTime;
 import java.util.Arrays;
 import java.util.SplittableRandom;
@@ -89,7 +89,8 @@ final class SegmentNetwork implements TcpNetwork {
 
     @Override
     public boolean isPartitioned(TcpNode one, TcpNode other) {
-        return network.isPartitioned(host(one).site.outermost(), host(other).site.outermost());
+        return network.isPartitioned(
+                host(one).site.outermost(), host(other).site.outermost());
     }
 
     @Override

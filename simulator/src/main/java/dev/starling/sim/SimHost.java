@@ -2,8 +2,8 @@ package dev.starling.sim;
 
 import dev.starling.core.Endpoint;
 import dev.starling.core.IpAddress;
-import dev.starling.sim.tcp.TcpStack;
 import dev.starling.sim.tcp.TcpNode;
+import dev.starling.sim.tcp.TcpStack;
 import java.util.Arrays;
 import org.jspecify.annotations.Nullable;
 

@@ -68,8 +68,8 @@ final class Topology {
     /** Creates a host with a public address, behind a firewall if one is given. */
     private SimHost publicHost(@Nullable NatConfig firewall) {
         IpAddress address = internet.newAddress();
-        NetworkSite site =
-                new NetworkSite(sites++, firewall == null ? null : new NatDevice(firewall, address, natRandom()), null, false);
+        NetworkSite site = new NetworkSite(
+                sites++, firewall == null ? null : new NatDevice(firewall, address, natRandom()), null, false);
         SimHost host = new SimHost(site, address);
         site.attach(address, host);
         internet.attach(address, firewall == null ? host : site);

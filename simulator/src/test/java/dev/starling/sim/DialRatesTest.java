@@ -2,9 +2,9 @@ package dev.starling.sim;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import dev.starling.autonat.DialRequestClient;
-import dev.starling.autonat.DialBackResult;
 import dev.starling.autonat.AutoNatV1Stream;
+import dev.starling.autonat.DialBackResult;
+import dev.starling.autonat.DialRequestClient;
 import dev.starling.encoding.Multiaddr;
 import dev.starling.peer.Peer;
 import dev.starling.peer.protocol.HostConnection;
@@ -86,7 +86,9 @@ class DialRatesTest {
     }
 
     private long dialed() {
-        return verdicts.stream().filter(DialBackResult.Outcome.UNREACHABLE::equals).count();
+        return verdicts.stream()
+                .filter(DialBackResult.Outcome.UNREACHABLE::equals)
+                .count();
     }
 
     @Test

@@ -292,17 +292,20 @@ class LinkEndTest {
         from.node().kill();
         simulator.add(from, from.node().host, nothing -> {});
         boolean[] connected = new boolean[1];
-        from.node().host.tcp(simulator.wire()).connect(port, at.endpoint().orElseThrow(), new TcpConnection.DialListener() {
-            @Override
-            public void connected(TcpConnection connection) {
-                connected[0] = true;
-            }
+        from.node()
+                .host
+                .tcp(simulator.wire())
+                .connect(port, at.endpoint().orElseThrow(), new TcpConnection.DialListener() {
+                    @Override
+                    public void connected(TcpConnection connection) {
+                        connected[0] = true;
+                    }
 
-            @Override
-            public void failed(String code) {
-                throw new AssertionError(code);
-            }
-        });
+                    @Override
+                    public void failed(String code) {
+                        throw new AssertionError(code);
+                    }
+                });
         run(1000);
         assertThat(accepted).hasSize(2);
         assertThat(accepted.getFirst().log).containsExactly("closed reset");

@@ -101,7 +101,8 @@ class NatDeviceTest {
 
     @Test
     void an_absolute_lifetime_ends_a_mapping_whatever_the_traffic() {
-        NatDevice box = box(SYMMETRIC.timeouts(Duration.ofSeconds(30), Duration.ofSeconds(120), Duration.ofSeconds(60)));
+        NatDevice box =
+                box(SYMMETRIC.timeouts(Duration.ofSeconds(30), Duration.ofSeconds(120), Duration.ofSeconds(60)));
         Endpoint first = box.outbound(0, INNER, REMOTE);
         for (int s = 5; s < 60; s += 5) {
             assertThat(box.outbound(s * S, INNER, REMOTE)).isEqualTo(first);
@@ -167,7 +168,8 @@ class NatDeviceTest {
 
     @Test
     void each_inner_address_draws_from_its_own_block() {
-        NatDevice box = box(SYMMETRIC.allocation(new Allocation.Block(20_480, 64)).overload(false));
+        NatDevice box =
+                box(SYMMETRIC.allocation(new Allocation.Block(20_480, 64)).overload(false));
         Set<Integer> ports = new HashSet<>();
         for (int i = 0; i < 64; i++) {
             ports.add(box.outbound(0, INNER, remote(i)).port());

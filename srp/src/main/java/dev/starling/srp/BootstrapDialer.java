@@ -5,8 +5,8 @@ import dev.starling.core.Endpoint;
 import dev.starling.core.Env;
 import dev.starling.identity.Hashes;
 import dev.starling.srp.peers.AddressBook;
-import dev.starling.srp.peers.KnownPeer;
 import dev.starling.srp.peers.AddressProber;
+import dev.starling.srp.peers.KnownPeer;
 import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.List;
@@ -48,7 +48,10 @@ final class BootstrapDialer {
                 Bytes.utf8("starling srp addresses").shared(),
                 SECRET_BYTES));
         prober = new AddressProber(
-                book, context.peers, new ProberEnvironment(), context.config.timers().keepalive());
+                book,
+                context.peers,
+                new ProberEnvironment(),
+                context.config.timers().keepalive());
     }
 
     void add(Endpoint endpoint) {
@@ -207,7 +210,8 @@ final class BootstrapDialer {
 
         @Override
         public void connect(Endpoint at, boolean needy) {
-            SrpPacket ping = pingHandler.connectionPing(pingHandler.expectPong(at, SrpMachine.MAIN, /* bootstrap= */ false));
+            SrpPacket ping =
+                    pingHandler.connectionPing(pingHandler.expectPong(at, SrpMachine.MAIN, /* bootstrap= */ false));
             context.probe(
                     at,
                     SrpMachine.MAIN,

@@ -113,7 +113,12 @@ final class CacheSynchronizer {
     private long nextRoundNs = Env.NEVER;
     private long nextWantedNs = Env.NEVER;
 
-    CacheSynchronizer(SrpContext context, PingHandler pingHandler, Publisher publisher, SyncPushQueue pushQueue, Listener listener) {
+    CacheSynchronizer(
+            SrpContext context,
+            PingHandler pingHandler,
+            Publisher publisher,
+            SyncPushQueue pushQueue,
+            Listener listener) {
         this.context = context;
         this.pingHandler = pingHandler;
         this.publisher = publisher;
@@ -305,7 +310,10 @@ final class CacheSynchronizer {
 
     void onProbe(KnownPeer peer, SyncNote.Probe probe) {
         peer.packets = probe.packets();
-        if (sketches.isEqual(probe) || !wantsHistory() || pushQueue.hasBacklog(peer) || !mayCompareNow(peer, /* drawn= */ false)) {
+        if (sketches.isEqual(probe)
+                || !wantsHistory()
+                || pushQueue.hasBacklog(peer)
+                || !mayCompareNow(peer, /* drawn= */ false)) {
             return;
         }
         if (publisher.waiting() > PUBLISHING_MANY) {

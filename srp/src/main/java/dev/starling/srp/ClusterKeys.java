@@ -24,7 +24,8 @@ public final class ClusterKeys {
         this.clusterId = clusterId;
         this.sharedKey = sharedKey;
         this.strict = strict;
-        subclusterId = strict ? StrictGroupCipher.subclusterId(sharedKey) : Bytes.wrap(Ed25519.publicKey(sharedKey.shared()));
+        subclusterId =
+                strict ? StrictGroupCipher.subclusterId(sharedKey) : Bytes.wrap(Ed25519.publicKey(sharedKey.shared()));
     }
 
     /**

@@ -1,8 +1,8 @@
 package dev.starling.srp;
 
 import dev.starling.core.Bytes;
-import dev.starling.srp.cache.PacketOrigin;
 import dev.starling.srp.cache.PacketCache;
+import dev.starling.srp.cache.PacketOrigin;
 import dev.starling.tables.ExpiringMap;
 import java.util.ArrayList;
 import java.util.Arrays;
@@ -50,7 +50,8 @@ final class FragmentChains {
     private final int fragmentsMax;
     private final PacketCache<SrpPacket> cache;
     private final ExpiringMap<Bytes, Chain> chains = new ExpiringMap<>(CHAINS_MAX);
-    private final ExpiringMap<Bytes, Map<Integer, PendingFragment<PacketOrigin>>> pending = new ExpiringMap<>(PENDING_HEADS_MAX);
+    private final ExpiringMap<Bytes, Map<Integer, PendingFragment<PacketOrigin>>> pending =
+            new ExpiringMap<>(PENDING_HEADS_MAX);
     private long pendingBytes;
 
     FragmentChains(int fragmentsMax, PacketCache<SrpPacket> cache) {

@@ -1,8 +1,8 @@
 package dev.starling.srp;
 
 import dev.starling.core.Bytes;
-import dev.starling.srp.group.GroupId;
 import dev.starling.srp.group.GroupBloomFilter;
+import dev.starling.srp.group.GroupId;
 import dev.starling.srp.peers.KnownPeer;
 import org.jspecify.annotations.Nullable;
 
@@ -84,7 +84,9 @@ final class GroupMembership {
     /** Updates a peer's groups from a ping or pong that it created. */
     void update(KnownPeer peer, SrpPacket packet) {
         Bytes filter = packet.usr3();
-        if (SrpContext.isFromStarling(packet) && GroupBloomFilter.isFilter(filter) && !filter.equals(peer.groupFilter)) {
+        if (SrpContext.isFromStarling(packet)
+                && GroupBloomFilter.isFilter(filter)
+                && !filter.equals(peer.groupFilter)) {
             // Most neighbours are in the same groups as this peer, so share the filter instance.
             peer.groupFilter = filter.equals(context.groupFilter()) ? context.groupFilter() : filter;
             for (GroupId group : peer.groups()) {
@@ -128,7 +130,8 @@ final class GroupMembership {
         if (SrpPacket.isSet(peer.groupFilter) || peer.groups().isEmpty()) {
             return;
         }
-        long oldestNs = context.now() - MEMBERSHIP_TICKS * context.config.timers().keepalive();
+        long oldestNs =
+                context.now() - MEMBERSHIP_TICKS * context.config.timers().keepalive();
         for (GroupId group : peer.groups()) {
             if (peer.seenInNs(group) < oldestNs) {
                 context.peers.removeFromGroup(peer, group);

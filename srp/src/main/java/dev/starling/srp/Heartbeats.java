@@ -6,8 +6,8 @@ import dev.starling.core.Env;
 import dev.starling.srp.body.PingBuilder;
 import dev.starling.srp.body.SrpBody;
 import dev.starling.srp.group.GroupBloomFilter;
-import dev.starling.srp.peers.KnownPeer;
 import dev.starling.srp.peers.AddressMigrations;
+import dev.starling.srp.peers.KnownPeer;
 import dev.starling.srp.sending.CongestionControllers;
 import dev.starling.srp.sending.SendClass;
 import java.util.List;
@@ -138,7 +138,10 @@ final class Heartbeats {
                     pingHandler.connectionPing(pingHandler.expectPong(peer.endpoint, peer.socket, false)),
                     SendClass.CONTROL);
         } else {
-            ping(peer, pingHandler.expectPong(peer.endpoint, peer.socket, false), pingHandler.extensions.forHeartbeat(peer));
+            ping(
+                    peer,
+                    pingHandler.expectPong(peer.endpoint, peer.socket, false),
+                    pingHandler.extensions.forHeartbeat(peer));
         }
         peer.unanswered++;
     }

@@ -125,7 +125,13 @@ final class Introducer {
         Endpoint at =
                 join.address().equals(peer.endpoint.ip()) ? new Endpoint(join.address(), join.port()) : peer.endpoint;
         return new Joiner(
-                peer, JoinedGroups.idOf(packet), join.natType(), at, GroupMembership.needOf(packet), packet.hops(), rendezvous);
+                peer,
+                JoinedGroups.idOf(packet),
+                join.natType(),
+                at,
+                GroupMembership.needOf(packet),
+                packet.hops(),
+                rendezvous);
     }
 
     /**
@@ -140,8 +146,8 @@ final class Introducer {
         boolean anyNat = few && !reach.equals(NEAR) && context.random().nextInt(ANY_NAT_EVERY) == 0;
         List<KnownPeer> chosen = new ArrayList<>();
         Predicate<KnownPeer> fits = candidatesFor(joiner.peer()).and(wantedToo).and(peer -> !chosen.contains(peer));
-        Predicate<KnownPeer> easy =
-                fits.and(peer -> anyNat || NatType.approach(joiner.natBits(), peer.natBits) == TraversalStrategy.DIRECT);
+        Predicate<KnownPeer> easy = fits.and(
+                peer -> anyNat || NatType.approach(joiner.natBits(), peer.natBits) == TraversalStrategy.DIRECT);
         int usual = context.config.relay().introsPerJoin();
         int wanted = reach.equals(ENOUGH) && !few ? Math.min(1, usual) : usual;
         if (isRationed()) {

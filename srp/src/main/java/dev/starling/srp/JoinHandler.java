@@ -5,8 +5,8 @@ import dev.starling.core.Endpoint;
 import dev.starling.core.Env;
 import dev.starling.core.IpAddress;
 import dev.starling.srp.body.DecimalField;
-import dev.starling.srp.body.JoinBuilder;
 import dev.starling.srp.body.JoinBodyRewriter;
+import dev.starling.srp.body.JoinBuilder;
 import dev.starling.srp.body.SrpBody;
 import dev.starling.srp.group.GroupId;
 import dev.starling.srp.peers.KnownPeer;
@@ -74,7 +74,11 @@ final class JoinHandler {
     private int unchangedTicks;
 
     JoinHandler(
-            SrpContext context, PingHandler pingHandler, Multicast multicast, NatTraversal traversal, BootstrapDialer bootstraps) {
+            SrpContext context,
+            PingHandler pingHandler,
+            Multicast multicast,
+            NatTraversal traversal,
+            BootstrapDialer bootstraps) {
         this.bootstraps = bootstraps;
         this.context = context;
         this.pingHandler = pingHandler;
@@ -261,8 +265,7 @@ final class JoinHandler {
             return;
         }
         replyToRendezvous(packet, join);
-        boolean far =
-                !packet.usr1().equals(Introducer.NEAR) && !packet.usr1().equals(Introducer.ENOUGH);
+        boolean far = !packet.usr1().equals(Introducer.NEAR) && !packet.usr1().equals(Introducer.ENOUGH);
         if (introduce(packet, join, sender) && announcesOwnAddress(packet, join, sender) && far) {
             relay(packet, join, sender.endpoint);
         }
@@ -461,8 +464,9 @@ final class JoinHandler {
             return;
         }
         GroupId group = JoinedGroups.idOf(packet);
-        boolean companion =
-                !seeksNone() && Introducer.isSameGroup(packet, intro, introducer) && pingHandler.memberships.seeks(group);
+        boolean companion = !seeksNone()
+                && Introducer.isSameGroup(packet, intro, introducer)
+                && pingHandler.memberships.seeks(group);
         int wanted = !seeksNone() && pingHandler.memberships.needed(packet)
                 ? 2 * context.config.limits().degreeMax()
                 : context.config.limits().degree() + (companion ? GroupMembership.MEMBERS_WANTED : 0);

@@ -1,9 +1,9 @@
 package dev.starling.srp;
 
 import dev.starling.core.Bytes;
+import dev.starling.srp.group.GroupBloomFilter;
 import dev.starling.srp.group.GroupCipher;
 import dev.starling.srp.group.GroupId;
-import dev.starling.srp.group.GroupBloomFilter;
 import dev.starling.srp.group.ReplayWindow;
 import dev.starling.srp.group.StrictGroupCipher;
 import java.util.ArrayList;

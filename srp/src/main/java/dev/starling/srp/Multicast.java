@@ -60,7 +60,8 @@ final class Multicast {
         int spare = context.config.relay().fanout() + 2;
         if (all || context.peers.anyWithoutFeeders()) {
             for (KnownPeer peer : targets(packet, List.of(from), List.of())) {
-                if (!peer.choosesFeeders || (all && !chosen.contains(peer) && (peer.hasFewConnections || spare-- > 0))) {
+                if (!peer.choosesFeeders
+                        || (all && !chosen.contains(peer) && (peer.hasFewConnections || spare-- > 0))) {
                     chosen.add(peer);
                 }
             }

@@ -4,10 +4,10 @@ import dev.starling.core.Bytes;
 import dev.starling.core.Endpoint;
 import dev.starling.core.Env;
 import dev.starling.core.IpAddress;
-import dev.starling.nat.traversal.TraversalStrategy;
 import dev.starling.nat.traversal.PunchSchedule;
 import dev.starling.nat.traversal.RandomPorts;
 import dev.starling.nat.traversal.SocketPool;
+import dev.starling.nat.traversal.TraversalStrategy;
 import dev.starling.srp.group.GroupId;
 import dev.starling.srp.peers.KnownPeer;
 import java.util.LinkedHashMap;
@@ -76,7 +76,8 @@ final class NatTraversal {
         if (burst && approach == TraversalStrategy.MANY_SOCKETS) {
             pool.fill(context.now(), context::out);
         }
-        PunchSchedule attempt = new PunchSchedule(approach, burst, context.config.timers().introFallback(), context.now());
+        PunchSchedule attempt =
+                new PunchSchedule(approach, burst, context.config.timers().introFallback(), context.now());
         Introduced peer = new Introduced(peerId, to, natBits, introducer.id, group, attempt);
         attempts.put(peerId, peer);
         advance(peer);
@@ -115,7 +116,9 @@ final class NatTraversal {
 
     private SrpPacket ping(Introduced peer) {
         String pingId = pingHandler.expectPong(peer.to(), SrpMachine.MAIN, false);
-        return peer.group() == null ? pingHandler.connectionPing(pingId) : pingHandler.connectionPing(pingId, peer.group());
+        return peer.group() == null
+                ? pingHandler.connectionPing(pingId)
+                : pingHandler.connectionPing(pingId, peer.group());
     }
 
     private void pingFromPool(Introduced peer) {

@@ -356,7 +356,8 @@ final class NatTypeDetector {
         attempt = 1;
         waitingSinceNs = Env.NEVER;
         Endpoint own = Observations.publicEndpoint(answers);
-        detectedBits = NatType.bits(singleReflector ? mappingByPort(own) : Observations.mapping(answers), filtering(own));
+        detectedBits =
+                NatType.bits(singleReflector ? mappingByPort(own) : Observations.mapping(answers), filtering(own));
         if (seen != null && !own.ip().equals(seen.ip())) {
             portMapping.mapped(null);
         }

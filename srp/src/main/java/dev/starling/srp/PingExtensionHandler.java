@@ -6,9 +6,9 @@ import dev.starling.core.IpAddress;
 import dev.starling.identity.Hashes;
 import dev.starling.srp.body.SrpBody;
 import dev.starling.srp.peers.FeederSelector;
-import dev.starling.srp.peers.PingExtension;
-import dev.starling.srp.peers.KnownPeer;
 import dev.starling.srp.peers.IdentityProof;
+import dev.starling.srp.peers.KnownPeer;
+import dev.starling.srp.peers.PingExtension;
 import dev.starling.srp.sketch.SyncNote;
 import dev.starling.tables.ExpiringMap;
 import java.nio.ByteBuffer;
@@ -46,7 +46,8 @@ final class PingExtensionHandler {
                 context.setup.identity().seed().shared(),
                 Bytes.utf8("starling srp tokens").shared(),
                 SECRET_BYTES);
-        provenIds = new ExpiringMap<>(PROVEN_IDS_PER_PEER * context.config.limits().peers());
+        provenIds =
+                new ExpiringMap<>(PROVEN_IDS_PER_PEER * context.config.limits().peers());
     }
 
     private int flags() {
@@ -102,7 +103,8 @@ final class PingExtensionHandler {
         KnownPeer known = context.peers.at(to);
         int flags = flags() | (known != null && feeds.isFeeder(known) ? PingExtension.FEED_ME : 0);
         flags |= context.evictions.any(context.now()) ? PingExtension.FULL : 0;
-        PingExtension extension = new PingExtension(flags, tokenFor(to), PingExtension.bits(to.ip()), PingExtension.bits(self()));
+        PingExtension extension =
+                new PingExtension(flags, tokenFor(to), PingExtension.bits(to.ip()), PingExtension.bits(self()));
         pong.usr1(extension.encode());
         if (requested.has(PingExtension.PROVE)) {
             pong.usr2(context.setup.identity().publicKey())
@@ -133,7 +135,9 @@ final class PingExtensionHandler {
             return had;
         }
         if (extension == null || !SrpPacket.isSet(packet.sig())) {
-            return had != IdentityProof.NONE || provenIds.contains(id, context.now()) ? refused(id) : IdentityProof.NONE;
+            return had != IdentityProof.NONE || provenIds.contains(id, context.now())
+                    ? refused(id)
+                    : IdentityProof.NONE;
         }
         if (!extension.isSigned(id, packet.usr2(), packet.sig(), context.selfId, pingId)) {
             return refused(id);

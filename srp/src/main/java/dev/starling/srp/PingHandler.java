@@ -6,15 +6,15 @@ import dev.starling.core.IpAddress;
 import dev.starling.srp.body.PingBuilder;
 import dev.starling.srp.body.PongBuilder;
 import dev.starling.srp.body.SrpBody;
-import dev.starling.srp.group.GroupId;
 import dev.starling.srp.group.GroupBloomFilter;
-import dev.starling.srp.peers.FeederSelector;
-import dev.starling.srp.peers.PingExtension;
-import dev.starling.srp.peers.KnownPeer;
+import dev.starling.srp.group.GroupId;
 import dev.starling.srp.peers.AddressMigrations;
+import dev.starling.srp.peers.FeederSelector;
 import dev.starling.srp.peers.IdentityProof;
-import dev.starling.srp.sending.DestinationFilter;
+import dev.starling.srp.peers.KnownPeer;
+import dev.starling.srp.peers.PingExtension;
 import dev.starling.srp.sending.CongestionController;
+import dev.starling.srp.sending.DestinationFilter;
 import dev.starling.srp.sending.SendClass;
 import dev.starling.tables.ExpiringMap;
 import java.util.Objects;
@@ -55,7 +55,8 @@ final class PingHandler {
      *
      * @param mark the congestion controller's mark if the ping measures the path, otherwise null
      */
-    private record PendingPing(Endpoint to, int socket, Purpose purpose, long atNs, CongestionController.@Nullable Mark mark) {
+    private record PendingPing(
+            Endpoint to, int socket, Purpose purpose, long atNs, CongestionController.@Nullable Mark mark) {
         boolean bootstrap() {
             return purpose == Purpose.BOOTSTRAP;
         }
@@ -219,8 +220,11 @@ final class PingHandler {
         }
         boolean newcomer = known == null || !known.direct() || !known.endpoint.equals(from);
         Integer nat = ping.natType();
-        boolean rejected =
-                newcomer && isConnection && nat != null && SrpContext.isFromStarling(packet) && isAtConnectionLimit(from, packet, nat);
+        boolean rejected = newcomer
+                && isConnection
+                && nat != null
+                && SrpContext.isFromStarling(packet)
+                && isAtConnectionLimit(from, packet, nat);
         sendPong(socket, from, packet, ping, rejected, newcomer);
         if (rejected) {
             context.reject(SrpRejection.ENOUGH_PEERS, "connections");
@@ -369,7 +373,8 @@ final class PingHandler {
             if (ping.purpose() == Purpose.LOOK) {
                 pending.remove(pingId, context.now());
                 Bytes theirs = pong.cacheSummaryHash();
-                listener.probeAnswered(pong.responderPeerId(), from, theirs == null || theirs.equals(context.cache.hash()));
+                listener.probeAnswered(
+                        pong.responderPeerId(), from, theirs == null || theirs.equals(context.cache.hash()));
                 return;
             }
             if (Boolean.TRUE.equals(pong.rejected()) && SrpContext.isFromStarling(packet) && !ping.bootstrap()) {
@@ -427,7 +432,8 @@ final class PingHandler {
         }
     }
 
-    private void onValidated(int socket, Endpoint from, SrpPacket packet, SrpBody.Pong pong, PendingPing ping, IdentityProof proof) {
+    private void onValidated(
+            int socket, Endpoint from, SrpPacket packet, SrpBody.Pong pong, PendingPing ping, IdentityProof proof) {
         KnownPeer peer = admit(pong.responderPeerId(), from, true);
         if (peer == null) {
             context.reject(SrpRejection.ENOUGH_PEERS, "peer table");

@@ -4,9 +4,9 @@ import dev.starling.core.Bytes;
 import dev.starling.core.Endpoint;
 import dev.starling.core.Env;
 import dev.starling.core.IpAddress;
+import dev.starling.srp.cache.PacketCache;
 import dev.starling.srp.cache.PacketLifetime;
 import dev.starling.srp.cache.PacketOrigin;
-import dev.starling.srp.cache.PacketCache;
 import dev.starling.srp.group.GroupId;
 import java.util.ArrayList;
 import java.util.Comparator;
@@ -135,7 +135,8 @@ final class PublishHandler {
                 context.reject(SrpRejection.BAD_ID, "fragment");
                 return;
             }
-            SrpPacket aged = withRemainingTtl(next.packet(), PacketLifetime.aged(next.packet().ttlMs(), context.now() - next.sinceNs()));
+            SrpPacket aged = withRemainingTtl(
+                    next.packet(), PacketLifetime.aged(next.packet().ttlMs(), context.now() - next.sinceNs()));
             if (aged == null) {
                 return;
             }
@@ -219,8 +220,8 @@ final class PublishHandler {
         ordered.stream()
                 .filter(packet -> packet.index() <= 0)
                 .forEach(packet -> positions.putIfAbsent(packet.packetId(), positions.size()));
-        ordered.sort(Comparator.<SrpPacket>comparingInt(
-                        packet -> positions.getOrDefault(packet.index() > 0 ? packet.previousId() : packet.packetId(), -1))
+        ordered.sort(Comparator.<SrpPacket>comparingInt(packet ->
+                        positions.getOrDefault(packet.index() > 0 ? packet.previousId() : packet.packetId(), -1))
                 .thenComparingInt(SrpPacket::index));
         for (SrpPacket packet : ordered) {
             if (packet.type() != SrpType.PUBLISH || context.cache.get(packet.packetId()) != null) {
@@ -270,10 +271,13 @@ final class PublishHandler {
         List<SrpPacket> due = new ArrayList<>();
         for (Bytes id : context.cache.idsWithPrefix("", Integer.MAX_VALUE)) {
             SrpPacket packet = context.cache.get(id);
-            if (packet == null || packet.index() > 0 || !JoinedGroups.idOf(packet).equals(group)) {
+            if (packet == null
+                    || packet.index() > 0
+                    || !JoinedGroups.idOf(packet).equals(group)) {
                 continue;
             }
-            if ((undelivered.remove(id) || context.seenPackets.contains(id, context.now())) && !deliveries.wasDelivered(id)) {
+            if ((undelivered.remove(id) || context.seenPackets.contains(id, context.now()))
+                    && !deliveries.wasDelivered(id)) {
                 due.add(packet);
                 continue;
             }
@@ -324,7 +328,8 @@ final class PublishHandler {
         }
         List<SrpPacket> fragments = chains.takeIfComplete(headId, numbers.indexes(), context.now());
         if (fragments != null) {
-            deliveries.add(new DeliveryQueue.EncryptedMessage(group, head, Fragments.compose(numbers, fragments), packet.hops()));
+            deliveries.add(new DeliveryQueue.EncryptedMessage(
+                    group, head, Fragments.compose(numbers, fragments), packet.hops()));
         }
     }
 
@@ -338,7 +343,9 @@ final class PublishHandler {
     private DeliveryQueue.@Nullable EncryptedMessage completeMessage(SrpPacket first) {
         JoinedGroups.Group group = context.groups.get(first);
         Bytes message = first.index() < 0 ? first.message() : composed(first);
-        return group == null || message == null ? null : new DeliveryQueue.EncryptedMessage(group, first, message, first.hops());
+        return group == null || message == null
+                ? null
+                : new DeliveryQueue.EncryptedMessage(group, first, message, first.hops());
     }
 
     private @Nullable Bytes composed(SrpPacket head) {

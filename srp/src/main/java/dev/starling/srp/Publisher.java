@@ -154,8 +154,8 @@ final class Publisher {
         SrpPacket frame = packet.build();
         boolean direct = frame.type() == SrpType.STREAM;
         int lifetimeMs = direct ? DIRECT_LIFETIME_MS : (int) (PacketLifetime.ns(frame.ttlMs()) / 1_000_000);
-        StrictGroupCipher.Content content =
-                new StrictGroupCipher.Content(direct, context.epochMs() + lifetimeMs, lifetimeMs, eventHash, about, message);
+        StrictGroupCipher.Content content = new StrictGroupCipher.Content(
+                direct, context.epochMs() + lifetimeMs, lifetimeMs, eventHash, about, message);
         Bytes sealed = strict.seal().seal(identity, content, context.random());
         if (!direct) {
             strict.markSeen(sealed);

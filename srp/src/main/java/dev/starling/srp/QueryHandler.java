@@ -122,7 +122,8 @@ final class QueryHandler {
             context.reject(SrpRejection.BAD_BODY, "question");
             return;
         }
-        if (localQueries.get(packet.usr3(), context.now()) != null || routes.get(packet.usr3(), context.now()) != null) {
+        if (localQueries.get(packet.usr3(), context.now()) != null
+                || routes.get(packet.usr3(), context.now()) != null) {
             context.reject(SrpRejection.DUPLICATE);
             return;
         }

@@ -2,8 +2,8 @@ package dev.starling.srp;
 
 import dev.starling.core.Bytes;
 import dev.starling.srp.SrpCodec.Decoded;
-import dev.starling.srp.body.StrictJson;
 import dev.starling.srp.body.SrpBodies;
+import dev.starling.srp.body.StrictJson;
 import java.util.List;
 import java.util.function.Function;
 import org.jspecify.annotations.Nullable;

@@ -15,8 +15,8 @@ import dev.starling.srp.cache.PacketLifetime;
 import dev.starling.srp.cache.PacketOrigin;
 import dev.starling.srp.group.GroupId;
 import dev.starling.srp.peers.FeederSelector;
-import dev.starling.srp.peers.KnownPeer;
 import dev.starling.srp.peers.IdentityProof;
+import dev.starling.srp.peers.KnownPeer;
 import dev.starling.srp.sending.SendClass;
 import dev.starling.srp.sketch.SyncNote;
 import java.util.ArrayList;
@@ -361,7 +361,8 @@ public final class SrpMachine implements Machine<DatagramInput<SrpCommand>, Data
         if (marked && sender != null) {
             cacheSync.received(sender);
         }
-        publishHandler.onPublish(marked ? packet.with().usr4(SrpPacket.UNSET).build() : packet, new PacketOrigin(from, live));
+        publishHandler.onPublish(
+                marked ? packet.with().usr4(SrpPacket.UNSET).build() : packet, new PacketOrigin(from, live));
     }
 
     private void body(int socket, Endpoint from, SrpPacket packet, SrpBody body) {

@@ -46,8 +46,9 @@ final class StreamPacketHandler {
                     new SrpEvent.Failed(command.token(), "peer " + command.to() + " is not known or not reachable"));
             return;
         }
-        long fragments =
-                1 + ((long) command.message().length() + Publisher.encryptionOverhead(command.keys())) / SrpPacket.MESSAGE_MAX;
+        long fragments = 1
+                + ((long) command.message().length() + Publisher.encryptionOverhead(command.keys()))
+                        / SrpPacket.MESSAGE_MAX;
         if (fragments > context.config.limits().fragments()) {
             context.emit(new SrpEvent.Failed(
                     command.token(), "a message of " + command.message().length() + " bytes is too large"));

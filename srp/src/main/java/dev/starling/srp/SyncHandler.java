@@ -17,7 +17,8 @@ final class SyncHandler {
     private final FeederSelector feeds;
     private final CacheSynchronizer cacheSync;
 
-    SyncHandler(SrpContext context, PingExtensionHandler extensions, FeederSelector feeds, CacheSynchronizer cacheSync) {
+    SyncHandler(
+            SrpContext context, PingExtensionHandler extensions, FeederSelector feeds, CacheSynchronizer cacheSync) {
         this.context = context;
         this.extensions = extensions;
         this.feeds = feeds;

@@ -144,7 +144,8 @@ final class SyncPushQueue {
         Offer offer = new Offer(peer.id, packetId);
         Offered before = offered.get(offer, context.now());
         long waitedNs = before == null ? 0 : before.waitNs();
-        long waitNs = waitedNs == 0 && peer.supportsNotes() ? LOST_NS : Math.clamp(4 * waitedNs, RETRY_NS, RETRY_MAX_NS);
+        long waitNs =
+                waitedNs == 0 && peer.supportsNotes() ? LOST_NS : Math.clamp(4 * waitedNs, RETRY_NS, RETRY_MAX_NS);
         long retryNs = context.now() + waitNs;
         offered.put(offer, new Offered(waitNs, retryNs), retryNs + Math.max(waitNs, 2 * RETRY_NS - waitNs));
     }

@@ -6,8 +6,8 @@ import dev.starling.core.Endpoint;
 import dev.starling.core.IpAddress;
 import dev.starling.identity.Hashes;
 import dev.starling.srp.body.DecimalField;
-import dev.starling.srp.body.JoinBuilder;
 import dev.starling.srp.body.JoinBodyRewriter;
+import dev.starling.srp.body.JoinBuilder;
 import dev.starling.srp.body.PingBuilder;
 import dev.starling.srp.body.PongBuilder;
 import dev.starling.srp.body.SrpBodies;
@@ -91,7 +91,8 @@ final class Attacker {
         long deadline = lan.clockMs() + 30_000;
         return join.with()
                 .hops(2)
-                .message(JoinBodyRewriter.addRendezvous(join.message(), named.ip(), named.port(), OPEN, name("relay"), deadline))
+                .message(JoinBodyRewriter.addRendezvous(
+                        join.message(), named.ip(), named.port(), OPEN, name("relay"), deadline))
                 .build();
     }
 

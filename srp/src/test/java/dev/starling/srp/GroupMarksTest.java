@@ -3,8 +3,8 @@ package dev.starling.srp;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.starling.core.Bytes;
-import dev.starling.srp.group.GroupId;
 import dev.starling.srp.group.GroupBloomFilter;
+import dev.starling.srp.group.GroupId;
 import java.util.ArrayList;
 import java.util.List;
 import org.junit.jupiter.api.Test;

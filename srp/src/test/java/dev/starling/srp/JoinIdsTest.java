@@ -28,7 +28,8 @@ class JoinIdsTest {
 
     private static SrpPacket filledIn(SrpPacket join) {
         return join.with()
-                .message(JoinBodyRewriter.addRendezvous(join.message(), RELAY, 41_201, 31, SOMEBODY, 1_700_000_030_000L))
+                .message(
+                        JoinBodyRewriter.addRendezvous(join.message(), RELAY, 41_201, 31, SOMEBODY, 1_700_000_030_000L))
                 .build();
     }
 
@@ -42,10 +43,12 @@ class JoinIdsTest {
     @Test
     void a_rendezvous_is_filled_in_as_by_the_reference() {
         Bytes seed = Vectors.key("peerId_createId_idx_a");
-        assertThat(JoinBodyRewriter.addRendezvous(message("captured-join-1"), RELAY, 41_201, 31, seed, 1_795_229_489_841L))
+        assertThat(JoinBodyRewriter.addRendezvous(
+                        message("captured-join-1"), RELAY, 41_201, 31, seed, 1_795_229_489_841L))
                 .isEqualTo(message("captured-join-3"));
         Bytes peer = Bytes.fromHex("eeb1727b90516e5026207c3caebc1c6cc3f083a4f8b368cd983f1c840798ee30");
-        assertThat(JoinBodyRewriter.addRendezvous(message("captured-join-5"), RELAY, 57_329, 31, peer, 1_795_229_463_889L))
+        assertThat(JoinBodyRewriter.addRendezvous(
+                        message("captured-join-5"), RELAY, 57_329, 31, peer, 1_795_229_463_889L))
                 .isEqualTo(message("captured-join-6"));
     }
 

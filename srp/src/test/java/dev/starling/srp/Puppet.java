@@ -214,7 +214,8 @@ final class Puppet {
     }
 
     static SrpPacket publish(ClusterKeys keys, String text, Bytes previousId) {
-        byte[] sealed = JoinedGroups.cipher(keys).seal(Bytes.utf8(text).shared(), new SplittableRandom(text.hashCode()));
+        byte[] sealed =
+                JoinedGroups.cipher(keys).seal(Bytes.utf8(text).shared(), new SplittableRandom(text.hashCode()));
         return Fragments.split(
                         SrpPacket.of(SrpType.PUBLISH)
                                 .clusterId(keys.clusterId())

@@ -4,8 +4,8 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.starling.core.Bytes;
 import dev.starling.core.Endpoint;
-import dev.starling.srp.body.JoinBuilder;
 import dev.starling.srp.body.JoinBodyRewriter;
+import dev.starling.srp.body.JoinBuilder;
 import dev.starling.srp.body.SrpBody;
 import java.util.List;
 import org.junit.jupiter.api.Test;
@@ -30,7 +30,8 @@ class RendezvousTest {
         return join.with()
                 .hops(3)
                 .clock(41)
-                .message(JoinBodyRewriter.addRendezvous(join.message(), node.at.ip(), node.at.port(), 31, node.id, deadlineMs))
+                .message(JoinBodyRewriter.addRendezvous(
+                        join.message(), node.at.ip(), node.at.port(), 31, node.id, deadlineMs))
                 .build();
     }
 

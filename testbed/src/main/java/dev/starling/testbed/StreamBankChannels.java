@@ -67,7 +67,8 @@ final class StreamBankChannels implements BankChannels {
      *
      * @param names maps a peer ID to its bank's name; streams from peers without a name are rejected
      */
-    static StreamBankChannels of(BankPeer bank, Peer peer, Function<PeerId, Optional<Bytes>> names, MessageObserver observer) {
+    static StreamBankChannels of(
+            BankPeer bank, Peer peer, Function<PeerId, Optional<Bytes>> names, MessageObserver observer) {
         StreamBankChannels streams = new StreamBankChannels(bank, names, observer);
         bank.setChannels(streams);
         peer.handle(PROTOCOL, streams::serve);

@@ -78,7 +78,8 @@ public final class OtlpExporter implements SpanSink {
             throw new IOException(failure);
         }
         OtlpResponse response = OtlpResponse.parse(answer);
-        batches.lost(Math.min(response.rejectedSpans(), batch.size()), "the collector refused them: " + response.message());
+        batches.lost(
+                Math.min(response.rejectedSpans(), batch.size()), "the collector refused them: " + response.message());
     }
 
     /** The HTTP transport that is plugged into OpenTelemetry's exporter. */

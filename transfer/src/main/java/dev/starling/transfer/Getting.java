@@ -269,7 +269,10 @@ public final class Getting implements AutoCloseable {
                             met.partner().get().without(LoopbackPolicy.forServer(options.server())),
                             files,
                             store)
-                    : fromWormhole(transit.connect(met.keys().transit(), channel.remoteHints(), TRANSIT_TIMEOUT), files, store);
+                    : fromWormhole(
+                            transit.connect(met.keys().transit(), channel.remoteHints(), TRANSIT_TIMEOUT),
+                            files,
+                            store);
         }
     }
 
@@ -345,7 +348,12 @@ public final class Getting implements AutoCloseable {
 
     // ---- from a Starling sender
 
-    private String fromStarling(TransitConnector transit, MailboxChannel.Agreed met, RemoteStarling partner, Offered.Files files, Store store) {
+    private String fromStarling(
+            TransitConnector transit,
+            MailboxChannel.Agreed met,
+            RemoteStarling partner,
+            Offered.Files files,
+            Store store) {
         PieceReceiver made = new PieceReceiver(host, transfers.exchange(), store, options);
         receiver = made;
         Pipe pipe = connectFirst(transit, met, partner);
@@ -371,7 +379,8 @@ public final class Getting implements AutoCloseable {
                 }
                 attempt = made.has() > before ? 1 : attempt;
                 options.notes().accept("the connection broke off (" + broken.getMessage() + "); trying again");
-                pipe = reconnect(partner, broken, pipe instanceof StreamPipe ? RECONNECT_AFTER_STREAM : RECONNECT_AFTER_SOCKET);
+                pipe = reconnect(
+                        partner, broken, pipe instanceof StreamPipe ? RECONNECT_AFTER_STREAM : RECONNECT_AFTER_SOCKET);
             }
         }
     }
@@ -462,8 +471,10 @@ public final class Getting implements AutoCloseable {
             return new StreamPipe(first.open(Transfers.PROTOCOL));
         }
         // If a transit relay is configured, wait longer so that it can win.
-        boolean named = options.relay().isPresent() || !channel.remoteHints().relays().isEmpty();
-        Connection connection = DirectConnection.await(transfers.peer(), first, DirectConnection.TIMEOUT.multipliedBy(named ? 2 : 1))
+        boolean named =
+                options.relay().isPresent() || !channel.remoteHints().relays().isEmpty();
+        Connection connection = DirectConnection.await(
+                        transfers.peer(), first, DirectConnection.TIMEOUT.multipliedBy(named ? 2 : 1))
                 .orElse(first);
         if (connection.limit().isPresent()) {
             throw new PeerException(

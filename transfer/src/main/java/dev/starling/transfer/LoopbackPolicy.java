@@ -36,7 +36,8 @@ record LoopbackPolicy(boolean loopbackAllowed) {
     }
 
     boolean refuses(Multiaddr address) {
-        return !loopbackAllowed && address.endpoint().map(at -> isLoopback(at.ip())).orElse(false);
+        return !loopbackAllowed
+                && address.endpoint().map(at -> isLoopback(at.ip())).orElse(false);
     }
 
     List<Multiaddr> allowed(List<Multiaddr> addresses) {
@@ -46,17 +47,18 @@ record LoopbackPolicy(boolean loopbackAllowed) {
     /** Connects to a peer at addresses that the other side has supplied. The host checks them after it has resolved DNS names. */
     Connection connect(ProtocolHost host, PeerId peer, List<Multiaddr> addresses, Duration timeout) {
         Pending<Connection> result = host.pending();
-        host.connectUntrusted(peer, addresses, loopbackAllowed ? LOOPBACK : LOCAL_NETWORK, timeout, new ProtocolHost.Answer() {
-            @Override
-            public void connected(HostConnection connection) {
-                result.complete(connection);
-            }
+        host.connectUntrusted(
+                peer, addresses, loopbackAllowed ? LOOPBACK : LOCAL_NETWORK, timeout, new ProtocolHost.Answer() {
+                    @Override
+                    public void connected(HostConnection connection) {
+                        result.complete(connection);
+                    }
 
-            @Override
-            public void failed(PeerException why) {
-                result.fail(why);
-            }
-        });
+                    @Override
+                    public void failed(PeerException why) {
+                        result.fail(why);
+                    }
+                });
         // The host reports its own timeout with the reason of each attempt; the margin is for a busy loop.
         return result.await(timeout.plusSeconds(2))
                 .orElseThrow(() -> new PeerException(PeerException.Code.TIMEOUT, "no connection with " + peer));

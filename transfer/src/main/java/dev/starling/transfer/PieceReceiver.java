@@ -94,7 +94,8 @@ final class PieceReceiver {
         try (Store.Part part = store.part(listing)) {
             part.folderMode(folderMode);
             sendHashes(wire, listing, part);
-            BitSet right = TransferFraming.bits(wire.read(TransferFraming.CONFIRMED).rest(), pieces);
+            BitSet right =
+                    TransferFraming.bits(wire.read(TransferFraming.CONFIRMED).rest(), pieces);
             kept = right.cardinality();
             has.set(kept);
             keptBytes = right.stream().mapToLong(listing::bytesOf).sum();
@@ -196,7 +197,8 @@ final class PieceReceiver {
         }
     }
 
-    private void arrived(TransferFraming wire, Listing listing, Store.Part part, PieceExchange.LocalPieces held, int piece) {
+    private void arrived(
+            TransferFraming wire, Listing listing, Store.Part part, PieceExchange.LocalPieces held, int piece) {
         part.has(piece);
         if (held.add(piece)) {
             has.incrementAndGet();
@@ -205,7 +207,8 @@ final class PieceReceiver {
         wire.write(TransferFraming.GOT, piece);
     }
 
-    private void fetchFromReceiver(TransferFraming wire, Listing listing, Store.Part part, PieceExchange.LocalPieces held, byte[] referral) {
+    private void fetchFromReceiver(
+            TransferFraming wire, Listing listing, Store.Part part, PieceExchange.LocalPieces held, byte[] referral) {
         int piece = -1;
         Bytes hash = Bytes.EMPTY;
         Bytes peer = Bytes.EMPTY;
@@ -228,7 +231,8 @@ final class PieceReceiver {
         PeerId from = PeerId.of(peer);
         host.apart("piece from another receiver", () -> {
             try {
-                byte[] content = exchange.fetch(addressPolicy, from, addresses, held.id(), wanted, listing.bytesOf(wanted));
+                byte[] content =
+                        exchange.fetch(addressPolicy, from, addresses, held.id(), wanted, listing.bytesOf(wanted));
                 if (Bytes.wrap(Hashes.sha256(content)).equals(expected)) {
                     part.write((long) wanted * listing.pieceBytes(), content, 0, content.length);
                     arrived(wire, listing, part, held, wanted);

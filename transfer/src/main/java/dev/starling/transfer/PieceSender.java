@@ -174,7 +174,8 @@ final class PieceSender {
             while (true) {
                 TransferFraming.Message message = wire.read();
                 switch (message.kind()) {
-                    case TransferFraming.GOT -> scheduler.onPiece(receiver, message.body().getInt());
+                    case TransferFraming.GOT ->
+                        scheduler.onPiece(receiver, message.body().getInt());
                     case TransferFraming.MISSED -> {
                         int piece = message.body().getInt();
                         scheduler.onFetchFailed(receiver, piece, PeerId.of(Bytes.wrap(message.rest())));

@@ -135,7 +135,8 @@ public final class Sending implements AutoCloseable {
         while (finished.get() < options.receivers()) {
             PeerException codeFailure = counts.codeFailure;
             if (codeFailure != null && counts.downloading == 0) {
-                Duration within = sessions.stream().anyMatch(SendingSession::hasPartner) ? FINAL_ANSWER_TIMEOUT : Duration.ZERO;
+                Duration within =
+                        sessions.stream().anyMatch(SendingSession::hasPartner) ? FINAL_ANSWER_TIMEOUT : Duration.ZERO;
                 handle(events.next(within).orElseThrow(() -> codeFailure), counts);
                 continue;
             }
@@ -208,7 +209,8 @@ public final class Sending implements AutoCloseable {
                                     + "; receivers that are already connected can still accept within a minute");
                 }
             }
-            case SessionEvent.Closed enough -> throw new PeerException(PeerException.Code.CLOSED, "the transfer was cancelled");
+            case SessionEvent.Closed enough ->
+                throw new PeerException(PeerException.Code.CLOSED, "the transfer was cancelled");
         }
     }
 
@@ -225,7 +227,13 @@ public final class Sending implements AutoCloseable {
         Optional<Code> knownCode = code.isDone() ? code.await(Duration.ZERO) : options.code();
         boolean shared = options.receivers() > 1;
         WormholePlan plan = new WormholePlan(
-                knownCode, options.words(), false, again, shared, shared || pieceSender != null, RemoteStarling.own(host, true));
+                knownCode,
+                options.words(),
+                false,
+                again,
+                shared,
+                shared || pieceSender != null,
+                RemoteStarling.own(host, true));
         SendingSession session = new SendingSession(transfers, payload, pieceSender, options, plan, events, code);
         sessions.removeIf(SendingSession::isOver);
         sessions.add(session);

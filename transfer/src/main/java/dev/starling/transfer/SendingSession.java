@@ -161,7 +161,8 @@ final class SendingSession implements AutoCloseable {
         }
     }
 
-    private Sending.SessionEvent files(MailboxSession made, MailboxChannel channel, MailboxChannel.Agreed agreed, Contents contents) {
+    private Sending.SessionEvent files(
+            MailboxSession made, MailboxChannel channel, MailboxChannel.Agreed agreed, Contents contents) {
         try (TransitConnector transit = new TransitConnector(host, true, options)) {
             made.send(transit.hints().message());
             Optional<RemoteStarling> partner = agreed.partner();
@@ -174,7 +175,8 @@ final class SendingSession implements AutoCloseable {
                     awaitAcceptance(channel);
                     boolean byLibp2p = !host.addresses().isEmpty();
                     arrivals.await(
-                            ticket, () -> transit.connect(agreed.keys(), channel.remoteHints(), byLibp2p, CONNECT_TIMEOUT));
+                            ticket,
+                            () -> transit.connect(agreed.keys(), channel.remoteHints(), byLibp2p, CONNECT_TIMEOUT));
                 } finally {
                     transfers.stopExpecting(partner.get().peer(), ticket);
                 }
@@ -186,7 +188,8 @@ final class SendingSession implements AutoCloseable {
                 FolderZipStream zip = contents.listing().folder() ? new FolderZipStream(contents) : null;
                 made.send(offer(contents.listing(), zip).message());
                 awaitAcceptance(channel);
-                TransitRecordPipe found = transit.connect(agreed.keys().transit(), channel.remoteHints(), CONNECT_TIMEOUT);
+                TransitRecordPipe found =
+                        transit.connect(agreed.keys().transit(), channel.remoteHints(), CONNECT_TIMEOUT);
                 pipe = found;
                 try {
                     toWormhole(found, contents, zip);

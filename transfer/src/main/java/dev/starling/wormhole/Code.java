@@ -128,10 +128,11 @@ public record Code(String text) {
             return Optional.empty();
         }
         int place = unknown.getFirst();
-        return PgpWordList.near(words.get(place).toLowerCase(Locale.ROOT), place).map(word -> {
-            words.set(place, word);
-            return new Code(nameplate() + "-" + String.join("-", words));
-        });
+        return PgpWordList.near(words.get(place).toLowerCase(Locale.ROOT), place)
+                .map(word -> {
+                    words.set(place, word);
+                    return new Code(nameplate() + "-" + String.join("-", words));
+                });
     }
 
     @Override

@@ -26,7 +26,8 @@ class TransferFramingTest {
         }
 
         for (byte[] body : bodies) {
-            assertThat(Arrays.mismatch(wire.read(TransferFraming.LISTING).rest(), body)).isEqualTo(-1);
+            assertThat(Arrays.mismatch(wire.read(TransferFraming.LISTING).rest(), body))
+                    .isEqualTo(-1);
         }
     }
 

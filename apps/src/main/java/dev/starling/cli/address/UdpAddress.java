@@ -1,7 +1,7 @@
 package dev.starling.cli.address;
 
-import dev.starling.cli.frame.CommandFailed;
 import dev.starling.cli.frame.CommandEnvironment;
+import dev.starling.cli.frame.CommandFailed;
 import dev.starling.core.Endpoint;
 import dev.starling.peer.Addresses;
 import dev.starling.peer.PeerException;

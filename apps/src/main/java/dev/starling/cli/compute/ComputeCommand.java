@@ -5,8 +5,8 @@ import dev.starling.cli.frame.ByteSize;
 import dev.starling.cli.frame.CliCommand;
 import dev.starling.cli.frame.CommandFailed;
 import dev.starling.cli.frame.Console;
-import dev.starling.cli.frame.JsonLine;
 import dev.starling.cli.frame.FileErrors;
+import dev.starling.cli.frame.JsonLine;
 import dev.starling.cli.frame.Progress;
 import dev.starling.cli.frame.Shell;
 import dev.starling.cli.frame.StopSignal;
@@ -175,7 +175,8 @@ public final class ComputeCommand extends CliCommand {
                     console.note(count + (count == 1 ? " input" : " inputs") + describeSkipped(units.skipped()));
                 }
                 try (ResultFolder _ = ResultFolder.open(to, fingerprint(bytes), units)) {
-                    return results(console, bytes, first, parallelism, new ResultStore(units, new Journal(units.journal())));
+                    return results(
+                            console, bytes, first, parallelism, new ResultStore(units, new Journal(units.journal())));
                 }
             }
         } catch (ProgramRefused refused) {
@@ -200,7 +201,8 @@ public final class ComputeCommand extends CliCommand {
                 + " MiB for a program; check that this is the .wasm file");
     }
 
-    private int results(Console console, byte[] bytes, Worker first, int parallelism, ResultStore units) throws IOException {
+    private int results(Console console, byte[] bytes, Worker first, int parallelism, ResultStore units)
+            throws IOException {
         JobReporter report = new JobReporter(console, new Progress(shell(), console.json()), units);
         if (local) {
             StopSignal stop = new StopSignal();
@@ -217,10 +219,12 @@ public final class ComputeCommand extends CliCommand {
         JobOptions options = JobOptions.of(String.valueOf(given(program, "").getFileName()))
                 .limits(limits())
                 .cores(parallelism);
-        return runWithVolunteers(console, bytes, copies == null ? options : options.copies(copies), new DistributedUnits(units, report));
+        return runWithVolunteers(
+                console, bytes, copies == null ? options : options.copies(copies), new DistributedUnits(units, report));
     }
 
-    private int runWithVolunteers(Console console, byte[] program, JobOptions options, DistributedUnits units) throws IOException {
+    private int runWithVolunteers(Console console, byte[] program, JobOptions options, DistributedUnits units)
+            throws IOException {
         Path folder = given(out, "");
         try (HostSession session = session(console, folder);
                 Jobs jobs = Jobs.on(session.peer());
@@ -344,6 +348,8 @@ public final class ComputeCommand extends CliCommand {
                 ? ""
                 : "; skipped hidden or special files: "
                         + String.join(", ", others.subList(0, Math.min(others.size(), SKIPPED_NAMES_MAX)))
-                        + (others.size() > SKIPPED_NAMES_MAX ? " and " + (others.size() - SKIPPED_NAMES_MAX) + " more" : "");
+                        + (others.size() > SKIPPED_NAMES_MAX
+                                ? " and " + (others.size() - SKIPPED_NAMES_MAX) + " more"
+                                : "");
     }
 }

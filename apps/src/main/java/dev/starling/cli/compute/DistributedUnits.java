@@ -1,7 +1,7 @@
 package dev.starling.cli.compute;
 
-import dev.starling.cli.frame.JsonLine;
 import dev.starling.cli.frame.FileErrors;
+import dev.starling.cli.frame.JsonLine;
 import dev.starling.programs.jobs.Job;
 import dev.starling.programs.jobs.JobPicture;
 import dev.starling.programs.jobs.JobStatus;

@@ -98,7 +98,8 @@ public final class VolunteerCommand extends CliCommand {
                 Volunteer volunteer = Volunteer.on(session.peer(), options, printer::onJob)) {
             console.note(
                     company.hasBootstrap()
-                            ? "offering " + parallelism + (parallelism == 1 ? " core" : " cores") + "; press Ctrl-C to stop"
+                            ? "offering " + parallelism + (parallelism == 1 ? " core" : " cores")
+                                    + "; press Ctrl-C to stop"
                             : "waiting for jobs; press Ctrl-C to stop");
             if (company.isIsolated()) {
                 console.note(

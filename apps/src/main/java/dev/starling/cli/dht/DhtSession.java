@@ -52,8 +52,7 @@ final class DhtSession implements AutoCloseable {
         });
         try {
             Dht dht = Dht.on(session.peer(), network.network().mode(mode));
-            DhtSession joined =
-                    new DhtSession(session, settings, limited ? settings.timeout() : SEARCH_WITHIN, dht);
+            DhtSession joined = new DhtSession(session, settings, limited ? settings.timeout() : SEARCH_WITHIN, dht);
             joined.join(network);
             return joined;
         } catch (RuntimeException | Error e) {

@@ -73,8 +73,7 @@ public final class FindCommand extends CliCommand {
         if (count != null && count < 1) {
             throw usage("--count must be at least 1, not " + count);
         }
-        try (DhtSession session =
-                DhtSession.open(this, console, settings, network, Mode.CLIENT, options -> {})) {
+        try (DhtSession session = DhtSession.open(this, console, settings, network, Mode.CLIENT, options -> {})) {
             switch (what) {
                 case LookupTarget.OfPeer(PeerId peer) -> peer(session, peer, console);
                 case LookupTarget.OfContent(Cid cid) -> content(session, cid, console);

@@ -49,8 +49,7 @@ public final class PublishNameCommand extends CliCommand {
             console.note("this name uses a temporary key, so it cannot be updated after the command ends."
                     + " To reuse a key, give --key FILE ('starling key generate') or --state DIR");
         }
-        try (DhtSession session =
-                DhtSession.open(this, console, settings, network, Mode.CLIENT, options -> {})) {
+        try (DhtSession session = DhtSession.open(this, console, settings, network, Mode.CLIENT, options -> {})) {
             String name = IpnsName.text(session.host().peer().peerId());
             int holders = session.await(session.dht().publish(path)).size();
             console.result(

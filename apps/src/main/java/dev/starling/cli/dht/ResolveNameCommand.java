@@ -46,8 +46,7 @@ public final class ResolveNameCommand extends CliCommand {
         if (wanted == null) {
             throw usage("missing argument NAME: specify an IPNS name such as k51… or /ipns/12D3Koo…");
         }
-        try (DhtSession session =
-                DhtSession.open(this, console, settings, network, Mode.CLIENT, options -> {})) {
+        try (DhtSession session = DhtSession.open(this, console, settings, network, Mode.CLIENT, options -> {})) {
             IpnsValuePrinter.value(session, wanted, console);
             return ExitCode.DONE;
         }

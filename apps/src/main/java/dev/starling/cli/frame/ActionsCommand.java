@@ -33,7 +33,10 @@ public abstract class ActionsCommand extends CliCommand {
     /** Reports a missing or unknown action. It is not called otherwise. */
     @Override
     public final int run(Console console) {
-        throw usage(action.isEmpty() ? missingActionMessage : "there is no action \"" + action + "\"" + actions.suggestionFor(action));
+        throw usage(
+                action.isEmpty()
+                        ? missingActionMessage
+                        : "there is no action \"" + action + "\"" + actions.suggestionFor(action));
     }
 
     /** Removes the actions' options, which their own help pages describe. */

@@ -85,7 +85,8 @@ public interface CommandEnvironment {
      *
      * @param state the state folder, through which other users with access to it can ask too; null for none
      */
-    default StatusRegistration serveStatus(Map<String, String> environment, @Nullable Path state, Supplier<String> status) {
+    default StatusRegistration serveStatus(
+            Map<String, String> environment, @Nullable Path state, Supplier<String> status) {
         return () -> {};
     }
 

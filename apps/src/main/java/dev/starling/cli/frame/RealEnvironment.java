@@ -106,7 +106,8 @@ public final class RealEnvironment implements CommandEnvironment {
     }
 
     @Override
-    public StatusRegistration serveStatus(Map<String, String> environment, @Nullable Path state, Supplier<String> status) {
+    public StatusRegistration serveStatus(
+            Map<String, String> environment, @Nullable Path state, Supplier<String> status) {
         Optional<RunningPeers.Answering> ofUser = new RunningPeers(environment).answer(status);
         Optional<RunningPeers.Answering> ofState = Optional.ofNullable(state)
                 .flatMap(folder -> RunningPeers.inStateFolder(folder).answer(status));
@@ -246,7 +247,12 @@ public final class RealEnvironment implements CommandEnvironment {
         try {
             FilePage page = FilePage.open(
                     new FilePage.Settings(
-                            plan.host(), plan.port(), plan.code(), ownName(), plan.into(), new ListenerAdapter(plan.watch())),
+                            plan.host(),
+                            plan.port(),
+                            plan.code(),
+                            ownName(),
+                            plan.into(),
+                            new ListenerAdapter(plan.watch())),
                     plan.contents(),
                     plan.text(),
                     plan.hostNames());

@@ -1,8 +1,8 @@
 package dev.starling.cli.group;
 
 import dev.starling.cli.frame.JsonLine;
-import dev.starling.cli.frame.TextStyle;
 import dev.starling.cli.frame.TerminalText;
+import dev.starling.cli.frame.TextStyle;
 import dev.starling.core.Bytes;
 import dev.starling.peer.Message;
 import java.nio.ByteBuffer;

@@ -1,14 +1,14 @@
 package dev.starling.cli.group;
 
 import dev.starling.cli.frame.CliCommand;
+import dev.starling.cli.frame.CommandEnvironment;
 import dev.starling.cli.frame.CommandFailed;
 import dev.starling.cli.frame.Console;
 import dev.starling.cli.frame.Durations;
 import dev.starling.cli.frame.ExitCode;
-import dev.starling.cli.frame.TextStyle;
 import dev.starling.cli.frame.Shell;
 import dev.starling.cli.frame.TerminalText;
-import dev.starling.cli.frame.CommandEnvironment;
+import dev.starling.cli.frame.TextStyle;
 import dev.starling.encoding.Multiaddr;
 import java.nio.file.Path;
 import java.time.Duration;

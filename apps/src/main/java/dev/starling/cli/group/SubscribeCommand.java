@@ -9,8 +9,8 @@ import dev.starling.cli.frame.JsonLine;
 import dev.starling.cli.frame.Output;
 import dev.starling.cli.frame.Shell;
 import dev.starling.cli.frame.StopSignal;
-import dev.starling.cli.session.SrpNetworkOptions;
 import dev.starling.cli.session.PeerSession;
+import dev.starling.cli.session.SrpNetworkOptions;
 import dev.starling.core.Endpoint;
 import dev.starling.peer.Cluster;
 import dev.starling.peer.Message;
@@ -116,7 +116,8 @@ public final class SubscribeCommand extends CliCommand {
     private Peer.Reachability awaitReady(PeerSession session, Console console, Duration until) {
         Duration warningTime = session.world().elapsed().plus(SLOW);
         Pending<Peer.Reachability> ready = session.peer().ready();
-        Optional<Peer.Reachability> value = session.await(ready, warningTime.compareTo(until) < 0 ? warningTime : until);
+        Optional<Peer.Reachability> value =
+                session.await(ready, warningTime.compareTo(until) < 0 ? warningTime : until);
         if (value.isEmpty() && warningTime.compareTo(until) < 0) {
             console.note(network.noAnswer(SLOW) + " Still trying.");
             value = session.await(ready, until);

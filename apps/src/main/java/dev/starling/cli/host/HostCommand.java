@@ -3,12 +3,12 @@ package dev.starling.cli.host;
 import dev.starling.cli.address.AnnouncedAddressConverter;
 import dev.starling.cli.address.StreamAddressConverter;
 import dev.starling.cli.frame.CliCommand;
+import dev.starling.cli.frame.CommandEnvironment;
 import dev.starling.cli.frame.Console;
 import dev.starling.cli.frame.ExitCode;
 import dev.starling.cli.frame.JsonLine;
 import dev.starling.cli.frame.Shell;
 import dev.starling.cli.frame.TlsFiles;
-import dev.starling.cli.frame.CommandEnvironment;
 import dev.starling.cli.session.DhtMode;
 import dev.starling.cli.session.HostSession;
 import dev.starling.cli.session.HostSettings;
@@ -194,7 +194,8 @@ public final class HostCommand extends CliCommand {
             dht.join(peer, privateNetwork || addresses.stream().allMatch(HostCommand::isLoopback));
             topics.forEach(name -> Gossip.on(peer).topic(name));
             PeerStatusLine status = new PeerStatusLine("host", session.world(), peer);
-            CommandEnvironment.StatusRegistration answering = shell().worlds().serveStatus(shell().environment(), settings.state(), status::text);
+            CommandEnvironment.StatusRegistration answering =
+                    shell().worlds().serveStatus(shell().environment(), settings.state(), status::text);
             try {
                 printListening(peer, console);
                 events.start(session.stop());

@@ -110,7 +110,8 @@ final class HostEventPrinter implements AutoCloseable {
 
     private void printEvent(QueuedEvent queued) {
         switch (queued) {
-            case QueuedEvent.OfConnection(ConnectionEvent event) -> console.result(() -> json(event), () -> text(event));
+            case QueuedEvent.OfConnection(ConnectionEvent event) ->
+                console.result(() -> json(event), () -> text(event));
             case QueuedEvent.Reached(List<String> addresses) ->
                 console.result(
                         () -> JsonLine.event("reached").with("addrs", addresses),

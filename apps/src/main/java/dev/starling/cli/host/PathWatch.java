@@ -34,7 +34,10 @@ final class PathWatch {
     HostSession.TimedConnection first(HostSession.TimedConnection reached) {
         Connection connection = reached.connection();
         (connection.relayed() ? relayed : direct)
-                .merge(connection.remote(), reached.took(), (recorded, took) -> recorded.compareTo(took) < 0 ? recorded : took);
+                .merge(
+                        connection.remote(),
+                        reached.took(),
+                        (recorded, took) -> recorded.compareTo(took) < 0 ? recorded : took);
         return reached;
     }
 

@@ -159,7 +159,11 @@ public final class PerfCommand extends CliCommand {
         return bytes == 0
                 ? ""
                 : String.format(
-                        Locale.ROOT, "%s %s at %s/s, ", direction, ByteSize.text((double) bytes), ByteSize.text(perSecond));
+                        Locale.ROOT,
+                        "%s %s at %s/s, ",
+                        direction,
+                        ByteSize.text((double) bytes),
+                        ByteSize.text(perSecond));
     }
 
     private static double seconds(Duration time) {

@@ -2,8 +2,8 @@ package dev.starling.cli.host;
 
 import dev.starling.cli.frame.CommandFailed;
 import dev.starling.cli.frame.ExitCode;
-import dev.starling.cli.frame.Output;
 import dev.starling.cli.frame.FileErrors;
+import dev.starling.cli.frame.Output;
 import dev.starling.cli.frame.StopSignal;
 import dev.starling.cli.frame.TerminalSafeOutputStream;
 import dev.starling.peer.ConnectionEvent;

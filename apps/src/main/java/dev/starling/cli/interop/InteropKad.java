@@ -117,7 +117,9 @@ final class InteropKad {
             String value = session.await("get", () -> dht.get(value()).await(settings.timeout()))
                     .text();
             console.note(providers + " provides it; the value is \"" + value + '"');
-            return value.contains(GREETING) ? printStatus("pass", List.of()) : printStatus("fail", List.of("the value is " + value));
+            return value.contains(GREETING)
+                    ? printStatus("pass", List.of())
+                    : printStatus("fail", List.of("the value is " + value));
         } catch (PeerException e) {
             return printStatus("fail", List.of(String.valueOf(e.getMessage())));
         }

@@ -100,8 +100,8 @@ public final class NetcheckCommand extends CliCommand {
         }
         List<Endpoint> endpoints = selectReflectors(console);
         try (NetcheckSession session = NetcheckSession.open(shell(), endpoints)) {
-            NatReport report =
-                    session.runMachine(new NatCheckMachine(endpoints, shell().worlds().ownAddresses()));
+            NatReport report = session.runMachine(
+                    new NatCheckMachine(endpoints, shell().worlds().ownAddresses()));
             if (!report.udp() && session.reachesByTcp(seeds, /* stun= */ false)) {
                 List<Endpoint> named = session.reflectorsOf(seeds);
                 if (named.isEmpty() || !endpoints.getFirst().ip().v4()) {

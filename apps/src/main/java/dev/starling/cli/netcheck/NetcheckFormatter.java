@@ -37,7 +37,9 @@ record NetcheckFormatter(
                 .with("udp", report.udp())
                 .with("mapping", report.mapping().map(NetcheckFormatter::word).orElse(UNKNOWN))
                 .with("filtering", filtering().map(NetcheckFormatter::word).orElse(UNKNOWN))
-                .with("allocation", report.allocation().map(NetcheckFormatter::word).orElse(UNKNOWN));
+                .with(
+                        "allocation",
+                        report.allocation().map(NetcheckFormatter::word).orElse(UNKNOWN));
         report.allocation().ifPresent(allocation -> numbers(line, allocation));
         if (report.hairpin().isPresent()) {
             line.with("hairpin", report.hairpin().get());

@@ -1,10 +1,10 @@
 package dev.starling.cli.netcheck;
 
 import dev.starling.cli.address.TurnServerAddress;
+import dev.starling.cli.frame.CommandEnvironment;
 import dev.starling.cli.frame.CommandFailed;
 import dev.starling.cli.frame.Shell;
 import dev.starling.cli.frame.StopSignal;
-import dev.starling.cli.frame.CommandEnvironment;
 import dev.starling.core.DatagramInput;
 import dev.starling.core.DatagramOutput;
 import dev.starling.core.Endpoint;

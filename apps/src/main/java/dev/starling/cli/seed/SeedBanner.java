@@ -1,9 +1,9 @@
 package dev.starling.cli.seed;
 
 import dev.starling.cli.address.JoinAddresses.Scope;
+import dev.starling.cli.frame.CommandEnvironment;
 import dev.starling.cli.frame.JsonLine;
 import dev.starling.cli.frame.TextStyle;
-import dev.starling.cli.frame.CommandEnvironment;
 import dev.starling.core.Endpoint;
 import dev.starling.core.IpAddress;
 import dev.starling.encoding.Multiaddr;
@@ -64,7 +64,8 @@ record SeedBanner(
         if (!reflectors.isEmpty()) {
             text.append("\nanswers STUN at ").append(String.join(", ", texts(announcedReflectors())));
         }
-        turnServer.ifPresent(ready -> text.append(ready.text(reflectors.getFirst().port())));
+        turnServer.ifPresent(
+                ready -> text.append(ready.text(reflectors.getFirst().port())));
         return text.append(files.text()).toString();
     }
 

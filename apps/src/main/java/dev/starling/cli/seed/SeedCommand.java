@@ -3,15 +3,15 @@ package dev.starling.cli.seed;
 import dev.starling.cli.address.JoinAddresses.Scope;
 import dev.starling.cli.address.UdpAddress;
 import dev.starling.cli.frame.CliCommand;
+import dev.starling.cli.frame.CommandEnvironment;
 import dev.starling.cli.frame.CommandFailed;
 import dev.starling.cli.frame.Console;
 import dev.starling.cli.frame.ExitCode;
 import dev.starling.cli.frame.Shell;
-import dev.starling.cli.frame.CommandEnvironment;
 import dev.starling.cli.session.DhtMode;
-import dev.starling.cli.session.SrpNetworkOptions;
 import dev.starling.cli.session.PeerSession;
 import dev.starling.cli.session.PeerStatusLine;
+import dev.starling.cli.session.SrpNetworkOptions;
 import dev.starling.core.Endpoint;
 import dev.starling.core.IpAddress;
 import dev.starling.peer.PeerException;
@@ -111,10 +111,11 @@ public final class SeedCommand extends CliCommand {
             List<Endpoint> reachable = SeedBanner.reachable(session.peer(), announced, shell().worlds());
             WormholeOptions.RunningServers files =
                     wormhole.serve(this, session, listen, reachable.getFirst(), relay.bytesPerSecond());
-            SeedBanner lines =
-                    new SeedBanner(session.peer(), relay.enabled(), reflectors, turnServer, files, announced, reachable);
+            SeedBanner lines = new SeedBanner(
+                    session.peer(), relay.enabled(), reflectors, turnServer, files, announced, reachable);
             PeerStatusLine status = new PeerStatusLine("seed", session.world(), session.peer());
-            CommandEnvironment.StatusRegistration answering = shell().worlds().serveStatus(shell().environment(), network.state, status::text);
+            CommandEnvironment.StatusRegistration answering =
+                    shell().worlds().serveStatus(shell().environment(), network.state, status::text);
             try {
                 console.result(lines::json, () -> lines.text(console.paint()));
                 if (announced.isEmpty() && Scope.of(reachable.getFirst().ip()) == Scope.LOCAL_NETWORK) {

@@ -2,8 +2,8 @@ package dev.starling.cli.seed;
 
 import dev.starling.cli.address.UdpAddress;
 import dev.starling.cli.frame.CliCommand;
-import dev.starling.cli.frame.CommandFailed;
 import dev.starling.cli.frame.CommandEnvironment;
+import dev.starling.cli.frame.CommandFailed;
 import dev.starling.cli.session.PeerSession;
 import dev.starling.core.DatagramInput;
 import dev.starling.core.DatagramOutput;

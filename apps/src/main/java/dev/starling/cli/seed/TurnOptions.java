@@ -1,9 +1,9 @@
 package dev.starling.cli.seed;
 
 import dev.starling.cli.frame.CliCommand;
+import dev.starling.cli.frame.CommandEnvironment;
 import dev.starling.cli.frame.JsonLine;
 import dev.starling.cli.frame.SecretFile;
-import dev.starling.cli.frame.CommandEnvironment;
 import dev.starling.core.Bytes;
 import dev.starling.core.Endpoint;
 import dev.starling.core.IpAddress;

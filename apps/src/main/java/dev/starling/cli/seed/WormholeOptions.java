@@ -1,8 +1,8 @@
 package dev.starling.cli.seed;
 
 import dev.starling.cli.frame.CliCommand;
-import dev.starling.cli.frame.WebServer;
 import dev.starling.cli.frame.JsonLine;
+import dev.starling.cli.frame.WebServer;
 import dev.starling.cli.session.PeerSession;
 import dev.starling.core.Endpoint;
 import dev.starling.encoding.Multiaddr;
@@ -66,7 +66,10 @@ final class WormholeOptions {
 
     /** The running servers and their endpoints. */
     record RunningServers(
-            Optional<Endpoint> mailbox, Optional<Endpoint> transit, Optional<WebServer> server, Optional<TransitRelay> relay)
+            Optional<Endpoint> mailbox,
+            Optional<Endpoint> transit,
+            Optional<WebServer> server,
+            Optional<TransitRelay> relay)
             implements AutoCloseable {
         void json(JsonLine line) {
             mailbox.ifPresent(at -> line.with("mailbox", "ws://" + at + "/v1"));
@@ -92,7 +95,8 @@ final class WormholeOptions {
      *
      * @param shown the address to print, because {@code listen} may be a wildcard
      */
-    RunningServers serve(CliCommand command, PeerSession session, Endpoint listen, Endpoint shown, long bytesPerSecond) {
+    RunningServers serve(
+            CliCommand command, PeerSession session, Endpoint listen, Endpoint shown, long bytesPerSecond) {
         Optional<WebServer> server = Optional.ofNullable(mailbox)
                 .map(port -> command.shell()
                         .worlds()

@@ -1,15 +1,15 @@
 package dev.starling.cli.session;
 
+import dev.starling.cli.frame.CommandEnvironment;
 import dev.starling.cli.frame.CommandFailed;
 import dev.starling.cli.frame.Console;
 import dev.starling.cli.frame.Durations;
 import dev.starling.cli.frame.Progress;
 import dev.starling.cli.frame.Shell;
 import dev.starling.cli.frame.StopSignal;
-import dev.starling.cli.frame.TerminalText;
 import dev.starling.cli.frame.StoppableCall;
+import dev.starling.cli.frame.TerminalText;
 import dev.starling.cli.frame.TlsFiles;
-import dev.starling.cli.frame.CommandEnvironment;
 import dev.starling.encoding.Multiaddr;
 import dev.starling.identity.Identity;
 import dev.starling.peer.Connection;
@@ -43,7 +43,12 @@ public final class HostSession implements AutoCloseable {
     private final AtomicBoolean closing;
 
     private HostSession(
-            Shell shell, StopSignal stop, World world, CommandEnvironment.@Nullable State state, Peer peer, AtomicBoolean closing) {
+            Shell shell,
+            StopSignal stop,
+            World world,
+            CommandEnvironment.@Nullable State state,
+            Peer peer,
+            AtomicBoolean closing) {
         this.shell = shell;
         this.stop = stop;
         this.world = world;
@@ -74,7 +79,8 @@ public final class HostSession implements AutoCloseable {
             Consumer<PeerOptions> more) {
         StopSignal stop = new StopSignal();
         shell.worlds().signalsTo(stop);
-        CommandEnvironment.State state = settings.state == null ? null : shell.worlds().state(settings.state, console::note);
+        CommandEnvironment.State state =
+                settings.state == null ? null : shell.worlds().state(settings.state, console::note);
         AtomicBoolean closing = new AtomicBoolean();
         // A failed handler ends the command, unless it is a server. Failures during shutdown are only logged.
         World world = shell.worlds()

@@ -1,8 +1,8 @@
 package dev.starling.cli.session;
 
 import dev.starling.cli.frame.CliCommand;
-import dev.starling.cli.frame.Durations;
 import dev.starling.cli.frame.CommandEnvironment;
+import dev.starling.cli.frame.Durations;
 import dev.starling.encoding.Multiaddr;
 import dev.starling.encoding.PeerId;
 import dev.starling.identity.Identity;

@@ -1,11 +1,11 @@
 package dev.starling.cli.session;
 
+import dev.starling.cli.frame.CommandEnvironment;
 import dev.starling.cli.frame.CommandFailed;
 import dev.starling.cli.frame.Console;
 import dev.starling.cli.frame.Shell;
 import dev.starling.cli.frame.StopSignal;
 import dev.starling.cli.frame.TlsFiles;
-import dev.starling.cli.frame.CommandEnvironment;
 import dev.starling.core.Endpoint;
 import dev.starling.encoding.Multiaddr;
 import dev.starling.identity.Identity;

@@ -2,8 +2,8 @@ package dev.starling.cli.session;
 
 import dev.starling.cli.address.UdpAddress;
 import dev.starling.cli.frame.CliCommand;
-import dev.starling.cli.frame.Durations;
 import dev.starling.cli.frame.CommandEnvironment;
+import dev.starling.cli.frame.Durations;
 import dev.starling.text.Texts;
 import java.nio.file.Path;
 import java.time.Duration;

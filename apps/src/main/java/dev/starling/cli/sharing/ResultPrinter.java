@@ -4,8 +4,8 @@ import dev.starling.cli.frame.CommandFailed;
 import dev.starling.cli.frame.Console;
 import dev.starling.cli.frame.JsonLine;
 import dev.starling.cli.frame.Output;
-import dev.starling.cli.frame.TextStyle;
 import dev.starling.cli.frame.StopSignal;
+import dev.starling.cli.frame.TextStyle;
 import java.util.function.Supplier;
 
 /** Prints results from network threads. A failed write stops the command instead of breaking a connection. */

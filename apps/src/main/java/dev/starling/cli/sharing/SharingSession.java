@@ -5,13 +5,13 @@ import dev.starling.cli.frame.CommandFailed;
 import dev.starling.cli.frame.Console;
 import dev.starling.cli.frame.ExitCode;
 import dev.starling.cli.frame.FileAccess;
+import dev.starling.cli.frame.FileErrors;
 import dev.starling.cli.frame.JsonLine;
 import dev.starling.cli.frame.LineInput;
-import dev.starling.cli.frame.FileErrors;
 import dev.starling.cli.frame.Shell;
 import dev.starling.cli.frame.StopSignal;
-import dev.starling.cli.frame.TerminalText;
 import dev.starling.cli.frame.StoppableCall;
+import dev.starling.cli.frame.TerminalText;
 import dev.starling.cli.transfer.Destination;
 import dev.starling.cli.transfer.TransferProgressLine;
 import dev.starling.peer.PeerException;
@@ -158,7 +158,11 @@ final class SharingSession {
         } catch (IllegalArgumentException invalid) {
             throw new CommandFailed("cannot search for that: " + invalid.getMessage());
         }
-        return StoppableCall.of(world, stop, "answers", () -> findings.awaitResults(options.get ? Duration.ZERO : QUIET, SEARCH_TIMEOUT));
+        return StoppableCall.of(
+                world,
+                stop,
+                "answers",
+                () -> findings.awaitResults(options.get ? Duration.ZERO : QUIET, SEARCH_TIMEOUT));
     }
 
     private void read(SharingNetwork network, boolean shares) {
@@ -208,7 +212,8 @@ final class SharingSession {
                 if (words.length < 2) {
                     console.note("search needs words from a file name");
                 } else if (!search(network, words[1])) {
-                    throw new CommandFailed(network.isConnected() ? "no results" : "not connected to any peer or server");
+                    throw new CommandFailed(
+                            network.isConnected() ? "no results" : "not connected to any peer or server");
                 }
             }
             case "get" -> get(network, words.length < 2 ? "" : words[1]);

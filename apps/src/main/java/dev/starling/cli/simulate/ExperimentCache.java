@@ -32,7 +32,8 @@ final class ExperimentCache {
 
     private Experiment make(List<String> words) {
         return words.getFirst().equals(SimulateCommand.NAME)
-                ? SimulateCommand.parseSimulation(shell, words.subList(1, words.size())).experiment()
+                ? SimulateCommand.parseSimulation(shell, words.subList(1, words.size()))
+                        .experiment()
                 : Laboratory.experiment(words);
     }
 }

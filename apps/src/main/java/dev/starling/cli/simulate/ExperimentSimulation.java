@@ -71,7 +71,10 @@ abstract class ExperimentSimulation extends Simulation implements DistributableR
         Duration before = cpu();
         boolean held;
         if (cluster.isEmpty()) {
-            held = tell(console, progress, each -> Series.run(withGcBetweenRuns(experiment), firstSeed, count, threads, each));
+            held = tell(
+                    console,
+                    progress,
+                    each -> Series.run(withGcBetweenRuns(experiment), firstSeed, count, threads, each));
         } else {
             try (WorkerPool machines = WorkerPool.of(shell(), console, progress, threads, cluster)) {
                 held = runAndReport(console, progress, machines.crew());

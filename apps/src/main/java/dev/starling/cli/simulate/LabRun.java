@@ -2,8 +2,8 @@ package dev.starling.cli.simulate;
 
 import dev.starling.cli.frame.CommandFailed;
 import dev.starling.cli.frame.Console;
-import dev.starling.cli.frame.JsonLine;
 import dev.starling.cli.frame.FileErrors;
+import dev.starling.cli.frame.JsonLine;
 import dev.starling.cli.frame.Progress;
 import dev.starling.cli.frame.TerminalText;
 import dev.starling.testbed.lab.Catalogue;

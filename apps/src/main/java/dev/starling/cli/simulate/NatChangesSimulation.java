@@ -4,8 +4,8 @@ import dev.starling.cli.frame.Console;
 import dev.starling.cli.frame.JsonLine;
 import dev.starling.cli.frame.Progress;
 import dev.starling.cli.frame.Shell;
-import dev.starling.testbed.nat.NatRebindingExperiment;
 import dev.starling.testbed.nat.NatPairExperiment.Transport;
+import dev.starling.testbed.nat.NatRebindingExperiment;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
@@ -57,8 +57,8 @@ final class NatChangesSimulation extends Simulation {
                 for (boolean asks : new boolean[] {true, false}) {
                     long longest = 0;
                     for (int i = 0; i < runs; i++) {
-                        Duration silence =
-                                NatRebindingExperiment.run(transport, what, asks, nat, Duration.ofMillis(25), firstSeed + i);
+                        Duration silence = NatRebindingExperiment.run(
+                                transport, what, asks, nat, Duration.ofMillis(25), firstSeed + i);
                         longest = Math.max(longest, silence.toMillis());
                     }
                     Row row = new Row(transport, what, asks ? "speaks" : "hears", longest);

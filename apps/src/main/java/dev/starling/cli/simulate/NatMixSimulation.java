@@ -34,7 +34,8 @@ final class NatMixSimulation extends Simulation {
     @Override
     boolean run(Console console, Progress progress, long firstSeed, int runs) {
         if (peers() < 2 || peers() > NatMeshExperiment.HOMES_MAX) {
-            throw new IllegalArgumentException("--peers takes 2 to " + NatMeshExperiment.HOMES_MAX + ", not " + peers());
+            throw new IllegalArgumentException(
+                    "--peers takes 2 to " + NatMeshExperiment.HOMES_MAX + ", not " + peers());
         }
         if (!(hard >= 0 && hard <= 1)) {
             throw new IllegalArgumentException("--hard takes a fraction from 0 to 1, not " + hard);

@@ -108,7 +108,8 @@ public final class SimulateCommand extends CliCommand {
                 .setCommandName("starling " + NAME + " " + entry.name())
                 .setCaseInsensitiveEnumValuesAllowed(true)
                 .setExpandAtFiles(false)
-                .parseArgs(whole.rewriteLegacyArguments(words.subList(1, words.size())).toArray(String[]::new));
+                .parseArgs(whole.rewriteLegacyArguments(words.subList(1, words.size()))
+                        .toArray(String[]::new));
         return simulation;
     }
 

@@ -2,9 +2,9 @@ package dev.starling.cli.simulate;
 
 import dev.starling.cli.frame.ByteSize;
 import dev.starling.cli.frame.Console;
+import dev.starling.cli.frame.FractionConverter;
 import dev.starling.cli.frame.JsonLine;
 import dev.starling.cli.frame.Progress;
-import dev.starling.cli.frame.FractionConverter;
 import dev.starling.cli.frame.Shell;
 import dev.starling.lab.topics.TopicsExperiment;
 import java.lang.management.ManagementFactory;

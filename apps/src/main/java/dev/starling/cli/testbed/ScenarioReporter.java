@@ -19,7 +19,8 @@ final class ScenarioReporter implements AutoCloseable {
      *
      * @param started whether all peers were ready and linked in time
      */
-    record Outcome(String name, String world, long seed, boolean held, boolean started, Map<String, Verdict> verdicts) {}
+    record Outcome(
+            String name, String world, long seed, boolean held, boolean started, Map<String, Verdict> verdicts) {}
 
     private final Console console;
     private final Progress progress;

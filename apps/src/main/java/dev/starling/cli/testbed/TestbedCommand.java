@@ -6,10 +6,10 @@ import dev.starling.cli.frame.Console;
 import dev.starling.cli.frame.ExitCode;
 import dev.starling.cli.frame.JsonLine;
 import dev.starling.cli.frame.Output;
-import dev.starling.cli.frame.TextStyle;
 import dev.starling.cli.frame.Progress;
 import dev.starling.cli.frame.Shell;
 import dev.starling.cli.frame.StopSignal;
+import dev.starling.cli.frame.TextStyle;
 import dev.starling.peer.World;
 import dev.starling.testbed.JobTraces;
 import dev.starling.testbed.MainJob;
@@ -328,7 +328,8 @@ public final class TestbedCommand extends CliCommand {
         }
         Recording first = Recording.beginning(
                 simulated,
-                new MainJob.Settings(transport(), peers, shape(), simulated ? "0.0.0.0" : "127.0.0.1", seed, START_TIMEOUT));
+                new MainJob.Settings(
+                        transport(), peers, shape(), simulated ? "0.0.0.0" : "127.0.0.1", seed, START_TIMEOUT));
         StopSignal stop = new StopSignal();
         shell().worlds().signalsTo(stop);
         Progress progress = new Progress(shell(), console.json());
@@ -370,7 +371,12 @@ public final class TestbedCommand extends CliCommand {
     }
 
     private int run(
-            Console console, Recording file, StopSignal stop, Progress progress, TestbedPage page, TestbedConsole typed) {
+            Console console,
+            Recording file,
+            StopSignal stop,
+            Progress progress,
+            TestbedPage page,
+            TestbedConsole typed) {
         ObservationLog log = new ObservationLog(OBSERVATIONS_MAX);
         page.watch(log);
         double traceRate = page.traceRate(tracing.rate());

@@ -1,9 +1,9 @@
 package dev.starling.cli.testbed;
 
 import dev.starling.cli.frame.Console;
+import dev.starling.cli.frame.FileErrors;
 import dev.starling.cli.frame.JsonLine;
 import dev.starling.cli.frame.LineInput;
-import dev.starling.cli.frame.FileErrors;
 import dev.starling.cli.frame.Progress;
 import dev.starling.cli.frame.Shell;
 import dev.starling.cli.frame.StopSignal;

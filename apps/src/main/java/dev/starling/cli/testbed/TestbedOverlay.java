@@ -2,9 +2,9 @@ package dev.starling.cli.testbed;
 
 import dev.starling.cli.frame.Console;
 import dev.starling.cli.frame.ExitCode;
+import dev.starling.cli.frame.FileErrors;
 import dev.starling.cli.frame.JsonLine;
 import dev.starling.cli.frame.LineInput;
-import dev.starling.cli.frame.FileErrors;
 import dev.starling.cli.frame.Progress;
 import dev.starling.cli.frame.Shell;
 import dev.starling.cli.frame.StopSignal;
@@ -213,7 +213,8 @@ final class TestbedOverlay {
     private void summary(OverlaySummary summary) {
         Supplier<String> verdict = () ->
                 summary.ok() ? console.paint().good("ok") : console.paint().bad("not ok");
-        console.result(() -> OverlayFormatter.json(summary), () -> OverlayFormatter.text(summary) + ": " + verdict.get());
+        console.result(
+                () -> OverlayFormatter.json(summary), () -> OverlayFormatter.text(summary) + ": " + verdict.get());
     }
 
     private static double rounded(double ms) {

@@ -5,11 +5,11 @@ import dev.starling.cli.frame.CommandFailed;
 import dev.starling.cli.frame.Console;
 import dev.starling.cli.frame.Durations;
 import dev.starling.cli.frame.ExitCode;
+import dev.starling.cli.frame.FileErrors;
 import dev.starling.cli.frame.JsonLine;
 import dev.starling.cli.frame.LineEditor;
 import dev.starling.cli.frame.LineInput;
 import dev.starling.cli.frame.Output;
-import dev.starling.cli.frame.FileErrors;
 import dev.starling.cli.frame.SecretFile;
 import dev.starling.cli.frame.Shell;
 import dev.starling.cli.session.DiscoveryOptions;
@@ -143,7 +143,8 @@ public final class ChatCommand extends CliCommand {
                 });
                 conversation.print();
                 LineEditor.open(shell(), console)
-                        .ifPresentOrElse(editor -> edit(session, conversation, editor), () -> read(session, conversation));
+                        .ifPresentOrElse(
+                                editor -> edit(session, conversation, editor), () -> read(session, conversation));
                 return leave(session, document, conversation, files, console);
             }
         }
@@ -184,7 +185,8 @@ public final class ChatCommand extends CliCommand {
     }
 
     private void join(HostSession session, OpenDocument document, String from, boolean hasSecret, Console console) {
-        boolean there = session.await("peers", () -> document.share(company.hasBootstrap() ? INITIAL_SYNC_WAIT : Duration.ZERO));
+        boolean there = session.await(
+                "peers", () -> document.share(company.hasBootstrap() ? INITIAL_SYNC_WAIT : Duration.ZERO));
         if (there || document.peers() > 0) {
             metOthers = true;
         }
@@ -240,7 +242,8 @@ public final class ChatCommand extends CliCommand {
             while (!conversation.isOver()) {
                 session.await("input", () -> editor.next("> "))
                         .ifPresentOrElse(
-                                entered -> entered.lines().forEach(entered.pasted() ? conversation::send : conversation::typed),
+                                entered -> entered.lines()
+                                        .forEach(entered.pasted() ? conversation::send : conversation::typed),
                                 conversation::quit);
             }
         } finally {
@@ -266,12 +269,14 @@ public final class ChatCommand extends CliCommand {
         }
     }
 
-    private int leave(HostSession session, OpenDocument document, Conversation conversation, ChatFiles files, Console console) {
+    private int leave(
+            HostSession session, OpenDocument document, Conversation conversation, ChatFiles files, Console console) {
         int failed = conversation.failed() + files.awaitDownloads();
         boolean onlyReads = conversation.sentCount() == 0 && failed == 0 && !files.hasDownloads();
         if (!conversation.isOver() && (files.isOffering() || onlyReads)) {
             session.stop().await();
-        } else if (conversation.sentCount() > 0 && !session.await("arrival", () -> document.share(settings.timeout()))) {
+        } else if (conversation.sentCount() > 0
+                && !session.await("arrival", () -> document.share(settings.timeout()))) {
             reportUnconfirmed(session, document, console);
         }
         return failed == 0 ? ExitCode.DONE : ExitCode.FAILED;

@@ -3,13 +3,13 @@ package dev.starling.cli.topic;
 import dev.starling.cli.frame.ByteSize;
 import dev.starling.cli.frame.CommandFailed;
 import dev.starling.cli.frame.Console;
-import dev.starling.cli.frame.WebServer;
 import dev.starling.cli.frame.Durations;
 import dev.starling.cli.frame.FileAccess;
 import dev.starling.cli.frame.JsonLine;
 import dev.starling.cli.frame.PageHost;
 import dev.starling.cli.frame.Shell;
 import dev.starling.cli.frame.TerminalText;
+import dev.starling.cli.frame.WebServer;
 import dev.starling.cli.session.HostSession;
 import dev.starling.cli.topic.ChatRoom.Offer;
 import dev.starling.encoding.PeerId;
@@ -162,7 +162,8 @@ final class ChatFiles implements AutoCloseable {
             mailboxServer = shell.worlds().startServer(mailboxes, at, 0);
             TextStreams.serve(host, MAILBOX_PROTOCOL, mailboxes);
         }
-        return URI.create("ws://" + PageHost.reachedAt(shell.worlds(), at).getFirst() + ":" + mailboxServer.port() + "/v1");
+        return URI.create(
+                "ws://" + PageHost.reachedAt(shell.worlds(), at).getFirst() + ":" + mailboxServer.port() + "/v1");
     }
 
     boolean isOffering() {

@@ -2,8 +2,8 @@ package dev.starling.cli.topic;
 
 import dev.starling.cli.frame.CommandFailed;
 import dev.starling.cli.frame.Console;
-import dev.starling.cli.frame.PathConverter;
 import dev.starling.cli.frame.JsonLine;
+import dev.starling.cli.frame.PathConverter;
 import dev.starling.cli.frame.Shell;
 import dev.starling.cli.frame.TerminalText;
 import dev.starling.peer.PeerException;

@@ -2,13 +2,13 @@ package dev.starling.cli.topic;
 
 import dev.starling.cli.frame.CliCommand;
 import dev.starling.cli.frame.Console;
-import dev.starling.cli.frame.WebServer;
 import dev.starling.cli.frame.ExitCode;
 import dev.starling.cli.frame.JsonLine;
 import dev.starling.cli.frame.PageHost;
 import dev.starling.cli.frame.QrCodeRenderer;
 import dev.starling.cli.frame.SecretFile;
 import dev.starling.cli.frame.Shell;
+import dev.starling.cli.frame.WebServer;
 import dev.starling.cli.session.DiscoveryOptions;
 import dev.starling.cli.session.HostSession;
 import dev.starling.cli.session.HostSettings;

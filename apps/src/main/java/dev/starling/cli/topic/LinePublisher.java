@@ -1,8 +1,8 @@
 package dev.starling.cli.topic;
 
 import dev.starling.cli.frame.CommandFailed;
-import dev.starling.cli.frame.LineInput;
 import dev.starling.cli.frame.FileErrors;
+import dev.starling.cli.frame.LineInput;
 import dev.starling.cli.session.HostSession;
 import dev.starling.encoding.PeerId;
 import dev.starling.peer.Connection;

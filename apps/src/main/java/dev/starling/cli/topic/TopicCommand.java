@@ -222,7 +222,8 @@ public final class TopicCommand extends CliCommand {
     }
 
     private static void print(TopicMessage message, Console console) {
-        console.result(() -> TopicMessageFormatter.json(message), () -> TopicMessageFormatter.line(message, console.paint()));
+        console.result(
+                () -> TopicMessageFormatter.json(message), () -> TopicMessageFormatter.line(message, console.paint()));
     }
 
     /** Prints from a background thread, and stops the command if the output is closed. */

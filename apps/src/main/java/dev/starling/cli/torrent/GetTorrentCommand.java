@@ -207,14 +207,19 @@ public final class GetTorrentCommand extends CliCommand {
     }
 
     private static Store.Part existing(
-            FileAccess fileAccess, Metainfo known, Path target, TorrentListing files, AtomicReference<@Nullable Path> there) {
+            FileAccess fileAccess,
+            Metainfo known,
+            Path target,
+            TorrentListing files,
+            AtomicReference<@Nullable Path> there) {
         Listing listing = files.withoutLinks();
         if (Files.isDirectory(target) != listing.folder()) {
             throw new PeerException(
                     PeerException.Code.STORAGE,
                     target + " exists, and the torrent is a " + (listing.folder() ? "folder" : "file") + ELSEWHERE);
         }
-        PartialDownloadStore begun = new PartialDownloadStore(known, target, files, fileAccess.locate(target, files.listing()));
+        PartialDownloadStore begun =
+                new PartialDownloadStore(known, target, files, fileAccess.locate(target, files.listing()));
         if (begun.isUnfinished()) {
             begun.examine();
             return begun;

@@ -14,7 +14,8 @@ import picocli.CommandLine.Option;
 final class TorrentOptions {
     private static final int PORT_MAX = 65_535;
     /** The public DHT bootstrap nodes of libtorrent and Transmission. */
-    private static final List<String> BOOTSTRAP_NODES = List.of("dht.libtorrent.org:25401", "dht.transmissionbt.com:6881");
+    private static final List<String> BOOTSTRAP_NODES =
+            List.of("dht.libtorrent.org:25401", "dht.transmissionbt.com:6881");
 
     @Option(
             names = "--port",

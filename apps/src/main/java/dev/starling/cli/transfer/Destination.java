@@ -2,8 +2,8 @@ package dev.starling.cli.transfer;
 
 import dev.starling.cli.frame.CommandFailed;
 import dev.starling.cli.frame.FileAccess;
-import dev.starling.cli.frame.PathConverter;
 import dev.starling.cli.frame.FileErrors;
+import dev.starling.cli.frame.PathConverter;
 import dev.starling.cli.frame.Shell;
 import java.io.IOException;
 import java.nio.file.Files;

@@ -208,7 +208,8 @@ public final class GetCommand extends CliCommand {
         }
         FileAccess.DownloadTarget chosen = to;
         String where;
-        try (TransferProgressLine _ = TransferProgressLine.begin(shell(), place.quiet() || console.json(), getting::progress)) {
+        try (TransferProgressLine _ =
+                TransferProgressLine.begin(shell(), place.quiet() || console.json(), getting::progress)) {
             where = session.await("the transfer", () -> getting.take(chosen.store()));
         } catch (PeerException broken) {
             throw new CommandFailed(broken.getMessage() + (canResume(getting, files) ? "; " + RESUME_HINT : ""));
@@ -243,8 +244,10 @@ public final class GetCommand extends CliCommand {
      * @param remoteReason the reason that the sender receives
      */
     private static CommandFailed postponed(Getting getting, String remoteReason, String why) {
-        return new CommandFailed(
-                why + (getting.postpone(remoteReason) ? " The code is still valid." : " The sender must create a new code."));
+        return new CommandFailed(why
+                + (getting.postpone(remoteReason)
+                        ? " The code is still valid."
+                        : " The sender must create a new code."));
     }
 
     private String question(FileAccess.DownloadTarget named, FileAccess.DownloadTarget to) {

@@ -234,7 +234,8 @@ public final class SendCommand extends CliCommand {
             console.note(
                     "receivers that use magic-wormhole must start a few seconds apart, because it does not wait for its turn");
         }
-        try (TransferProgressLine _ = TransferProgressLine.begin(shell(), place.quiet() || console.json(), sending::progress)) {
+        try (TransferProgressLine _ =
+                TransferProgressLine.begin(shell(), place.quiet() || console.json(), sending::progress)) {
             session.await("the transfer", () -> {
                 sending.await();
                 return true;

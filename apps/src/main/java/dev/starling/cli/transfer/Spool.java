@@ -1,8 +1,8 @@
 package dev.starling.cli.transfer;
 
 import dev.starling.cli.frame.CommandFailed;
-import dev.starling.cli.frame.Output;
 import dev.starling.cli.frame.FileErrors;
+import dev.starling.cli.frame.Output;
 import dev.starling.cli.frame.Shell;
 import java.io.IOException;
 import java.io.InputStream;

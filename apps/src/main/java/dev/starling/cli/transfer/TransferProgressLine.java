@@ -31,7 +31,8 @@ public final class TransferProgressLine implements AutoCloseable {
     }
 
     /** Starts the display, unless it is quiet or stderr is not a terminal. */
-    public static TransferProgressLine begin(Shell shell, boolean quiet, Supplier<dev.starling.transfer.Progress> progress) {
+    public static TransferProgressLine begin(
+            Shell shell, boolean quiet, Supplier<dev.starling.transfer.Progress> progress) {
         return new TransferProgressLine(shell, shell.errIsTerminal() && !quiet, progress);
     }
 

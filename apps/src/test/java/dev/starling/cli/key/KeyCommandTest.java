@@ -5,9 +5,9 @@ import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
 import dev.starling.cli.Cli;
 import dev.starling.cli.Cli.Result;
+import dev.starling.cli.frame.CommandEnvironment;
 import dev.starling.cli.frame.ExitCode;
 import dev.starling.cli.frame.RealEnvironment;
-import dev.starling.cli.frame.CommandEnvironment;
 import dev.starling.core.Bytes;
 import java.io.File;
 import java.io.IOException;

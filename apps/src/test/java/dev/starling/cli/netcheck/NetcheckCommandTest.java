@@ -174,8 +174,11 @@ class NetcheckCommandTest {
 
     @Test
     void a_reflector_without_a_port_is_at_that_of_stun() {
-        assertThat(new NetcheckCommand.ReflectorConverter().convert("192.0.2.7").text()).isEqualTo("192.0.2.7:3478");
-        assertThat(new NetcheckCommand.ReflectorConverter().convert("192.0.2.7:9").text())
+        assertThat(new NetcheckCommand.ReflectorConverter().convert("192.0.2.7").text())
+                .isEqualTo("192.0.2.7:3478");
+        assertThat(new NetcheckCommand.ReflectorConverter()
+                        .convert("192.0.2.7:9")
+                        .text())
                 .isEqualTo("192.0.2.7:9");
     }
 

@@ -111,6 +111,7 @@ class TurnCommandsTest {
         Endpoint relayed = Endpoint.parse("10.0.5.2:45256");
         assertThat(TurnServerCheck.warning(Endpoint.parse("192.0.2.7:3478"), relayed))
                 .contains("10.0.5.2", "--announce 192.0.2.7");
-        assertThat(TurnServerCheck.warning(Endpoint.parse("10.0.5.2:3478"), relayed)).isEmpty();
+        assertThat(TurnServerCheck.warning(Endpoint.parse("10.0.5.2:3478"), relayed))
+                .isEmpty();
     }
 }

@@ -86,8 +86,8 @@ class SimulateCommandTest {
             List<String> words = List.of(example.strip().split(" "));
             assertThat(words.subList(0, 3)).containsExactly("starling", "simulate", name);
             model.commandLine()
-                    .parseArgs(
-                            SIMULATE.rewriteLegacyArguments(words.subList(3, words.size())).toArray(String[]::new));
+                    .parseArgs(SIMULATE.rewriteLegacyArguments(words.subList(3, words.size()))
+                            .toArray(String[]::new));
         });
         assertThat(model.options())
                 .allSatisfy(option -> assertThat(String.join(" ", option.description()))

@@ -28,9 +28,10 @@ public final class DhtMachine implements Machine<DatagramInput<DhtCommand>, Data
     public DhtMachine(Bytes id, Bytes secret, boolean privateAddresses) {
         table = new RoutingTable(id);
         tableV6 = new RoutingTable(id);
-        network = new DhtNetwork(true, table, new QueryHandler(true, table, tableV6, secret.toArray()), privateAddresses);
-        networkV6 =
-                new DhtNetwork(false, tableV6, new QueryHandler(false, table, tableV6, secret.toArray()), privateAddresses);
+        network =
+                new DhtNetwork(true, table, new QueryHandler(true, table, tableV6, secret.toArray()), privateAddresses);
+        networkV6 = new DhtNetwork(
+                false, tableV6, new QueryHandler(false, table, tableV6, secret.toArray()), privateAddresses);
     }
 
     /** Returns the number of nodes in the routing tables. */

@@ -147,7 +147,8 @@ final class DhtNetwork {
         queries.put(asked, new PendingQuery(lookup, node, env.nowNs() + QUERY_TIMEOUT_NS));
     }
 
-    private Bytes send(Endpoint to, String method, Map<String, byte[]> fields, Env<? super DatagramOutput<DhtEvent>> env) {
+    private Bytes send(
+            Endpoint to, String method, Map<String, byte[]> fields, Env<? super DatagramOutput<DhtEvent>> env) {
         // The transaction id is random, so that responses cannot be forged.
         Bytes transaction = Bytes.of(
                 (byte) number++,
@@ -217,10 +218,12 @@ final class DhtNetwork {
     /** Records an observed address. The node id is derived from the external address (BEP 42). */
     private void observed(IpAddress by, Bytes packed, Env<? super DatagramOutput<DhtEvent>> env) {
         for (Endpoint at : PackedPeers.unpack(packed, v4, 1)) {
-            ownId.seen(by, at.ip()).filter(ip -> !SecureNodeId.fits(table.own(), ip)).ifPresent(ip -> {
-                table.rename(SecureNodeId.of(ip, env.random()));
-                begin(table.own(), false, env);
-            });
+            ownId.seen(by, at.ip())
+                    .filter(ip -> !SecureNodeId.fits(table.own(), ip))
+                    .ifPresent(ip -> {
+                        table.rename(SecureNodeId.of(ip, env.random()));
+                        begin(table.own(), false, env);
+                    });
         }
     }
 
@@ -274,7 +277,8 @@ final class DhtNetwork {
      *
      * @return the number of bytes sent
      */
-    private int pingCandidate(Bytes id, DatagramInput.Received<DhtCommand> in, Env<? super DatagramOutput<DhtEvent>> env) {
+    private int pingCandidate(
+            Bytes id, DatagramInput.Received<DhtCommand> in, Env<? super DatagramOutput<DhtEvent>> env) {
         boolean known = id.length() != DhtNode.ID_BYTES
                 || queries.size() >= QUERIES_MAX / 10
                 || !table.hasRoom(new DhtNode(id, in.from()))

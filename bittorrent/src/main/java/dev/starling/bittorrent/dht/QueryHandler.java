@@ -137,8 +137,9 @@ final class QueryHandler {
 
     /** Adds the closest nodes of the sender's address family, or of the families that it requests (BEP 32). */
     private void addNodes(Map<String, byte[]> response, Bencoded arguments, Bytes target, int room) {
-        List<String> wanted =
-                arguments.items("want").stream().flatMap(one -> one.text().stream()).toList();
+        List<String> wanted = arguments.items("want").stream()
+                .flatMap(one -> one.text().stream())
+                .toList();
         boolean both = wanted.contains("n4") && wanted.contains("n6");
         for (boolean kind : new boolean[] {true, false}) {
             if (wanted.isEmpty() ? kind == v4 : wanted.contains(kind ? "n4" : "n6")) {

@@ -146,8 +146,8 @@ final class BlockDownloader {
         List<WireMessage.Data> parts = new ArrayList<>();
         for (int at = 0; at < data.length(); at += PiecePicker.BLOCK_BYTES) {
             int from = data.offset() + at;
-            byte[] bytes =
-                    Arrays.copyOfRange(data.bytes(), from, Math.min(from + PiecePicker.BLOCK_BYTES, data.bytes().length));
+            byte[] bytes = Arrays.copyOfRange(
+                    data.bytes(), from, Math.min(from + PiecePicker.BLOCK_BYTES, data.bytes().length));
             parts.add(new WireMessage.Data(data.piece(), data.begin() + at, bytes, 0));
         }
         return parts;
@@ -182,7 +182,8 @@ final class BlockDownloader {
     }
 
     /** Cancels a peer's requests that overlap a received block. */
-    private static void cancelOverlapping(SwarmPeer other, Block came, PiecePicker picker, Env<? super TorrentOutput> env) {
+    private static void cancelOverlapping(
+            SwarmPeer other, Block came, PiecePicker picker, Env<? super TorrentOutput> env) {
         List<Block> needless = other.requested.stream().filter(came::overlaps).toList();
         for (Block block : needless) {
             other.requested.remove(block);

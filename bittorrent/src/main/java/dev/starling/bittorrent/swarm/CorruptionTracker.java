@@ -38,7 +38,8 @@ final class CorruptionTracker {
         Bytes hash = hashingBlocks
                 ? Bytes.wrap(Hashes.sha1(Arrays.copyOfRange(data.bytes(), data.offset(), data.bytes().length)))
                 : Bytes.EMPTY;
-        coming.computeIfAbsent(data.piece(), unused -> new HashMap<>()).put(data.begin(), new BlockSource(from.addressKey, hash));
+        coming.computeIfAbsent(data.piece(), unused -> new HashMap<>())
+                .put(data.begin(), new BlockSource(from.addressKey, hash));
     }
 
     /** Handles a piece's verification, and returns whether a peer was found at fault. */

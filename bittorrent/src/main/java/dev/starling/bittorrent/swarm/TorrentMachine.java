@@ -154,7 +154,9 @@ public final class TorrentMachine implements Machine<TorrentInput, TorrentOutput
                 .count();
         // More dials may succeed than there are slots, so some slots stay reserved for inbound connections.
         int slotsMax = config.peersMax() - (in.dialed() ? config.peersMax() / 4 : 0);
-        if (corruption.isBanned(partner) || (peers.size() >= slotsMax && !partner.webSeed) || fromSameAddress >= PER_ADDRESS_MAX) {
+        if (corruption.isBanned(partner)
+                || (peers.size() >= slotsMax && !partner.webSeed)
+                || fromSameAddress >= PER_ADDRESS_MAX) {
             addresses.left(in.at(), true, env.nowNs());
             env.out(new TorrentOutput.Drop(in.peer(), "no place"));
             return;

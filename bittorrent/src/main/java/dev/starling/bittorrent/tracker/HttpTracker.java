@@ -60,7 +60,9 @@ public final class HttpTracker {
 
     /** Returns the reason if a body is a tracker's refusal. */
     public static Optional<String> failureReason(byte[] body) {
-        return dictionary(body).flatMap(response -> response.get("failure reason")).flatMap(Bencoded::text);
+        return dictionary(body)
+                .flatMap(response -> response.get("failure reason"))
+                .flatMap(Bencoded::text);
     }
 
     /** Returns the id that the tracker wants to get back with later announces. */

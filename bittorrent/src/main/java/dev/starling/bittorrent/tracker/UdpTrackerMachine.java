@@ -197,7 +197,9 @@ public final class UdpTrackerMachine
             emit(
                     new Result.Answered(
                             one.request.token(),
-                            soon ? new Announce.Response(Math.min(again, SOON_SECONDS), seeds, leeches, peers) : answer),
+                            soon
+                                    ? new Announce.Response(Math.min(again, SOON_SECONDS), seeds, leeches, peers)
+                                    : answer),
                     env);
         } else if (action == ERROR) {
             pending.remove(number);

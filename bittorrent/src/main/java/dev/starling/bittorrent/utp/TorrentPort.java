@@ -1,15 +1,16 @@
 package dev.starling.bittorrent.utp;
 
-import dev.starling.bittorrent.dht.DhtMachine;
-import dev.starling.bittorrent.dht.DhtEvent;
 import dev.starling.bittorrent.dht.DhtCommand;
+import dev.starling.bittorrent.dht.DhtEvent;
+import dev.starling.bittorrent.dht.DhtMachine;
 import dev.starling.core.DatagramInput;
 import dev.starling.core.DatagramOutput;
 import dev.starling.core.Env;
 import dev.starling.core.Machine;
 
 /** Multiplexes uTP and the DHT on one UDP port. DHT messages are recognized by their first byte. */
-public final class TorrentPort implements Machine<DatagramInput<TorrentPort.Command>, DatagramOutput<TorrentPort.Event>> {
+public final class TorrentPort
+        implements Machine<DatagramInput<TorrentPort.Command>, DatagramOutput<TorrentPort.Event>> {
     /** A command for one of the two machines. */
     public sealed interface Command {
         record Table(DhtCommand command) implements Command {}

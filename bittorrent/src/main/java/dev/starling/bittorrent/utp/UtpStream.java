@@ -211,7 +211,9 @@ final class UtpStream {
      * Tests whether a packet fits the windows. One packet may always be in flight unless the receive window is zero.
      */
     private boolean hasRoom(int bytes) {
-        return inFlightBytes == 0 ? remoteWindow > 0 || bytes == 0 : inFlightBytes + bytes <= Math.min(ledbat.window(), remoteWindow);
+        return inFlightBytes == 0
+                ? remoteWindow > 0 || bytes == 0
+                : inFlightBytes + bytes <= Math.min(ledbat.window(), remoteWindow);
     }
 
     private int left() {
@@ -432,7 +434,9 @@ final class UtpStream {
 
     private void take(int kind, int seq, byte[] payload, Env<? super DatagramOutput<UtpEvent>> env) {
         int ahead = seq - ack - 1 & 0xffff;
-        if (ahead >= REORDER_SLOTS - 2 || ended || held.size() + outOfOrderBytes + payload.length > BUFFERED_BYTES_MAX) {
+        if (ahead >= REORDER_SLOTS - 2
+                || ended
+                || held.size() + outOfOrderBytes + payload.length > BUFFERED_BYTES_MAX) {
             // The packet is a duplicate, is out of range, or does not fit. The sender may have missed an
             // acknowledgement.
             acknowledge(env);

@@ -131,7 +131,9 @@ class DhtMachineTest {
         run(5);
         give(node, new DatagramInput.Command<>(new DhtCommand.Seek(SWARM, 0)));
         for (int port = 2_000; port < 4_000; port++) {
-            give(node, new DatagramInput.Command<>(new DhtCommand.AddNodes(List.of(new Endpoint(STRANGER.ip(), port)))));
+            give(
+                    node,
+                    new DatagramInput.Command<>(new DhtCommand.AddNodes(List.of(new Endpoint(STRANGER.ip(), port)))));
         }
         run(5);
 
@@ -168,7 +170,9 @@ class DhtMachineTest {
             }
         }
         run(30);
-        give(nodes.get(Endpoint.parse(at.formatted(20))), new DatagramInput.Command<>(new DhtCommand.Seek(SWARM, 7777)));
+        give(
+                nodes.get(Endpoint.parse(at.formatted(20))),
+                new DatagramInput.Command<>(new DhtCommand.Seek(SWARM, 7777)));
         run(5);
         news.clear();
         give(nodes.get(Endpoint.parse(at.formatted(33))), new DatagramInput.Command<>(new DhtCommand.Seek(SWARM, 0)));

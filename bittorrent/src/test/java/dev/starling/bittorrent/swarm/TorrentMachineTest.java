@@ -198,7 +198,8 @@ class TorrentMachineTest {
     }
 
     private SwarmPeer partnerWithTwoPieces(int peer) {
-        SwarmPeer partner = new SwarmPeer(peer, at(peer), true, new WireHandshake(OURS, id(peer), true, true, true), nowNs);
+        SwarmPeer partner =
+                new SwarmPeer(peer, at(peer), true, new WireHandshake(OURS, id(peer), true, true, true), nowNs);
         partner.has.set(0, 2);
         return partner;
     }

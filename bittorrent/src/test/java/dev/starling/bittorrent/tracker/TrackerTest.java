@@ -248,8 +248,8 @@ class TrackerTest {
         }
 
         assertThat(told)
-                .extracting(
-                        one -> ((UdpTrackerMachine.Result.Answered) one).answer().intervalSeconds())
+                .extracting(one ->
+                        ((UdpTrackerMachine.Result.Answered) one).answer().intervalSeconds())
                 .containsExactly(60, 900);
         byte[] alone = "d8:intervali1800e12:min intervali90e5:peers0:e".getBytes(StandardCharsets.US_ASCII);
         assertThat(HttpTracker.parseResponse(alone).intervalSeconds()).isEqualTo(90);
@@ -389,7 +389,8 @@ class TrackerTest {
 
     @Test
     void the_size_of_a_swarm_is_told_by_http() {
-        Bytes swarm = HttpTracker.parseScrape("key=1&info_hash=" + "%61".repeat(20)).getFirst();
+        Bytes swarm =
+                HttpTracker.parseScrape("key=1&info_hash=" + "%61".repeat(20)).getFirst();
 
         assertThat(HttpTracker.encodeScrape(Map.of(swarm, new Announce.Response(900, 2, 3, List.of()))))
                 .asString()

@@ -68,7 +68,8 @@ public final class Mailbox<T> implements Inbox<T> {
                 return;
             }
             int bytes = bytesOf.applyAsInt(message);
-            if (queue.size() >= QUEUED_MAX + extraCapacity || (!queue.isEmpty() && queuedBytes + bytes > QUEUED_BYTES_MAX)) {
+            if (queue.size() >= QUEUED_MAX + extraCapacity
+                    || (!queue.isEmpty() && queuedBytes + bytes > QUEUED_BYTES_MAX)) {
                 dropped++;
                 return;
             }

@@ -52,7 +52,8 @@ final class TracedProtocol {
         int high = low < 0 ? stream.readExactly(1)[0] : 0;
         int length = (low & 0x7f) | ((high & 0x7f) << 7);
         if (high < 0 || length > LINE_BYTES_MAX || (low < 0 && high == 0)) {
-            throw protocolError("a header line must have at most " + LINE_BYTES_MAX + " bytes and a minimal length prefix");
+            throw protocolError(
+                    "a header line must have at most " + LINE_BYTES_MAX + " bytes and a minimal length prefix");
         }
         return new String(stream.readExactly(length), StandardCharsets.UTF_8);
     }

@@ -40,7 +40,8 @@ final class BlockingConnect implements ConnectRequests.Callback {
     /** Accessed on the host's event loop. */
     private final List<Attempt> attempts = new ArrayList<>(0);
 
-    BlockingConnect(Libp2pHost host, PeerBook book, BootstrapDialer bootstrap, Optional<PeerId> peer, boolean forceNew) {
+    BlockingConnect(
+            Libp2pHost host, PeerBook book, BootstrapDialer bootstrap, Optional<PeerId> peer, boolean forceNew) {
         this.host = host;
         this.book = book;
         this.bootstrap = bootstrap;

@@ -84,7 +84,11 @@ final class BootstrapDialer {
      * @param minConnections the number of connections below which the bootstrap peers are dialed again
      * @param onWrongPeer receives a warning if an address has the wrong peer id
      */
-    BootstrapDialer(List<Multiaddr> addresses, int minConnections, Consumer<? super String> onWrongPeer, HostServices services) {
+    BootstrapDialer(
+            List<Multiaddr> addresses,
+            int minConnections,
+            Consumer<? super String> onWrongPeer,
+            HostServices services) {
         this.onWrongPeer = onWrongPeer;
         this.addresses = List.copyOf(addresses);
         this.minConnections = minConnections;
@@ -166,9 +170,11 @@ final class BootstrapDialer {
     private void round() {
         rounds++;
         open = 1;
-        List<Multiaddr> named = addresses.stream().filter(NameResolver::hasDnsName).toList();
-        List<Multiaddr> plain =
-                addresses.stream().filter(address -> !NameResolver.hasDnsName(address)).toList();
+        List<Multiaddr> named =
+                addresses.stream().filter(NameResolver::hasDnsName).toList();
+        List<Multiaddr> plain = addresses.stream()
+                .filter(address -> !NameResolver.hasDnsName(address))
+                .toList();
         dial(plain);
         if (!named.isEmpty()) {
             open++;
@@ -207,7 +213,8 @@ final class BootstrapDialer {
 
     private void requestConnection(Optional<PeerId> peer, List<Multiaddr> to) {
         open++;
-        connect.accept(new ConnectRequests.ConnectRequest(peer, to, false, DIAL_TIMEOUT_NS, new DialCallback(peer, to)));
+        connect.accept(
+                new ConnectRequests.ConnectRequest(peer, to, false, DIAL_TIMEOUT_NS, new DialCallback(peer, to)));
     }
 
     private final class DialCallback implements ConnectRequests.Callback {

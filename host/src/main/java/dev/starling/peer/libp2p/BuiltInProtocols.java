@@ -1,10 +1,10 @@
 package dev.starling.peer.libp2p;
 
 import dev.starling.peer.host.WorldDriver;
-import dev.starling.peer.link.LinkLoop;
-import dev.starling.peer.protocol.HostProtocol;
 import dev.starling.peer.libp2p.cache.PeerRecordCache;
 import dev.starling.peer.libp2p.identify.LocalIdentifyInfo;
+import dev.starling.peer.link.LinkLoop;
+import dev.starling.peer.protocol.HostProtocol;
 import java.util.List;
 
 /** Creates the protocols that every host runs: identify and ping. */

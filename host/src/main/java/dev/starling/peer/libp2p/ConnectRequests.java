@@ -179,7 +179,10 @@ final class ConnectRequests {
                     .filter(NameResolver::hasDnsName)
                     .toList();
             List<Multiaddr> direct = permitted(
-                    spec.to().stream().filter(to -> !NameResolver.hasDnsName(to)).toList(), spec.source());
+                    spec.to().stream()
+                            .filter(to -> !NameResolver.hasDnsName(to))
+                            .toList(),
+                    spec.source());
             boolean isConnected =
                     !spec.forceNew() && spec.peer().filter(connected).isPresent();
             resolving = !isConnected && !names.isEmpty();
@@ -248,8 +251,7 @@ final class ConnectRequests {
             SwarmOutput.Unreachable why =
                     new SwarmOutput.Unreachable(token, last.code(), last.reason(), List.copyOf(attempts.values()));
             spec.callback().tried(why.attempts());
-            spec.callback()
-                    .failed(new PeerException(PeerException.Code.UNREACHABLE, text(why, List.copyOf(problems))));
+            spec.callback().failed(new PeerException(PeerException.Code.UNREACHABLE, text(why, List.copyOf(problems))));
         }
 
         private boolean isOpen() {

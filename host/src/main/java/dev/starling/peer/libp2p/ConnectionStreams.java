@@ -1,12 +1,12 @@
 package dev.starling.peer.libp2p;
 
 import dev.starling.peer.Pending;
-import dev.starling.peer.protocol.StreamService;
 import dev.starling.peer.libp2p.PendingStreamOpens.OpenRequest;
 import dev.starling.peer.libp2p.buffer.LazyQueue;
 import dev.starling.peer.libp2p.resources.ConnectionResources;
 import dev.starling.peer.libp2p.resources.StreamMemory;
 import dev.starling.peer.libp2p.resources.StreamResources;
+import dev.starling.peer.protocol.StreamService;
 import dev.starling.resources.Refusal;
 import dev.starling.resources.Reserved;
 import dev.starling.resources.StreamScope;
@@ -77,10 +77,12 @@ final class ConnectionStreams {
     /** Handles an outbound stream that has been opened. */
     void opened(long token, long stream, String protocol) {
         OpenRequest by = pendingOpens.take(token);
-        Optional<Refusal> refusal = by == null ? Optional.empty() : resources.attributeToProtocol(stream, protocol, by.scope());
+        Optional<Refusal> refusal =
+                by == null ? Optional.empty() : resources.attributeToProtocol(stream, protocol, by.scope());
         if (by == null || refusal.isPresent()) {
             later.accept(new ConnectionInput.Reset(stream));
-            refusal.ifPresent(why -> PendingStreamOpens.fail(Objects.requireNonNull(by), ConnectionResources.CODE, why.reason()));
+            refusal.ifPresent(
+                    why -> PendingStreamOpens.fail(Objects.requireNonNull(by), ConnectionResources.CODE, why.reason()));
             return;
         }
         switch (by) {
@@ -131,7 +133,8 @@ final class ConnectionStreams {
      * data if a ping fails.
      */
     private boolean refuses(InboundStreamHandler service) {
-        return connection.hasEnded() || (connection.gracefulClose().begun() && service instanceof InboundStreamHandler.Blocking);
+        return connection.hasEnded()
+                || (connection.gracefulClose().begun() && service instanceof InboundStreamHandler.Blocking);
     }
 
     /** Serves a stream if its protocol is currently registered. An exception resets only this stream. */

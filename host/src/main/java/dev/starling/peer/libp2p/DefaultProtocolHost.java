@@ -35,7 +35,12 @@ import java.util.function.ToIntFunction;
 
 /** The implementation of {@link ProtocolHost}, which exposes a host to its protocols. */
 record DefaultProtocolHost(
-        Libp2pHost host, Identity identity, LinkLoop home, TransportRegistry links, WorldDriver driver, SwarmDriver swarm)
+        Libp2pHost host,
+        Identity identity,
+        LinkLoop home,
+        TransportRegistry links,
+        WorldDriver driver,
+        SwarmDriver swarm)
         implements ProtocolHost, ProxyDialer {
     @Override
     public Subscription add(HostProtocol protocol) {
@@ -137,7 +142,12 @@ record DefaultProtocolHost(
 
     @Override
     public void connectDirectly(PeerId peer, List<Multiaddr> to, boolean meeting, Duration timeout, Answer answer) {
-        connectFrom(meeting ? TransportRegistry.SourcePort.LISTENING : TransportRegistry.SourcePort.ANY, peer, to, timeout, answer);
+        connectFrom(
+                meeting ? TransportRegistry.SourcePort.LISTENING : TransportRegistry.SourcePort.ANY,
+                peer,
+                to,
+                timeout,
+                answer);
     }
 
     @Override
@@ -145,7 +155,8 @@ record DefaultProtocolHost(
         connectFrom(new TransportRegistry.SourcePort.Port(port), peer, List.of(to), timeout, answer);
     }
 
-    private void connectFrom(TransportRegistry.SourcePort from, PeerId peer, List<Multiaddr> to, Duration timeout, Answer answer) {
+    private void connectFrom(
+            TransportRegistry.SourcePort from, PeerId peer, List<Multiaddr> to, Duration timeout, Answer answer) {
         links.dialFrom(from, to);
         submit(Optional.of(peer), to, true, timeout, new Answer() {
             @Override
@@ -162,7 +173,8 @@ record DefaultProtocolHost(
         });
     }
 
-    private void submit(Optional<PeerId> peer, List<Multiaddr> known, boolean forceNew, Duration timeout, Answer answer) {
+    private void submit(
+            Optional<PeerId> peer, List<Multiaddr> known, boolean forceNew, Duration timeout, Answer answer) {
         submit(new ConnectRequests.ConnectRequest(peer, known, forceNew, timeout.toNanos(), adapt(answer)));
     }
 

@@ -4,12 +4,12 @@ import dev.starling.core.Env;
 import dev.starling.encoding.Multiaddr;
 import dev.starling.encoding.PeerId;
 import dev.starling.peer.PeerException;
+import dev.starling.peer.libp2p.resources.ConnectionResources;
 import dev.starling.peer.link.Dialing;
 import dev.starling.peer.link.Link;
 import dev.starling.peer.link.LinkHandler;
 import dev.starling.peer.link.LinkLoop;
 import dev.starling.peer.protocol.ProtocolHost;
-import dev.starling.peer.libp2p.resources.ConnectionResources;
 import dev.starling.resources.ConnectionScope;
 import java.time.Duration;
 import java.util.Optional;
@@ -34,7 +34,12 @@ final class DialBackConnection implements ConnectionLifecycleListener {
     private boolean answered;
 
     DialBackConnection(
-            Libp2pHost host, ConnectionResources connectionResources, LinkLoop home, long number, PeerId peer, ProtocolHost.Answer answer) {
+            Libp2pHost host,
+            ConnectionResources connectionResources,
+            LinkLoop home,
+            long number,
+            PeerId peer,
+            ProtocolHost.Answer answer) {
         this.host = host;
         this.connectionResources = connectionResources;
         this.home = home;

@@ -12,7 +12,8 @@ import java.util.List;
  * @param agent the agent version for identify
  * @param mappableSockets the peer's UDP sockets outside libp2p that can have a port mapping
  */
-public record HostOptions(Identity identity, PeerOptions peerOptions, String agent, List<DatagramDoor> mappableSockets) {
+public record HostOptions(
+        Identity identity, PeerOptions peerOptions, String agent, List<DatagramDoor> mappableSockets) {
     /** Creates the parameters for a peer that runs only libp2p. */
     public HostOptions(Identity identity, PeerOptions peerOptions, String agent) {
         this(identity, peerOptions, agent, List.of());

@@ -10,6 +10,9 @@ import dev.starling.peer.PeerException;
 import dev.starling.peer.Pending;
 import dev.starling.peer.RelayLimit;
 import dev.starling.peer.Stream;
+import dev.starling.peer.libp2p.PendingStreamOpens.OpenRequest;
+import dev.starling.peer.libp2p.buffer.LazyQueue;
+import dev.starling.peer.libp2p.resources.ConnectionResources;
 import dev.starling.peer.link.Link;
 import dev.starling.peer.link.LinkHandler;
 import dev.starling.peer.link.LinkLoop;
@@ -21,9 +24,6 @@ import dev.starling.peer.protocol.Ration;
 import dev.starling.peer.protocol.StreamLink;
 import dev.starling.peer.protocol.StreamUse;
 import dev.starling.peer.protocol.Traffic;
-import dev.starling.peer.libp2p.PendingStreamOpens.OpenRequest;
-import dev.starling.peer.libp2p.buffer.LazyQueue;
-import dev.starling.peer.libp2p.resources.ConnectionResources;
 import dev.starling.resources.ConnectionScope;
 import dev.starling.resources.Refusal;
 import dev.starling.secure.Secured;
@@ -80,7 +80,8 @@ final class HostedConnection implements HostConnection, LinkHandler {
     /** Whether the link has closed. Inputs that arrive later from other loops are ignored. */
     private boolean linkClosed;
 
-    HostedConnection(Libp2pHost host, long number, Link link, ConnectionSetup setup, ConnectionLifecycleListener lifecycle) {
+    HostedConnection(
+            Libp2pHost host, long number, Link link, ConnectionSetup setup, ConnectionLifecycleListener lifecycle) {
         this.host = host;
         this.number = number;
         this.link = link;
@@ -164,7 +165,8 @@ final class HostedConnection implements HostConnection, LinkHandler {
     private void flush() {
         flushAsked = false;
         writer.flush();
-        deadlineTimer.update(); // A link with its own multiplexing learns only during the flush that some data has to wait.
+        deadlineTimer
+                .update(); // A link with its own multiplexing learns only during the flush that some data has to wait.
     }
 
     @Override

@@ -101,7 +101,10 @@ final class HostedStream implements Stream, StreamListener {
             return;
         }
         if (full) {
-            abort(PeerException.Code.BUSY, "was reset because there is no memory for its unread data", ConnectionResources.CODE);
+            abort(
+                    PeerException.Code.BUSY,
+                    "was reset because there is no memory for its unread data",
+                    ConnectionResources.CODE);
             return;
         }
         if (unsignalledBytes == 0) {
@@ -205,7 +208,9 @@ final class HostedStream implements Stream, StreamListener {
 
     @Override
     public void connectionLost(String code, String reason) {
-        markFailed(new PeerException(PeerException.Code.CLOSED, "the connection is closed (" + code + "): " + reason), false);
+        markFailed(
+                new PeerException(PeerException.Code.CLOSED, "the connection is closed (" + code + "): " + reason),
+                false);
         connection.host().streamClosed(this, code);
     }
 
@@ -562,7 +567,8 @@ final class HostedStream implements Stream, StreamListener {
                 return;
             }
         }
-        markFailed(new PeerException(PeerException.Code.RESET, "the stream for " + protocol + " was reset locally"), true);
+        markFailed(
+                new PeerException(PeerException.Code.RESET, "the stream for " + protocol + " was reset locally"), true);
         connection.loop().execute(() -> {
             connection.feed(new ConnectionInput.Reset(number));
             connection.forget(number);

@@ -5,15 +5,15 @@ import dev.starling.identify.IdentifyMessage;
 import dev.starling.identify.IdentifyReceiver;
 import dev.starling.identify.IdentifySender;
 import dev.starling.identity.SignedEnvelope;
+import dev.starling.peer.libp2p.cache.PeerRecordCache;
+import dev.starling.peer.libp2p.identify.IdentifyInterner;
+import dev.starling.peer.libp2p.identify.LocalIdentifyInfo;
 import dev.starling.peer.link.LinkLoop;
 import dev.starling.peer.protocol.HostConnection;
 import dev.starling.peer.protocol.HostProtocol;
 import dev.starling.peer.protocol.ProtocolHost;
 import dev.starling.peer.protocol.StreamService;
 import dev.starling.peer.protocol.StreamUse;
-import dev.starling.peer.libp2p.cache.PeerRecordCache;
-import dev.starling.peer.libp2p.identify.LocalIdentifyInfo;
-import dev.starling.peer.libp2p.identify.IdentifyInterner;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -74,7 +74,8 @@ final class IdentifyService implements HostProtocol {
     public void hostChanged() {
         ProtocolHost present = host;
         if (present != null) {
-            present.connections().forEach(connection -> connection.loop().execute(() -> pushIfChanged(hosted(connection))));
+            present.connections()
+                    .forEach(connection -> connection.loop().execute(() -> pushIfChanged(hosted(connection))));
         }
     }
 

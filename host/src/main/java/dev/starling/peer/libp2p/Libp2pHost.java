@@ -15,6 +15,9 @@ import dev.starling.peer.Subscription;
 import dev.starling.peer.host.Uninterrupted;
 import dev.starling.peer.host.WaitPoint;
 import dev.starling.peer.host.WorldDriver;
+import dev.starling.peer.libp2p.cache.CachingProofVerifier;
+import dev.starling.peer.libp2p.cache.PeerRecordCache;
+import dev.starling.peer.libp2p.identify.LocalIdentifyInfo;
 import dev.starling.peer.link.LinkDriver;
 import dev.starling.peer.link.LinkLoop;
 import dev.starling.peer.link.Listening;
@@ -22,9 +25,6 @@ import dev.starling.peer.link.LocalDiscovery;
 import dev.starling.peer.protocol.DatagramDoor;
 import dev.starling.peer.protocol.HostProtocol;
 import dev.starling.peer.protocol.ProtocolHost;
-import dev.starling.peer.libp2p.cache.PeerRecordCache;
-import dev.starling.peer.libp2p.cache.CachingProofVerifier;
-import dev.starling.peer.libp2p.identify.LocalIdentifyInfo;
 import dev.starling.swarm.ConnectionSetup;
 import dev.starling.swarm.SwarmInput;
 import java.time.Duration;
@@ -89,7 +89,8 @@ public final class Libp2pHost implements AutoCloseable {
         this.driver = driver;
         PathDelay delay = options.peerOptions().pathDelay();
         LinkDriver world = driver.links();
-        links = new TransportRegistry(delay == null ? world : new DelayedLinkDriver(world, delay), this::protocolFailed);
+        links = new TransportRegistry(
+                delay == null ? world : new DelayedLinkDriver(world, delay), this::protocolFailed);
         listeners.addAll(options.peerOptions().listeners());
         hostAddresses = new HostAddresses(links.home(), options.peerOptions().announced(), this::addressesChanged);
         credentials = new HandshakeCredentials(options.identity(), verified);
@@ -100,7 +101,8 @@ public final class Libp2pHost implements AutoCloseable {
         swarm = new SwarmDriver(this, links, options);
         protocols = new ProtocolRegistry(links, links.home()::execute, this::protocolFailed);
         protocolHost = new DefaultProtocolHost(this, options.identity(), links.home(), links, driver, swarm);
-        BuiltInProtocols.of(self, records, links.home(), driver).forEach(protocol -> protocols.add(protocol, protocolHost));
+        BuiltInProtocols.of(self, records, links.home(), driver)
+                .forEach(protocol -> protocols.add(protocol, protocolHost));
         options.peerOptions().protocols().forEach(protocol -> protocols.add(protocol, protocolHost));
         options.peerOptions().brought().forEach(this::addBuiltIn);
         protocolsChanged();
@@ -218,7 +220,9 @@ public final class Libp2pHost implements AutoCloseable {
     /** Returns the addresses at which others can reach this host, each with its peer id. */
     public List<Multiaddr> addresses() {
         PeerId id = options.identity().peerId();
-        return hostAddresses.reached().stream().map(address -> address.withPeerId(id)).toList();
+        return hostAddresses.reached().stream()
+                .map(address -> address.withPeerId(id))
+                .toList();
     }
 
     /** Registers a stream handler until the subscription is closed. */
@@ -394,7 +398,8 @@ public final class Libp2pHost implements AutoCloseable {
         for (String name : only.map(List::of).orElse(options.peerOptions().security())) {
             security.add(as.security(name, loop, dialer, expected));
         }
-        return new ConnectionSetup(dialer, security, serves, options.peerOptions().yamux(), ConnectionSetup.UPGRADE_NS);
+        return new ConnectionSetup(
+                dialer, security, serves, options.peerOptions().yamux(), ConnectionSetup.UPGRADE_NS);
     }
 
     WaitPoint waitPoint() {
@@ -457,7 +462,8 @@ public final class Libp2pHost implements AutoCloseable {
 
     void streamClosed(HostedStream stream, String code) {
         if (stream.claimCloseReport()) {
-            publishEvent(new ConnectionEvent.StreamClosed(stream.connection(), stream.protocol(), stream.outbound(), code));
+            publishEvent(
+                    new ConnectionEvent.StreamClosed(stream.connection(), stream.protocol(), stream.outbound(), code));
         }
     }
 

@@ -124,7 +124,9 @@ final class MachineStream<R> implements StreamListener, OpenedStream {
 
     private void resumeReading() {
         guarded(() -> {
-            for (byte[] next = reading ? pendingDeliveries.poll() : null; next != null; next = reading ? pendingDeliveries.poll() : null) {
+            for (byte[] next = reading ? pendingDeliveries.poll() : null;
+                    next != null;
+                    next = reading ? pendingDeliveries.poll() : null) {
                 result.received(ByteBuffer.wrap(next));
             }
         });

@@ -90,7 +90,8 @@ final class MdnsPeerTracker {
             deferred = true;
         } else {
             open++;
-            connect.accept(new ConnectRequests.ConnectRequest(Optional.of(peer), addresses, false, DIAL_TIMEOUT_NS, new DialCallback(peer)));
+            connect.accept(new ConnectRequests.ConnectRequest(
+                    Optional.of(peer), addresses, false, DIAL_TIMEOUT_NS, new DialCallback(peer)));
         }
     }
 

@@ -136,29 +136,31 @@ final class PeerSearches {
             dials.add(dial);
             long leftNs = Math.max(1, endNs - home.nowNs());
             requests.submit(
-                    dial, new ConnectRequests.ConnectRequest(Optional.of(peer), to, source, false, leftNs, new ConnectRequests.Callback() {
-                        @Override
-                        public void reached(HostedConnection connection) {
-                            dials.remove(dial);
-                            if (open.remove(token) != null) {
-                                end();
-                                request.callback().reached(connection);
-                            }
-                        }
+                    dial,
+                    new ConnectRequests.ConnectRequest(
+                            Optional.of(peer), to, source, false, leftNs, new ConnectRequests.Callback() {
+                                @Override
+                                public void reached(HostedConnection connection) {
+                                    dials.remove(dial);
+                                    if (open.remove(token) != null) {
+                                        end();
+                                        request.callback().reached(connection);
+                                    }
+                                }
 
-                        @Override
-                        public void tried(List<SwarmOutput.Unreachable.Attempt> attempts) {
-                            request.callback().tried(attempts);
-                        }
+                                @Override
+                                public void tried(List<SwarmOutput.Unreachable.Attempt> attempts) {
+                                    request.callback().tried(attempts);
+                                }
 
-                        @Override
-                        public void failed(PeerException why) {
-                            dials.remove(dial);
-                            // The failure of a discovered address is more informative than "no address known".
-                            failure = failure == null || !to.isEmpty() ? why : failure;
-                            due();
-                        }
-                    }));
+                                @Override
+                                public void failed(PeerException why) {
+                                    dials.remove(dial);
+                                    // The failure of a discovered address is more informative than "no address known".
+                                    failure = failure == null || !to.isEmpty() ? why : failure;
+                                    due();
+                                }
+                            }));
         }
 
         private void due() {
@@ -175,7 +177,8 @@ final class PeerSearches {
                 return;
             }
             long nowNs = home.nowNs();
-            boolean mayFindMore = activeLookups > 0 || (nowNs < helperDeadlineNs && (joining.getAsBoolean() || !unidentified.isEmpty()));
+            boolean mayFindMore = activeLookups > 0
+                    || (nowNs < helperDeadlineNs && (joining.getAsBoolean() || !unidentified.isEmpty()));
             if (nowNs >= endNs || (dials.isEmpty() && !mayFindMore)) {
                 open.remove(token);
                 end();

@@ -61,7 +61,8 @@ final class PendingStreamOpens {
         switch (request) {
             case OpenRequest.ForApplication(Pending<HostedStream> pending, StreamScope scope) ->
                 pending.fail(new PeerException(cause(code), reason));
-            case OpenRequest.ForProtocol(MachineStream<?> stream, StreamScope scope) -> stream.connectionLost(code, reason);
+            case OpenRequest.ForProtocol(MachineStream<?> stream, StreamScope scope) ->
+                stream.connectionLost(code, reason);
         }
     }
 

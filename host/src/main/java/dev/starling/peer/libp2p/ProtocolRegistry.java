@@ -47,7 +47,8 @@ final class ProtocolRegistry {
      * @param home runs a task on the host's event loop
      * @param failed receives the exceptions that protocols throw
      */
-    ProtocolRegistry(TransportRegistry transports, Consumer<Runnable> home, BiConsumer<String, RuntimeException> failed) {
+    ProtocolRegistry(
+            TransportRegistry transports, Consumer<Runnable> home, BiConsumer<String, RuntimeException> failed) {
         this.transports = transports;
         this.home = home;
         this.failed = failed;
@@ -102,7 +103,8 @@ final class ProtocolRegistry {
         List<Transport> addedTransports;
         try {
             for (Map.Entry<String, StreamService> one : protocol.serves().entrySet()) {
-                InboundStreamHandler service = new InboundStreamHandler.NonBlocking(one.getValue(), () -> started.contains(protocol));
+                InboundStreamHandler service =
+                        new InboundStreamHandler.NonBlocking(one.getValue(), () -> started.contains(protocol));
                 serve(one.getKey(), service);
                 served.put(one.getKey(), service);
             }

@@ -29,12 +29,14 @@ final class StreamTable {
 
     /** Returns whether an application still uses one of the streams. */
     boolean hasApplications() {
-        return all.values().stream().anyMatch(listener -> listener instanceof HostedStream stream && !stream.isClosed());
+        return all.values().stream()
+                .anyMatch(listener -> listener instanceof HostedStream stream && !stream.isClosed());
     }
 
     /** Returns whether one of the streams carries another connection. */
     boolean carryLinks() {
-        return all.values().stream().anyMatch(listener -> listener instanceof MachineStream<?> layer && layer.carriesLink());
+        return all.values().stream()
+                .anyMatch(listener -> listener instanceof MachineStream<?> layer && layer.carriesLink());
     }
 
     /** Returns whether a host protocol uses one of the streams. */

@@ -13,6 +13,8 @@ import dev.starling.peer.ConnectionGate;
 import dev.starling.peer.PeerException;
 import dev.starling.peer.Pending;
 import dev.starling.peer.host.Uninterrupted;
+import dev.starling.peer.libp2p.cache.SecurityProtocolCache;
+import dev.starling.peer.libp2p.resources.ConnectionResources;
 import dev.starling.peer.link.Dialing;
 import dev.starling.peer.link.Link;
 import dev.starling.peer.link.LinkDriver;
@@ -20,8 +22,6 @@ import dev.starling.peer.link.LinkHandler;
 import dev.starling.peer.link.LinkLoop;
 import dev.starling.peer.link.LoopEnv;
 import dev.starling.peer.protocol.ProtocolHost;
-import dev.starling.peer.libp2p.cache.SecurityProtocolCache;
-import dev.starling.peer.libp2p.resources.ConnectionResources;
 import dev.starling.peerstore.PeerBook;
 import dev.starling.peerstore.PeerBookConfig;
 import dev.starling.resources.ConnectionScope;
@@ -89,7 +89,8 @@ final class SwarmDriver implements ConnectionLifecycleListener {
         this.host = host;
         this.links = links;
         home = links.home();
-        machine = new SwarmMachine(options.identity().peerId(), options.peerOptions().swarm(), book, links::dials);
+        machine = new SwarmMachine(
+                options.identity().peerId(), options.peerOptions().swarm(), book, links::dials);
         ConnectionGate given = options.peerOptions().gate();
         gate = (address, peer, outbound) -> {
             try {
@@ -110,13 +111,23 @@ final class SwarmDriver implements ConnectionLifecycleListener {
                 peer -> machine.connection(peer).isPresent(),
                 () -> host.count("untrusted-address-rejected"));
         bookPersister = new PeerBookPersister(book, options.peerOptions().store(), home);
-        mdnsPeers = new MdnsPeerTracker(options.peerOptions().mdnsDials(), home, book, peer -> established(peer) != null, this::requestConnection);
+        mdnsPeers = new MdnsPeerTracker(
+                options.peerOptions().mdnsDials(),
+                home,
+                book,
+                peer -> established(peer) != null,
+                this::requestConnection);
         bootstrap = new BootstrapDialer(
                 options.peerOptions().streamBootstrap(),
                 options.peerOptions().bootstrapBelow(),
                 options.peerOptions().bootstrapNews(),
                 new BootstrapDialer.HostServices(
-                        home, requests.resolver(), established::size, peer -> established(peer) != null, this::requestConnection, this::dialed));
+                        home,
+                        requests.resolver(),
+                        established::size,
+                        peer -> established(peer) != null,
+                        this::requestConnection,
+                        this::dialed));
         searches = new PeerSearches(
                 home,
                 requests,
@@ -177,8 +188,10 @@ final class SwarmDriver implements ConnectionLifecycleListener {
             refuse(connection, GATED, "the application's connection gate rejected the connection from " + remote);
             return;
         }
-        connectionResources.reserve(number, true, remote)
-                .ifPresentOrElse(reason -> refuse(connection, ConnectionResources.CODE, reason), () -> begin(connection));
+        connectionResources
+                .reserve(number, true, remote)
+                .ifPresentOrElse(
+                        reason -> refuse(connection, ConnectionResources.CODE, reason), () -> begin(connection));
     }
 
     /** Rejects a connection because of a local decision. */
@@ -503,7 +516,8 @@ final class SwarmDriver implements ConnectionLifecycleListener {
     Connection connect(Optional<PeerId> peer, List<Multiaddr> to, boolean forceNew, Duration timeout) {
         long token = tokens.incrementAndGet();
         BlockingConnect call = new BlockingConnect(host, book, bootstrap, peer, forceNew);
-        home.execute(() -> searches.submit(token, new ConnectRequests.ConnectRequest(peer, to, forceNew, timeout.toNanos(), call)));
+        home.execute(() -> searches.submit(
+                token, new ConnectRequests.ConnectRequest(peer, to, forceNew, timeout.toNanos(), call)));
         return call.await(to, timeout, () -> home.execute(() -> searches.cancel(token)));
     }
 

@@ -65,7 +65,8 @@ public interface Transport {
      * Dials like {@link #dial}, but only from the given local IP address, such as that of a VPN interface. The default
      * implementation ignores that address.
      */
-    default Dialing dialFromAddress(IpAddress localIp, Multiaddr address, LinkAcceptor connected, Dialing.Failure failure) {
+    default Dialing dialFromAddress(
+            IpAddress localIp, Multiaddr address, LinkAcceptor connected, Dialing.Failure failure) {
         return dial(address, connected, failure);
     }
 

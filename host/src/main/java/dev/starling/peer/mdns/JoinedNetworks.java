@@ -25,7 +25,8 @@ final class JoinedNetworks {
      * @param renumbered the joined networks whose addresses have changed
      * @param removedSockets the sockets of networks that have disappeared
      */
-    record Changes(Map<Integer, LocalNetwork> added, Map<Integer, LocalNetwork> renumbered, List<Integer> removedSockets) {
+    record Changes(
+            Map<Integer, LocalNetwork> added, Map<Integer, LocalNetwork> renumbered, List<Integer> removedSockets) {
         boolean any() {
             return !added.isEmpty() || !renumbered.isEmpty() || !removedSockets.isEmpty();
         }

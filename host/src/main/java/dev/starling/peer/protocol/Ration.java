@@ -65,7 +65,8 @@ public final class Ration implements RelayLimit {
      * from 60,000 upwards are read as milliseconds.
      */
     private static long seconds(long announced) {
-        return Math.min(announced >= MINUTE_MS && announced % SECOND_MS == 0 ? announced / SECOND_MS : announced, SECONDS_MAX);
+        return Math.min(
+                announced >= MINUTE_MS && announced % SECOND_MS == 0 ? announced / SECOND_MS : announced, SECONDS_MAX);
     }
 
     /** Returns whether the relay has set a limit. */

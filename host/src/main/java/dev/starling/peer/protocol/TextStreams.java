@@ -39,7 +39,8 @@ public final class TextStreams {
      * the event loop of each client's connection.
      */
     public static Subscription serve(ProtocolHost host, String protocol, TextServer server) {
-        StreamService service = connection -> new StreamUse<>(new TextFrames(), new ServerEnd(connection.loop(), server));
+        StreamService service =
+                connection -> new StreamUse<>(new TextFrames(), new ServerEnd(connection.loop(), server));
         return host.add(new HostProtocol() {
             @Override
             public Map<String, StreamService> serves() {

@@ -49,7 +49,12 @@ final class CausalSubscription implements Subscription {
     private volatile boolean hasWaiting;
     private volatile boolean closed;
 
-    CausalSubscription(WorldDriver driver, String name, Duration timeout, Consumer<Message> handler, Consumer<CausalSubscription> onClose) {
+    CausalSubscription(
+            WorldDriver driver,
+            String name,
+            Duration timeout,
+            Consumer<Message> handler,
+            Consumer<CausalSubscription> onClose) {
         order = CausalOrder.of(
                 message -> {
                     waitingBytes -= Objects.requireNonNullElse(sizes.remove(message.packetId()), 0);

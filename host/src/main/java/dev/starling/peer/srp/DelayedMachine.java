@@ -19,7 +19,8 @@ final class DelayedMachine<C, E> implements Machine<DatagramInput<C>, DatagramOu
     private final Machine<DatagramInput<C>, DatagramOutput<E>> machine;
     private final PathDelay delay;
     private final PriorityQueue<DelayedDatagram<C>> held =
-            new PriorityQueue<>(Comparator.<DelayedDatagram<C>>comparingLong(DelayedDatagram::atNs).thenComparingLong(DelayedDatagram::number));
+            new PriorityQueue<>(Comparator.<DelayedDatagram<C>>comparingLong(DelayedDatagram::atNs)
+                    .thenComparingLong(DelayedDatagram::number));
     private long numbers;
 
     DelayedMachine(Machine<DatagramInput<C>, DatagramOutput<E>> machine, PathDelay delay) {

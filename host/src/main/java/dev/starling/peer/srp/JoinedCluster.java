@@ -75,7 +75,8 @@ final class JoinedCluster implements Cluster {
                             + " bytes; publish it in parts");
         }
         long token = peer.nextToken();
-        PendingCommands.TrackedPublication publishing = peer.requests().publishing(peer, token, keys, options.confirm());
+        PendingCommands.TrackedPublication publishing =
+                peer.requests().publishing(peer, token, keys, options.confirm());
         peer.command(new SrpCommand.Publish(
                 token,
                 keys,
@@ -140,8 +141,7 @@ final class JoinedCluster implements Cluster {
     @Override
     public Subscription subscribeInOrder(Duration timeout, Consumer<Message> handler) {
         if (timeout.compareTo(ORDER_TIMEOUT_MIN) < 0) {
-            throw new IllegalArgumentException(
-                    "the timeout must be at least 10 ms, not " + timeout.toMillis() + " ms");
+            throw new IllegalArgumentException("the timeout must be at least 10 ms, not " + timeout.toMillis() + " ms");
         }
         Consumer<Message> reading = markingRead(handler);
         CausalSubscription subscription = new CausalSubscription(
@@ -207,7 +207,9 @@ final class JoinedCluster implements Cluster {
             throw new IllegalArgumentException(
                     "the next keys equal the current keys, so no member would be excluded; use another secret");
         }
-        return publish(PublishOptions.DEFAULT.event(KeyRotationCodec.EVENT).ttl(ROTATION_TTL), KeyRotationCodec.write(next, members));
+        return publish(
+                PublishOptions.DEFAULT.event(KeyRotationCodec.EVENT).ttl(ROTATION_TTL),
+                KeyRotationCodec.write(next, members));
     }
 
     @Override
@@ -216,7 +218,8 @@ final class JoinedCluster implements Cluster {
         KeyRotationCodec.boxKey(owner);
         return subscribe(
                 message -> isRotation(message) && message.signer().equals(owner),
-                message -> KeyRotationCodec.read(message.payload(), peer.identity()).ifPresent(handler));
+                message -> KeyRotationCodec.read(message.payload(), peer.identity())
+                        .ifPresent(handler));
     }
 
     private static void requireStrict(ClusterKeys keys) {
@@ -303,7 +306,8 @@ final class JoinedCluster implements Cluster {
                 ordered.forEach(subscription -> subscription.putBacklog(message));
             } else {
                 if (isRotation(message)
-                        && KeyRotationCodec.read(message.payload(), peer.identity()).isPresent()) {
+                        && KeyRotationCodec.read(message.payload(), peer.identity())
+                                .isPresent()) {
                     lateSubscriberBuffer.addRotation(message);
                 } else {
                     lateSubscriberBuffer.add(message);

@@ -357,7 +357,9 @@ public final class SrpHost {
 
     /** Returns the link to one peer, if there is one. */
     public Optional<PeerStatus.Link> link(Bytes peerId) {
-        return inspect(srp -> srp.link(peerId)).orElseThrow(this::timeoutException).map(SrpHost::linkOf);
+        return inspect(srp -> srp.link(peerId))
+                .orElseThrow(this::timeoutException)
+                .map(SrpHost::linkOf);
     }
 
     /** Blocks until there are at least {@code count} links. Returns false if the timeout elapses first. */

@@ -24,6 +24,7 @@ class KeyRotationCodecTest {
             message[HEAD_BYTES + i * entryBytes - 1]++;
         }
 
-        assertThat(KeyRotationCodec.read(Bytes.wrap(message), reader).isPresent()).isEqualTo(found);
+        assertThat(KeyRotationCodec.read(Bytes.wrap(message), reader).isPresent())
+                .isEqualTo(found);
     }
 }

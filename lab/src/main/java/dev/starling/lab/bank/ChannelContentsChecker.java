@@ -25,7 +25,8 @@ public record ChannelContentsChecker() implements SnapshotChecker {
         return wrong;
     }
 
-    private static void check(SnapshotReport report, BankSnapshot banks, Channel channel, Bytes to, List<String> wrong) {
+    private static void check(
+            SnapshotReport report, BankSnapshot banks, Channel channel, Bytes to, List<String> wrong) {
         BankState sender =
                 banks.states.getOrDefault(channel.from(), new BankState(0, new TreeMap<>(), new TreeMap<>()));
         BankState receiver = banks.states.getOrDefault(to, sender);

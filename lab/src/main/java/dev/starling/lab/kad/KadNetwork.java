@@ -77,7 +77,8 @@ public final class KadNetwork implements CrowdWatch<KadFrame, KadOutput.Tell> {
         this.config = config;
         this.members = new SimulatedKadNode[peers.length];
         for (int i = 0; i < peers.length; i++) {
-            this.members[i] = new SimulatedKadNode(peers[i], numbers, peers, config, i < members ? List.of() : colluders);
+            this.members[i] =
+                    new SimulatedKadNode(peers[i], numbers, peers, config, i < members ? List.of() : colluders);
         }
         crowd = new Crowd<>(seeds, peers.length, LINKS, i -> this.members[i], this);
     }

@@ -22,7 +22,8 @@ import java.util.Optional;
  * Adapts the production {@link KadMachine} to a simulated network of numbered peers. A request times out after five
  * seconds, as it does on a real host.
  */
-final class SimulatedKadNode implements Machine<OverlayInput<KadFrame, KadInput>, OverlayOutput<KadFrame, KadOutput.Tell>> {
+final class SimulatedKadNode
+        implements Machine<OverlayInput<KadFrame, KadInput>, OverlayOutput<KadFrame, KadOutput.Tell>> {
     private static final long REQUEST_TIMEOUT_NS = 5_000_000_000L;
 
     private record Requester(int peer, long number) {}
@@ -38,7 +39,8 @@ final class SimulatedKadNode implements Machine<OverlayInput<KadFrame, KadInput>
 
     private Requester requester = new Requester(0, 0);
 
-    SimulatedKadNode(KadPeer self, Map<PeerId, Integer> numbers, KadPeer[] peers, KadConfig config, List<KadPeer> colluders) {
+    SimulatedKadNode(
+            KadPeer self, Map<PeerId, Integer> numbers, KadPeer[] peers, KadConfig config, List<KadPeer> colluders) {
         this.numbers = numbers;
         this.peers = peers;
         this.colluders = colluders;
@@ -121,7 +123,8 @@ final class SimulatedKadNode implements Machine<OverlayInput<KadFrame, KadInput>
                         ? new KadFrame.NoAnswer(number, false)
                         : new KadFrame.Answer(
                                 number,
-                                new KadMessage(question.type(), question.key(), Optional.empty(), colluders, List.of()))));
+                                new KadMessage(
+                                        question.type(), question.key(), Optional.empty(), colluders, List.of()))));
     }
 
     private void feed(KadInput input, Env<? super OverlayOutput<KadFrame, KadOutput.Tell>> env) {

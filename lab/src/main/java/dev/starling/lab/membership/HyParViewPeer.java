@@ -74,7 +74,8 @@ final class HyParViewPeer
             switch (out) {
                 case OverlayOutput.Send<HyParViewMessage, MembershipEvent> send ->
                     env.out(new OverlayOutput.Send<>(send.to(), new MembershipFrame.Overlay(send.message())));
-                case OverlayOutput.Notify<HyParViewMessage, MembershipEvent> notification -> changed(notification.event(), env);
+                case OverlayOutput.Notify<HyParViewMessage, MembershipEvent> notification ->
+                    changed(notification.event(), env);
             }
         });
         overlay.handle(input, own);

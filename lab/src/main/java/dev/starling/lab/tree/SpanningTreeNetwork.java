@@ -11,7 +11,8 @@ import dev.starling.tree.stp.SpanningTreeMachine;
 import dev.starling.tree.stp.SpanningTreeMessage;
 
 /** A simulated network that runs the Spanning Tree Protocol (802.1D) with the standard timers. */
-public final class SpanningTreeNetwork extends TreeNetwork implements CrowdWatch<SpanningTreeMessage, SpanningTreeEvent> {
+public final class SpanningTreeNetwork extends TreeNetwork
+        implements CrowdWatch<SpanningTreeMessage, SpanningTreeEvent> {
     /** Longer than max age plus twice the forward delay, which is 50 s. */
     private static final int CONVERGENCE_TICKS = 70_000;
 

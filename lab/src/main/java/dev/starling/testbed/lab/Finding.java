@@ -13,7 +13,8 @@ public record Finding(Claim claim, List<Summary.Spread> measured, Claim.Verdict 
     public double worst() {
         double worst = 0;
         for (int i = 0; i < measured.size(); i++) {
-            worst = Math.max(worst, claim.points().get(i).deviation(measured.get(i).mean()));
+            worst = Math.max(
+                    worst, claim.points().get(i).deviation(measured.get(i).mean()));
         }
         return worst;
     }

@@ -8,9 +8,9 @@ import dev.starling.gnutella.GnutellaMachine;
 import dev.starling.gnutella.GnutellaMessage;
 import dev.starling.gnutella.Guid;
 import dev.starling.lab.PeerRoles;
-import dev.starling.lab.search.UltrapeerTopology;
 import dev.starling.lab.search.GnutellaStats;
 import dev.starling.lab.search.SharedFiles;
+import dev.starling.lab.search.UltrapeerTopology;
 import dev.starling.sim.crowd.Crowd;
 import dev.starling.sim.crowd.Graph;
 import dev.starling.sim.crowd.Links;
@@ -122,8 +122,9 @@ public record GnutellaExperiment(
                 sharing.skew());
         GnutellaStats tally = new GnutellaStats(peers);
         PeerRoles cast = new PeerRoles(seeds, peers, dead);
-        UltrapeerTopology arrivals =
-                modern ? new UltrapeerTopology(seeds.topology(), peers, tier.fit(), tier.degree(), tier.leavesMax()) : null;
+        UltrapeerTopology arrivals = modern
+                ? new UltrapeerTopology(seeds.topology(), peers, tier.fit(), tier.degree(), tier.leavesMax())
+                : null;
         Crowd<GnutellaMessage, GnutellaCommand, GnutellaEvent> crowd =
                 arrivals == null ? servents(seeds, shared, tally) : tiers(seeds, shared, tally, arrivals);
         cast.killIn(crowd);

@@ -107,8 +107,10 @@ public record KademliaExperiment(int peers, double churn, int minutes, int searc
         void begin() {
             PeerId wanted = network.peer(settled()).id();
             network.startQuery(settled(), new KadWish.FindPeer(wanted));
-            network.startQuery(settled(), new KadWish.Closest(KadNetwork.id(random).bytes()));
-            network.startQuery(settled(), new KadWish.Provide(KadNetwork.id(random).bytes()));
+            network.startQuery(
+                    settled(), new KadWish.Closest(KadNetwork.id(random).bytes()));
+            network.startQuery(
+                    settled(), new KadWish.Provide(KadNetwork.id(random).bytes()));
         }
 
         void take() {

@@ -2,9 +2,9 @@ package dev.starling.testbed.lab;
 
 import dev.starling.lab.PeerRoles;
 import dev.starling.lab.membership.CyclonNetwork;
+import dev.starling.lab.membership.FailureDetectionStats;
 import dev.starling.lab.membership.HyParViewNetwork;
 import dev.starling.lab.membership.MembershipNetwork;
-import dev.starling.lab.membership.FailureDetectionStats;
 import dev.starling.lab.membership.SeedListNetwork;
 import dev.starling.lab.membership.SwimNetwork;
 import dev.starling.sim.crowd.Links;
@@ -147,7 +147,8 @@ public record MembershipExperiment(
     private MembershipNetwork crowd(RunSeeds seeds, IntFunction<int[]> known, FailureDetectionStats tally) {
         Links links = Links.UNIT.loss(loss);
         return switch (protocol) {
-            case MembershipProtocol.HyParView it -> new HyParViewNetwork(seeds, peers, links, it.config(), known, tally);
+            case MembershipProtocol.HyParView it ->
+                new HyParViewNetwork(seeds, peers, links, it.config(), known, tally);
             case MembershipProtocol.Cyclon it -> new CyclonNetwork(seeds, peers, links, it.config(), tally);
             case MembershipProtocol.Seeds it ->
                 new SeedListNetwork(seeds, peers, links, it.config(), Math.max(1, contacts), tally);

@@ -109,7 +109,8 @@ public record MembershipKnobs(
     }
 
     private MembershipProtocol hyParViewKnobs() {
-        rejectOtherOptions("hyparview", Set.of("--view", "--reserve", "--replace", "--refresh", "--silence", "--contacts"));
+        rejectOtherOptions(
+                "hyparview", Set.of("--view", "--reserve", "--replace", "--refresh", "--silence", "--contacts"));
         HyParViewConfig config = hyParView();
         long refreshNs = or(refresh, REFRESH_ROUNDS) == 0
                 ? HyParViewConfig.NEVER

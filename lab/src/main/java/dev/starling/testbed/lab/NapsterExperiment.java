@@ -1,8 +1,8 @@
 package dev.starling.testbed.lab;
 
 import dev.starling.core.Bytes;
-import dev.starling.lab.search.UltrapeerTopology;
 import dev.starling.lab.search.SharedFiles;
+import dev.starling.lab.search.UltrapeerTopology;
 import dev.starling.napster.NapsterClient;
 import dev.starling.napster.NapsterCodec;
 import dev.starling.napster.NapsterCommand;
@@ -85,8 +85,8 @@ public record NapsterExperiment(
                 sharing.filesMean(),
                 sharing.skew());
         Tally tally = new Tally(peers);
-        NapsterServer server =
-                new NapsterServer(config(), peer -> UltrapeerTopology.address(peer).ip());
+        NapsterServer server = new NapsterServer(
+                config(), peer -> UltrapeerTopology.address(peer).ip());
         Crowd<NapsterMessage, NapsterCommand, NapsterEvent> crowd =
                 new Crowd<>(seeds, peers + 1, Links.UNIT, p -> p == peers ? server : new NapsterClient(peers), tally);
         int begin = enter(crowd, shared);

@@ -83,7 +83,13 @@ public final class Lookup<P> {
      * @param paths the number of disjoint paths, at least 1
      * @param requestsMax the maximum number of requests
      */
-    public Lookup(KadKey target, int closest, int concurrency, int paths, int requestsMax, Function<? super P, KadKey> keyOf) {
+    public Lookup(
+            KadKey target,
+            int closest,
+            int concurrency,
+            int paths,
+            int requestsMax,
+            Function<? super P, KadKey> keyOf) {
         this(target, closest, concurrency, paths, requestsMax, keyOf, (one, other) -> false);
     }
 

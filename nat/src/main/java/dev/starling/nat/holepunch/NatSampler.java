@@ -137,13 +137,15 @@ final class NatSampler {
         NatBehavior nat = new NatBehavior(mapping(), Filtering.ADDRESS_AND_PORT_DEPENDENT);
         NatProfile profile = samples.isEmpty()
                 ? NatProfile.of(nat)
-                : new NatProfile(nat, Allocation.of(samples, 1), samples.getLast().outer());
+                : new NatProfile(
+                        nat, Allocation.of(samples, 1), samples.getLast().outer());
         Endpoint observed = Observations.publicEndpoint(observations);
         long addresses = observations.stream()
                 .map(one -> one.reflector().ip())
                 .distinct()
                 .count();
-        boolean ambiguous = !nat.mapping().isHard() && addresses == 1 && observed.port() != localPorts.getOrDefault(0, 0);
+        boolean ambiguous =
+                !nat.mapping().isHard() && addresses == 1 && observed.port() != localPorts.getOrDefault(0, 0);
         return Optional.of(new Result(observed, profile, ambiguous));
     }
 }

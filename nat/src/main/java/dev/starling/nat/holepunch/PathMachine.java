@@ -7,9 +7,9 @@ import dev.starling.core.Endpoint;
 import dev.starling.core.Env;
 import dev.starling.core.IpAddress;
 import dev.starling.core.Machine;
-import dev.starling.nat.traversal.TraversalStrategy;
 import dev.starling.nat.traversal.NatProfile;
 import dev.starling.nat.traversal.PortSpray;
+import dev.starling.nat.traversal.TraversalStrategy;
 import dev.starling.stun.StunCodec;
 import java.util.HashMap;
 import java.util.HashSet;
@@ -124,7 +124,8 @@ public final class PathMachine implements Machine<DatagramInput<PathCommand>, Da
         return switch (stage) {
             case LOOKING -> Math.min(endNs, sampler.deadlineNs());
             case WAITING -> endNs;
-            case TRYING -> Math.min(Math.min(endNs, fallbackNs), Math.min(nextCheckNs, Math.min(nextProbeNs, nextPaddingNs())));
+            case TRYING ->
+                Math.min(Math.min(endNs, fallbackNs), Math.min(nextCheckNs, Math.min(nextProbeNs, nextPaddingNs())));
             case OVER -> Env.NEVER;
         };
     }
@@ -194,7 +195,8 @@ public final class PathMachine implements Machine<DatagramInput<PathCommand>, Da
                 }
             }
             case PathMessage.Selection selection -> {
-                if (selectsPath || !partners.containsKey(new SocketPair(selection.socket(), selection.senderSocket()))) {
+                if (selectsPath
+                        || !partners.containsKey(new SocketPair(selection.socket(), selection.senderSocket()))) {
                     fail("unexpected", env);
                 } else {
                     chosen = selection;
@@ -269,9 +271,15 @@ public final class PathMachine implements Machine<DatagramInput<PathCommand>, Da
         TraversalStrategy strategy = TraversalStrategy.of(ours, others);
         spray = PortSpray.of(strategy, ours, others, facts.observed().port());
         nextProbeNs = env.nowNs();
-        padding.begin(PortSpray.of(TraversalStrategy.of(others, ours), others, ours, 0).probes(), env.nowNs());
+        padding.begin(
+                PortSpray.of(TraversalStrategy.of(others, ours), others, ours, 0)
+                        .probes(),
+                env.nowNs());
         // Plain checks are sent even if no spray can succeed, because the NAT classification may be wrong.
-        endNs = env.nowNs() + (strategy == TraversalStrategy.RELAY ? config.checks() * config.checkIntervalNs() : config.searchNs());
+        endNs = env.nowNs()
+                + (strategy == TraversalStrategy.RELAY
+                        ? config.checks() * config.checkIntervalNs()
+                        : config.searchNs());
         return strategy;
     }
 
@@ -288,7 +296,10 @@ public final class PathMachine implements Machine<DatagramInput<PathCommand>, Da
         endNs = env.nowNs() + config.messageNs();
         sendOverRelay(
                 new PathMessage.NatInfo(
-                        tag, view.get().observed(), view.get().profile(), view.get().ambiguous()),
+                        tag,
+                        view.get().observed(),
+                        view.get().profile(),
+                        view.get().ambiguous()),
                 env);
     }
 
@@ -299,7 +310,9 @@ public final class PathMachine implements Machine<DatagramInput<PathCommand>, Da
     private void sendCheck(PathMessage.NatInfo facts, Env<? super DatagramOutput<PathEvent>> env) {
         if (env.nowNs() >= nextCheckNs) {
             checksSent++;
-            nextCheckNs = validated ? Env.NEVER : env.nowNs() + (checksSent < config.checks() ? 1 : 16) * config.checkIntervalNs();
+            nextCheckNs = validated
+                    ? Env.NEVER
+                    : env.nowNs() + (checksSent < config.checks() ? 1 : 16) * config.checkIntervalNs();
             if (amplificationLimit.take()) {
                 sendCheck(0, facts.observed(), facts.tag(), env);
             }
@@ -313,7 +326,9 @@ public final class PathMachine implements Machine<DatagramInput<PathCommand>, Da
 
     private void sendProbes(PathMessage.NatInfo facts, Env<? super DatagramOutput<PathEvent>> env) {
         PortSpray all = spray;
-        if (all == null || validated || !confirmedAddress.equals(Optional.of(facts.observed().ip()))) {
+        if (all == null
+                || validated
+                || !confirmedAddress.equals(Optional.of(facts.observed().ip()))) {
             nextProbeNs = Env.NEVER;
             return;
         }
@@ -392,7 +407,8 @@ public final class PathMachine implements Machine<DatagramInput<PathCommand>, Da
                 // The remote peer also needs a response, and this machine will not be running to send one later.
                 send(socket, from, new PathCheck(false, check.responseTag(), 0, socket, check.from()), env);
                 end(
-                        new PathEvent.Found(port, from, sprayed, new PathMessage.Selection(check.from(), socket).encoded()),
+                        new PathEvent.Found(
+                                port, from, sprayed, new PathMessage.Selection(check.from(), socket).encoded()),
                         env);
             }
         }

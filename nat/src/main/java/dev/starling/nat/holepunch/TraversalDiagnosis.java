@@ -2,8 +2,8 @@ package dev.starling.nat.holepunch;
 
 import dev.starling.core.Endpoint;
 import dev.starling.nat.Allocation;
-import dev.starling.nat.traversal.TraversalStrategy;
 import dev.starling.nat.traversal.NatProfile;
+import dev.starling.nat.traversal.TraversalStrategy;
 
 /** Builds the human-readable explanation of a failed traversal, with advice on how to fix it. */
 final class TraversalDiagnosis {

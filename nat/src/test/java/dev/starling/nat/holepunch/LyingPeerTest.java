@@ -103,7 +103,8 @@ class LyingPeerTest {
         }
         open(0);
         pass(100);
-        PathMessage.NatInfo own = (PathMessage.NatInfo) PathMessage.of(((PathEvent.SendMessage) told.getFirst()).message());
+        PathMessage.NatInfo own =
+                (PathMessage.NatInfo) PathMessage.of(((PathEvent.SendMessage) told.getFirst()).message());
         NatBehavior hard = new NatBehavior(Mapping.ADDRESS_AND_PORT_DEPENDENT, Filtering.ADDRESS_AND_PORT_DEPENDENT);
         NatProfile facing = new NatProfile(hard, Optional.of(ports), 0);
         handle(new DatagramInput.Command<>(new PathCommand.AddressConfirmed(VICTIM.ip())));

@@ -60,7 +60,9 @@ class TraversalStrategyTest {
                     case RELAY -> RELAY;
                     case NEXT_PORTS, SMALL_BLOCKS -> throw new AssertionError("nobody knows how ports are chosen");
                 };
-                assertThat(TraversalStrategy.of(other, one)).as("%s and %s", one, other).isEqualTo(answer);
+                assertThat(TraversalStrategy.of(other, one))
+                        .as("%s and %s", one, other)
+                        .isEqualTo(answer);
             }
         }
     }
@@ -77,7 +79,10 @@ class TraversalStrategyTest {
         NatProfile any = hard(new Allocation.Random());
         assertThat(TraversalStrategy.of(next, next)).isEqualTo(NEXT_PORTS);
         assertThat(TraversalStrategy.of(block, block)).isEqualTo(SMALL_BLOCKS);
-        assertThat(List.of(TraversalStrategy.of(next, block), TraversalStrategy.of(block, wide), TraversalStrategy.of(any, any)))
+        assertThat(List.of(
+                        TraversalStrategy.of(next, block),
+                        TraversalStrategy.of(block, wide),
+                        TraversalStrategy.of(any, any)))
                 .containsOnly(RELAY);
         assertThat(TraversalStrategy.of(NatProfile.of(BY_PORT), next)).isEqualTo(OPEN_PORTS);
     }

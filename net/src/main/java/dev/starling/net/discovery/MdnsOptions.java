@@ -63,7 +63,9 @@ public record MdnsOptions(Set<String> interfaces, boolean ipv4, boolean ipv6, in
 
     boolean permits(NetworkInterface one) {
         try {
-            return interfaces.isEmpty() ? LocalNetworks.isShared(one) : one.isUp() && interfaces.contains(one.getName());
+            return interfaces.isEmpty()
+                    ? LocalNetworks.isShared(one)
+                    : one.isUp() && interfaces.contains(one.getName());
         } catch (SocketException goneMeanwhile) {
             return false;
         }

@@ -39,8 +39,10 @@ public final class MdnsService implements LocalDiscovery {
             Consumer<? super MdnsEvent> events,
             Consumer<? super String> warnings) {
         UdpDatagramDriver datagrams = new UdpDatagramDriver(
-                WorldClock.system(), new LocalNetworks(options::permits, options.ipv4(), options.ipv6(), options.scanNs()));
-        return new MdnsService(datagrams, MdnsDiscovery.open(datagrams, self, config, options.port(), events, warnings));
+                WorldClock.system(),
+                new LocalNetworks(options::permits, options.ipv4(), options.ipv6(), options.scanNs()));
+        return new MdnsService(
+                datagrams, MdnsDiscovery.open(datagrams, self, config, options.port(), events, warnings));
     }
 
     @Override

@@ -148,7 +148,8 @@ public final class DownloadFolder implements Store {
     public Part part(Listing listing, int pieceBytes) {
         refuseIfThere();
         try {
-            return new PartialDownload(target(), workingName(listing, pieceBytes), listing, pieceBytes, links, renamed());
+            return new PartialDownload(
+                    target(), workingName(listing, pieceBytes), listing, pieceBytes, links, renamed());
         } catch (IOException e) {
             throw cannotWrite(target(), e);
         }

@@ -197,7 +197,8 @@ public final class FolderContents implements Contents {
             found.put(
                     path,
                     Map.entry(
-                            new Listing.Entry(path, folder, folder ? 0 : attributes.size(), FilePermissions.of(file), modifiedMs),
+                            new Listing.Entry(
+                                    path, folder, folder ? 0 : attributes.size(), FilePermissions.of(file), modifiedMs),
                             Source.of(file)));
             return path;
         }

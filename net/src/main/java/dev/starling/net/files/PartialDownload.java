@@ -63,7 +63,9 @@ final class PartialDownload implements Store.Part {
         layout = LocalPaths.in(folder, listing, links);
         this.notes = new ArrayList<>(notes);
         this.notes.addAll(layout.renames());
-        modes = listing.entries().stream().anyMatch(entry -> entry.mode() != 0) ? FilePermissions.in(folder) : FilePermissions.NONE;
+        modes = listing.entries().stream().anyMatch(entry -> entry.mode() != 0)
+                ? FilePermissions.in(folder)
+                : FilePermissions.NONE;
         index = new FileIndex(listing);
         files = new FileChannelCache(
                 Set.of(

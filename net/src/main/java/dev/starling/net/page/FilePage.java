@@ -269,7 +269,8 @@ public final class FilePage implements AutoCloseable {
         InetAddress address = exchange.remote().getAddress();
         int status = guess(address, new String(exchange.body().readAllBytes(), StandardCharsets.UTF_8));
         if (status == 429) {
-            respondText(exchange, 429, "Too many wrong codes came from this address. Ask the sender to restart the page.");
+            respondText(
+                    exchange, 429, "Too many wrong codes came from this address. Ask the sender to restart the page.");
             return;
         }
         if (status == 403) {

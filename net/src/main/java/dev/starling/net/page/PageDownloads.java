@@ -1,8 +1,8 @@
 package dev.starling.net.page;
 
 import dev.starling.net.http.HttpExchange;
-import dev.starling.net.page.FilePage.Visitor;
 import dev.starling.net.page.FilePage.Listener;
+import dev.starling.net.page.FilePage.Visitor;
 import dev.starling.peer.PeerException;
 import dev.starling.transfer.Contents;
 import dev.starling.transfer.Listing;

@@ -2,8 +2,8 @@ package dev.starling.net.page;
 
 import dev.starling.net.files.DownloadFolder;
 import dev.starling.net.http.HttpExchange;
-import dev.starling.net.page.FilePage.Visitor;
 import dev.starling.net.page.FilePage.Listener;
+import dev.starling.net.page.FilePage.Visitor;
 import dev.starling.peer.PeerException;
 import dev.starling.transfer.Listing;
 import dev.starling.transfer.Store;

@@ -70,8 +70,8 @@ final class KeepAlive {
     }
 
     private void ping() {
-        QuicStreamChannel stream =
-                channel.createStream(QuicStreamType.BIDIRECTIONAL, new ResponseHandler()).getNow();
+        QuicStreamChannel stream = channel.createStream(QuicStreamType.BIDIRECTIONAL, new ResponseHandler())
+                .getNow();
         if (stream != null) {
             byte[] noise = new byte[PING_BYTES];
             loop.random().nextBytes(noise);

@@ -1,8 +1,8 @@
 package dev.starling.net.quic;
 
 import dev.starling.encoding.Multiaddr;
-import dev.starling.net.tcp.LinkFault;
 import dev.starling.net.tcp.LinkCounters;
+import dev.starling.net.tcp.LinkFault;
 import dev.starling.peer.link.LinkAcceptor;
 import dev.starling.peer.link.LinkHandler;
 import dev.starling.peer.link.LinkLoop;
@@ -278,7 +278,9 @@ final class QuicLink extends ChannelInboundHandlerAdapter implements SecuredLink
         if (ending == null) {
             ending = fault;
             endReason = reason;
-            ByteBuf text = closeReason.isEmpty() ? Unpooled.EMPTY_BUFFER : Unpooled.copiedBuffer(closeReason, StandardCharsets.UTF_8);
+            ByteBuf text = closeReason.isEmpty()
+                    ? Unpooled.EMPTY_BUFFER
+                    : Unpooled.copiedBuffer(closeReason, StandardCharsets.UTF_8);
             socket.close(channel, text);
         }
     }

@@ -195,8 +195,9 @@ final class QuicSocket {
                         dialing.setChannel(connection);
                     }
                 })
-                .localConnectionAddress(new QuicConnectionAddress(
-                        ByteBuffer.allocate(PacketDemultiplexer.ID_BYTES).putLong(id).flip()))
+                .localConnectionAddress(new QuicConnectionAddress(ByteBuffer.allocate(PacketDemultiplexer.ID_BYTES)
+                        .putLong(id)
+                        .flip()))
                 .remoteAddress(to)
                 .connect();
         connecting.addListener(done -> {

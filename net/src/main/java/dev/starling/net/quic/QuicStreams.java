@@ -188,7 +188,9 @@ final class QuicStreams implements Multiplexer {
 
     /** Returns a stream's capacity (see {@link SendCapacity#of}). There is none while quiche has unaccepted writes. */
     long room(long told, long handedAt) {
-        return unacceptedBytes > 0 ? Long.MIN_VALUE / 2 : capacity.of(told, handedAt, link.bursts(), !waitingFins.isEmpty());
+        return unacceptedBytes > 0
+                ? Long.MIN_VALUE / 2
+                : capacity.of(told, handedAt, link.bursts(), !waitingFins.isEmpty());
     }
 
     /** Marks a stream as blocked until a packet arrives. */
@@ -311,8 +313,10 @@ final class QuicStreams implements Multiplexer {
     void push(long nowNs) {
         if (!waitingFins.isEmpty()) {
             // A stream with a stalled reader is not probed, because its write would block all others.
-            QuicStream asked =
-                    blocked.stream().filter(one -> one.reportedCapacity() > 0).findFirst().orElse(waitingFins.getFirst());
+            QuicStream asked = blocked.stream()
+                    .filter(one -> one.reportedCapacity() > 0)
+                    .findFirst()
+                    .orElse(waitingFins.getFirst());
             capacity.measure(asked::probeCapacity);
         }
         List<QuicStream> again = List.copyOf(blocked);

@@ -7,8 +7,8 @@ import dev.starling.identity.Identity;
 import dev.starling.net.loop.DriverLoop;
 import dev.starling.net.socket.BindErrors;
 import dev.starling.net.socket.NativeAccess;
-import dev.starling.net.tcp.LinkFault;
 import dev.starling.net.tcp.LinkCounters;
+import dev.starling.net.tcp.LinkFault;
 import dev.starling.net.tcp.SocketLinkDriver;
 import dev.starling.peer.PeerException;
 import dev.starling.peer.link.Dialing;
@@ -295,7 +295,9 @@ public final class QuicTransport implements Transport, AutoCloseable {
         } catch (BindFailure e) {
             attempt.failed(LinkFault.of(e.problem()), LinkFault.explain(e.problem()));
         } catch (RuntimeException e) {
-            attempt.failed(e instanceof IllegalArgumentException ? LinkFault.BAD_ADDRESS : LinkFault.FAILED, LinkFault.text(e));
+            attempt.failed(
+                    e instanceof IllegalArgumentException ? LinkFault.BAD_ADDRESS : LinkFault.FAILED,
+                    LinkFault.text(e));
         }
     }
 

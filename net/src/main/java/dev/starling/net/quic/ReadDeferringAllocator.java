@@ -11,7 +11,8 @@ import java.util.function.BooleanSupplier;
  * the remote peer's. Netty cannot cancel a requested read. A read that gets no buffer is retried with the next packet,
  * however, and the remote peer acknowledges the FIN with one.
  */
-final class ReadDeferringAllocator extends RecvByteBufAllocator.DelegatingHandle implements RecvByteBufAllocator.ExtendedHandle {
+final class ReadDeferringAllocator extends RecvByteBufAllocator.DelegatingHandle
+        implements RecvByteBufAllocator.ExtendedHandle {
     /** Thrown to defer a read. */
     static final class ReadDeferred extends RuntimeException {
         private static final long serialVersionUID = 1;

@@ -60,7 +60,9 @@ final class SendCapacity {
                 submittedAtReport = submitted;
             }
         }
-        return trusting || !reserving ? reported : reported - (submitted - Math.max(submittedAtReport, writtenAt)) - RESERVED_BYTES;
+        return trusting || !reserving
+                ? reported
+                : reported - (submitted - Math.max(submittedAtReport, writtenAt)) - RESERVED_BYTES;
     }
 
     /** Trusts the reported capacity, regardless of later writes, until the next packet arrives. */

@@ -66,8 +66,8 @@ final class FileJournal implements Journal {
                 all.addAll(read());
             } catch (IOException e) {
                 readable = false;
-                warnings.accept(
-                        "cannot read " + path() + ": " + StorageProblem.reason(e) + ". Continuing without its entries.");
+                warnings.accept("cannot read " + path() + ": " + StorageProblem.reason(e)
+                        + ". Continuing without its entries.");
             }
             lock.lock();
             try {

@@ -76,8 +76,8 @@ final class FolderProtocolStore implements Shelf, Journal.Source {
                         + found.size() + " are intact.");
             }
         } catch (IOException e) {
-            warnings.accept(
-                    "cannot read " + folder.path() + ": " + StorageProblem.reason(e) + ". Continuing without its content.");
+            warnings.accept("cannot read " + folder.path() + ": " + StorageProblem.reason(e)
+                    + ". Continuing without its content.");
         }
     }
 
@@ -205,8 +205,9 @@ final class FolderProtocolStore implements Shelf, Journal.Source {
             // The snapshot is written first, because it may hold the only copy of the removed records' content.
             if (whole != null) {
                 Bytes content = Bytes.concat(Bytes.wrap(HEAD), whole);
-                file.replace(Bytes.concat(content, Bytes.wrap(AtomicFile.checksumLine(content.shared(), content.length())))
-                        .shared());
+                file.replace(
+                        Bytes.concat(content, Bytes.wrap(AtomicFile.checksumLine(content.shared(), content.length())))
+                                .shared());
                 writtenSnapshot = whole;
             }
             writeRecords(records, whole != null);
@@ -276,8 +277,8 @@ final class FolderProtocolStore implements Shelf, Journal.Source {
                 }
             }
         } catch (IOException e) {
-            warnings.accept(
-                    "cannot remove " + folder.path() + ", which is not needed any more: " + StorageProblem.reason(e) + ".");
+            warnings.accept("cannot remove " + folder.path() + ", which is not needed any more: "
+                    + StorageProblem.reason(e) + ".");
         } finally {
             close();
         }

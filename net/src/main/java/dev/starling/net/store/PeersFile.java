@@ -86,7 +86,8 @@ final class PeersFile {
         // ISO-8859-1 maps every byte to one character, so offsets in the text equal offsets in the file.
         String text = new String(bytes, StandardCharsets.ISO_8859_1);
         if (!text.startsWith(HEAD + "\n")) {
-            throw new AtomicFile.CorruptFileException("it does not begin with \"" + HEAD + "\": damaged, or of another version");
+            throw new AtomicFile.CorruptFileException(
+                    "it does not begin with \"" + HEAD + "\": damaged, or of another version");
         }
         int check = AtomicFile.verifiedLength(bytes);
         List<SrpState.KnownPeer> peers = new ArrayList<>();

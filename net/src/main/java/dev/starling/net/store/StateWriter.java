@@ -145,7 +145,8 @@ final class StateWriter {
      * @param last whether this is the final call, which ignores the backoff
      * @return whether all changes of this and earlier calls are durable
      */
-    boolean commit(List<PacketChange> changes, PeersFile.@Nullable Content peers, boolean asked, boolean last, long nowNs) {
+    boolean commit(
+            List<PacketChange> changes, PeersFile.@Nullable Content peers, boolean asked, boolean last, long nowNs) {
         changes.forEach(this::enqueue);
         peersToWrite = peers == null ? peersToWrite : peers;
         if (failing && nowNs < retryAtNs && !last) {
@@ -243,7 +244,8 @@ final class StateWriter {
             failing = true;
             warnings.accept("cannot use the state folder " + root.path() + ": " + StorageProblem.reason(e)
                     + ". Continuing in memory: what is published and learned from now on is lost when this process ends."
-                    + " To fix this: " + StorageProblem.of(e).advice(root.path()) + ". Writing then resumes by itself.");
+                    + " To fix this: " + StorageProblem.of(e).advice(root.path())
+                    + ". Writing then resumes by itself.");
         }
     }
 

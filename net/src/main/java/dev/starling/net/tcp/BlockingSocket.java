@@ -85,7 +85,10 @@ final class BlockingSocket implements DetachedLink {
                 ? new PeerException(PeerException.Code.INTERRUPTED, what + "interrupted", why)
                 : new PeerException(
                         PeerException.Code.RESET,
-                        what + (why instanceof ClosedChannelException ? "the connection is closed" : LinkFault.text(why)),
+                        what
+                                + (why instanceof ClosedChannelException
+                                        ? "the connection is closed"
+                                        : LinkFault.text(why)),
                         why);
     }
 }

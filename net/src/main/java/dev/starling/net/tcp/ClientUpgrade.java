@@ -19,7 +19,8 @@ final class ClientUpgrade extends WebSocketUpgrade {
     private final TcpAddress to;
     private final String key;
 
-    ClientUpgrade(SocketLinkDriver driver, DriverLoop loop, SocketChannel channel, TcpDialAttempt dialing, TcpAddress to) {
+    ClientUpgrade(
+            SocketLinkDriver driver, DriverLoop loop, SocketChannel channel, TcpDialAttempt dialing, TcpAddress to) {
         super(driver, loop, channel, to.kind());
         this.dialing = dialing;
         this.to = to;

@@ -142,7 +142,8 @@ public enum LinkFault {
         if (cause instanceof Errors.NativeIoException nativeCause && nativeCause.getMessage() == null) {
             return "error " + nativeCause.expectedErr();
         }
-        String message = NETTY_DECORATION.matcher(String.valueOf(cause.getMessage())).replaceAll("");
+        String message =
+                NETTY_DECORATION.matcher(String.valueOf(cause.getMessage())).replaceAll("");
         return message.isEmpty() || message.equals("null") ? cause.getClass().getSimpleName() : message;
     }
 }

@@ -22,7 +22,8 @@ final class ServerUpgrade extends WebSocketUpgrade {
     private final String path;
     private final LinkAcceptor acceptor;
 
-    ServerUpgrade(SocketLinkDriver driver, DriverLoop loop, SocketChannel channel, TcpAddress at, LinkAcceptor acceptor) {
+    ServerUpgrade(
+            SocketLinkDriver driver, DriverLoop loop, SocketChannel channel, TcpAddress at, LinkAcceptor acceptor) {
         super(driver, loop, channel, at.kind());
         path = at.path();
         this.acceptor = acceptor;

@@ -251,8 +251,9 @@ public final class SocketLinkDriver implements LinkDriver, DriverLoop.Owner, Cha
             LinkAcceptor connected,
             Dialing.Failure failure) {
         return ProxyTunnel.to(host, port, proxies).map(tunnel -> {
-            DriverLoop loop =
-                    closing ? home : transport() == NettyTransport.NIO ? next() : view(loops.nioLoop(), views.length - 1);
+            DriverLoop loop = closing
+                    ? home
+                    : transport() == NettyTransport.NIO ? next() : view(loops.nioLoop(), views.length - 1);
             TcpDialAttempt dialing = new TcpDialAttempt(this, loop, host + ", port " + port, connected, failure);
             tunnel.open(allowed, dialing);
             return dialing;

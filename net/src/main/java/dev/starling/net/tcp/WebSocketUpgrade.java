@@ -142,7 +142,11 @@ abstract class WebSocketUpgrade extends ChannelInboundHandlerAdapter {
         if (!LinkFault.isSystemError(cause)) {
             driver.failed("a WebSocket handshake failed because of a bug in Starling", cause);
         }
-        fail(LinkFault.of(cause), LinkFault.of(cause) == LinkFault.TLS ? LinkFault.explain(cause) : "cannot read: " + LinkFault.text(cause));
+        fail(
+                LinkFault.of(cause),
+                LinkFault.of(cause) == LinkFault.TLS
+                        ? LinkFault.explain(cause)
+                        : "cannot read: " + LinkFault.text(cause));
         context.close();
     }
 }

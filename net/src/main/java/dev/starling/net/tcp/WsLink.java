@@ -2,9 +2,9 @@ package dev.starling.net.tcp;
 
 import dev.starling.core.Env;
 import dev.starling.net.loop.DriverLoop;
-import dev.starling.net.websocket.FrameException;
-import dev.starling.net.websocket.FrameEncoder;
 import dev.starling.net.websocket.FrameDecoder;
+import dev.starling.net.websocket.FrameEncoder;
+import dev.starling.net.websocket.FrameException;
 import io.netty.buffer.ByteBuf;
 import io.netty.channel.ChannelFutureListener;
 import io.netty.channel.socket.SocketChannel;

@@ -89,7 +89,8 @@ class LocalPathsTest {
     @ParameterizedTest
     @CsvSource({"top.bin,../top.bin", "lib/v2.bin,v2.bin", "v2.bin,v2.bin", "../top.bin,../top.bin", "lib,."})
     void a_link_is_relative_to_its_folder(String target, String expected) {
-        LocalPaths layout = new LocalPaths(listing("lib/latest", "lib/v2.bin", "top.bin"), Map.of("lib/latest", target), EXT4);
+        LocalPaths layout =
+                new LocalPaths(listing("lib/latest", "lib/v2.bin", "top.bin"), Map.of("lib/latest", target), EXT4);
         assertThat(layout.linkTarget(0)).contains(expected);
     }
 

@@ -69,7 +69,8 @@ class QuicStrangersTest {
 
     @Test
     void forged_beginnings_leave_most_places_of_an_address_to_who_proves_it() throws IOException {
-        HandshakeLimiter door = new HandshakeLimiter(QuicOptions.DEFAULT, new RetryTokens(new SplittableRandom(1)), () -> 0);
+        HandshakeLimiter door =
+                new HandshakeLimiter(QuicOptions.DEFAULT, new RetryTokens(new SplittableRandom(1)), () -> 0);
         ByteBuf id = Unpooled.wrappedBuffer(new byte[8]);
         int unproven = 0;
         for (int host = 1; host < 100; host++) {

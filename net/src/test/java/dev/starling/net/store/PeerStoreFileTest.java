@@ -33,11 +33,13 @@ class PeerStoreFileTest {
         for (int bit = 0; bit < good.length * 8; bit++) {
             byte[] bad = good.clone();
             bad[bit / 8] ^= (byte) (1 << bit % 8);
-            assertThatExceptionOfType(AtomicFile.CorruptFileException.class).isThrownBy(() -> PeerStoreFile.decode(bad));
+            assertThatExceptionOfType(AtomicFile.CorruptFileException.class)
+                    .isThrownBy(() -> PeerStoreFile.decode(bad));
         }
         for (int length = 0; length < good.length; length++) {
             byte[] cut = Arrays.copyOf(good, length);
-            assertThatExceptionOfType(AtomicFile.CorruptFileException.class).isThrownBy(() -> PeerStoreFile.decode(cut));
+            assertThatExceptionOfType(AtomicFile.CorruptFileException.class)
+                    .isThrownBy(() -> PeerStoreFile.decode(cut));
         }
     }
 

@@ -74,7 +74,8 @@ class StateWriterTest {
     @Test
     void a_packet_put_and_removed_before_it_was_written_never_is() {
         writer.open(0);
-        writer.commit(List.of(new PacketChange.Put(A), new PacketChange.Remove(List.of(A.packetId()))), null, true, false, 0);
+        writer.commit(
+                List.of(new PacketChange.Put(A), new PacketChange.Remove(List.of(A.packetId()))), null, true, false, 0);
         assertThat(packets.bytes()).isZero();
     }
 
@@ -296,7 +297,8 @@ class StateWriterTest {
                 }
                 // Like the cache above: the oldest is removed before the log has to give it up.
                 while (sure.size() + unsure.size() > 30 && !sure.isEmpty()) {
-                    changes.add(new PacketChange.Remove(List.of(sure.removeFirst().packetId())));
+                    changes.add(
+                            new PacketChange.Remove(List.of(sure.removeFirst().packetId())));
                 }
                 disk.errorRate(random.nextInt(4) == 0 ? 0.2 : 0);
                 top.errorRate(random.nextInt(4) == 0 ? 0.2 : 0);

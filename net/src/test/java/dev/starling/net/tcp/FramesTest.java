@@ -3,9 +3,9 @@ package dev.starling.net.tcp;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatExceptionOfType;
 
-import dev.starling.net.websocket.FrameException;
-import dev.starling.net.websocket.FrameEncoder;
 import dev.starling.net.websocket.FrameDecoder;
+import dev.starling.net.websocket.FrameEncoder;
+import dev.starling.net.websocket.FrameException;
 import dev.starling.testing.Seeds;
 import io.netty.buffer.ByteBuf;
 import io.netty.buffer.Unpooled;

@@ -38,7 +38,8 @@ class DatagramBatcherTest {
         table = new SocketTable(selector, LoopOptions.DEFAULT, counts);
         table.open(DatagramLoop.MAIN, HERE, 1 << 20);
         Endpoint deaf = table.open(9, HERE, 1).local();
-        while (counts.get(UdpCounter.SENT_IN_BATCHES) == 0 && !Thread.currentThread().isInterrupted()) {
+        while (counts.get(UdpCounter.SENT_IN_BATCHES) == 0
+                && !Thread.currentThread().isInterrupted()) {
             send(deaf, 100);
             table.flush();
         }

@@ -63,7 +63,8 @@ class ReceiveBacklogTest {
     void what_finds_no_room_is_counted_and_urgent_ones_need_none() {
         UdpCounters counts = new UdpCounters();
         List<Byte> handled = new ArrayList<>();
-        ReceiveBacklog backlog = new ReceiveBacklog(new Sorting(), (socket, from, data) -> handled.add(data[0]), counts);
+        ReceiveBacklog backlog =
+                new ReceiveBacklog(new Sorting(), (socket, from, data) -> handled.add(data[0]), counts);
         for (int i = 0; i < ReceiveBacklog.WAITING_MAX + 5; i++) {
             backlog.received(0, TestLoop.ANY_PORT, new byte[] {CAN_WAIT});
         }

@@ -203,7 +203,9 @@ public final class RumorMachine
      */
     private void countContact(StoredRumor one, Env<? super OverlayOutput<RumorMessage, EpidemicEvent>> env) {
         one.countedContacts++;
-        boolean over = config.counter() ? one.countedContacts >= config.k() : env.random().nextInt(config.k()) == 0;
+        boolean over = config.counter()
+                ? one.countedContacts >= config.k()
+                : env.random().nextInt(config.k()) == 0;
         if (over) {
             one.state = State.REMOVED;
             env.out(new OverlayOutput.Notify<>(new Retired(one.item)));

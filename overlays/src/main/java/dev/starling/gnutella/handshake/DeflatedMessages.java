@@ -63,7 +63,9 @@ public final class DeflatedMessages implements AutoCloseable {
         try {
             for (int length = inflater.inflate(part); length > 0; length = inflater.inflate(part)) {
                 inflated.put(part, 0, length).flip();
-                for (GnutellaMessage next = GnutellaCodec.read(inflated); next != null; next = GnutellaCodec.read(inflated)) {
+                for (GnutellaMessage next = GnutellaCodec.read(inflated);
+                        next != null;
+                        next = GnutellaCodec.read(inflated)) {
                     consumer.accept(next);
                 }
                 inflated.compact();

@@ -205,7 +205,8 @@ public final class HandshakeMachine implements Machine<LayerInput, LayerOutput<A
             boolean asLeaf = self.hasLeafSlot() && (other == Role.LEAF || !ultrapeerNeeded);
             if (asUltrapeer || asLeaf) {
                 send(
-                        withContentEncoding(headers(OK_06).with("X-Ultrapeer-Needed", ultrapeerNeeded ? "True" : "False")),
+                        withContentEncoding(
+                                headers(OK_06).with("X-Ultrapeer-Needed", ultrapeerNeeded ? "True" : "False")),
                         LineEnd.CR_LF,
                         env);
                 step = Step.LAST;

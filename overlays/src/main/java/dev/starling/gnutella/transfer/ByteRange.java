@@ -24,7 +24,8 @@ record ByteRange(long from, long to) {
      */
     static Optional<ByteRange> parseRange(String value, long size) {
         Matcher matcher = RANGE.matcher(value.strip());
-        if (!matcher.matches() || (matcher.group(1).isEmpty() && matcher.group(2).isEmpty())) {
+        if (!matcher.matches()
+                || (matcher.group(1).isEmpty() && matcher.group(2).isEmpty())) {
             return Optional.empty();
         }
         long from;

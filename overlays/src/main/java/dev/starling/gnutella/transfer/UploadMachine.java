@@ -120,7 +120,9 @@ public final class UploadMachine implements Machine<TransferInput, TransferOutpu
         String connection = head.value("Connection").orElse("").toLowerCase(Locale.ROOT);
         boolean modern = (byDigest ? digest.group(3) : request.group(4)).equals("1");
         keepAlive = modern ? !connection.contains("close") : connection.contains("keep-alive");
-        long index = byDigest ? indexByUrn.apply(upperCaseDigest(digest.group(2))).orElse(-1) : Long.parseLong(request.group(2));
+        long index = byDigest
+                ? indexByUrn.apply(upperCaseDigest(digest.group(2))).orElse(-1)
+                : Long.parseLong(request.group(2));
         Offered file = files.get(index);
         if (busy) {
             env.out(new TransferOutput.Send(new Head("HTTP/1.1 503 Busy")

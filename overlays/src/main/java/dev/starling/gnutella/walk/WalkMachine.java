@@ -196,7 +196,8 @@ public final class WalkMachine
         int best = NO_PEER;
         for (int i = 0; i < neighbours.size(); i++) {
             int peer = neighbours.at(i);
-            if (!visited.contains(peer) && (best == NO_PEER || surroundings.capacity(peer) > surroundings.capacity(best))) {
+            if (!visited.contains(peer)
+                    && (best == NO_PEER || surroundings.capacity(peer) > surroundings.capacity(best))) {
                 best = peer;
             }
         }

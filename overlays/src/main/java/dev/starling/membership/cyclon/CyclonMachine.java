@@ -241,7 +241,8 @@ public final class CyclonMachine
     }
 
     /** Adds an entry to an empty slot, or in place of one of the entries that were sent. */
-    private void addEntry(int peer, int age, int[] sent, Env<? super OverlayOutput<CyclonMessage, MembershipEvent>> env) {
+    private void addEntry(
+            int peer, int age, int[] sent, Env<? super OverlayOutput<CyclonMessage, MembershipEvent>> env) {
         if (peer == self || view.indexOf(peer) >= 0) {
             return;
         }

@@ -298,7 +298,8 @@ public final class HyParViewMachine
     }
 
     /** Adds a peer to the passive view. */
-    private void addPassive(int peer, int[] evictFirst, Env<? super OverlayOutput<HyParViewMessage, MembershipEvent>> env) {
+    private void addPassive(
+            int peer, int[] evictFirst, Env<? super OverlayOutput<HyParViewMessage, MembershipEvent>> env) {
         if (peer != self && peer >= 0 && !active.contains(peer)) {
             passive.add(peer, evictFirst, env.random());
         }

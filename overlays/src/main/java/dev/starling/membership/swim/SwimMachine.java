@@ -165,7 +165,10 @@ public final class SwimMachine
                 }
             }
             case Nack nack -> {
-                if (probe != null && probe.number == nack.number() && probe.acceptsResponseFrom(from) && from != probe.target) {
+                if (probe != null
+                        && probe.number == nack.number()
+                        && probe.acceptsResponseFrom(from)
+                        && from != probe.target) {
                     probe.nacks++;
                 }
             }
@@ -218,7 +221,9 @@ public final class SwimMachine
     }
 
     private void relay(int from, PingReq request, Env<? super OverlayOutput<SwimMessage, MembershipEvent>> env) {
-        if (!dissemination.members.isKnown(request.target()) || request.target() == self || relays.size() == RELAYS_MAX) {
+        if (!dissemination.members.isKnown(request.target())
+                || request.target() == self
+                || relays.size() == RELAYS_MAX) {
             rejected++;
             return;
         }
@@ -226,7 +231,8 @@ public final class SwimMachine
         long now = env.nowNs();
         // The NACK must arrive within the origin's period, which is as long as this member's.
         long nackNs = config.lifeguard().healthMax() > 0 ? now + config.timeoutNs() * 4 / 5 : Env.NEVER;
-        relays.add(new IndirectProbe(from, request.number(), request.target(), number, nackNs, now + config.periodNs()));
+        relays.add(
+                new IndirectProbe(from, request.number(), request.target(), number, nackNs, now + config.periodNs()));
         send(request.target(), new Ping(number, dissemination.updatesFor(request.target())), env);
     }
 
@@ -307,10 +313,14 @@ public final class SwimMachine
             // The response to the join was lost, or the contact is dead.
             send(contact, new Join(dissemination.incarnation()), env);
         }
-        MemberState dead = config.revisitPeriods() > 0 && periods % config.revisitPeriods() == 0 ? dissemination.randomDead(env) : null;
+        MemberState dead = config.revisitPeriods() > 0 && periods % config.revisitPeriods() == 0
+                ? dissemination.randomDead(env)
+                : null;
         int target = dead != null
                 ? dead.peer
-                : config.roundRobin() ? dissemination.members.next(env.random()) : dissemination.members.draw(env.random(), self);
+                : config.roundRobin()
+                        ? dissemination.members.next(env.random())
+                        : dissemination.members.draw(env.random(), self);
         if (target == NO_PEER) {
             return;
         }

@@ -230,7 +230,8 @@ public final class PlumtreeMachine
      * only if the item arrives after the announcement. This implementation also handles the reverse order, because
      * batching delays announcements.
      */
-    private void optimize(NeighbourLink shorter, long id, int hops, Env<? super OverlayOutput<PlumtreeMessage, Delivered>> env) {
+    private void optimize(
+            NeighbourLink shorter, long id, int hops, Env<? super OverlayOutput<PlumtreeMessage, Delivered>> env) {
         if (config.thresholdHops() == PlumtreeConfig.NO_OPTIMIZATION) {
             return;
         }

@@ -25,7 +25,9 @@ final class PortInformation {
         int order = messagePriority.compareTo(port.portPriority);
         if (bpdu.role() == Role.DESIGNATED) {
             boolean other = order != 0 || bpdu.ageNs() != port.portAgeNs;
-            if (order < 0 || (other && messagePriority.sameDesignatedPort(port.portPriority)) || (order == 0 && other)) {
+            if (order < 0
+                    || (other && messagePriority.sameDesignatedPort(port.portPriority))
+                    || (order == 0 && other)) {
                 superior(bridge, port, bpdu);
             } else if (order == 0) {
                 repeated(bridge, port, bpdu);

@@ -29,7 +29,10 @@ final class RoleSelection {
             PriorityVector received = port.portPriority;
             if (port.infoIs == InfoIs.RECEIVED && received.bridge() != bridge.self) {
                 PriorityVector path = new PriorityVector(
-                        received.root(), received.cost() + bridge.config.linkCost(), received.bridge(), received.port());
+                        received.root(),
+                        received.cost() + bridge.config.linkCost(),
+                        received.bridge(),
+                        received.port());
                 // §17.6: of two links to the same port of the same bridge, the one with the lower number wins.
                 int order = path.compareTo(best);
                 if (order < 0 || (order == 0 && rootPort != null && port.link < rootPort.link)) {

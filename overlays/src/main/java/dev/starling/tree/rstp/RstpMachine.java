@@ -89,12 +89,13 @@ public final class RstpMachine
             deadline = Math.min(deadline, pendingDeadline(port.rcvdInfoWhileNs));
             deadline = Math.min(deadline, pendingDeadline(port.rrWhileNs));
             deadline = Math.min(deadline, pendingDeadline(port.rbWhileNs));
-            deadline = Math.min(deadline, port.remoteRole == Role.ROOT ? pendingDeadline(port.remoteRoleUntilNs) : Env.NEVER);
+            deadline = Math.min(
+                    deadline, port.remoteRole == Role.ROOT ? pendingDeadline(port.remoteRoleUntilNs) : Env.NEVER);
             deadline = Math.min(deadline, port.forward ? Env.NEVER : pendingDeadline(port.fdWhileNs));
             deadline = Math.min(deadline, port.isBlocked() ? Env.NEVER : pendingDeadline(port.helloWhenNs));
             deadline = Math.min(deadline, port.newInfo ? pendingDeadline(port.txCountDownNs) : Env.NEVER);
-            deadline =
-                    Math.min(deadline, config.autoEdge() && port.proposing ? pendingDeadline(port.edgeDelayWhileNs) : Env.NEVER);
+            deadline = Math.min(
+                    deadline, config.autoEdge() && port.proposing ? pendingDeadline(port.edgeDelayWhileNs) : Env.NEVER);
         }
         return deadline;
     }

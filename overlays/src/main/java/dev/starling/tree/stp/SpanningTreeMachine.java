@@ -165,7 +165,8 @@ public final class SpanningTreeMachine
             if (received == null || received.root() >= self) {
                 continue;
             }
-            Hello offer = new Hello(received.root(), received.cost() + config.linkCost(), received.sender(), received.ageNs());
+            Hello offer = new Hello(
+                    received.root(), received.cost() + config.linkCost(), received.sender(), received.ageNs());
             if (offer.betterThan(bestOffer)) {
                 best = port;
                 bestOffer = offer;

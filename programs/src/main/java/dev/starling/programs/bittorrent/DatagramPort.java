@@ -1,11 +1,11 @@
 package dev.starling.programs.bittorrent;
 
-import dev.starling.bittorrent.dht.DhtMachine;
-import dev.starling.bittorrent.dht.DhtEvent;
 import dev.starling.bittorrent.dht.DhtCommand;
+import dev.starling.bittorrent.dht.DhtEvent;
+import dev.starling.bittorrent.dht.DhtMachine;
 import dev.starling.bittorrent.utp.TorrentPort;
-import dev.starling.bittorrent.utp.UtpEvent;
 import dev.starling.bittorrent.utp.UtpCommand;
+import dev.starling.bittorrent.utp.UtpEvent;
 import dev.starling.core.Bytes;
 import dev.starling.core.Endpoint;
 import dev.starling.identity.Hashes;

@@ -108,8 +108,7 @@ final class PeerLink implements LinkHandler {
         handshakeTimer = link.loop().timer(link::abort);
         handshakeTimer.at(link.loop().nowNs() + HANDSHAKE_NS);
         if (ours != null && disguised) {
-            mse =
-                    Disguise.dialing(ours.infoHash(), ours.encode(), link.loop().random());
+            mse = Disguise.dialing(ours.infoHash(), ours.encode(), link.loop().random());
             send(mse.key());
         } else if (ours != null) {
             send(ours.encode());

@@ -261,7 +261,8 @@ public final class TorrentClient implements AutoCloseable {
 
     private void dial(Torrent torrent, Endpoint at, Bytes infoHash, DialMethod method) {
         if (method == DialMethod.BY_DATAGRAMS) {
-            port.dial(at, link -> dialed(link, torrent, at, infoHash, method), (code, reason) -> torrent.notReached(at));
+            port.dial(
+                    at, link -> dialed(link, torrent, at, infoHash, method), (code, reason) -> torrent.notReached(at));
         } else {
             TimedDial.begin(
                     links,

@@ -174,12 +174,14 @@ final class TorrentDisk implements AutoCloseable {
         gatheredAt += bytes;
         gatheredBytes = 0;
         if (blocks != null) {
-            offsets.forEachSlice(position, bytes, (at, offset, length) -> files.write(at, blocks.slice(offset, length)));
+            offsets.forEachSlice(
+                    position, bytes, (at, offset, length) -> files.write(at, blocks.slice(offset, length)));
         }
     }
 
     private void hash(WireMessage.Data data) {
-        RunningHash chain = data.begin() == 0 ? new RunningHash(torrent.hashOf(data.piece())) : chains.get(data.piece());
+        RunningHash chain =
+                data.begin() == 0 ? new RunningHash(torrent.hashOf(data.piece())) : chains.get(data.piece());
         if (chain != null && chain.next == data.begin()) {
             chain.hash.update(data.bytes(), data.offset(), data.length());
             chain.next += data.length();

@@ -84,7 +84,8 @@ final class TrackerClient implements AutoCloseable {
                 ask -> send(torrent, ask));
         followed.put(
                 torrent,
-                new AnnounceState(infoHash, peerId, port, run, new ConcurrentSkipListMap<>(), new ConcurrentHashMap<>()));
+                new AnnounceState(
+                        infoHash, peerId, port, run, new ConcurrentSkipListMap<>(), new ConcurrentHashMap<>()));
         run.start("trackers");
     }
 
@@ -176,7 +177,8 @@ final class TrackerClient implements AutoCloseable {
         return switch (scheme) {
             case "http", "https" -> byHttp(one, address.toString(), announce);
             case "udp" ->
-                udp.announce(address, announce, announce.event() == Announce.Event.STOPPED ? STOP_TIMEOUT : UDP_TIMEOUT);
+                udp.announce(
+                        address, announce, announce.event() == Announce.Event.STOPPED ? STOP_TIMEOUT : UDP_TIMEOUT);
             default -> throw new IllegalArgumentException("only http://, https:// and udp:// trackers are supported");
         };
     }

@@ -81,7 +81,8 @@ public final class GnutellaClient implements AutoCloseable {
      * @param firewalled whether the client accepts no inbound connections
      * @param nearby whether to dial private addresses that other servents supply
      */
-    public record Settings(Position position, Multiaddr listen, List<Endpoint> first, boolean firewalled, boolean nearby) {}
+    public record Settings(
+            Position position, Multiaddr listen, List<Endpoint> first, boolean firewalled, boolean nearby) {}
 
     private final Listener listener;
     private final SplittableRandom random;
@@ -89,7 +90,8 @@ public final class GnutellaClient implements AutoCloseable {
     private volatile Guid currentQuery = new Guid(0, 0);
 
     /** Starts listening. {@link #join} connects to the network. */
-    public GnutellaClient(World world, Settings settings, Optional<SharedFiles> shared, SplittableRandom random, Listener listener) {
+    public GnutellaClient(
+            World world, Settings settings, Optional<SharedFiles> shared, SplittableRandom random, Listener listener) {
         this.listener = listener;
         this.random = random;
 

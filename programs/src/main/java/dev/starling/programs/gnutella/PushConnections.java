@@ -8,8 +8,8 @@ import dev.starling.peer.link.LinkLoop;
 import dev.starling.programs.ByteLink;
 import dev.starling.programs.TimedDial;
 import dev.starling.programs.transfer.ServedFiles;
-import dev.starling.programs.transfer.UploadHandler;
 import dev.starling.programs.transfer.SourceConnector;
+import dev.starling.programs.transfer.UploadHandler;
 import java.nio.charset.StandardCharsets;
 import java.time.Duration;
 import java.util.Locale;
@@ -99,7 +99,8 @@ final class PushConnections {
     /** Handles the GIV line of an inbound connection. Returns null if no push was requested from that servent. */
     ByteLink.@Nullable Handler onGiv(String givLine) {
         Matcher who = GIV_LINE.matcher(givLine);
-        SourceConnector.Caller caller = who.matches() ? waiting.remove(who.group(1).toLowerCase(Locale.ROOT)) : null;
+        SourceConnector.Caller caller =
+                who.matches() ? waiting.remove(who.group(1).toLowerCase(Locale.ROOT)) : null;
         return caller == null ? null : caller.handler(true);
     }
 

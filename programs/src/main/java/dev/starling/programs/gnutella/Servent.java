@@ -29,8 +29,8 @@ import dev.starling.programs.MachineRunner;
 import dev.starling.programs.TimedDial;
 import dev.starling.programs.TrafficCounter;
 import dev.starling.programs.transfer.ServedFiles;
-import dev.starling.programs.transfer.UploadHandler;
 import dev.starling.programs.transfer.SourceConnector;
+import dev.starling.programs.transfer.UploadHandler;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
@@ -200,7 +200,8 @@ public final class Servent implements AutoCloseable {
         links = world.links();
         again = links.home().timer(this::seek);
         address = links.listen(
-                        settings.listen, link -> ByteLink.begin(link, ServentLink.inbound(new ConnectionOwner(Optional.empty()))))
+                        settings.listen,
+                        link -> ByteLink.begin(link, ServentLink.inbound(new ConnectionOwner(Optional.empty()))))
                 .addresses()
                 .getFirst()
                 .endpoint()
@@ -263,8 +264,8 @@ public final class Servent implements AutoCloseable {
     public SourceConnector connector(GnutellaMessage.QueryHit hit, long index) {
         return pushes.connector(
                 hit,
-                wanted -> run.submit(new OverlayInput.Command<>(
-                        new GnutellaCommand.AskPush(Guid.random(new SplittableRandom()), hit.servent(), wanted, advertised))),
+                wanted -> run.submit(new OverlayInput.Command<>(new GnutellaCommand.AskPush(
+                        Guid.random(new SplittableRandom()), hit.servent(), wanted, advertised))),
                 index);
     }
 
@@ -348,7 +349,8 @@ public final class Servent implements AutoCloseable {
             TimedDial.begin(
                     links,
                     other,
-                    link -> ByteLink.begin(link, ServentLink.outbound(new ConnectionOwner(Optional.of(other)), link.remoteAddress())),
+                    link -> ByteLink.begin(
+                            link, ServentLink.outbound(new ConnectionOwner(Optional.of(other)), link.remoteAddress())),
                     (code, reason) -> over(other, reason));
         }
     }

@@ -324,7 +324,10 @@ public final class Job implements AutoCloseable {
                     // The disk may be slower than the volunteers.
                     host.pending().await(POLL_INTERVAL);
                 }
-                came(number, new WorkMessage.Result(result.unit(), UnitExecutor.answer(result.outcome())), result.outcome());
+                came(
+                        number,
+                        new WorkMessage.Result(result.unit(), UnitExecutor.answer(result.outcome())),
+                        result.outcome());
             }
             case WorkFrame.Control said -> {
                 if (said.message() instanceof WorkMessage.Here here && here.room() > 0 && welcomed.add(number)) {

@@ -237,8 +237,7 @@ final class UnitExecutor implements AutoCloseable {
             failed(task, execution, Why.BUSY);
         } else if (busy.remove(task, execution)) {
             done.put(task, outcome);
-            run.submit(new OverlayInput.Command<>(
-                    new WorkCommand.Computed(task.job(), task.unit(), answer(outcome))));
+            run.submit(new OverlayInput.Command<>(new WorkCommand.Computed(task.job(), task.unit(), answer(outcome))));
         }
     }
 

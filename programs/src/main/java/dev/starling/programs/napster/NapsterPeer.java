@@ -72,7 +72,8 @@ public final class NapsterPeer implements AutoCloseable {
     private final Listener listener;
     private final AtomicReference<@Nullable ByteLink> up = new AtomicReference<>();
     private final AtomicBoolean loggedIn = new AtomicBoolean();
-    private final MachineRunner<OverlayInput<NapsterMessage, NapsterCommand>, OverlayOutput<NapsterMessage, NapsterEvent>>
+    private final MachineRunner<
+                    OverlayInput<NapsterMessage, NapsterCommand>, OverlayOutput<NapsterMessage, NapsterEvent>>
             run;
 
     /**
@@ -157,7 +158,8 @@ public final class NapsterPeer implements AutoCloseable {
                 link -> {
                     ByteLink made = ByteLink.begin(
                             link,
-                            new NapsterLinkHandler(this::received, () -> serverGone("the server closed the connection")));
+                            new NapsterLinkHandler(
+                                    this::received, () -> serverGone("the server closed the connection")));
                     up.set(made);
                     run.submit(new OverlayInput.LinkUp<>(SERVER));
                     run.submit(new OverlayInput.Command<>(new NapsterCommand.Enter(

@@ -35,7 +35,8 @@ public final class NapsterServerRunner implements AutoCloseable {
     private final TrafficCounter traffic;
     private final Map<Integer, ByteLink> clients = new ConcurrentHashMap<>();
     private final AtomicInteger numbers = new AtomicInteger();
-    private final MachineRunner<OverlayInput<NapsterMessage, NapsterCommand>, OverlayOutput<NapsterMessage, NapsterEvent>>
+    private final MachineRunner<
+                    OverlayInput<NapsterMessage, NapsterCommand>, OverlayOutput<NapsterMessage, NapsterEvent>>
             run;
 
     public NapsterServerRunner(World world, String listenHost, SplittableRandom random, TrafficCounter traffic) {
@@ -63,7 +64,8 @@ public final class NapsterServerRunner implements AutoCloseable {
     private ByteLink taken(Link link) {
         int number = numbers.getAndIncrement();
         ByteLink made = ByteLink.begin(
-                link, new NapsterLinkHandler(message -> run.submit(new OverlayInput.Received<>(number, message)), () -> {
+                link,
+                new NapsterLinkHandler(message -> run.submit(new OverlayInput.Received<>(number, message)), () -> {
                     clients.remove(number);
                     run.submit(new OverlayInput.LinkDown<>(number));
                 }));

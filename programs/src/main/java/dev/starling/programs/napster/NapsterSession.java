@@ -165,7 +165,9 @@ public final class NapsterSession implements AutoCloseable {
             if (these != null && message instanceof NapsterMessage.Refused refusal) {
                 these.refused.incrementAndGet();
                 these.why = NapsterCodec.readable(refusal.text());
-            } else if (these != null && message instanceof NapsterMessage.Other other && other.type() == LINK_RESPONSE) {
+            } else if (these != null
+                    && message instanceof NapsterMessage.Other other
+                    && other.type() == LINK_RESPONSE) {
                 taken(these, true);
             }
         }

@@ -12,8 +12,8 @@ import dev.starling.peer.link.LinkLoop;
 import dev.starling.programs.ByteLink;
 import dev.starling.programs.TimedDial;
 import dev.starling.programs.transfer.ServedFiles;
-import dev.starling.programs.transfer.UploadHandler;
 import dev.starling.programs.transfer.SourceConnector;
+import dev.starling.programs.transfer.UploadHandler;
 import java.nio.ByteBuffer;
 import java.time.Duration;
 import java.util.List;
@@ -31,7 +31,8 @@ final class NapsterTransfers {
     private static final Duration TIMEOUT = Duration.ofSeconds(30);
 
     /** The SEND line. Its size field has no terminator, so the line is complete when the size equals the file's. */
-    private static final Pattern SEND_LINE = Pattern.compile("SEND ?([^\\s\"]{1,64}) \"([^\"]{1,512})\" (\\d{1,18})\\s*");
+    private static final Pattern SEND_LINE =
+            Pattern.compile("SEND ?([^\\s\"]{1,64}) \"([^\"]{1,512})\" (\\d{1,18})\\s*");
 
     private static final int SEND_LINE_BYTES_MAX = 2_048;
 
@@ -46,7 +47,11 @@ final class NapsterTransfers {
     private final Map<String, Awaited> wanted = new ConcurrentHashMap<>();
 
     NapsterTransfers(
-            LinkDriver links, NapsterPeer.Self self, Endpoint server, ServedFiles files, Consumer<NapsterMessage> toServer) {
+            LinkDriver links,
+            NapsterPeer.Self self,
+            Endpoint server,
+            ServedFiles files,
+            Consumer<NapsterMessage> toServer) {
         this.links = links;
         this.self = self;
         this.server = server;

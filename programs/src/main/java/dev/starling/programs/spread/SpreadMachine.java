@@ -105,7 +105,8 @@ final class SpreadMachine<M, E extends EpidemicEvent>
             switch (out) {
                 case OverlayOutput.Send<HyParViewMessage, MembershipEvent> send ->
                     env.out(new OverlayOutput.Send<>(send.to(), new SpreadFrame.Overlay(send.message())));
-                case OverlayOutput.Notify<HyParViewMessage, MembershipEvent> notification -> changed(notification.event(), env);
+                case OverlayOutput.Notify<HyParViewMessage, MembershipEvent> notification ->
+                    changed(notification.event(), env);
             }
         });
         members.handle(input, own);

@@ -41,7 +41,8 @@ public final class UploadHandler implements ByteLink.Handler {
 
     /** Returns a handler for Gnutella's HTTP uploads. */
     public static UploadHandler gnutella(ServedFiles files) {
-        return new UploadHandler(new UploadMachine(files.offered(), files::named, files.isBusy(), RETRY_SECONDS), files);
+        return new UploadHandler(
+                new UploadMachine(files.offered(), files::named, files.isBusy(), RETRY_SECONDS), files);
     }
 
     /** Returns a handler for Napster's uploads. */

@@ -4,9 +4,9 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.starling.bittorrent.Bencode;
 import dev.starling.bittorrent.Bencoded;
-import dev.starling.bittorrent.dht.DhtMachine;
-import dev.starling.bittorrent.dht.DhtEvent;
 import dev.starling.bittorrent.dht.DhtCommand;
+import dev.starling.bittorrent.dht.DhtEvent;
+import dev.starling.bittorrent.dht.DhtMachine;
 import dev.starling.core.Bytes;
 import dev.starling.core.DatagramInput;
 import dev.starling.core.DatagramOutput;
@@ -79,7 +79,8 @@ class DhtTest {
         assertThat(news)
                 .last()
                 .isInstanceOfSatisfying(
-                        DhtEvent.LookupDone.class, over -> assertThat(over.responded()).isBetween(8, 40));
+                        DhtEvent.LookupDone.class,
+                        over -> assertThat(over.responded()).isBetween(8, 40));
     }
 
     /** Sends one datagram and counts what comes back. */
@@ -105,7 +106,8 @@ class DhtTest {
         List<DatagramRun<DhtCommand>> nodes = new ArrayList<>();
         for (int i = 0; i < 30; i++) {
             nodes.add(node(i, new ArrayList<>()));
-            nodes.get(i).command(new DhtCommand.AddNodes(List.of(nodes.getFirst().local(0))));
+            nodes.get(i)
+                    .command(new DhtCommand.AddNodes(List.of(nodes.getFirst().local(0))));
         }
         world.run(Duration.ofSeconds(10));
         List<byte[]> answers = new ArrayList<>();

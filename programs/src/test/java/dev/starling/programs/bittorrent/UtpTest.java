@@ -2,9 +2,9 @@ package dev.starling.programs.bittorrent;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import dev.starling.bittorrent.utp.UtpMachine;
-import dev.starling.bittorrent.utp.UtpEvent;
 import dev.starling.bittorrent.utp.UtpCommand;
+import dev.starling.bittorrent.utp.UtpEvent;
+import dev.starling.bittorrent.utp.UtpMachine;
 import dev.starling.core.Endpoint;
 import dev.starling.peer.link.DatagramJob;
 import dev.starling.peer.link.DatagramRun;

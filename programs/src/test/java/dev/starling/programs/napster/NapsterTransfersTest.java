@@ -35,7 +35,8 @@ class NapsterTransfersTest {
     private static final String NAME = "moonlight sonata.mp3";
 
     private final SimulatedWorld world = SimulatedWorld.seeded(1);
-    private final NapsterServerRunner hub = new NapsterServerRunner(world, "0.0.0.0", new SplittableRandom(1), new TrafficCounter());
+    private final NapsterServerRunner hub =
+            new NapsterServerRunner(world, "0.0.0.0", new SplittableRandom(1), new TrafficCounter());
     private final MemoryShare original = MemoryShare.filled(NAME, BYTES);
     private final SharedFiles shared = new SharedFiles(world, original, given -> {});
     private final List<NapsterMessage.Result> results = new ArrayList<>();
@@ -67,7 +68,8 @@ class NapsterTransfersTest {
         Downloads.RemoteFile wanted = new Downloads.RemoteFile(0, NAME, BYTES);
         return FileDownload.begin(
                 world,
-                new FileDownload.Plan(wanted, MemoryShare.PIECE_BYTES, Optional.empty(), Downloads.napster(seeker.nick())),
+                new FileDownload.Plan(
+                        wanted, MemoryShare.PIECE_BYTES, Optional.empty(), Downloads.napster(seeker.nick())),
                 into,
                 List.of(new FileDownload.Source(hub.address(), wanted, seeker.connector(owner, NAME, BYTES))));
     }

@@ -19,7 +19,13 @@ class SpreadPeerTest {
             List<SpreadPeer> peers = new ArrayList<>();
             for (int i = 0; i < 3; i++) {
                 SpreadPeer peer = new SpreadPeer(
-                        world, settings, i, List.of(), new SplittableRandom(i), new TrafficCounter(), (who, delivered) -> {});
+                        world,
+                        settings,
+                        i,
+                        List.of(),
+                        new SplittableRandom(i),
+                        new TrafficCounter(),
+                        (who, delivered) -> {});
                 peer.join((i == 0 ? peer : peers.getFirst()).address());
                 peers.add(peer);
                 world.run(Duration.ofSeconds(2));

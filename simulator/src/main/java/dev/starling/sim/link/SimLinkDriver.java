@@ -65,7 +65,8 @@ public final class SimLinkDriver implements LinkDriver {
             loop.setLag(lag());
             loops.add(loop);
             for (int i = 1; i < LOOPS; i++) {
-                SimLinkLoop next = new SimLinkLoop(time, environment.random("links of loop " + i, environment.number()));
+                SimLinkLoop next =
+                        new SimLinkLoop(time, environment.random("links of loop " + i, environment.number()));
                 next.setLag(lag());
                 loops.add(next);
             }
@@ -110,7 +111,10 @@ public final class SimLinkDriver implements LinkDriver {
         if (to.kind() == TransportAddress.Kind.QUIC) {
             return ownPort(to);
         }
-        if (to.webSocket() || ip.isLoopback() || ip.isPrivate() || !environment.ip().isPrivate()) {
+        if (to.webSocket()
+                || ip.isLoopback()
+                || ip.isPrivate()
+                || !environment.ip().isPrivate()) {
             return 0;
         }
         return ownPort(to);
@@ -154,7 +158,8 @@ public final class SimLinkDriver implements LinkDriver {
         }
         TransportAddress wanted = parseSupported(address)
                 .orElseThrow(() -> new PeerException(
-                        PeerException.Code.BAD_ADDRESS, "cannot listen on " + address + ": " + unsupportedReason(address)));
+                        PeerException.Code.BAD_ADDRESS,
+                        "cannot listen on " + address + ": " + unsupportedReason(address)));
         IpAddress ip = wanted.endpoint().ip();
         boolean all = ip.isAny() || ip.equals(IpAddress.parse("::"));
         if (!all && !ip.isLoopback() && !ip.equals(environment.ip())) {
@@ -205,7 +210,9 @@ public final class SimLinkDriver implements LinkDriver {
         return from.isEmpty()
                 ? dialFromOwnPort(address, connected, failure)
                 : new SimUdpPunch(
-                        time, () -> environment.sendDummy(ownPort(from.get()), from.get().endpoint()));
+                        time,
+                        () -> environment.sendDummy(
+                                ownPort(from.get()), from.get().endpoint()));
     }
 
     @Override

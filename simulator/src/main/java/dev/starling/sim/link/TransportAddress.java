@@ -32,7 +32,9 @@ public record TransportAddress(Endpoint endpoint, Kind kind) {
             return Optional.empty();
         }
         Kind kind = kindOf(all.get(1), all.subList(PORT, all.size()));
-        return kind == null ? Optional.empty() : address.endpoint().map(endpoint -> new TransportAddress(endpoint, kind));
+        return kind == null
+                ? Optional.empty()
+                : address.endpoint().map(endpoint -> new TransportAddress(endpoint, kind));
     }
 
     private static @Nullable Kind kindOf(MultiaddrProtocol port, List<MultiaddrProtocol> rest) {

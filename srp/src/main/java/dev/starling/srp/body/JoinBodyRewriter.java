@@ -100,7 +100,8 @@ public final class JoinBodyRewriter {
      * @param natType the relay's NAT type
      * @param deadlineMs the expiry of the rendezvous, in milliseconds since 1970
      */
-    public static Bytes addRendezvous(Bytes message, IpAddress address, int port, int natType, Bytes peerId, long deadlineMs) {
+    public static Bytes addRendezvous(
+            Bytes message, IpAddress address, int port, int natType, Bytes peerId, long deadlineMs) {
         Map<String, String> members = members(message);
         if (members == null) {
             return message;

@@ -2,9 +2,9 @@ package dev.starling.srp.cache;
 
 import dev.starling.core.Bytes;
 import dev.starling.core.IpAddress;
-import dev.starling.srp.sketch.PackedIdList;
-import dev.starling.srp.sketch.IbltSketch;
 import dev.starling.srp.sketch.DifferenceEstimator;
+import dev.starling.srp.sketch.IbltSketch;
+import dev.starling.srp.sketch.PackedIdList;
 import dev.starling.srp.summary.CacheSummary;
 import dev.starling.srp.summary.SummaryTrie;
 import dev.starling.tables.ExpiryHeap;
@@ -187,7 +187,9 @@ public final class PacketCache<P> {
 
     private static long fullNs(long ttlMs, boolean ownCluster) {
         long full = PacketLifetime.ns(ttlMs);
-        return ownCluster || PacketLifetime.beyondUsualNs(ttlMs) > 0 ? full : Math.min(full, PacketLifetime.FOREIGN_MAX_MS * MS);
+        return ownCluster || PacketLifetime.beyondUsualNs(ttlMs) > 0
+                ? full
+                : Math.min(full, PacketLifetime.FOREIGN_MAX_MS * MS);
     }
 
     private void add(CacheEntry<P> entry) {
@@ -270,7 +272,8 @@ public final class PacketCache<P> {
     }
 
     private @Nullable P withRemainingTtl(CacheEntry<P> entry, long nowNs) {
-        return fields.withRemainingTtl(entry.packet, PacketLifetime.aged(fields.ttlMs(entry.packet), nowNs - entry.insertedNs));
+        return fields.withRemainingTtl(
+                entry.packet, PacketLifetime.aged(fields.ttlMs(entry.packet), nowNs - entry.insertedNs));
     }
 
     /** Returns a packet's insertion number, which is lower for older packets, or −1 if it is not cached. */

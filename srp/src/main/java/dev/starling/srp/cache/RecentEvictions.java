@@ -1,8 +1,8 @@
 package dev.starling.srp.cache;
 
 import dev.starling.core.Bytes;
-import dev.starling.srp.sketch.PackedIdList;
 import dev.starling.srp.sketch.IbltSketch;
+import dev.starling.srp.sketch.PackedIdList;
 import java.util.ArrayDeque;
 import java.util.Deque;
 import java.util.List;

@@ -58,7 +58,9 @@ public final class ReplayWindow {
     private void evictOldest() {
         if (messages.size() > MESSAGES_MAX) {
             Expiry oldest = messages.pollFirstEntry().getValue();
-            floors.putLast(oldest.floorKey(), Math.max(oldest.endsMs(), floors.getOrDefault(oldest.floorKey(), Long.MIN_VALUE)));
+            floors.putLast(
+                    oldest.floorKey(),
+                    Math.max(oldest.endsMs(), floors.getOrDefault(oldest.floorKey(), Long.MIN_VALUE)));
             if (floors.size() > FLOORS_MAX) {
                 floors.pollFirstEntry();
             }

@@ -35,7 +35,8 @@ public final class StrictGroupCipher {
      * @param about the id of the preceding message, or of the recipient of a direct message; 32 bytes, all zero if
      *     there is no such id
      */
-    public record Content(boolean direct, long expiresMs, int lifetimeMs, Bytes eventHash, Bytes about, Bytes payload) {}
+    public record Content(
+            boolean direct, long expiresMs, int lifetimeMs, Bytes eventHash, Bytes about, Bytes payload) {}
 
     /**
      * A message with its verified author.

@@ -189,7 +189,10 @@ public final class FeederSelector {
     }
 
     private boolean isCandidate(KnownPeer peer) {
-        return peer.choosesFeeders && environment.alive(peer) && peer.feederBackoffUntilNs <= environment.now() && !isFeeder(peer);
+        return peer.choosesFeeders
+                && environment.alive(peer)
+                && peer.feederBackoffUntilNs <= environment.now()
+                && !isFeeder(peer);
     }
 
     private int count(boolean ofIndexed) {
@@ -213,12 +216,14 @@ public final class FeederSelector {
         }
         List<KnownPeer> more;
         while (count(false) < wanted
-                && !(more = peers.draw(1, environment.random(), peer -> !peer.indexed && isCandidate(peer))).isEmpty()) {
+                && !(more = peers.draw(1, environment.random(), peer -> !peer.indexed && isCandidate(peer)))
+                        .isEmpty()) {
             add(more.getFirst());
         }
         int ofIndexed = (indexed ? wanted : wanted - count(false)) - count(true);
         if (ofIndexed > 0) {
-            peers.drawIndexed(ofIndexed, environment.random(), this::isCandidate).forEach(this::add);
+            peers.drawIndexed(ofIndexed, environment.random(), this::isCandidate)
+                    .forEach(this::add);
         }
         List<Feeder> agreed = new ArrayList<>(feeders);
         agreed.removeIf(feeder -> !feeder.agreed || (indexed && feeder.peer.indexed));

@@ -2,8 +2,8 @@ package dev.starling.srp.peers;
 
 import dev.starling.core.Bytes;
 import dev.starling.core.Endpoint;
-import dev.starling.srp.group.GroupId;
 import dev.starling.srp.group.GroupBloomFilter;
+import dev.starling.srp.group.GroupId;
 import dev.starling.srp.summary.ComparisonState;
 import java.util.ArrayList;
 import java.util.Arrays;

@@ -162,8 +162,9 @@ public final class PeerTable {
             return null;
         }
         Network own = networks.get(newcomer.prefix());
-        Network fullNetwork =
-                fullNetworks.contains(own) ? own : Collections.max(fullNetworks, Comparator.comparingInt(each -> each.peers));
+        Network fullNetwork = fullNetworks.contains(own)
+                ? own
+                : Collections.max(fullNetworks, Comparator.comparingInt(each -> each.peers));
         return longestKnown(peer -> peer.network == fullNetwork && !spared.test(peer));
     }
 

@@ -118,7 +118,10 @@ public final class SendQueue {
      */
     @Nullable
     public Loss send(Endpoint to, int socket, byte[] data, SendClass sendClass, long nowNs, Sink sink) {
-        if (sendClass != SendClass.OPENER && nothingBefore(to, nowNs) && total.has(1, nowNs) && tryAcquire(to, sendClass, nowNs)) {
+        if (sendClass != SendClass.OPENER
+                && nothingBefore(to, nowNs)
+                && total.has(1, nowNs)
+                && tryAcquire(to, sendClass, nowNs)) {
             total.take(1, nowNs);
             sink.send(socket, to, data);
             return null;
@@ -127,7 +130,8 @@ public final class SendQueue {
     }
 
     private boolean tryAcquire(Endpoint to, SendClass sendClass, long nowNs) {
-        return (congestion == null || (rates.has(to, 1, nowNs) && congestion.take(to, sendClass, nowNs))) && rates.take(to, 1, nowNs);
+        return (congestion == null || (rates.has(to, 1, nowNs) && congestion.take(to, sendClass, nowNs)))
+                && rates.take(to, 1, nowNs);
     }
 
     private boolean nothingBefore(Endpoint to, long nowNs) {
@@ -292,7 +296,9 @@ public final class SendQueue {
         }
         blocked.add(
                 destination,
-                congestion != null && destination.congestionLimited ? congestion.nextNs(destination.key) : rates.nextNs(destination.key, 1));
+                congestion != null && destination.congestionLimited
+                        ? congestion.nextNs(destination.key)
+                        : rates.nextNs(destination.key, 1));
     }
 
     /** Handles the pong of a ping that measures a path (see {@link CongestionController#lastPong}). */

@@ -12,7 +12,8 @@ class ReplayWindowTest {
         return new StrictGroupCipher.SignedContent(
                 Bytes.utf8(author),
                 Bytes.utf8(writtenMs + "/" + lifeMs),
-                new StrictGroupCipher.Content(false, writtenMs + lifeMs, lifeMs, Bytes.EMPTY, Bytes.EMPTY, Bytes.EMPTY));
+                new StrictGroupCipher.Content(
+                        false, writtenMs + lifeMs, lifeMs, Bytes.EMPTY, Bytes.EMPTY, Bytes.EMPTY));
     }
 
     @Test

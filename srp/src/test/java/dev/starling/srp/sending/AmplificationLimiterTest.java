@@ -115,7 +115,8 @@ final class AmplificationLimiterTest {
 
     @Test
     void a_probe_is_small() {
-        assertThat(budget.mayProbe(A, AmplificationLimiter.PROBE_BYTES_MAX + 1, 0)).isFalse();
+        assertThat(budget.mayProbe(A, AmplificationLimiter.PROBE_BYTES_MAX + 1, 0))
+                .isFalse();
         assertThat(budget.mayProbe(A, AmplificationLimiter.PROBE_BYTES_MAX, 0)).isTrue();
     }
 

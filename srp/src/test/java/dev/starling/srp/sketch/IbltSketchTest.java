@@ -82,8 +82,9 @@ class IbltSketchTest {
             theirs.forEach(their::add);
             int count = IbltSketch.symbolsFor(our.differences(their.encode()));
             symbols += count;
-            enough +=
-                    new IbltSketch(ours, run).decode(new IbltSketch(theirs, run).symbols(count), first(count)) == null ? 0 : 1;
+            enough += new IbltSketch(ours, run).decode(new IbltSketch(theirs, run).symbols(count), first(count)) == null
+                    ? 0
+                    : 1;
         }
         assertThat(enough).isGreaterThanOrEqualTo(180);
         assertThat(symbols / 200).isBetween(200, 280);
@@ -111,7 +112,10 @@ class IbltSketchTest {
                         random.longs(SyncNote.SYMBOLS_MAX).boxed().toList()),
                 new SyncNote.MoreSymbols(-5, 6, 7, 8),
                 new SyncNote.Want(
-                        9, random.longs(SyncNote.SHORT_IDS_MAX, 0, 1L << 40).boxed().toList()),
+                        9,
+                        random.longs(SyncNote.SHORT_IDS_MAX, 0, 1L << 40)
+                                .boxed()
+                                .toList()),
                 new SyncNote.FeedRequest(true),
                 new SyncNote.FeedRequest(false),
                 new SyncNote.FeedConfirmation());

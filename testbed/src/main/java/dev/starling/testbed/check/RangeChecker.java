@@ -7,7 +7,8 @@ record RangeChecker(String what, ToDoubleFunction<Ending> figure, double least, 
     @Override
     public Verdict verdict(Ending ending) {
         double value = figure.applyAsDouble(ending);
-        String description = what + ": " + (value == Math.rint(value) ? String.valueOf((long) value) : String.valueOf(value));
+        String description =
+                what + ": " + (value == Math.rint(value) ? String.valueOf((long) value) : String.valueOf(value));
         return value >= least && value <= most
                 ? Verdict.held(description)
                 : Verdict.broken(description + ", wanted "

@@ -80,7 +80,8 @@ public final class ControlText {
 
     private static Control one(String[] words, IntFunction<Control> control) {
         if (words.length != 2 || !isPeer(words[1])) {
-            throw new IllegalArgumentException(quoted(words) + " wants the number of a peer, such as " + words[0] + " 3");
+            throw new IllegalArgumentException(
+                    quoted(words) + " wants the number of a peer, such as " + words[0] + " 3");
         }
         return control.apply(Integer.parseInt(words[1]));
     }

@@ -45,7 +45,8 @@ public record NatMeshExperiment(int pairs, int connected, int direct, Optional<D
             for (int i = 0; i < homes; i++) {
                 // Spread the types evenly, so that both dial and are dialled.
                 boolean isHard = Math.round((i + 1) * hard) > Math.round(i * hard);
-                all.add(NatPairExperiment.host(world, isHard ? NatKind.SYM : NatKind.PRC, NatPairExperiment.TCP_AND_QUIC, relay));
+                all.add(NatPairExperiment.host(
+                        world, isHard ? NatKind.SYM : NatKind.PRC, NatPairExperiment.TCP_AND_QUIC, relay));
             }
             world.run(BEGINNING);
             for (int i = 0; i < homes; i++) {

@@ -138,7 +138,8 @@ public final class NatPairExperiment {
 
     private Outcome streams(List<String> listenPrefixes) {
         int port = caller.relayPort(called.relayPort(RELAY_PORT));
-        Peer relay = relay(world, listenPrefixes, port, new RelayService(RelayLimits.DEFAULT.circuit(CircuitLimit.NONE)));
+        Peer relay =
+                relay(world, listenPrefixes, port, new RelayService(RelayLimits.DEFAULT.circuit(CircuitLimit.NONE)));
         Peer one = host(world, called, listenPrefixes, relay);
         Peer other = host(world, caller, listenPrefixes, relay);
         until(() -> ready(one) && ready(other), world.elapsed(), BEGINNING);

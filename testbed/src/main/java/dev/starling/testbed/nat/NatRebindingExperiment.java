@@ -55,7 +55,8 @@ public final class NatRebindingExperiment {
      * @return the longest time without a response or group message
      * @throws IllegalArgumentException if the NAT type is unknown
      */
-    public static Duration run(Transport transport, Change what, boolean asks, String nat, Duration latency, long seed) {
+    public static Duration run(
+            Transport transport, Change what, boolean asks, String nat, Duration latency, long seed) {
         NatRouter kind =
                 NatRouter.parse(nat).orElseThrow(() -> new IllegalArgumentException("there is no NAT \"" + nat + "\""));
         try (SimulatedWorld world = SimulatedWorld.seeded(seed).latency(latency, latency)) {

@@ -194,7 +194,8 @@ public final class TraversalTargets {
             double share,
             double aim) {
         long[] times = all.stream()
-                .mapToLong(run -> of.apply(run).orElse(NatPairExperiment.TIMEOUT).toMillis())
+                .mapToLong(
+                        run -> of.apply(run).orElse(NatPairExperiment.TIMEOUT).toMillis())
                 .sorted()
                 .toArray();
         listener.accept(new Figure(

@@ -57,13 +57,15 @@ final class KadSearch {
                 .flatMap(Optional::stream)
                 .toList();
         target = KadKey.of(key);
-        path = new HopRecorder(number, requester, what, place(target), world.elapsed().toNanos());
+        path = new HopRecorder(
+                number, requester, what, place(target), world.elapsed().toNanos());
     }
 
     static KadSearch forPeer(
             int number, int requester, Dht dht, int wanted, OverlayHosts hosts, World world, DeliveryStats arrivals) {
         PeerId peer = hosts.peer(wanted).peerId();
-        KadSearch search = new KadSearch(number, requester, wanted, "peer " + wanted, peer.bytes(), hosts, world, arrivals);
+        KadSearch search =
+                new KadSearch(number, requester, wanted, "peer " + wanted, peer.bytes(), hosts, world, arrivals);
         search.follow(dht.findPeer(peer));
         return search;
     }
@@ -101,7 +103,8 @@ final class KadSearch {
                 // An address from the requester's own table is found immediately, but the lookup continues.
                 arrivals.lasted(path.number, nowNs - path.beganNs);
                 hosts.number(peer.id())
-                        .ifPresent(number -> path.step(nowNs, requester, number, depth + 1, target.commonBits(peer.key())));
+                        .ifPresent(number ->
+                                path.step(nowNs, requester, number, depth + 1, target.commonBits(peer.key())));
             }
             case KadNews.Found(KadPeer peer) ->
                 found(nowNs, peer.addresses().stream().anyMatch(addresses::contains));

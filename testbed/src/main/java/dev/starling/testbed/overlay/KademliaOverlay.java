@@ -162,7 +162,8 @@ final class KademliaOverlay implements RunningOverlay {
         int reached = 0;
         for (KadSearch search : searches) {
             boolean asks = members.containsKey(search.requester);
-            boolean there = asks && members.containsKey(search.wanted) && hosts.canCommunicate(search.requester, search.wanted);
+            boolean there =
+                    asks && members.containsKey(search.wanted) && hosts.canCommunicate(search.requester, search.wanted);
             wanted += asks ? 1 : 0;
             possible += there ? 1 : 0;
             reached += there && search.found() ? 1 : 0;

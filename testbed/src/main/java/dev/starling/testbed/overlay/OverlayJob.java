@@ -58,7 +58,8 @@ public final class OverlayJob implements AutoCloseable {
         net = net(world, settings, traffic, downloads);
     }
 
-    private static RunningOverlay net(World world, OverlaySettings settings, TrafficCounter traffic, Downloads downloads) {
+    private static RunningOverlay net(
+            World world, OverlaySettings settings, TrafficCounter traffic, Downloads downloads) {
         return switch (settings.kind()) {
             case GOSSIP, PLUMTREE -> new SpreadOverlay(world, settings, traffic);
             case GOSSIPSUB -> new GossipsubOverlay(world, settings, traffic);

@@ -39,7 +39,8 @@ final class SpreadOverlay implements RunningOverlay {
 
     SpreadOverlay(World world, OverlaySettings settings, TrafficCounter traffic) {
         this.world = world;
-        SpreadPeer.Protocol way = settings.kind() == OverlayKind.PLUMTREE ? SpreadPeer.Protocol.PLUMTREE : SpreadPeer.Protocol.GOSSIP;
+        SpreadPeer.Protocol way =
+                settings.kind() == OverlayKind.PLUMTREE ? SpreadPeer.Protocol.PLUMTREE : SpreadPeer.Protocol.GOSSIP;
         own = new SpreadPeer.Settings(way, settings.peers(), settings.listenHost());
         this.traffic = traffic;
         random = new SplittableRandom(settings.seed());
@@ -119,7 +120,8 @@ final class SpreadOverlay implements RunningOverlay {
         last = new Round(
                 source.number,
                 new DeliveryStats(),
-                new HopRecorder(1, source.number, text, Double.NaN, world.elapsed().toNanos()));
+                new HopRecorder(
+                        1, source.number, text, Double.NaN, world.elapsed().toNanos()));
         rounds.put(id, last);
         source.publish(new Item(id, Bytes.utf8(text)));
     }

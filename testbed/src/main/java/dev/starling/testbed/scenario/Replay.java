@@ -66,7 +66,8 @@ public final class Replay {
                 // Time commands affect only the recorded times of the others.
                 if (!LiveTestbed.aboutTime(moment.control())) {
                     until(world, testbed, moment.at());
-                    asked.add(new StartedCommand(ControlText.format(moment.control()), testbed.begin(moment.control())));
+                    asked.add(
+                            new StartedCommand(ControlText.format(moment.control()), testbed.begin(moment.control())));
                 }
             }
             until(world, testbed, recording.lasted());

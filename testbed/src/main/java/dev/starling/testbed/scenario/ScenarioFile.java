@@ -105,7 +105,8 @@ public final class ScenarioFile {
     /** Rephrases common parser errors for the file's author, and passes the others through. */
     private static String problem(String parserMessage) {
         if (parserMessage.startsWith("Duplicate")) {
-            return "duplicate key: " + parserMessage.substring(parserMessage.indexOf('"') + 1, parserMessage.lastIndexOf('"'));
+            return "duplicate key: "
+                    + parserMessage.substring(parserMessage.indexOf('"') + 1, parserMessage.lastIndexOf('"'));
         }
         return parserMessage.startsWith("Trailing token")
                 ? "a file holds one scenario, but a second one starts after \"---\""

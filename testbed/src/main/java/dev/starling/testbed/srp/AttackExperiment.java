@@ -66,7 +66,8 @@ final class AttackExperiment {
     }
 
     private Result run(int honestPeers, int hostilePeers) {
-        SimulatedSrpPeer bystander = network.createPeer(Identity.generate(network.random), SrpConfig.DEFAULT, NatKind.OPEN, null);
+        SimulatedSrpPeer bystander =
+                network.createPeer(Identity.generate(network.random), SrpConfig.DEFAULT, NatKind.OPEN, null);
         bystander.behaviour = (machine, input, env) -> {};
         bystander.open();
         Endpoint victim = bystander.local();
@@ -143,8 +144,10 @@ final class AttackExperiment {
             for (AttackerBehaviour hostile : attackers.values()) {
                 if (!hostile.overheard.isEmpty()) {
                     DatagramInput.Received<SrpCommand> copy = network.pickRandom(hostile.overheard);
-                    network.pickRandom(honest).feed(new DatagramInput.Received<>(SrpMachine.MAIN, copy.from(), copy.data()));
-                    network.pickRandom(honest).feed(new DatagramInput.Received<>(SrpMachine.MAIN, bystander, copy.data()));
+                    network.pickRandom(honest)
+                            .feed(new DatagramInput.Received<>(SrpMachine.MAIN, copy.from(), copy.data()));
+                    network.pickRandom(honest)
+                            .feed(new DatagramInput.Received<>(SrpMachine.MAIN, bystander, copy.data()));
                     forgedBytes += copy.data().length;
                 }
             }

@@ -29,7 +29,8 @@ import org.jspecify.annotations.Nullable;
  * A benchmark peer on real loopback sockets. It can send datagrams at a fixed rate, and count PUBLISH datagrams instead
  * of processing them.
  */
-final class BenchmarkPeer implements Machine<DatagramInput<SrpCommand>, DatagramOutput<SrpEvent>>, Triage, AutoCloseable {
+final class BenchmarkPeer
+        implements Machine<DatagramInput<SrpCommand>, DatagramOutput<SrpEvent>>, Triage, AutoCloseable {
     private static final int TYPE_AT = 4;
     private static final long PACE_NS = 1_000_000;
     private static final int BURST_MAX = 256;

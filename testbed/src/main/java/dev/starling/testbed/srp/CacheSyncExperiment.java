@@ -47,7 +47,8 @@ final class CacheSyncExperiment {
 
     static List<SrpPacket> packets(RandomGenerator random, int count) {
         Bytes group = JunkPackets.group(0);
-        return Stream.generate(() -> JunkPackets.packet(random, group, BODY_BYTES).build())
+        return Stream.generate(
+                        () -> JunkPackets.packet(random, group, BODY_BYTES).build())
                 .limit(count)
                 .toList();
     }
@@ -74,7 +75,9 @@ final class CacheSyncExperiment {
                 () -> network.seeds.stream().allMatch(each -> each.machine.cachePackets() == PACKETS + differences / 2),
                 limit);
         Sync first = syncs.getFirst();
-        double seconds = equal ? (network.nowNs() - first.atNs()) / (double) SimulatedSrpNetwork.SECOND : Double.POSITIVE_INFINITY;
+        double seconds = equal
+                ? (network.nowNs() - first.atNs()) / (double) SimulatedSrpNetwork.SECOND
+                : Double.POSITIVE_INFINITY;
         if (differences == 0) {
             // Wait long enough for a response to arrive.
             network.simulator.run(Duration.ofMillis(100));

@@ -34,7 +34,8 @@ public record ClaimsReport(List<Measurement> figures, List<Plot> plots) {
         StringBuilder page = new StringBuilder(HEAD);
         page.append("<p>The runs of a claim are seeded by the numbers from " + plan.firstSeed()
                 + " on. To repeat them: <code>starling simulate srp-claims " + plan.options() + "</code></p>\n");
-        page.append(plan.parts().contains(SrpClaims.Part.ABSENCE) ? ABSENCE : "").append(COLUMNS);
+        page.append(plan.parts().contains(SrpClaims.Part.ABSENCE) ? ABSENCE : "")
+                .append(COLUMNS);
         for (Measurement figure : figures) {
             page.append("<tr><td>" + figure.what() + "<td>" + figure.source().replace(" %", "&nbsp;%") + "<td class=n>"
                     + figure.measured()

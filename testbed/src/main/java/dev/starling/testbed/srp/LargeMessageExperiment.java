@@ -61,7 +61,8 @@ final class LargeMessageExperiment {
         publisher.watcher = event -> packets[0] += event instanceof SrpEvent.Stored ? 1 : 0;
         byte[] content = new byte[BYTES];
         network.random.nextBytes(content);
-        SpreadExperiment.Sent large = new SpreadExperiment.Sent(publisher.publish(Bytes.wrap(content), 0), publisher, network.nowNs());
+        SpreadExperiment.Sent large =
+                new SpreadExperiment.Sent(publisher.publish(Bytes.wrap(content), 0), publisher, network.nowNs());
         network.run(slow ? SLOW_WORD_S : 0);
         SpreadExperiment.Sent word = SpreadExperiment.Sent.by(network, publisher);
         network.run(slow ? SLOW_WAIT_S : WAIT_S);

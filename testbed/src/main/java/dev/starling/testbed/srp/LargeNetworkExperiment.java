@@ -28,7 +28,8 @@ final class LargeNetworkExperiment {
     private LargeNetworkExperiment() {}
 
     static Result run(int peers, long seed, Progress progress) {
-        SimulatedSrpNetwork network = new SimulatedSrpNetwork(seed, SrpConfig.DEFAULT, Math.max(SimulatedSrpNetwork.SEEDS_KNOWN, Math.ceilDiv(peers, PEERS_A_SEED)));
+        SimulatedSrpNetwork network = new SimulatedSrpNetwork(
+                seed, SrpConfig.DEFAULT, Math.max(SimulatedSrpNetwork.SEEDS_KNOWN, Math.ceilDiv(peers, PEERS_A_SEED)));
         for (int i = 0; i < peers; i++) {
             progress.at("starting peers", i, peers);
             network.add(i % 2 == 0 ? SimulatedSrpNetwork.SUBSCRIBERS : SimulatedSrpNetwork.OTHERS);

@@ -42,7 +42,8 @@ public record Plot(String title, String xAxis, double xMax, List<Curve> curves) 
             int y = TOP + HEIGHT - HEIGHT * i / MARKS;
             svg.append(String.format(Locale.ROOT, "<path d=\"M%d %dh%d\" stroke=\"#8884\"/>", LEFT, y, WIDTH));
             svg.append(text(LEFT - 8, y + 4, "end", 100 * i / MARKS + " %"));
-            svg.append(text(LEFT + WIDTH * i / MARKS, TOP + HEIGHT + 20, "middle", Measurement.number(xMax * i / MARKS)));
+            svg.append(
+                    text(LEFT + WIDTH * i / MARKS, TOP + HEIGHT + 20, "middle", Measurement.number(xMax * i / MARKS)));
         }
         svg.append(text(LEFT + WIDTH / 2, TOP + HEIGHT + 40, "middle", xAxis));
         for (int i = 0; i < curves.size(); i++) {

@@ -68,14 +68,21 @@ final class RelayLoadTest implements AutoCloseable {
         List<SrpPacket> all = CacheSyncExperiment.packets(random, CacheSyncExperiment.PACKETS + differences / 2);
         world.sleep(Duration.ofSeconds(1));
         source.offer(
-                all.stream().limit(CacheSyncExperiment.PACKETS).map(SrpCodec::encode).iterator(), relay, PRELOAD_PER_SECOND);
+                all.stream()
+                        .limit(CacheSyncExperiment.PACKETS)
+                        .map(SrpCodec::encode)
+                        .iterator(),
+                relay,
+                PRELOAD_PER_SECOND);
         world.sleep(Duration.ofSeconds(CacheSyncExperiment.PACKETS / PRELOAD_PER_SECOND + 2));
-        try (BenchmarkPeer late = new BenchmarkPeer(world, SrpConfig.DEFAULT, /* indexed= */ false, /* counting= */ false)) {
+        try (BenchmarkPeer late =
+                new BenchmarkPeer(world, SrpConfig.DEFAULT, /* indexed= */ false, /* counting= */ false)) {
             late.command(new SrpCommand.Restore(new SrpState(List.of(), all.subList(differences / 2, all.size()), 0)));
             late.command(new SrpCommand.AddBootstrap(relay));
             late.awaitReady(relay);
             Duration began = world.elapsed();
-            while (late.queryOnLoop(late.machine::cachePackets) < all.size() || late.count("out.publish") < differences / 2) {
+            while (late.queryOnLoop(late.machine::cachePackets) < all.size()
+                    || late.count("out.publish") < differences / 2) {
                 if (world.elapsed().minus(began).compareTo(SYNC_WAIT) > 0) {
                     return new Compared(late.count("in.sync") + late.count("out.sync"), Double.POSITIVE_INFINITY);
                 }
@@ -123,9 +130,13 @@ final class RelayLoadTest implements AutoCloseable {
     }
 
     private Rates totals(LongSupplier cpuNs) {
-        long arrived =
-                sinks.stream().mapToLong(sink -> sink.queryOnLoop(() -> sink.counted)).sum();
-        return new Rates(source.queryOnLoop(() -> source.offered), (double) arrived, cpuNs.getAsLong() / (double) SimulatedSrpNetwork.SECOND);
+        long arrived = sinks.stream()
+                .mapToLong(sink -> sink.queryOnLoop(() -> sink.counted))
+                .sum();
+        return new Rates(
+                source.queryOnLoop(() -> source.offered),
+                (double) arrived,
+                cpuNs.getAsLong() / (double) SimulatedSrpNetwork.SECOND);
     }
 
     @Override

@@ -81,7 +81,12 @@ final class SimulatedSrpPeer {
      *
      * @param beside the peer whose router it shares, or null for its own router of type {@code nat}
      */
-    SimulatedSrpPeer(Simulator simulator, Identity identity, SrpMachine machine, NatKind nat, @Nullable SimulatedSrpPeer beside) {
+    SimulatedSrpPeer(
+            Simulator simulator,
+            Identity identity,
+            SrpMachine machine,
+            NatKind nat,
+            @Nullable SimulatedSrpPeer beside) {
         this.simulator = simulator;
         this.identity = identity;
         this.machine = machine;

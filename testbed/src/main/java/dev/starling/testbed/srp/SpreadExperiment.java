@@ -88,7 +88,8 @@ final class SpreadExperiment {
         List<Double> delaysS(List<SimulatedSrpPeer> subscribers, long endNs) {
             return subscribers.stream()
                     .filter(subscriber -> subscriber != by)
-                    .map(subscriber -> (subscriber.delivered.getOrDefault(id, endNs + 1) - atNs) / (double) SimulatedSrpNetwork.SECOND)
+                    .map(subscriber -> (subscriber.delivered.getOrDefault(id, endNs + 1) - atNs)
+                            / (double) SimulatedSrpNetwork.SECOND)
                     .toList();
         }
     }

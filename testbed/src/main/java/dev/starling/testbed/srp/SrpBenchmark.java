@@ -144,7 +144,13 @@ public final class SrpBenchmark {
     private void slowly(String name, String who, RelayLoadTest load) {
         for (int rate : SLOW) {
             double arrived = load.offer(rate, SHORTLY, () -> 0).arrived();
-            report(name + rate, who + ", " + Measurement.number(rate) + " offered: arrive a second", arrived, "", NONE, 1);
+            report(
+                    name + rate,
+                    who + ", " + Measurement.number(rate) + " offered: arrive a second",
+                    arrived,
+                    "",
+                    NONE,
+                    1);
         }
     }
 
@@ -201,7 +207,13 @@ public final class SrpBenchmark {
                 best = Math.max(best, opened(keys, round));
                 first = round == 0 ? best : first;
             }
-            report("open-" + kind + "-first", kind + " group: deliveries a CPU-second, first round", first, "", NONE, 1);
+            report(
+                    "open-" + kind + "-first",
+                    kind + " group: deliveries a CPU-second, first round",
+                    first,
+                    "",
+                    NONE,
+                    1);
             report("open-" + kind, kind + " group: the same, best round", best, "", atLeast(10_000), ROUNDS);
         }
         double most =
@@ -227,13 +239,16 @@ public final class SrpBenchmark {
             boolean inner = X25519.agree(secret, point, shared);
             done += outer && inner && Ed25519.verify(author, message, signature) ? 1 : 0;
         }
-        return done * (double) SimulatedSrpNetwork.SECOND / (meters.threadCpuNs().getAsLong() - before);
+        return done
+                * (double) SimulatedSrpNetwork.SECOND
+                / (meters.threadCpuNs().getAsLong() - before);
     }
 
     /** Returns the signed messages per CPU second that one peer validates, caches, relays, decrypts and verifies. */
     private double opened(ClusterKeys keys, long seed) {
         SimulatedSrpNetwork network = new SimulatedSrpNetwork(seed, SrpConfig.DEFAULT);
-        SimulatedSrpPeer author = network.createPeer(Identity.generate(network.random), SrpConfig.DEFAULT, NatKind.OPEN, null);
+        SimulatedSrpPeer author =
+                network.createPeer(Identity.generate(network.random), SrpConfig.DEFAULT, NatKind.OPEN, null);
         List<byte[]> datagrams = new ArrayList<>();
         author.watcher = event -> {
             if (event instanceof SrpEvent.Stored stored) {

@@ -1,10 +1,10 @@
 package dev.starling.testbed.srp;
 
+import static dev.starling.testbed.srp.Measurement.DOCUMENT;
+import static dev.starling.testbed.srp.Measurement.OURS;
 import static dev.starling.testbed.srp.Measurement.Target.NONE;
 import static dev.starling.testbed.srp.Measurement.Target.atLeast;
 import static dev.starling.testbed.srp.Measurement.Target.atMost;
-import static dev.starling.testbed.srp.Measurement.DOCUMENT;
-import static dev.starling.testbed.srp.Measurement.OURS;
 
 import dev.starling.testbed.Progress;
 import java.util.ArrayList;
@@ -142,9 +142,10 @@ public final class SrpClaims {
         String at = among(peers);
         listener.accept(new Measurement(
                 "flock-in-time", at + "have a message within 2.5 s", OURS, 100 * result.inTime(), "%", atLeast(99), 1));
-        listener.accept(new Measurement("flock-reached", at + "within 5 s", OURS, 100 * result.reached(), "%", NONE, 1));
         listener.accept(
-                new Measurement("flock-median", at + "until half of them have it", OURS, result.medianS(), "s", NONE, 1));
+                new Measurement("flock-reached", at + "within 5 s", OURS, 100 * result.reached(), "%", NONE, 1));
+        listener.accept(new Measurement(
+                "flock-median", at + "until half of them have it", OURS, result.medianS(), "s", NONE, 1));
     }
 
     /** Runs a series in parallel. The runs are independent, so the number of threads does not affect the results. */
@@ -161,7 +162,8 @@ public final class SrpClaims {
                 .toList();
     }
 
-    private void report(String name, String what, String source, double value, String unit, Measurement.Target aim, int runs) {
+    private void report(
+            String name, String what, String source, double value, String unit, Measurement.Target aim, int runs) {
         Measurement figure = new Measurement(name, what, source, value, unit, aim, runs);
         figures.add(figure);
         listener.accept(figure);
@@ -180,7 +182,8 @@ public final class SrpClaims {
         List<SpreadExperiment.StableResult> smallest = List.of();
         for (int size : plan.sizes()) {
             int runs = plan.runsAt(size);
-            List<SpreadExperiment.StableResult> all = series(among(size) + "spreading", runs, seed -> SpreadExperiment.runWithoutChurn(size, seed));
+            List<SpreadExperiment.StableResult> all =
+                    series(among(size) + "spreading", runs, seed -> SpreadExperiment.runWithoutChurn(size, seed));
             String at = among(size);
             double complete = 100 * mean(all, run -> run.inTime() == 1 ? 1 : 0);
             double idle = mean(all, SpreadExperiment.StableResult::idleDatagrams);
@@ -201,7 +204,14 @@ public final class SrpClaims {
                     atMost(1),
                     runs);
             double extra = mean(all, SpreadExperiment.StableResult::extraDatagrams);
-            report("extra-" + size, at + "datagrams a peer and message, over a tree's", OURS, extra, "", atMost(3), runs);
+            report(
+                    "extra-" + size,
+                    at + "datagrams a peer and message, over a tree's",
+                    OURS,
+                    extra,
+                    "",
+                    atMost(3),
+                    runs);
             report("idle-" + size, at + "idle datagrams a peer and second", OURS, idle, "", atMost(2), runs);
             report(
                     "idle-bytes-" + size,
@@ -244,7 +254,8 @@ public final class SrpClaims {
             int runs = Math.max(1, plan.runsAt(size) / CHURN_RARER);
             for (int percent : new int[] {100, 1000}) {
                 String what = among(size) + percent + " % replaced a minute, have it after 5 s";
-                List<Double> all = series(what, runs, seed -> SpreadExperiment.runWithChurn(size, percent / 100.0, seed));
+                List<Double> all =
+                        series(what, runs, seed -> SpreadExperiment.runWithChurn(size, percent / 100.0, seed));
                 String source = percent == 1000 ? DOCUMENT + ": 50 %" : OURS;
                 report(
                         "churn-" + percent + "-" + size,
@@ -261,11 +272,13 @@ public final class SrpClaims {
     private void absence() {
         int peers = ABSENT_TIMES * plan.peers();
         int packets = Math.min(PACKETS, peers);
-        Plot.Curve quiet = day("absence", among(peers), packets, seed -> StoreAndForwardExperiment.run(peers, packets, 0, seed));
+        Plot.Curve quiet =
+                day("absence", among(peers), packets, seed -> StoreAndForwardExperiment.run(peers, packets, 0, seed));
         int flooded = plan.flooded();
         int amidFlood = Math.min(PACKETS, flooded);
         String full = Measurement.number(flooded) + " peers, caches full: ";
-        Plot.Curve crowded = day("full", full, amidFlood, seed -> StoreAndForwardExperiment.run(flooded, amidFlood, FLOOD_BYTES, seed));
+        Plot.Curve crowded = day(
+                "full", full, amidFlood, seed -> StoreAndForwardExperiment.run(flooded, amidFlood, FLOOD_BYTES, seed));
         plots.add(new Plot(
                 "Peers that hold a packet, of those that are there",
                 "hours since it was published",
@@ -291,7 +304,14 @@ public final class SrpClaims {
                 "",
                 atMost(0),
                 1);
-        report(name + "-replication", at + "peers that hold a packet then", OURS, 100 * day.replication(), "%", NONE, 1);
+        report(
+                name + "-replication",
+                at + "peers that hold a packet then",
+                OURS,
+                100 * day.replication(),
+                "%",
+                NONE,
+                1);
         report(name + "-transmissions", at + "transmissions a packet and peer", OURS, day.transmissions(), "", NONE, 1);
         report(name + "-fullness", at + "of 16 MB, used then", OURS, 100 * day.fullness(), "%", NONE, 1);
         List<Plot.Point> points = IntStream.range(0, day.copies().size())
@@ -302,7 +322,8 @@ public final class SrpClaims {
 
     private void large() {
         int runs = Math.max(1, plan.runs() / ATTACKS_RARER);
-        List<LargeMessageExperiment.Result> all = series("1 MiB", runs, seed -> LargeMessageExperiment.run(50, /* slow= */ false, seed));
+        List<LargeMessageExperiment.Result> all =
+                series("1 MiB", runs, seed -> LargeMessageExperiment.run(50, /* slow= */ false, seed));
         String at = "1 MiB to 50 subscribers: ";
         report(
                 "large-reached",
@@ -359,7 +380,14 @@ public final class SrpClaims {
                 "%",
                 atLeast(100),
                 runs);
-        report("slow-last", at + "until the last one does", OURS, mean(all, LargeMessageExperiment.Result::lastS), "s", NONE, runs);
+        report(
+                "slow-last",
+                at + "until the last one does",
+                OURS,
+                mean(all, LargeMessageExperiment.Result::lastS),
+                "s",
+                NONE,
+                runs);
         report(
                 "slow-word",
                 at + "a word meanwhile, to the last",
@@ -386,7 +414,8 @@ public final class SrpClaims {
             List<Plot.Point> points = new ArrayList<>();
             for (int percent : HOSTILE_PERCENT) {
                 String what = percent + " % " + attack.word() + ": honest deliveries within 5 s";
-                List<AttackExperiment.Result> all = series(what, runs, seed -> AttackExperiment.run(attack, SIEGED, percent / 100.0, seed));
+                List<AttackExperiment.Result> all =
+                        series(what, runs, seed -> AttackExperiment.run(attack, SIEGED, percent / 100.0, seed));
                 double delivered = mean(all, AttackExperiment.Result::delivered);
                 report(
                         attack.word() + "-" + percent,
@@ -410,8 +439,10 @@ public final class SrpClaims {
                 "",
                 atMost(0),
                 every.size());
-        double worst =
-                every.stream().mapToDouble(AttackExperiment.Result::amplification).max().orElse(0);
+        double worst = every.stream()
+                .mapToDouble(AttackExperiment.Result::amplification)
+                .max()
+                .orElse(0);
         report(
                 "amplification",
                 "bytes to a bystander for each forged one",

@@ -225,10 +225,10 @@ final class StoreAndForwardExperiment {
     private int flood(long bytes) {
         int packets = 0;
         for (long sent = 0; sent < bytes; packets++) {
-            byte[] data =
-                    SrpCodec.encode(JunkPackets.packet(network.random, JunkPackets.group(packets % JUNK_CLUSTERS), SrpPacket.MESSAGE_MAX)
-                            .ttlMs(ASKED_MS)
-                            .build());
+            byte[] data = SrpCodec.encode(JunkPackets.packet(
+                            network.random, JunkPackets.group(packets % JUNK_CLUSTERS), SrpPacket.MESSAGE_MAX)
+                    .ttlMs(ASKED_MS)
+                    .build());
             Endpoint junkSource = new Endpoint(IpAddress.parse("198.18.0.1"), 9000);
             network.pickRandom(network.residents).feed(new DatagramInput.Received<>(SrpMachine.MAIN, junkSource, data));
             network.simulator.run(Duration.ofSeconds(1).dividedBy(JUNK_A_SECOND));

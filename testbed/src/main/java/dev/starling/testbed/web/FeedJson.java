@@ -61,7 +61,12 @@ final class FeedJson {
 
     /** Encodes the changes since the previous overview. */
     static byte[] changes(
-            LogPosition read, Overview before, Overview now, ObservationTotals ledger, MessageSamples samples, String whyNoSnapshot) {
+            LogPosition read,
+            Overview before,
+            Overview now,
+            ObservationTotals ledger,
+            MessageSamples samples,
+            String whyNoSnapshot) {
         return JsonBytes.object(json -> {
             json.writeStringProperty("type", "changes");
             head(json, read, now);

@@ -89,7 +89,8 @@ public final class JobPage implements AutoCloseable {
         }
         return shown.job()
                 .closely(unit)
-                .map(seen -> WebAnswer.json(JobJson.unitDetails(seen, shown.names().apply(unit))))
+                .map(seen ->
+                        WebAnswer.json(JobJson.unitDetails(seen, shown.names().apply(unit))))
                 .orElseGet(() -> WebAnswer.refusal(503, "the job has ended"));
     }
 

@@ -282,7 +282,9 @@ final class PropagationTrees implements TraceSource {
         if (tree.hops.containsKey(peer) || (seen == null && peer < 0)) {
             return;
         }
-        ReceivedMessage came = seen != null ? seen : new ReceivedMessage(tree.published.peer(), UNSEEN, tree.published.timeNs(), timeNs, "");
+        ReceivedMessage came = seen != null
+                ? seen
+                : new ReceivedMessage(tree.published.peer(), UNSEEN, tree.published.timeNs(), timeNs, "");
         tree.hops.put(peer, new Hop(came.from, came.kind, came.sentNs, came.timeNs, timeNs));
         hopsKept++;
         firstsOf(peer).remove(tree.published.item());

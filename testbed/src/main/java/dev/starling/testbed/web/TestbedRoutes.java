@@ -202,7 +202,8 @@ final class TestbedRoutes implements Site {
     }
 
     private WebAnswer answerOf(long number) {
-        return pendingAnswers.of(number)
+        return pendingAnswers
+                .of(number)
                 .map(answer -> within(answer, BRIEFLY)
                         .map(TestbedRoutes::answered)
                         .orElseGet(() ->

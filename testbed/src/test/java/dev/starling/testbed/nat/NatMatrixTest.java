@@ -65,17 +65,25 @@ class NatMatrixTest {
     @Tag("slow")
     void packets_pass_a_hard_nat_whichever_side_asks() {
         NatMatrix matrix = NatMatrix.run(
-                Transport.SRP, List.of(NatRouter.of(NatKind.PRC), NatRouter.of(NatKind.SYM)), ONE_WAY, 1, 12, Progress.NONE);
-        assertThat(matrix.cell(NatRouter.of(NatKind.PRC), NatRouter.of(NatKind.SYM)).direct())
+                Transport.SRP,
+                List.of(NatRouter.of(NatKind.PRC), NatRouter.of(NatKind.SYM)),
+                ONE_WAY,
+                1,
+                12,
+                Progress.NONE);
+        assertThat(matrix.cell(NatRouter.of(NatKind.PRC), NatRouter.of(NatKind.SYM))
+                        .direct())
                 .isGreaterThan(0.9);
-        assertThat(matrix.cell(NatRouter.of(NatKind.SYM), NatRouter.of(NatKind.PRC)).direct())
+        assertThat(matrix.cell(NatRouter.of(NatKind.SYM), NatRouter.of(NatKind.PRC))
+                        .direct())
                 .isGreaterThan(0.9);
     }
 
     @Test
     @Tag("slow")
     void tcp_and_quic_together_reach_nobody_less() {
-        List<NatRouter> kinds = List.of(NatRouter.of(NatKind.PRCR), NatRouter.of(NatKind.PRC), NatRouter.of(NatKind.BLOCKED));
+        List<NatRouter> kinds =
+                List.of(NatRouter.of(NatKind.PRCR), NatRouter.of(NatKind.PRC), NatRouter.of(NatKind.BLOCKED));
         NatMatrix matrix = NatMatrix.run(Transport.QUIC, kinds, ONE_WAY, 1, 1, Progress.NONE);
         assertThat(matrix.direct()).isEqualTo(1);
     }
@@ -86,9 +94,11 @@ class NatMatrixTest {
         NatMatrix matrix = NatMatrix.run(Transport.SRP, kinds, ONE_WAY, 1, 2, Progress.NONE);
         assertThat(matrix.cells()).hasSize(4);
         assertThat(matrix.connected()).isEqualTo(1);
-        assertThat(matrix.cell(NatRouter.of(NatKind.SYM), NatRouter.of(NatKind.SYM)).way())
+        assertThat(matrix.cell(NatRouter.of(NatKind.SYM), NatRouter.of(NatKind.SYM))
+                        .way())
                 .isEqualTo("relayed");
-        assertThat(matrix.cell(NatRouter.of(NatKind.PRC), NatRouter.of(NatKind.PRC)).direct())
+        assertThat(matrix.cell(NatRouter.of(NatKind.PRC), NatRouter.of(NatKind.PRC))
+                        .direct())
                 .isEqualTo(1);
         assertThat(NatHeatMap.svg(matrix)).startsWith("<svg").contains(">prc<", ">relay<");
     }

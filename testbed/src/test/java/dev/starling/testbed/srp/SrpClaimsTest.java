@@ -31,7 +31,8 @@ class SrpClaimsTest {
         town.populate(48);
         town.run(20);
         assertThat(town.seeds).allMatch(seed -> seed.machine.linkCount() > 5 && seed.machine.linkCount() < 48);
-        SpreadExperiment.Sent message = SpreadExperiment.Sent.by(town, town.subscribers().getFirst());
+        SpreadExperiment.Sent message =
+                SpreadExperiment.Sent.by(town, town.subscribers().getFirst());
         town.run(3);
         assertThat(message.delaysS(town.subscribers(), town.nowNs())).allMatch(delay -> delay <= 2.5);
     }

@@ -206,7 +206,8 @@ public final class MailboxServer implements Machine<MailboxInput, MailboxOutput>
                 .findFirst();
     }
 
-    private void allocate(long number, Client visitor, String space, Env<? super MailboxOutput> env) throws RequestException {
+    private void allocate(long number, Client visitor, String space, Env<? super MailboxOutput> env)
+            throws RequestException {
         if (visitor.allocated) {
             throw new RequestException("you already allocated one, don't be greedy");
         }
@@ -242,7 +243,8 @@ public final class MailboxServer implements Machine<MailboxInput, MailboxOutput>
         throw new RequestException("no nameplate is free; try again later");
     }
 
-    private Mailbox hold(String space, String nameplate, String side, Env<? super MailboxOutput> env) throws RequestException {
+    private Mailbox hold(String space, String nameplate, String side, Env<? super MailboxOutput> env)
+            throws RequestException {
         Optional<Mailbox> present = named(space, nameplate);
         Mailbox box = present.isPresent() ? present.get() : make(space, newId(env), nameplate, env);
         if (Boolean.FALSE.equals(box.claims.get(side))) {

@@ -3,13 +3,13 @@ package dev.starling.cli;
 import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import dev.starling.cli.frame.CommandEnvironment;
 import dev.starling.cli.frame.Commands;
 import dev.starling.cli.frame.ExitCode;
 import dev.starling.cli.frame.Shell;
 import dev.starling.cli.frame.StopSignal;
 import dev.starling.cli.frame.Suggestions;
 import dev.starling.cli.frame.TerminalText;
-import dev.starling.cli.frame.CommandEnvironment;
 import dev.starling.core.IpAddress;
 import java.io.InputStream;
 import java.io.OutputStream;
@@ -78,7 +78,8 @@ public final class CommandLineScript {
             assertThat(exit).isIn(ExitCode.USAGE, ExitCode.DONE);
             return;
         }
-        SubcommandSelector parts = new SubcommandSelector("starling " + entry.name(), entry.make().apply(SHELL), SHELL);
+        SubcommandSelector parts =
+                new SubcommandSelector("starling " + entry.name(), entry.make().apply(SHELL), SHELL);
         SubcommandSelector.Chosen chosen = parts.choose(words.subList(1, words.size()));
         try {
             chosen.line().parseArgs(chosen.arguments().toArray(String[]::new));

@@ -2,10 +2,10 @@ package dev.starling.fuzz;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import dev.starling.autonat.DialRequestClient;
-import dev.starling.autonat.DialBackStream;
-import dev.starling.autonat.DialRequestServer;
 import dev.starling.autonat.AutoNatV1Stream;
+import dev.starling.autonat.DialBackStream;
+import dev.starling.autonat.DialRequestClient;
+import dev.starling.autonat.DialRequestServer;
 import dev.starling.core.Bytes;
 import dev.starling.core.DatagramInput;
 import dev.starling.core.Env;
@@ -17,10 +17,10 @@ import dev.starling.encoding.LengthPrefixed;
 import dev.starling.encoding.Multiaddr;
 import dev.starling.encoding.PeerId;
 import dev.starling.identity.Identity;
+import dev.starling.nat.holepunch.ObservedAddressReply;
 import dev.starling.nat.holepunch.PathCommand;
 import dev.starling.nat.holepunch.PathConfig;
 import dev.starling.nat.holepunch.PathMachine;
-import dev.starling.nat.holepunch.ObservedAddressReply;
 import java.util.List;
 import java.util.Random;
 
@@ -52,7 +52,8 @@ final class ReachScript {
         new PathMachine(/* chooses= */ false, List.of(), PathConfig.DEFAULT)
                 .handle(new DatagramInput.Command<>(new PathCommand.MessageReceived(message)), new Deaf<>());
         EncodingTargets.read(() -> ObservedAddressReply.of(message))
-                .ifPresent(said -> assertThat(ObservedAddressReply.of(said.encoded())).isEqualTo(said));
+                .ifPresent(said ->
+                        assertThat(ObservedAddressReply.of(said.encoded())).isEqualTo(said));
     }
 
     private static <R> void say(Machine<LayerInput, LayerOutput<R>> machine, Bytes message) {

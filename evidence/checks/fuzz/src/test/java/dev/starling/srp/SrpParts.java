@@ -48,8 +48,8 @@ public final class SrpParts {
 
     /** What a relay fills in neither breaks a join nor changes whose id it has. */
     private static void joined(Bytes message) {
-        Bytes filled =
-                JoinBodyRewriter.addRendezvous(message, IpAddress.LOOPBACK, 9000, 31, PacketIds.first(message), 1_700_000_000_000L);
+        Bytes filled = JoinBodyRewriter.addRendezvous(
+                message, IpAddress.LOOPBACK, 9000, 31, PacketIds.first(message), 1_700_000_000_000L);
         assertThat(filled.length()).isLessThanOrEqualTo(Math.max(message.length(), SrpPacket.MESSAGE_MAX));
         SrpPacket packet = SrpPacket.of(SrpType.JOIN)
                 .message(message)

@@ -24,7 +24,9 @@ final class ReceiveBufferTest {
                     random.nextBytes(piece);
                     in.writeBytes(piece);
                     ByteBuffer data = ByteBuffer.wrap(piece);
-                    for (ReceiveBuffer.Piece whole = ReceiveBuffer.copyLargePiece(data); whole != null; whole = ReceiveBuffer.copyLargePiece(data)) {
+                    for (ReceiveBuffer.Piece whole = ReceiveBuffer.copyLargePiece(data);
+                            whole != null;
+                            whole = ReceiveBuffer.copyLargePiece(data)) {
                         buffer.add(whole);
                     }
                     buffer.put(data);

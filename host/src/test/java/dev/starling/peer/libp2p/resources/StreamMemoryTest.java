@@ -72,7 +72,9 @@ final class StreamMemoryTest {
         assertThat(windows.getFirst()).isEqualTo(options.yamux().windows().bytesMax());
         assertThat(windows.getLast()).as("there is no memory for more").isEqualTo(FIRST);
         for (int i = 0; i < windows.size(); i++) {
-            assertThat(memories.get(i).reserve(windows.get(i))).as("all may come").isTrue();
+            assertThat(memories.get(i).reserve(windows.get(i)))
+                    .as("all may come")
+                    .isTrue();
         }
         assertThat(resources.use()).containsKey("refused.resources.system.memory");
     }

@@ -108,7 +108,8 @@ public final class BehaviourClaims implements ClaimSource {
                 "as for tit for tat, φ = 0.3",
                 "0.1",
                 "free riders",
-                List.of(new Point("free riders=0.3", 0.3, steady(0.3, randomUnchoking), 2, "handicap", 1, Relation.EQUAL, 0.1)),
+                List.of(new Point(
+                        "free riders=0.3", 0.3, steady(0.3, randomUnchoking), 2, "handicap", 1, Relation.EQUAL, 0.1)),
                 Verdict.DOES_NOT_HOLD,
                 null);
     }

@@ -19,7 +19,8 @@ public final class GossipClaims implements ClaimSource {
 
     @Override
     public List<Claim> claims() {
-        return List.of(pushRounds(), growth(), pushPull(), doubled(), lossRatio(), infectAndDie(), atomicDelivery(), dead());
+        return List.of(
+                pushRounds(), growth(), pushPull(), doubled(), lossRatio(), infectAndDie(), atomicDelivery(), dead());
     }
 
     private static GossipExperiment push(int peers, int fanout) {

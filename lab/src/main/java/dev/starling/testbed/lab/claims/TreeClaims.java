@@ -66,7 +66,8 @@ public final class TreeClaims implements ClaimSource {
         List<Point> points = new ArrayList<>();
         for (double dead : new double[] {0.01, 0.05, 0.1, 0.2, 0.3}) {
             // The sum over depths varies little within a graph family, so seed 1 represents all seeds.
-            LazyDouble theory = new LazyDouble(() -> tree(Protocol.BFS, dead).run(1).number("theory"));
+            LazyDouble theory =
+                    new LazyDouble(() -> tree(Protocol.BFS, dead).run(1).number("theory"));
             points.add(new Point(
                     "dead=" + dead, dead, tree(Protocol.BFS, dead), 200, "reach", theory, Relation.EQUAL, () -> 0.03));
         }
