@@ -485,7 +485,7 @@ class TransfersTest {
             try (Getting getting = Transfers.on(open()).get(sending.code(), TransfersTest::set)) {
                 getting.offered();
                 film.listedBytes = film.bytes.length;
-                assertThatThrownBy(() -> getting.take(disk)).hasMessageContaining("has offered 1024");
+                assertThatThrownBy(() -> getting.take(disk)).hasMessageContaining("offered 1024");
             }
         }
         assertThat(disk.written).isZero();

@@ -101,10 +101,7 @@ final class HostedStream implements Stream, StreamListener {
             return;
         }
         if (full) {
-            abort(
-                    PeerException.Code.BUSY,
-                    "was reset because there is no memory for its unread data",
-                    ConnectionResources.CODE);
+            abort(PeerException.Code.BUSY, "was reset for lack of memory for its data", ConnectionResources.CODE);
             return;
         }
         if (unsignalledBytes == 0) {
@@ -404,9 +401,7 @@ final class HostedStream implements Stream, StreamListener {
         while (at < length) {
             int bytes = read(all, at, length - at);
             if (bytes < 0) {
-                throw new PeerException(
-                        PeerException.Code.RESET,
-                        "the stream for " + protocol + " ended after " + at + " of " + length + " bytes");
+                throw StreamExceptions.truncated(protocol, at, length);
             }
             at += bytes;
         }
@@ -418,8 +413,7 @@ final class HostedStream implements Stream, StreamListener {
         ByteArrayOutputStream all = new ByteArrayOutputStream();
         for (byte[] part = read(); part.length > 0; part = read()) {
             if (all.size() + part.length > max) {
-                throw new PeerException(
-                        PeerException.Code.TOO_LARGE, "more than " + max + " bytes came on the stream for " + protocol);
+                throw StreamExceptions.tooLarge(protocol, max);
             }
             all.writeBytes(part);
         }

@@ -58,4 +58,15 @@ final class StreamExceptions {
     static PeerException withCallerStack(PeerException cause) {
         return new PeerException(cause.code(), String.valueOf(cause.getMessage()), cause);
     }
+
+    static PeerException truncated(String protocol, int received, int expected) {
+        return new PeerException(
+                PeerException.Code.RESET,
+                "the stream for " + protocol + " ended after " + received + " of " + expected + " bytes");
+    }
+
+    static PeerException tooLarge(String protocol, int bytesMax) {
+        return new PeerException(
+                PeerException.Code.TOO_LARGE, "more than " + bytesMax + " bytes came on the stream for " + protocol);
+    }
 }

@@ -4,7 +4,6 @@ import dev.starling.compute.Limits;
 import dev.starling.compute.Outcome;
 import dev.starling.compute.ProgramRefused;
 import dev.starling.core.Bytes;
-import dev.starling.core.IpAddress;
 import dev.starling.core.OverlayInput;
 import dev.starling.core.OverlayOutput;
 import dev.starling.encoding.PeerId;
@@ -20,7 +19,6 @@ import dev.starling.work.WorkCommand;
 import dev.starling.work.WorkEvent;
 import dev.starling.work.WorkMessage;
 import dev.starling.work.WorkMessage.Why;
-import dev.starling.work.Workers;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.security.MessageDigest;
@@ -43,10 +41,7 @@ public final class Job implements AutoCloseable {
     /** The worker name of this machine. */
     public static final String OWN = "here";
 
-    private static final int OWN_NUMBER = 0;
-    /** A flag that no network prefix has, which gives a worker a network of its own. */
-    private static final long ALONE = 1L << 62;
-
+    private static final int OWN_NUMBER = WorkerDirectory.OWN;
     private static final long UNSTORED_BYTES_MAX = 128 << 20;
     private static final Duration POLL_INTERVAL = Duration.ofMillis(100);
     private static final Duration FLUSH_DELAY = Duration.ofMillis(300);
@@ -75,7 +70,7 @@ public final class Job implements AutoCloseable {
     private final Map<Integer, WorkStream> streams = new ConcurrentHashMap<>();
     private final Map<Arriving, Outcome> arriving = new ConcurrentHashMap<>();
     private final Map<Integer, String> problems = new ConcurrentHashMap<>();
-    private final Map<Integer, Long> places = new ConcurrentHashMap<>();
+    private final WorkerDirectory directory = new WorkerDirectory();
     private final Set<Integer> welcomed = ConcurrentHashMap.newKeySet();
 
     /** The size of the results that have not been stored yet. */
@@ -91,8 +86,6 @@ public final class Job implements AutoCloseable {
     /** Guards the fields below. */
     private final Object lock = new Object();
 
-    private final Map<String, Integer> numbers = new TreeMap<>();
-    private final List<String> names = new ArrayList<>();
     private final Map<Integer, JobStatus.Helper> helpers = new TreeMap<>();
     private int done;
     private int givenUp;
@@ -113,11 +106,10 @@ public final class Job implements AutoCloseable {
         begin = new WorkFrame.Begin(options.name(), digest(program), units.count(), options.limits(), units.edition());
         finished = host.pending();
         steps = new MessageQueue<>(host);
-        machine = new JobMachine(options.rules(), units.count(), new WorkerDirectory());
-        view = new JobView(machine, units.count(), this::nameOf);
+        machine = new JobMachine(options.rules(), units.count(), directory);
+        view = new JobView(machine, units.count(), directory::nameOf);
         run = new LoopRunner<>(host.home(), machine, new OverlayInput.Tick<>(), this::perform);
         executor = new UnitExecutor(host, programs);
-        numberOf(OWN);
     }
 
     static Bytes digest(byte[] program) {
@@ -125,19 +117,6 @@ public final class Job implements AutoCloseable {
             return Bytes.wrap(MessageDigest.getInstance("SHA-256").digest(program));
         } catch (NoSuchAlgorithmException e) {
             throw new IllegalStateException("each JVM has SHA-256", e);
-        }
-    }
-
-    /** Describes the workers to the machine. */
-    private final class WorkerDirectory implements Workers {
-        @Override
-        public boolean isOwn(int worker) {
-            return worker == OWN_NUMBER;
-        }
-
-        @Override
-        public long place(int worker) {
-            return places.getOrDefault(worker, ALONE | worker);
         }
     }
 
@@ -150,7 +129,7 @@ public final class Job implements AutoCloseable {
      */
     public void recall(int unit, String answer, Iterable<String> workers) {
         List<Integer> who = new ArrayList<>();
-        workers.forEach(worker -> who.add(numberOf(worker)));
+        workers.forEach(worker -> who.add(directory.numberOf(worker)));
         synchronized (lock) {
             done++;
         }
@@ -167,8 +146,8 @@ public final class Job implements AutoCloseable {
             host.count("work-stale-note");
             return;
         }
-        int worker = numberOf(before.worker());
-        Optional.ofNullable(before.place()).ifPresent(place -> places.put(worker, place));
+        int worker = directory.numberOf(before.worker());
+        Optional.ofNullable(before.place()).ifPresent(network -> directory.setNetwork(worker, network));
         run.submit(new OverlayInput.Command<>(new WorkCommand.Unsettled(unit, worker, before.answer())));
     }
 
@@ -177,7 +156,7 @@ public final class Job implements AutoCloseable {
      * restored.
      */
     public void distrust(String worker) {
-        run.submit(new OverlayInput.Command<>(new WorkCommand.Distrust(numberOf(worker))));
+        run.submit(new OverlayInput.Command<>(new WorkCommand.Distrust(directory.numberOf(worker))));
     }
 
     /** Starts the job on this machine and for volunteers. It must be called once, and does not block. */
@@ -242,31 +221,13 @@ public final class Job implements AutoCloseable {
         run.submit(new OverlayInput.Received<>(worker, message));
     }
 
-    private int numberOf(String name) {
-        synchronized (lock) {
-            Integer known = numbers.get(name);
-            if (known == null) {
-                known = names.size();
-                names.add(name);
-                numbers.put(name, known);
-            }
-            return known;
-        }
-    }
-
-    private String nameOf(int worker) {
-        synchronized (lock) {
-            return names.get(worker);
-        }
-    }
-
     // ---- volunteers
 
     /** Serves a volunteer's stream until it ends. */
     void serve(Stream stream) {
         PeerId who = stream.connection().remote();
-        int number = numberOf(who.toString());
-        place(stream).ifPresent(place -> places.put(number, place));
+        int number = directory.numberOf(who.toString());
+        directory.observe(number, stream.connection().remoteAddress());
         WorkStream frames = new WorkStream(host, stream);
         WorkStream before = streams.put(number, frames);
         if (before != null) {
@@ -303,17 +264,6 @@ public final class Job implements AutoCloseable {
         }
     }
 
-    /** Returns a worker's public network. Two workers in the same network or behind the same relay may collude. */
-    private static Optional<Long> place(Stream stream) {
-        return stream.connection()
-                .remoteAddress()
-                .endpoint()
-                .map(endpoint -> endpoint.ip())
-                .filter(ip -> !ip.isPrivate() && !ip.isLoopback())
-                .map(IpAddress::prefix)
-                .map(prefix -> (prefix.high() * 31 + prefix.low()) & ALONE - 1);
-    }
-
     private void onFrame(int number, WorkFrame frame) {
         switch (frame) {
             case WorkFrame.Result result -> {
@@ -331,7 +281,7 @@ public final class Job implements AutoCloseable {
             }
             case WorkFrame.Control said -> {
                 if (said.message() instanceof WorkMessage.Here here && here.room() > 0 && welcomed.add(number)) {
-                    steps.put(() -> units.helps(nameOf(number)));
+                    steps.put(() -> units.helps(directory.nameOf(number)));
                 }
                 if (said.message() instanceof WorkMessage.Here || said.message() instanceof WorkMessage.Return) {
                     came(number, said.message(), null);
@@ -381,7 +331,7 @@ public final class Job implements AutoCloseable {
     }
 
     private void note(int worker, int unit, @Nullable Answer answer) {
-        String note = new UnitNote(nameOf(worker), places.get(worker), answer).text(options.limits());
+        String note = new UnitNote(directory.nameOf(worker), directory.network(worker), answer).text(options.limits());
         steps.put(() -> units.unsettled(unit, note));
     }
 
@@ -408,7 +358,7 @@ public final class Job implements AutoCloseable {
             helpers.put(
                     worker,
                     new JobStatus.Helper(
-                            names.get(worker),
+                            directory.nameOf(worker),
                             worker == OWN_NUMBER || streams.containsKey(worker),
                             Math.max(credit, before == null ? 0 : before.credit()),
                             trusted,
@@ -437,7 +387,7 @@ public final class Job implements AutoCloseable {
                 view.happened(What.DISPUTED, e.unit(), "");
             }
             case WorkEvent.Caught e -> {
-                String name = nameOf(e.worker());
+                String name = directory.nameOf(e.worker());
                 view.happened(What.CAUGHT, -1, name);
                 synchronized (lock) {
                     JobStatus.Helper before = helpers.get(e.worker());
@@ -466,7 +416,8 @@ public final class Job implements AutoCloseable {
             if (outcome != null && UnitExecutor.answer(outcome).equals(event.answer())) {
                 count(1, 0, 0);
                 event.workers().stream().filter(other -> other != worker).forEach(other -> credit(other, event.unit()));
-                List<String> who = event.workers().stream().map(this::nameOf).toList();
+                List<String> who =
+                        event.workers().stream().map(directory::nameOf).toList();
                 int bytes = outcome.output().length;
                 unstoredBytes.addAndGet(bytes);
                 steps.put(() -> {
