@@ -56,4 +56,5 @@ step 600 evidence/system/rooms/run
 part packages
 step 600 evidence/checks/launcher/run
 step 600 examples/run
+step 600 api/javadoc
 step 1200 evidence/checks/package/run

@@ -24,27 +24,39 @@ public final class ReleasedMethods {
     private static final String LAB = "dev/starling/testbed/lab/";
     private static final String TRACED = "dev/starling/peer/Traced";
     private static final String OF_CALLABLE_OP = "(Ljava/lang/ScopedValue$CallableOp;)Ljava/lang/Object;";
+    private static final String IN_SIGNATURE =
+            "<T:Ljava/lang/Object;X:Ljava/lang/Throwable;>(Ljava/lang/ScopedValue$CallableOp<+TT;TX;>;)TT;^TX;";
+    private static final String WITHIN_SIGNATURE =
+            "<T:Ljava/lang/Object;>(Ljava/lang/ScopedValue$CallableOp<+TT;Ljava/lang/RuntimeException;>;)TT;";
     private static final String OF_OBJECT = "(Ljava/lang/Object;)Ljava/lang/Object;";
 
     /**
      * A released method and the method of the same class that it calls.
      *
+     * @param signature the released generic signature, which equals the descriptor if the method was not generic
      * @param loads the instructions that push the receiver, if any, and the arguments
      */
     private record Bridge(
-            String type, String name, String descriptor, String target, String targetDescriptor, boolean isStatic, byte[] loads) {}
+            String type,
+            String name,
+            String descriptor,
+            String signature,
+            String target,
+            String targetDescriptor,
+            boolean isStatic,
+            byte[] loads) {}
 
     private static List<Bridge> bridges(String module) {
         byte[] referenceIntReference = {0x2a, 0x1b, 0x2c}; // aload_0 iload_1 aload_2
         byte[] twoReferences = {0x2a, 0x2b}; // aload_0 aload_1
+        String oldRun = run("dev/starling/testbed/Progress");
         return switch (module) {
             case "lab" ->
-                List.of(new Bridge(
-                        LAB + "Laboratory", "run", run("dev/starling/testbed/Progress"), "run", run(LAB + "Steps"), true, referenceIntReference));
+                List.of(new Bridge(LAB + "Laboratory", "run", oldRun, oldRun, "run", run(LAB + "Steps"), true, referenceIntReference));
             case "host" ->
                 List.of(
-                        new Bridge(TRACED, "in", OF_CALLABLE_OP, "in", OF_OBJECT, false, twoReferences),
-                        new Bridge(TRACED, "within", OF_CALLABLE_OP, "within", OF_OBJECT, false, twoReferences));
+                        new Bridge(TRACED, "in", OF_CALLABLE_OP, IN_SIGNATURE, "in", OF_OBJECT, false, twoReferences),
+                        new Bridge(TRACED, "within", OF_CALLABLE_OP, WITHIN_SIGNATURE, "within", OF_OBJECT, false, twoReferences));
             default -> throw new IllegalArgumentException("the module is lab or host, not " + module);
         };
     }
@@ -88,22 +100,26 @@ public final class ReleasedMethods {
         ByteArrayOutputStream bytes = new ByteArrayOutputStream();
         DataOutputStream out = new DataOutputStream(bytes);
         out.write(compiled, 0, 8);
-        out.writeShort(constants + 7);
+        out.writeShort(constants + 9);
         out.write(compiled, 10, constantsEnd - 10);
         for (String text : new String[] {bridge.name, bridge.descriptor, "Code", bridge.target, bridge.targetDescriptor}) {
             out.writeByte(1);
             out.writeUTF(text);
         }
-        out.writeByte(12); // name and type of the method that does it
+        out.writeByte(12); // the name and type of the target
         out.writeShort(constants + 3);
         out.writeShort(constants + 4);
-        out.writeByte(10); // that method
+        out.writeByte(10); // the target
         out.writeShort(self);
         out.writeShort(constants + 5);
+        for (String text : new String[] {"Signature", bridge.signature}) {
+            out.writeByte(1);
+            out.writeUTF(text);
+        }
         out.write(compiled, constantsEnd, in.position() - 2 - constantsEnd);
         out.writeShort(methods + 1);
         int flags = PUBLIC_SYNTHETIC | (bridge.isStatic ? STATIC : 0);
-        for (int each : new int[] {flags, constants, constants + 1, 1, constants + 2}) {
+        for (int each : new int[] {flags, constants, constants + 1, 2, constants + 2}) {
             out.writeShort(each);
         }
         int codeBytes = bridge.loads.length + 4;
@@ -116,11 +132,14 @@ public final class ReleasedMethods {
         out.writeShort(constants + 6);
         out.writeByte(0xb0); // areturn
         out.writeInt(0); // no handlers, no attributes
+        out.writeShort(constants + 7);
+        out.writeInt(2);
+        out.writeShort(constants + 8);
         out.write(compiled, in.position(), compiled.length - in.position());
         return bytes.toByteArray();
     }
 
-    /** Returns how many further numbers the constant takes. */
+    /** Skips a constant, and returns the number of additional slots that it takes. */
     private static int skipConstant(ByteBuffer in) {
         int tag = in.get();
         switch (tag) {
