@@ -39,6 +39,7 @@ step 300 evidence/interop/file-sharing/run
 step 300 evidence/interop/zipkin/run
 
 part system
+step 300 evidence/system/tutorial/run
 step 300 evidence/system/file-transfer/run
 step 400 evidence/system/compute/run
 step 300 evidence/system/cluster/run
@@ -56,5 +57,5 @@ step 600 evidence/system/rooms/run
 part packages
 step 600 evidence/checks/launcher/run
 step 600 examples/run
-step 600 api/javadoc
+step 600 docs/build-site
 step 1200 evidence/checks/package/run

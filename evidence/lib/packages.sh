@@ -47,10 +47,10 @@ need_npm() {
   echo "$manifests" >"$stamp"
 }
 
-# find_conda PACKAGE PROGRAM
+# find_conda PACKAGE[=VERSION] PROGRAM
 # Puts the program on the PATH, from conda-forge if necessary. Returns 1 if neither the program nor micromamba is installed.
 find_conda() {
-  local prefix=$ROOT/evidence/target/conda/$1
+  local prefix=$ROOT/evidence/target/conda/${1%%=*}
   PATH=$PATH:$prefix/bin
   type -P "$2" >/dev/null && return
   type -P micromamba >/dev/null || return 1

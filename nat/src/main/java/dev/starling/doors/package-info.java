@@ -21,7 +21,7 @@
  * router. {@link dev.starling.doors.PortService} is the router's side of PCP and NAT-PMP, for simulated NATs.
  *
  * <p>IPv6 pinholes, PCP's PEER opcode, its FILTER and THIRD_PARTY options, and multicast announcements are not
- * implemented (docs/protocol/doors.md).
+ * implemented (docs/protocol/port-mapping.md).
  *
  * <p><b>Low-level API.</b> It stays compatible, but applications rarely need it.
  */

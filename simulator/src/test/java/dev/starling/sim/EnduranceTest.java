@@ -182,7 +182,7 @@ class EnduranceTest {
                                 || path.endsWith(".seen")
                                 || path.contains(".own.")
                                 || path.contains(".spoken.known.")
-                                || path.contains(".links.approached.")
+                                || path.contains(".links.contacted.")
                                 || path.contains(".book."));
                 assertThat(after).as("seed %d", seed).isEmpty();
             }

@@ -1,0 +1,23 @@
+# The configuration of docs/build-site. Paths are relative to the repository's root.
+site_name: Starling
+docs_dir: pages
+theme:
+  name: mkdocs
+  highlightjs: false
+validation:
+  absolute_links: warn
+  anchors: warn
+  unrecognized_links: warn
+  omitted_files: ignore
+nav:
+  - Overview: README.md
+  - Manual: docs/index.md
+  - Tutorials:
+      - docs/tutorials/two-peers.md
+      - docs/tutorials/two-homes.md
+      - docs/tutorials/simulated-test.md
+      - docs/tutorials/write-a-protocol.md
+  - Troubleshooting: docs/how-to/troubleshooting.md
+  - Commands: docs/reference/commands.md
+  - Javadoc: javadoc/index.html
+  - Changes: CHANGELOG.md
