@@ -271,9 +271,9 @@ class SocketLinkDriverTest {
         for (String text : List.of(
                 "/dns4/example.com/tcp/9 names have to be resolved",
                 "/ip4/127.0.0.1/tcp/9/tls /ip4|ip6/ADDRESS/tcp/PORT",
-                "/ip4/127.0.0.1/tcp/9/ws/ws need /ip4",
+                "/ip4/127.0.0.1/tcp/9/ws/ws must be /ip4",
                 "/ip4/127.0.0.1/tcp/9/ws/http-path/a%20b printable",
-                "/ip4/127.0.0.1 need /ip4")) {
+                "/ip4/127.0.0.1 must be /ip4")) {
             String address = text.substring(0, text.indexOf(' '));
             AtomicReference<String> failure = new AtomicReference<>("");
             from.dial(Multiaddr.parse(address), dialer.acceptor(), (code, reason) -> failure.set(code + reason));
