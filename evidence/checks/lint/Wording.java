@@ -40,8 +40,8 @@ public final class Wording {
         for (String line : Files.readAllLines(root.resolve("evidence/checks/lint/words.tsv"))) {
             if (!line.isBlank() && !line.startsWith("#")) {
                 String[] columns = line.split("\t");
-                // A phrase may continue on the next line of a comment.
-                String phrase = columns[0].replace(" ", "[\\s*]+");
+                // A phrase may continue on the next line of a comment. The bound keeps a lookbehind from taking quadratic time.
+                String phrase = columns[0].replace(" ", "[\\s*]{1,60}");
                 rules.add(new Rule(Pattern.compile("(?i)(?<![\\w.-])(?:" + phrase + ")(?![\\w-])"), columns[1]));
             }
         }

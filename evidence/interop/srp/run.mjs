@@ -132,7 +132,8 @@ async function lateJoiners (named, common, everybody) {
       const got = await comer.heard('event', report => report.text === text, 90_000)
       await comer.heard('event', report => report.sha256 === sha256, 90_000)
       // That it was there ("join") may still be told by others, whose packets are in the caches.
-      const met = comer.reports.find(report => report.report === 'connection' && report.peerId === publisher.id)
+      // Both implementations report a proxied connection when an introduced peer does not answer, so that is no evidence of a meeting.
+      const met = comer.reports.find(report => report.report === 'connection' && report.peerId === publisher.id && report.path !== 'proxied')
       require(!met, `it met the publisher: ${JSON.stringify(met)}`)
       require(got.verified, 'the signature does not hold')
       require(await compared(comer), 'it came without a comparison of summaries')

@@ -208,7 +208,7 @@ class StateFolderTest {
                     .singleElement()
                     .asString()
                     .contains(file.toString())
-                    .contains("lost when the process ends");
+                    .contains("peer id changes when the process ends");
             PeerStore store = folder.store();
             assertThat(store.load()).isEqualTo(SrpState.EMPTY);
             store.put(SrpPacket.of(SrpType.PUBLISH).build());

@@ -116,7 +116,7 @@ class ComputedFilesTest {
         }
         Result result = compute(inputs, folder.resolve("out"));
         assertThat(result.exitCode()).isEqualTo(1);
-        assertThat(result.err()).contains("a: an input has up to 1 GiB");
+        assertThat(result.err()).contains("a: an input may have at most 1 GiB");
         assertThat(result.out()).contains("1 of 2 done, 1 failed");
     }
 

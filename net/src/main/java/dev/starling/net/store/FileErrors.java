@@ -18,7 +18,7 @@ public final class FileErrors {
             case NoSuchFileException missing -> "there is no such file";
             case AccessDeniedException denied -> "permission denied";
             case CharacterCodingException encoding -> "it is not a text in UTF-8";
-            case FileAlreadyExistsException there -> "a file of that name is in the way";
+            case FileAlreadyExistsException there -> "a file with that name already exists";
             case NotDirectoryException file -> "a part of its path is a file, not a folder";
             case FileSystemException other when other.getReason() != null -> describe(other.getReason());
             default -> e.getMessage() == null ? e.getClass().getSimpleName() : describe(e.getMessage());

@@ -12,7 +12,7 @@ enum StorageProblem {
     DENIED("make it yours (chown -R \"$USER\" FOLDER; chmod -R u+rwX FOLDER), or use a folder elsewhere"),
     DESCRIPTORS("raise the limit of open files (ulimit -n) or open fewer peers"),
     MEDIUM("the disk reports errors: save what you can and replace it"),
-    OTHER("look at the folder and its file system, or use a folder elsewhere");
+    OTHER("check the folder and its file system, or choose another folder");
 
     private final String advice;
 
