@@ -74,7 +74,7 @@ public final class Wording {
 
     private void check(Path file, String name) throws IOException {
         if (name.endsWith(".md")) {
-            report(name, blank(CODE_SPAN, Files.readString(file)));
+            report(name, blank(YAML_KEY, blank(CODE_SPAN, Files.readString(file))));
         } else if (name.matches(".*/src/main/.*\\.java")) {
             report(name, prose(Files.readString(file)));
         } else if (name.matches(".*/src/main/.*\\.(html|js|css)") && !name.endsWith("/yjs.js")) {

@@ -227,7 +227,7 @@ class StateFolderTest {
             assertThatThrownBy(folder::storedIdentity)
                     .isInstanceOf(PeerException.class)
                     .hasMessageContaining("cannot store a secret key in " + file.resolve("alice"))
-                    .hasMessageContaining("use a folder elsewhere");
+                    .hasMessageContaining("choose another folder");
         }
         try (StateFolder folder = open()) {
             assertThat(folder.storedIdentity()).isEqualTo(folder.identity());
