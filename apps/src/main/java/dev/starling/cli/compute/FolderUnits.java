@@ -12,6 +12,7 @@ import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.concurrent.atomic.AtomicLong;
 
 /**
@@ -127,6 +128,13 @@ record FolderUnits(
     @Override
     public boolean has(String name) {
         return Files.isRegularFile(resolve(results, name, undecodable));
+    }
+
+    @Override
+    public Optional<Path> foreignFile(String name, Journal journal) {
+        return !journal.hasWritten(name) && has(name)
+                ? Optional.of(resolve(results, name, undecodable))
+                : Optional.empty();
     }
 
     @Override

@@ -1,9 +1,12 @@
 package dev.starling.cli.compute;
 
 import java.io.IOException;
+import java.net.URLEncoder;
+import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.HashMap;
+import java.util.HashSet;
 import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
@@ -12,7 +15,7 @@ import java.util.Set;
 /**
  * Records the input and the workers of each result, so that a resumed job can discard the results of cheating workers
  * and of changed inputs. Each line is {@code settled ANSWER WORKER,WORKER INPUT UNIT},
- * {@code unsettled NOTE INPUT UNIT}, {@code reopened UNIT} or {@code caught WORKER}.
+ * {@code unsettled NOTE INPUT UNIT}, {@code reopened UNIT}, {@code caught WORKER} or {@code writing:URL-ENCODED-UNIT}.
  */
 final class Journal {
     /**
@@ -29,7 +32,10 @@ final class Journal {
      */
     record Note(String text, String input) {}
 
+    private static final String WRITING = "writing:";
+
     private final LineLog log;
+    private final Set<String> written = new HashSet<>();
     private final Map<String, List<Note>> notes = new HashMap<>();
     private final Map<String, Entry> entries = new HashMap<>();
     private final Set<String> caught = new LinkedHashSet<>();
@@ -44,6 +50,9 @@ final class Journal {
         if (words.length == 5 && words[0].equals("settled")) {
             entries.put(words[4], new Entry(words[1], List.of(words[2].split(",")), words[3]));
             notes.remove(words[4]);
+            written.add(encoded(words[4]));
+        } else if (line.startsWith(WRITING)) {
+            written.add(line.substring(WRITING.length()));
         } else if (words.length >= 4 && words[0].equals("unsettled")) {
             notes.computeIfAbsent(line.split(" ", 4)[3], unit -> new ArrayList<>())
                     .add(new Note(words[1], words[2]));
@@ -61,6 +70,25 @@ final class Journal {
 
     Set<String> caught() {
         return caught;
+    }
+
+    /** Records that a result is about to be stored, so that a run after a crash can tell it from a file of the user. */
+    void writing(String unit) throws IOException {
+        log.add(WRITING + encoded(unit));
+    }
+
+    /** Returns whether an earlier run has stored a result for the unit, or has begun to. */
+    boolean hasWritten(String unit) {
+        return written.contains(encoded(unit));
+    }
+
+    /** Returns whether an earlier run has stored any result, or has begun to. */
+    boolean hasWrittenAny() {
+        return !written.isEmpty();
+    }
+
+    private static String encoded(String unit) {
+        return URLEncoder.encode(unit, StandardCharsets.UTF_8);
     }
 
     void settled(String unit, Entry entry) throws IOException {

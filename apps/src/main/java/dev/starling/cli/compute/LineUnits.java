@@ -13,6 +13,7 @@ import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.stream.IntStream;
 
@@ -39,7 +40,11 @@ final class LineUnits implements WorkUnits {
                 .filter(number -> !lines.get(number - 1).isBlank())
                 .mapToObj(Integer::toString)
                 .toList();
-        part = new LineLog(whole.resolveSibling(whole.getFileName() + ".part"));
+        Path log = whole.resolveSibling(whole.getFileName() + ".part");
+        if (Files.exists(log) && !beginsLikeLog(log)) {
+            throw ResultStore.wouldOverwrite(log);
+        }
+        part = new LineLog(log);
         if (Files.exists(whole)) {
             List<String> before = Files.readAllLines(whole);
             for (int i = 0; i < before.size(); i++) {
@@ -53,6 +58,14 @@ final class LineUnits implements WorkUnits {
             } else if (blank > 0 && line.substring(0, blank).matches("[0-9]{1,9}")) {
                 results.put(Integer.parseInt(line.substring(0, blank)), line.substring(blank + 1));
             }
+        }
+    }
+
+    /** Browsers also use the suffix ".part". The first line of a log may have been cut off by a crash. */
+    private static boolean beginsLikeLog(Path file) throws IOException {
+        try (InputStream in = Files.newInputStream(file)) {
+            return new String(in.readNBytes(16), StandardCharsets.ISO_8859_1)
+                    .matches("(?s)-[0-9]{1,9}\n.*|[0-9]{1,9} .*|-?[0-9]{0,9}");
         }
     }
 
@@ -139,13 +152,22 @@ final class LineUnits implements WorkUnits {
     }
 
     @Override
+    public Optional<Path> foreignFile(String name, Journal journal) {
+        // A run in which every unit failed leaves only placeholders, and nothing in the journal.
+        String stored = results.getOrDefault(Integer.parseInt(name), MISSING);
+        boolean foreign =
+                !journal.hasWrittenAny() && !stored.equals(MISSING) && !stored.isEmpty() && Files.exists(whole);
+        return foreign ? Optional.of(whole) : Optional.empty();
+    }
+
+    @Override
     public Path journal() {
         return whole.resolveSibling("." + whole.getFileName() + ".starling-compute-log");
     }
 
     @Override
     public synchronized void finish() throws IOException {
-        Path next = whole.resolveSibling(whole.getFileName() + ".new");
+        Path next = whole.resolveSibling("." + whole.getFileName() + ".starling-new");
         try (BufferedWriter all = Files.newBufferedWriter(next)) {
             for (int i = 1; i <= lines.size(); i++) {
                 all.write(lines.get(i - 1).isBlank() ? "" : results.getOrDefault(i, MISSING));

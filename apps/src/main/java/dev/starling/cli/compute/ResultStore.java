@@ -1,14 +1,17 @@
 package dev.starling.cli.compute;
 
+import dev.starling.cli.frame.CommandFailed;
 import dev.starling.programs.jobs.SettledUnit;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
+import java.nio.file.Path;
 import java.security.MessageDigest;
 import java.security.NoSuchAlgorithmException;
 import java.util.HashMap;
 import java.util.HexFormat;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
 
@@ -22,10 +25,20 @@ final class ResultStore {
     private final Map<String, Journal.Entry> known = new HashMap<>();
     private final Map<String, String> inputs = new ConcurrentHashMap<>();
 
-    /** Loads the stored results, and deletes those that are no longer valid. */
+    /**
+     * Loads the stored results, and deletes those that are no longer valid.
+     *
+     * @throws CommandFailed if a file that the job has not written is in the place of a result
+     */
     ResultStore(WorkUnits units, Journal journal) throws IOException {
         this.units = units;
         this.journal = journal;
+        for (String name : units.names()) {
+            Optional<Path> foreign = units.foreignFile(name, journal);
+            if (foreign.isPresent()) {
+                throw wouldOverwrite(foreign.get());
+            }
+        }
         for (String name : units.names()) {
             if (units.has(name)) {
                 Journal.Entry entry = journal.entries().get(name);
@@ -38,6 +51,11 @@ final class ResultStore {
                 }
             }
         }
+    }
+
+    static CommandFailed wouldOverwrite(Path file) {
+        return new CommandFailed(file
+                + " is not a result of this job and would be overwritten: move it, or name another folder with --out");
     }
 
     List<String> names() {
@@ -71,6 +89,7 @@ final class ResultStore {
      * @throws IllegalArgumentException if the output format cannot hold the result
      */
     void store(String name, SettledUnit settled) throws IOException {
+        journal.writing(name);
         units.store(name, settled.outcome().output());
         journal.settled(name, new Journal.Entry(settled.answer(), settled.workers(), digestOf(name)));
     }

@@ -3,6 +3,7 @@ package dev.starling.cli.compute;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.List;
+import java.util.Optional;
 
 /** The inputs of a job and the storage for their results. */
 interface WorkUnits {
@@ -26,6 +27,9 @@ interface WorkUnits {
 
     /** Returns whether a result is stored for the unit. */
     boolean has(String name);
+
+    /** Returns the file that holds the unit's stored result, if no run of this job has written it. */
+    Optional<Path> foreignFile(String name, Journal journal);
 
     /** Returns the path of the {@link Journal}. */
     Path journal();
