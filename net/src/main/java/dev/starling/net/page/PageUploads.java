@@ -13,6 +13,7 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.HashMap;
 import java.util.LinkedHashMap;
+import java.util.List;
 import java.util.Map;
 import java.util.OptionalLong;
 import java.util.function.Predicate;
@@ -116,7 +117,7 @@ final class PageUploads implements AutoCloseable {
         if (uploads.size() >= AT_ONCE_MAX) {
             evictIdle();
         }
-        Listing listing = Listing.file(key.name, key.bytes, 0, key.modifiedMs);
+        Listing listing = listing(key);
         DownloadFolder place = place(listing);
         OptionalLong free = place.free();
         if (free.isPresent() && free.getAsLong() < key.bytes) {
@@ -128,6 +129,15 @@ final class PageUploads implements AutoCloseable {
         Upload begun = new Upload(place.part(listing), listing, place.target());
         uploads.put(key, begun);
         return begun;
+    }
+
+    /**
+     * A partial file is recognized by the path and length of the listing's entry, and no hash verifies an upload. The path therefore
+     * includes the modification time, so that an edited file is not appended to the beginning of its earlier version.
+     */
+    private static Listing listing(UploadKey key) {
+        String version = key.name + "@" + key.modifiedMs;
+        return new Listing(key.name, false, List.of(new Listing.Entry(version, false, key.bytes, 0, key.modifiedMs)));
     }
 
     /** Evicts the oldest idle upload. Its partial file remains, so it can still be resumed. */

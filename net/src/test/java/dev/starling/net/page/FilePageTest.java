@@ -263,6 +263,25 @@ class FilePageTest implements FilePage.Listener {
     }
 
     @Test
+    void a_partial_upload_is_continued_only_by_the_same_version_of_the_file() throws Exception {
+        String path = leaving(enter().getFirst().get("key"), "song.ogg", song.length);
+        try (Socket socket = new Socket("127.0.0.1", page.port())) {
+            OutputStream out = socket.getOutputStream();
+            out.write(("PUT " + path + "&from=0 HTTP/1.1\r\nHost: nest\r\nContent-Length: " + song.length + "\r\n\r\n")
+                    .getBytes(StandardCharsets.ISO_8859_1));
+            out.write(song, 0, 1_234_567);
+            Eventually.passes(() -> assertThat(has(path)).isEqualTo("1234567"));
+        }
+        page.close();
+        page = FilePage.open(new FilePage.Settings("127.0.0.1", 0, CODE, "nest", into, this), null, "");
+        told.clear();
+        String again = leaving(enter().getFirst().get("key"), "song.ogg", song.length);
+
+        assertThat(has(again.replace("modified=1", "modified=2"))).isEqualTo("0");
+        assertThat(has(again)).isEqualTo("1048576");
+    }
+
+    @Test
     void what_exists_is_not_replaced() throws IOException, InterruptedException {
         Files.writeString(into.resolve("image.jpg"), "mine");
         String path = leaving(enter().getFirst().get("key"), "image.jpg", 3);
