@@ -240,6 +240,13 @@ public final class SharedFiles implements ServedFiles, Library, AutoCloseable {
             try {
                 byte[] bytes = new byte[length];
                 contents.read(location.position + from, bytes, 0, length);
+                // Many downloaders have no hash, and would take a mixture of two versions for the file.
+                if (contents.changed(location.entry).isPresent()) {
+                    throw new PeerException(
+                            PeerException.Code.STORAGE,
+                            location.entry.path()
+                                    + " has changed and is no longer uploaded; restart to share the new version");
+                }
                 taker.accept(bytes);
             } catch (PeerException gone) {
                 if (unreadable.add(file)) {
