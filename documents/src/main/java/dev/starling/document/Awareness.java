@@ -78,8 +78,16 @@ public final class Awareness {
         return clocks;
     }
 
-    /** Sets the local client's state. Null announces that the client has left. */
+    /**
+     * Sets the local client's state. Null announces that the client has left.
+     *
+     * @throws IllegalArgumentException if JSON cannot carry a value exactly
+     */
     public void show(@Nullable Map<String, @Nullable Object> state, long nowMs) {
+        showConverted(state == null ? null : LocalValues.formats(state), nowMs);
+    }
+
+    private void showConverted(@Nullable Map<String, @Nullable Object> state, long nowMs) {
         LastUpdate before = lastUpdates.get(client);
         Map<String, @Nullable Object> shown = states.get(client);
         lastUpdates.put(client, new LastUpdate(before == null ? 0 : before.clock + 1, nowMs));

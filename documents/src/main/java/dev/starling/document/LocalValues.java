@@ -1,6 +1,5 @@
 package dev.starling.document;
 
-import dev.starling.core.Bytes;
 import dev.starling.document.wire.Json;
 import dev.starling.document.wire.Undefined;
 import dev.starling.document.wire.Values;
@@ -47,31 +46,18 @@ final class LocalValues {
         return all;
     }
 
-    /** Converts an embed or a format value, which update format 1 carries as JSON. */
+    /** Converts an embed, a format value or an awareness state, which are sent as JSON. */
     static @Nullable Object json(@Nullable Object given) {
         Object value = Values.of(given);
         if (value instanceof String || value instanceof Boolean || value instanceof Long) {
             return value;
         }
-        requireJson(value);
+        Json.requireExact(value);
         return Values.of(Json.parse(Json.write(value)));
     }
 
     static Map<String, @Nullable Object> formats(Map<String, ?> given) {
         return given.isEmpty() ? Map.of() : fields(json(given));
-    }
-
-    private static void requireJson(@Nullable Object value) {
-        if (value instanceof List<?> list) {
-            list.forEach(LocalValues::requireJson);
-        } else if (value instanceof Map<?, ?> map) {
-            map.values().forEach(LocalValues::requireJson);
-        } else if (value instanceof BigInteger
-                || value instanceof Bytes
-                || (value instanceof Double number && !Double.isFinite(number))) {
-            throw new IllegalArgumentException("embeds and formats are sent as JSON, which cannot carry "
-                    + (value instanceof Bytes ? "bytes" : value) + "; use a string instead");
-        }
     }
 
     @SuppressWarnings("unchecked") // Both conversions turn a map into a map with string keys.

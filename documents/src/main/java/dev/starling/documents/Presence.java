@@ -93,7 +93,9 @@ public final class Presence {
      * @throws IllegalArgumentException if a value is not supported
      */
     public void show(Map<String, ?> state) {
-        handle(new RoomInput.Shown(Optional.of(Json.write(Values.of(state)))));
+        Object converted = Values.of(state);
+        Json.requireExact(converted);
+        handle(new RoomInput.Shown(Optional.of(Json.write(converted))));
     }
 
     /** Removes the local user's state. The document stays open. */

@@ -2,6 +2,7 @@ package dev.starling.document.wire;
 
 import dev.starling.core.Bytes;
 import java.math.BigDecimal;
+import java.math.BigInteger;
 import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.List;
@@ -27,6 +28,25 @@ public final class Json {
         StringBuilder out = new StringBuilder();
         write(out, value);
         return out.toString();
+    }
+
+    /**
+     * Checks a value that {@link Values#of} has returned.
+     *
+     * @throws IllegalArgumentException if {@link #write} would turn a part of it into something else
+     */
+    public static void requireExact(@Nullable Object value) {
+        if (value instanceof List<?> list) {
+            list.forEach(Json::requireExact);
+        } else if (value instanceof Map<?, ?> map) {
+            map.values().forEach(Json::requireExact);
+        } else if (value instanceof BigInteger
+                || value instanceof Bytes
+                || (value instanceof Double number && !Double.isFinite(number))) {
+            throw new IllegalArgumentException(
+                    "presence states, embeds and formats are sent as JSON, which cannot carry "
+                            + (value instanceof Bytes ? "bytes" : value) + "; use a string instead");
+        }
     }
 
     private static void write(StringBuilder out, @Nullable Object value) {
