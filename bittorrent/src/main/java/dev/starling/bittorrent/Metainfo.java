@@ -10,6 +10,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.TreeMap;
+import java.util.stream.IntStream;
 
 /**
  * The content of a torrent file (BEP 3, 12, 19, 27, 47, 52): its files and piece hashes. Pieces cover the concatenation
@@ -159,7 +160,7 @@ public record Metainfo(
                 hashes,
                 files,
                 FileRow.of(files),
-                info.number("private", 0) == 1,
+                info.number("private", 0) != 0,
                 Bytes.wrap(
                                 v2Only
                                         ? Hashes.sha256(info.raw().shared())
@@ -226,8 +227,10 @@ public record Metainfo(
 
     /** Returns the name as it was written, if {@link #name} differs from it. */
     public Optional<String> originalName() {
-        return TorrentPaths.ifRepaired(
-                TorrentPaths.name(Bencoded.read(info.shared(), VALUES_MAX), StandardCharsets.ISO_8859_1));
+        String written = TorrentPaths.name(Bencoded.read(info.shared(), VALUES_MAX), StandardCharsets.ISO_8859_1);
+        DecodedNames names = new DecodedNames();
+        names.learn(written, name);
+        return TorrentPaths.ifRepaired(names.decode(written));
     }
 
     /** Returns the attributes of each file that is not padding, in order. Each call parses {@link #info} again. */
@@ -239,9 +242,17 @@ public record Metainfo(
         if (!folder) {
             return List.of(TorrentPaths.attributes(table, name));
         }
-        return table.items("files").stream()
-                .filter(file -> !TorrentPaths.has(file, 'p'))
-                .map(file -> TorrentPaths.attributes(file, TorrentPaths.path(file, StandardCharsets.ISO_8859_1)))
+        List<Bencoded> listed = table.items("files");
+        List<String> written = listed.stream()
+                .map(file -> TorrentPaths.path(file, StandardCharsets.ISO_8859_1))
+                .toList();
+        DecodedNames names = new DecodedNames();
+        for (int i = 0; i < Math.min(written.size(), files.size()); i++) {
+            names.learn(written.get(i), files.get(i).path());
+        }
+        return IntStream.range(0, listed.size())
+                .filter(i -> !TorrentPaths.has(listed.get(i), 'p'))
+                .mapToObj(i -> names.decode(TorrentPaths.attributes(listed.get(i), written.get(i))))
                 .toList();
     }
 

@@ -299,4 +299,25 @@ class MetainfoTest {
                 .isInstanceOf(IllegalArgumentException.class)
                 .hasMessageContaining("magnet link");
     }
+
+    @Test
+    void link_targets_and_original_paths_are_decoded_in_the_declared_encoding_too() {
+        String gbk = "\u00b5\u00da";
+        String file = "d8:encoding3:GBK4:infod5:filesld6:lengthi1e4:pathl0:2:" + gbk + "eed4:attr1:l4:pathl1:le"
+                + "12:symlink pathl2:" + gbk + "eee4:name3:/" + gbk + "12:piece lengthi16384e6:pieces20:"
+                + "x".repeat(20) + "ee";
+        Metainfo torrent = Metainfo.read(file.getBytes(StandardCharsets.ISO_8859_1));
+
+        assertThat(torrent.originalName()).contains("/\u7b2c");
+        assertThat(torrent.attributes().getFirst().originalPath()).contains("/\u7b2c");
+        assertThat(torrent.attributes().getLast().link()).contains("\u7b2c");
+    }
+
+    @Test
+    void any_private_flag_but_zero_makes_a_torrent_private() {
+        Map<String, byte[]> info = info();
+        info.put("private", Bencode.number(2));
+
+        assertThat(torrent(info).secret()).isTrue();
+    }
 }

@@ -216,6 +216,11 @@ public final class WebSeed implements Machine<WebSeed.Input, WebSeed.Output> {
         if (!torrent.folder()) {
             return folder ? address + encoded(torrent.name()) : address;
         }
+        // As in libtorrent, the URL for a folder with one file may name that file itself.
+        String last = file.path().substring(file.path().lastIndexOf('/') + 1);
+        if (torrent.files().size() == 1 && (address.endsWith("/" + last) || address.endsWith("/" + encoded(last)))) {
+            return address;
+        }
         StringBuilder all = new StringBuilder(folder ? address : address + "/").append(encoded(torrent.name()));
         for (String name : file.path().split("/")) {
             all.append('/').append(encoded(name));

@@ -164,4 +164,14 @@ class WebSeedTest {
         assertThat(givenUp).isTrue();
         assertThat(fetched).hasSize(6);
     }
+
+    @Test
+    void the_url_for_a_folder_with_one_file_may_name_that_file() {
+        byte[] only = file("http://mirror.example/pub/only.bin", 30);
+        List<byte[]> files = List.of(entry("1/only.bin", only.length, false));
+        begin(torrent(Map.of("files", Bencode.list(files)), only.length), "http://mirror.example/pub/only.bin");
+        run(5);
+
+        assertThat(got).isEqualTo(only);
+    }
 }
