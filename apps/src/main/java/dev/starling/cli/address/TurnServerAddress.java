@@ -1,5 +1,6 @@
 package dev.starling.cli.address;
 
+import dev.starling.text.Texts;
 import picocli.CommandLine.ITypeConverter;
 import picocli.CommandLine.TypeConversionException;
 
@@ -14,7 +15,8 @@ public record TurnServerAddress(String user, String password, UdpAddress at) {
 
         @Override
         public TurnServerAddress convert(String text) {
-            String bare = text.startsWith("turn:") ? text.substring("turn:".length()) : text;
+            // RFC 7065 lets the URI name its transport, and the lists of providers usually do.
+            String bare = Texts.pasted(text).replaceFirst("^turn:", "").replaceFirst("\\?transport=udp$", "");
             int at = bare.lastIndexOf('@');
             int colon = bare.indexOf(':');
             if (colon > 0 && bare.substring(0, colon).chars().allMatch(Character::isDigit)) {

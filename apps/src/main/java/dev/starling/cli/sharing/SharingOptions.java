@@ -6,6 +6,7 @@ import dev.starling.cli.frame.Shell;
 import dev.starling.cli.transfer.Destination;
 import dev.starling.core.Endpoint;
 import dev.starling.encoding.Multiaddr;
+import dev.starling.text.Texts;
 import java.nio.file.Path;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Option;
@@ -77,7 +78,8 @@ final class SharingOptions {
     }
 
     /** Parses and resolves a remote address. */
-    static Endpoint remoteEndpoint(CliCommand command, Shell shell, String option, String text) {
+    static Endpoint remoteEndpoint(CliCommand command, Shell shell, String option, String pasted) {
+        String text = Texts.pasted(pasted);
         int colon = text.lastIndexOf(':');
         if (colon < 1 || !text.substring(colon + 1).matches("[0-9]{1,5}")) {
             throw command.usage(option + " must be HOST:PORT, not \"" + text + "\"");

@@ -1,5 +1,6 @@
 package dev.starling.cli.topic;
 
+import dev.starling.cli.address.MailboxUrl;
 import dev.starling.cli.frame.CliCommand;
 import dev.starling.cli.frame.CommandFailed;
 import dev.starling.cli.frame.Console;
@@ -155,7 +156,7 @@ public final class ChatCommand extends CliCommand {
             throw usage("--into must be an existing folder, not " + into);
         }
         Optional<URI> named = Optional.ofNullable(server)
-                .map(url -> ChatFiles.server(url)
+                .map(url -> MailboxUrl.parse(url)
                         .orElseThrow(() -> usage("\"" + url
                                 + "\" is not a valid mailbox server; expected e.g. ws://192.0.2.7:4000/v1")));
         return new ChatFiles.Settings(named, into, settings.timeout());

@@ -1,5 +1,6 @@
 package dev.starling.cli.topic;
 
+import dev.starling.cli.address.MailboxUrl;
 import dev.starling.cli.frame.ByteSize;
 import dev.starling.cli.frame.CommandFailed;
 import dev.starling.cli.frame.Console;
@@ -87,17 +88,6 @@ final class ChatFiles implements AutoCloseable {
      */
     void forwardFor(ChatRoom room) {
         dialer = new MemberDialer(session.peer(), RoomTunnels.on(session.peer(), room::isMember));
-    }
-
-    /** Parses a mailbox server's URL, or returns empty if it is invalid. */
-    static Optional<URI> server(String url) {
-        try {
-            URI uri = URI.create(url);
-            boolean web = "ws".equals(uri.getScheme()) || "wss".equals(uri.getScheme());
-            return web && uri.getHost() != null ? Optional.of(uri) : Optional.empty();
-        } catch (IllegalArgumentException none) {
-            return Optional.empty();
-        }
     }
 
     private static void useServer(URI server, TransferOptions options) {
@@ -190,7 +180,7 @@ final class ChatFiles implements AutoCloseable {
                             : "/get takes a number from 1 to " + offers.size() + ", not \"" + number + "\"");
         }
         Offer offer = offers.get(wanted - 1);
-        URI server = server(offer.server())
+        URI server = MailboxUrl.parse(offer.server())
                 .filter(any -> Code.isValid(offer.code()))
                 .orElseThrow(() -> new CommandFailed(
                         "the offer of " + TerminalText.inline(offer.name()) + " has an invalid code or server"));
@@ -264,7 +254,7 @@ final class ChatFiles implements AutoCloseable {
 
     private boolean isLoopback(URI server) {
         return shell.worlds()
-                .lookUp(server.getHost())
+                .lookUp(MailboxUrl.host(server))
                 .filter(ip -> ip.leadsTo().isLoopback() || ip.isAny())
                 .isPresent();
     }

@@ -11,7 +11,9 @@ import dev.starling.cli.frame.FileErrors;
 import dev.starling.cli.frame.Progress;
 import dev.starling.cli.frame.Shell;
 import dev.starling.peer.PeerException;
+import dev.starling.peer.http.UrlText;
 import dev.starling.programs.bittorrent.TorrentMaker;
+import dev.starling.text.Texts;
 import dev.starling.transfer.Listing;
 import java.io.IOException;
 import java.io.OutputStream;
@@ -140,6 +142,10 @@ public final class CreateTorrentCommand extends CliCommand {
                 && (pieceBytes < PIECE_BYTES_MIN || pieceBytes > PIECE_BYTES_MAX || Long.bitCount(pieceBytes) != 1)) {
             throw usage("--piece-size must be a power of two from 16KiB to 128MiB, not " + pieceBytes);
         }
+        // A passkey may end with punctuation, so a well-formed URL is taken literally.
+        trackers = trackers.stream()
+                .map(url -> url.matches("[a-z]+://\\p{Graph}+") ? url : Texts.pasted(url))
+                .toList();
         for (String tracker : trackers) {
             if (!tracker.matches("(https?|udp)://[^/\\s]+\\S*") || !isAddress(tracker)) {
                 throw usage(
@@ -150,7 +156,10 @@ public final class CreateTorrentCommand extends CliCommand {
 
     private static boolean isAddress(String text) {
         try {
-            return URI.create(text).getHost() != null;
+            // URI reports no host for a name with an underscore or with non-ASCII letters.
+            URI url = UrlText.toUri(text);
+            return url.getHost() != null
+                    || String.valueOf(url.getAuthority()).matches("(.*@)?[\\p{L}\\w.-]+(:[0-9]{1,5})?");
         } catch (IllegalArgumentException e) {
             return false;
         }

@@ -1,10 +1,13 @@
 package dev.starling.cli.torrent;
 
 import dev.starling.bittorrent.swarm.TorrentConfig;
+import dev.starling.cli.address.UdpAddress;
 import dev.starling.cli.frame.ByteSize;
 import dev.starling.cli.frame.CliCommand;
 import dev.starling.core.Endpoint;
 import dev.starling.encoding.Multiaddr;
+import dev.starling.peer.PeerException;
+import dev.starling.text.Texts;
 import java.util.ArrayList;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
@@ -80,25 +83,29 @@ final class TorrentOptions {
         if (noDht && onlyReads) {
             throw command.usage("--dht-read-only and --no-dht cannot be combined");
         }
+        nodes = nodes.stream().map(Texts::pasted).toList();
         for (String node : nodes) {
             if (!node.matches("\\S+:[0-9]{1,5}")) {
                 throw command.usage("--dht must be HOST:PORT, not \"" + node + "\"");
             }
         }
-        peers(command);
+        peerAddresses(command);
         listen(command, 0);
     }
 
+    /** Returns the peers that the user has named, and resolves their host names. */
     List<Endpoint> peers(CliCommand command) {
-        List<Endpoint> all = new ArrayList<>();
-        for (String peer : peers) {
-            try {
-                all.add(Endpoint.parse(peer));
-            } catch (IllegalArgumentException e) {
-                throw command.usage("--peer: " + e.getMessage());
-            }
+        return peerAddresses(command).stream()
+                .map(peer -> peer.endpoint(command.shell().worlds()))
+                .toList();
+    }
+
+    private List<UdpAddress> peerAddresses(CliCommand command) {
+        try {
+            return peers.stream().map(UdpAddress::parseSeed).toList();
+        } catch (PeerException e) {
+            throw command.usage("--peer: " + e.getMessage());
         }
-        return all;
     }
 
     private Multiaddr listen(CliCommand command, int at) {

@@ -1,5 +1,6 @@
 package dev.starling.cli.transfer;
 
+import dev.starling.cli.address.MailboxUrl;
 import dev.starling.cli.address.StreamAddressConverter;
 import dev.starling.cli.frame.CliCommand;
 import dev.starling.cli.frame.Console;
@@ -8,6 +9,7 @@ import dev.starling.cli.frame.Shell;
 import dev.starling.cli.frame.TerminalText;
 import dev.starling.encoding.Multiaddr;
 import dev.starling.peer.PeerOptions;
+import dev.starling.text.Texts;
 import dev.starling.transfer.TransferOptions;
 import dev.starling.wormhole.transit.Hints;
 import java.net.URI;
@@ -74,7 +76,7 @@ final class TransferServerOptions {
     }
 
     private String url(Shell shell) {
-        return server == null ? shell.variable(SERVER_VARIABLE) : server;
+        return Texts.pasted(server == null ? shell.variable(SERVER_VARIABLE) : server);
     }
 
     /**
@@ -107,7 +109,7 @@ final class TransferServerOptions {
         if (!url.isEmpty()) {
             options.server(server(url, command));
         }
-        String helper = relay == null ? shell.variable(RELAY_VARIABLE) : relay;
+        String helper = Texts.pasted(relay == null ? shell.variable(RELAY_VARIABLE) : relay);
         if (!helper.isEmpty()) {
             options.relay(helper.equals("none") ? Optional.empty() : Optional.of(place(helper, command)));
         }
@@ -130,22 +132,9 @@ final class TransferServerOptions {
     }
 
     private static URI server(String url, CliCommand command) {
-        URI uri;
-        try {
-            uri = URI.create(url);
-        } catch (IllegalArgumentException e) {
-            uri = URI.create("");
-        }
-        if (!("ws".equals(uri.getScheme()) || "wss".equals(uri.getScheme())) || !hasHost(uri)) {
-            throw command.usage("\"" + url + "\" is not a valid mailbox server; expected e.g. ws://192.0.2.7:4000/v1");
-        }
-        return uri;
-    }
-
-    /** {@link URI} reports no host for a name with an underscore, which containers often have. */
-    private static boolean hasHost(URI uri) {
-        String authority = uri.getRawAuthority();
-        return uri.getHost() != null || (authority != null && authority.matches("[\\w.-]+(:[0-9]{1,5})?"));
+        return MailboxUrl.parse(url)
+                .orElseThrow(() -> command.usage(
+                        "\"" + url + "\" is not a valid mailbox server; expected e.g. ws://192.0.2.7:4000/v1"));
     }
 
     private static Hints.Place place(String helper, CliCommand command) {

@@ -62,7 +62,7 @@ final class TorrentCommandsTest {
 
         Running seeder = new Cli().start(onLoopback("torrent", "seed", torrent, "--files", source.toString()));
         Map<String, Object> seeding = Json.object(seeder.firstLine());
-        String peer = "127.0.0.1:" + seeding.get("port");
+        String peer = "<localhost:" + seeding.get("port") + ">";
         String pasted = " " + seeding.get("infoHash") + " ";
         Result first = Cli.run(onLoopback("torrent", "get", pasted, "--peer", peer, "--output", folder.toString()));
         seeder.stop();
@@ -75,6 +75,24 @@ final class TorrentCommandsTest {
         assertThat(Json.object(second.lines().getLast()))
                 .containsEntry("kept", 1L)
                 .containsEntry("keptBytes", 2L);
+    }
+
+    @Test
+    void a_tracker_may_be_pasted_and_name_a_container(@TempDir Path folder) throws Exception {
+        String original = Files.writeString(folder.resolve("a"), "a").toString();
+        Path torrent = folder.resolve("a.torrent");
+
+        Result created = Cli.run(
+                "torrent",
+                "create",
+                original,
+                "--output",
+                torrent.toString(),
+                "--tracker",
+                "<http://my_tracker:8000/a>");
+
+        assertThat(created.exitCode()).as(created.err()).isZero();
+        assertThat(Files.readString(torrent, StandardCharsets.ISO_8859_1)).contains("24:http://my_tracker:8000/a");
     }
 
     /** Without {@code --no-dht} the commands would contact public bootstrap nodes. */
