@@ -16,7 +16,7 @@ import org.jspecify.annotations.Nullable;
  * performs the outputs. A separate task sleeps until the machine's deadline and submits the ticks.
  */
 public final class MachineRunner<I, O> implements AutoCloseable {
-    /** The capacity of the inbox, which only a flood reaches. Further inputs are dropped. */
+    /** The capacity of the inbox, which only a flood reaches. Further inputs are dropped and counted. */
     private static final int INBOX_MAX = 50_000;
 
     private static final Duration LONG = Duration.ofHours(1);
@@ -27,6 +27,7 @@ public final class MachineRunner<I, O> implements AutoCloseable {
     private final Consumer<? super O> performed;
     private final RunnerEnv env;
     private final ArrayDeque<I> inbox = new ArrayDeque<>();
+    private long dropped;
     private boolean running;
     private boolean closed;
     private long dueNs;
@@ -73,9 +74,21 @@ public final class MachineRunner<I, O> implements AutoCloseable {
         }
     }
 
+    /** Returns the number of inputs that were dropped because the inbox was full. */
+    public long dropped() {
+        synchronized (inbox) {
+            return dropped;
+        }
+    }
+
     private void submit(I input, int waitingMax) {
         synchronized (inbox) {
-            if (closed || inbox.size() >= waitingMax) {
+            if (closed) {
+                return;
+            }
+            if (inbox.size() >= waitingMax) {
+                dropped++;
+                DropLog.report(dropped, "inputs were dropped because a state machine cannot keep up");
                 return;
             }
             inbox.add(input);

@@ -48,4 +48,22 @@ class MachineRunnerTest {
             assertThat(said).containsExactly("tick at 6 s");
         }
     }
+
+    @Test
+    void inputs_beyond_the_capacity_of_the_inbox_are_counted() {
+        List<MachineRunner<String, String>> self = new ArrayList<>();
+        try (SimulatedWorld world = SimulatedWorld.seeded(1);
+                MachineRunner<String, String> run =
+                        new MachineRunner<>(world, new Clockwork(), "tick", new SplittableRandom(1), output -> {
+                            for (int i = 0; i < 50_003; i++) {
+                                self.getFirst().submit("tick");
+                            }
+                        })) {
+            self.add(run);
+            run.start("clockwork").submit("word");
+            world.run(Duration.ofSeconds(2));
+
+            assertThat(run.dropped()).isEqualTo(3);
+        }
+    }
 }

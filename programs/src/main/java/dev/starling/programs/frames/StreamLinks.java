@@ -8,6 +8,7 @@ import dev.starling.peer.PeerException;
 import dev.starling.peer.Pending;
 import dev.starling.peer.Stream;
 import dev.starling.peer.World;
+import dev.starling.programs.DropLog;
 import java.io.EOFException;
 import java.nio.ByteBuffer;
 import java.time.Duration;
@@ -56,6 +57,7 @@ public final class StreamLinks implements AutoCloseable {
     /** All open streams, which are reset on close. */
     private final Set<Stream> streams = ConcurrentHashMap.newKeySet();
 
+    private long dropped;
     private volatile boolean closed;
 
     /**
@@ -89,6 +91,9 @@ public final class StreamLinks implements AutoCloseable {
             }
             if (out.queue.size() < QUEUE_MAX) {
                 out.queue.add(frame);
+            } else {
+                dropped++;
+                DropLog.report(dropped, "frames of " + protocol + " were dropped because a peer does not read them");
             }
             woken = out.wake;
         }

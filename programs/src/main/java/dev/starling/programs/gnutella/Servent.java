@@ -444,7 +444,7 @@ public final class Servent implements AutoCloseable {
                     dialing--;
                 }
             }
-            run.submit(
+            run.submitUnbounded(
                     role == Role.SERVENT
                             ? new OverlayInput.LinkUp<>(made)
                             : new OverlayInput.Command<>(new GnutellaCommand.Meet(made, agreed.other())));
@@ -477,7 +477,7 @@ public final class Servent implements AutoCloseable {
                 if (gone != null && !closed) {
                     listener.lost(gone.contact());
                 }
-                run.submit(new OverlayInput.LinkDown<>(from.get()));
+                run.submitUnbounded(new OverlayInput.LinkDown<>(from.get()));
                 links.home().execute(Servent.this::seek);
             } else {
                 dialed.ifPresent(other -> over(other, refusal));

@@ -161,7 +161,7 @@ public final class NapsterPeer implements AutoCloseable {
                             new NapsterLinkHandler(
                                     this::received, () -> serverGone("the server closed the connection")));
                     up.set(made);
-                    run.submit(new OverlayInput.LinkUp<>(SERVER));
+                    run.submitUnbounded(new OverlayInput.LinkUp<>(SERVER));
                     run.submit(new OverlayInput.Command<>(new NapsterCommand.Enter(
                             new NapsterMessage.Login(self.nick, "x", self.firewalled ? 0 : port, "starling", CABLE))));
                     return made;
@@ -187,7 +187,7 @@ public final class NapsterPeer implements AutoCloseable {
     private void serverGone(String why) {
         loggedIn.set(false);
         up.set(null);
-        run.submit(new OverlayInput.LinkDown<>(SERVER));
+        run.submitUnbounded(new OverlayInput.LinkDown<>(SERVER));
         listener.alone(this, why);
     }
 

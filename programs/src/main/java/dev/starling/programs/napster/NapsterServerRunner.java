@@ -67,7 +67,7 @@ public final class NapsterServerRunner implements AutoCloseable {
                 link,
                 new NapsterLinkHandler(message -> run.submit(new OverlayInput.Received<>(number, message)), () -> {
                     clients.remove(number);
-                    run.submit(new OverlayInput.LinkDown<>(number));
+                    run.submitUnbounded(new OverlayInput.LinkDown<>(number));
                 }));
         clients.put(number, made);
         made.abortAfter(LOGIN);

@@ -150,7 +150,7 @@ public final class SpreadPeer implements AutoCloseable {
 
                     @Override
                     public void down(int other) {
-                        run.submit(new OverlayInput.LinkDown<>(other));
+                        run.submitUnbounded(new OverlayInput.LinkDown<>(other));
                     }
                 });
         run.start("peer " + number);
