@@ -112,6 +112,10 @@ public record GossipConfig(
                         "invalid mesh parameters: they must satisfy 1 <= low <= wanted <= high, best <="
                                 + " wanted, outbound <= wanted / 2 and heartbeatNs > 0");
             }
+            if (improveTicks < 1 || improvePeers < 0) {
+                throw new IllegalArgumentException("improveTicks must be at least 1 and improvePeers at least 0, not "
+                        + improveTicks + " and " + improvePeers);
+            }
         }
 
         /**

@@ -33,6 +33,9 @@ public record SnapshotConfig(
                     "channelsMax and cutsMax must be positive, and byte limits not negative: channelsMax " + channelsMax
                             + ", cutsMax " + cutsMax);
         }
+        if (reorderedMax < 0) {
+            throw new IllegalArgumentException("reorderedMax must not be negative, but is " + reorderedMax);
+        }
         if (deadline.toMillis() < 1 || deadline.toMillis() > SnapshotCodec.WITHIN_MS_MAX) {
             throw new IllegalArgumentException("the deadline of a snapshot must be from 1 ms to 1 h, not " + deadline);
         }
