@@ -16,6 +16,7 @@ import dev.starling.peer.link.Listening;
 import dev.starling.peer.link.LocalDiscovery;
 import dev.starling.peer.link.Resolving;
 import dev.starling.peer.link.TextLink;
+import dev.starling.peer.link.WebQuestion;
 import dev.starling.peer.proxy.ProxyDialer;
 import java.net.URI;
 import java.util.Optional;
@@ -47,13 +48,12 @@ record DelayedLinkDriver(LinkDriver links, PathDelay delay) implements LinkDrive
 
     @Override
     public Dialing dial(Multiaddr address, LinkAcceptor connected, Dialing.Failure failure) {
-        return links.dial(
-                address,
-                link -> {
-                    link.localAddress().endpoint().ifPresent(delay::began);
-                    return wrap(link, connected);
-                },
-                failure);
+        return links.dial(address, link -> dialed(link, connected), failure);
+    }
+
+    private LinkHandler dialed(Link link, LinkAcceptor connected) {
+        link.localAddress().endpoint().ifPresent(delay::began);
+        return wrap(link, connected);
     }
 
     @Override
@@ -91,6 +91,17 @@ record DelayedLinkDriver(LinkDriver links, PathDelay delay) implements LinkDrive
     public Optional<Dialing> dialThroughProxy(
             String host, int port, Predicate<IpAddress> allowed, LinkAcceptor connected, Dialing.Failure failure) {
         return ProxyDialer.of(links).dialThroughProxy(host, port, allowed, connected, failure);
+    }
+
+    @Override
+    public Dialing dialFromAddress(
+            IpAddress localIp, Multiaddr address, LinkAcceptor connected, Dialing.Failure failure) {
+        return links.dialFromAddress(localIp, address, link -> dialed(link, connected), failure);
+    }
+
+    @Override
+    public byte[] fetch(WebQuestion request) {
+        return links.fetch(request);
     }
 
     @Override

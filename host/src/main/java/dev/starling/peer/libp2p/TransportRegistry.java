@@ -16,6 +16,7 @@ import dev.starling.peer.link.LocalDiscovery;
 import dev.starling.peer.link.Resolving;
 import dev.starling.peer.link.TextLink;
 import dev.starling.peer.link.Transport;
+import dev.starling.peer.link.WebQuestion;
 import dev.starling.peer.proxy.ProxyDialer;
 import dev.starling.peerstore.PeerBook;
 import java.net.URI;
@@ -234,6 +235,17 @@ final class TransportRegistry implements LinkDriver, ProxyDialer {
     public Optional<Dialing> dialThroughProxy(
             String host, int port, Predicate<IpAddress> allowed, LinkAcceptor connected, Dialing.Failure failure) {
         return ProxyDialer.of(world).dialThroughProxy(host, port, allowed, connected, failure);
+    }
+
+    @Override
+    public Dialing dialFromAddress(
+            IpAddress localIp, Multiaddr address, LinkAcceptor connected, Dialing.Failure failure) {
+        return world.dialFromAddress(localIp, address.withoutPeerId().orElse(address), connected, failure);
+    }
+
+    @Override
+    public byte[] fetch(WebQuestion request) {
+        return world.fetch(request);
     }
 
     @Override
