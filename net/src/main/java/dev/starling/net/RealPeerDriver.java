@@ -31,7 +31,7 @@ final class RealPeerDriver implements WorldDriver {
      */
     record Listeners(
             BiConsumer<? super String, ? super Throwable> threw,
-            BiConsumer<String, String> warnings,
+            BiConsumer<? super String, ? super PeerException> warnings,
             Consumer<Throwable> broken,
             Runnable ended) {}
 
@@ -74,7 +74,12 @@ final class RealPeerDriver implements WorldDriver {
 
     @Override
     public void warn(String what, String why) {
-        listeners.warnings().accept(what, why);
+        warn(what, new PeerException(PeerException.Code.TIMEOUT, why));
+    }
+
+    @Override
+    public void warn(String what, PeerException cause) {
+        listeners.warnings().accept(what, cause);
     }
 
     @Override

@@ -154,7 +154,7 @@ public final class RealWorld implements World {
                 () -> new RealLinkDriver(ioLoops().driver(), identity),
                 new RealPeerDriver.Listeners(
                         this::handlerFailed,
-                        this::warn,
+                        failures,
                         cause -> machineFailed(made.get(), cause),
                         () -> ended(made.get())));
         PeerHost host = new PeerHost(identity, set, driver);
@@ -213,10 +213,6 @@ public final class RealWorld implements World {
 
     private void handlerFailed(String name, Throwable cause) {
         failures.accept("the handler \"" + name + "\" failed with an exception", cause);
-    }
-
-    private void warn(String what, String why) {
-        failures.accept(what, new PeerException(PeerException.Code.TIMEOUT, why));
     }
 
     private void refuseIfClosed() {

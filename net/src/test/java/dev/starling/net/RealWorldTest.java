@@ -247,4 +247,17 @@ class RealWorldTest {
             assertThat(stream.connection().isOpen()).isTrue();
         }
     }
+
+    @Test
+    void a_warning_has_the_code_of_its_cause() {
+        List<Throwable> causes = new ArrayList<>();
+        try (RealWorld warned = RealWorld.open((text, cause) -> causes.add(cause))) {
+            warned.peer(options -> options.listen("/ip4/127.0.0.1/udp/0").srp(false));
+        }
+
+        assertThat(causes)
+                .singleElement()
+                .isInstanceOfSatisfying(
+                        PeerException.class, e -> assertThat(e.code()).isEqualTo(PeerException.Code.UNSUPPORTED));
+    }
 }

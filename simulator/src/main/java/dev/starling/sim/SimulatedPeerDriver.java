@@ -7,6 +7,7 @@ import dev.starling.peer.link.DatagramDriver;
 import dev.starling.peer.link.LinkDriver;
 import dev.starling.sim.handler.HandlerScheduler;
 import java.util.SortedMap;
+import java.util.TreeMap;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -20,6 +21,7 @@ final class SimulatedPeerDriver implements WorldDriver {
     final SimHost simHost;
     private @Nullable PeerHost host;
     private boolean closed;
+    private long warnings;
 
     SimulatedPeerDriver(Simulator simulator, SimHost simHost, HandlerScheduler handlers, Runnable onClose) {
         this.handlers = handlers;
@@ -58,7 +60,18 @@ final class SimulatedPeerDriver implements WorldDriver {
 
     @Override
     public SortedMap<String, Long> counters() {
-        return datagrams.counters();
+        SortedMap<String, Long> all = new TreeMap<>(datagrams.counters());
+        if (warnings > 0) {
+            all.put("warnings", warnings);
+        }
+        return all;
+    }
+
+    /** Counts the warning and logs it. The level is low because simulations provoke faults in many peers on purpose. */
+    @Override
+    public void warn(String what, String why) {
+        warnings++;
+        System.getLogger("dev.starling.sim").log(System.Logger.Level.DEBUG, what + ": " + why);
     }
 
     /** Closes the peer after its queued commands, so that its goodbye messages are sent. */

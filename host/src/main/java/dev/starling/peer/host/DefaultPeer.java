@@ -193,7 +193,9 @@ final class DefaultPeer implements Peer, ProtocolHost.Composable {
         links.home()
                 .execute(() -> links.resolve(name, answer -> {
                     if (answer.addresses().isEmpty()) {
-                        driver.warn("cannot resolve the bootstrap peer " + name, String.join("; ", answer.problems()));
+                        driver.warn(
+                                "cannot resolve the bootstrap peer " + name,
+                                new PeerException(PeerException.Code.NOT_FOUND, String.join("; ", answer.problems())));
                     } else if (closedBecause == null) {
                         answer.addresses().stream()
                                 .flatMap(address -> address.endpoint().stream())

@@ -49,8 +49,10 @@ public final class PeerHost {
         options.unusedAddress()
                 .ifPresent(address -> driver.warn(
                         "not listening at " + address,
-                        "it is an address of the Stream Relay Protocol, which is disabled; use a libp2p address"
-                                + " such as /ip4/0.0.0.0/tcp/4001"));
+                        new PeerException(
+                                PeerException.Code.UNSUPPORTED,
+                                "it is an address of the Stream Relay Protocol, which is disabled; use a libp2p address"
+                                        + " such as /ip4/0.0.0.0/tcp/4001")));
         peer = new DefaultPeer(identity, options, driver);
         outer = options.tracing().on() ? TracedPeer.of(peer, options.tracing()) : peer;
     }

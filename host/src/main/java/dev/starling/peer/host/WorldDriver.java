@@ -37,6 +37,11 @@ public interface WorldDriver {
      */
     default void warn(String what, String why) {}
 
+    /** Like {@link #warn(String, String)}, for a cause that has a code. */
+    default void warn(String what, PeerException cause) {
+        warn(what, String.valueOf(cause.getMessage()));
+    }
+
     /**
      * Reports that one of this peer's machines has thrown an exception, which is a bug. The world should report it and
      * close the peer. Called on the machine's event loop.

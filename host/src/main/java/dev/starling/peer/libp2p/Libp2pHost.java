@@ -163,7 +163,7 @@ public final class Libp2pHost implements AutoCloseable {
             hostAddresses.add(links.listen(address, swarm::incoming));
         } catch (PeerException e) {
             count("default-listener-failed");
-            driver.warn("other peers cannot connect at " + address, String.valueOf(e.getMessage()));
+            driver.warn("other peers cannot connect at " + address, e);
         }
     }
 
