@@ -32,6 +32,8 @@ import java.util.Optional;
 import java.util.SortedMap;
 import java.util.TreeMap;
 import java.util.concurrent.atomic.AtomicBoolean;
+import java.util.concurrent.locks.Lock;
+import java.util.concurrent.locks.ReentrantLock;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
@@ -51,7 +53,8 @@ final class DefaultPeer implements Peer, ProtocolHost.Composable {
     /** Null if the Stream Relay Protocol is disabled. */
     private final @Nullable SrpHost srp;
     /** Guards the lazy creation of the libp2p host. */
-    private final Object hostLock = new Object();
+    /** Not a monitor, because a new host waits for the peer store, which would pin a virtual thread on JDK 21. */
+    private final Lock hostLock = new ReentrantLock();
 
     private final AtomicBoolean listening = new AtomicBoolean();
 
@@ -152,7 +155,8 @@ final class DefaultPeer implements Peer, ProtocolHost.Composable {
         if (made != null) {
             return made;
         }
-        synchronized (hostLock) {
+        hostLock.lock();
+        try {
             Libp2pHost again = streamHost;
             if (again == null) {
                 String reason = closedBecause;
@@ -169,6 +173,8 @@ final class DefaultPeer implements Peer, ProtocolHost.Composable {
                 streamHost = again;
             }
             return again;
+        } finally {
+            hostLock.unlock();
         }
     }
 

@@ -15,6 +15,8 @@ import java.util.HashMap;
 import java.util.LinkedHashMap;
 import java.util.Map;
 import java.util.OptionalLong;
+import java.util.concurrent.locks.Lock;
+import java.util.concurrent.locks.ReentrantLock;
 import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 
@@ -35,8 +37,10 @@ final class PageUploads implements AutoCloseable {
         final Store.Part part;
         final int pieceBytes;
         final Path target;
+        /** Held while a request body is read. A monitor would pin the virtual thread on JDK 21 for the whole upload. */
+        final Lock lock = new ReentrantLock();
         /**
-         * The number of bytes received. It is written under this object's lock, but a reconnecting phone reads it while
+         * The number of bytes received. It is written under {@link #lock}, but a reconnecting phone reads it while
          * its old connection still holds the lock.
          */
         volatile long done;
@@ -154,13 +158,13 @@ final class PageUploads implements AutoCloseable {
     private void take(HttpExchange exchange, UploadKey key, Upload file, long from, Visitor person) throws IOException {
         takeOver(file, exchange);
         String where = null;
+        file.lock.lock();
         try {
-            synchronized (file) {
-                if (!file.ended && from == file.done && exchange.bodyBytes() == key.bytes - from) {
-                    where = receiveRest(exchange, key, file);
-                }
+            if (!file.ended && from == file.done && exchange.bodyBytes() == key.bytes - from) {
+                where = receiveRest(exchange, key, file);
             }
         } finally {
+            file.lock.unlock();
             detach(file, exchange);
         }
         if (where == null) {
@@ -244,8 +248,11 @@ final class PageUploads implements AutoCloseable {
         }
         all.forEach((key, file) -> {
             // The upload's connection is closed, so its writer releases the lock promptly.
-            synchronized (file) {
+            file.lock.lock();
+            try {
                 endUpload(key, file);
+            } finally {
+                file.lock.unlock();
             }
         });
     }
