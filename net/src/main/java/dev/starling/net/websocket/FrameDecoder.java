@@ -1,6 +1,7 @@
 package dev.starling.net.websocket;
 
 import java.nio.ByteBuffer;
+import java.nio.charset.CharacterCodingException;
 import java.nio.charset.StandardCharsets;
 
 /**
@@ -126,7 +127,7 @@ public final class FrameDecoder {
     private void checkStart() throws FrameException {
         int opcode = head[0] & 0x0f;
         require((head[0] & RESERVED) == 0, "a reserved bit is set, and no extension was agreed");
-        require((head[1] & MASKED) != 0 == masked, masked ? "a client's frame is not masked" : "a server's is masked");
+        require((head[1] & MASKED) != 0 == masked, masked ? "a client's frame is not masked" : "a server's frame is masked");
         switch (opcode) {
             case FrameEncoder.CONTINUATION -> require(inMessage, "a continuation without a message");
             case FrameEncoder.BINARY -> require(!inMessage, "a message inside a message");
@@ -233,7 +234,16 @@ public final class FrameDecoder {
         boolean valid = (code >= 1000 && code <= 1014 && code != 1004 && code != 1005 && code != 1006)
                 || (code >= 3000 && code <= 4999);
         require(valid, "a Close with code " + code);
-        sink.close(code, new String(payload, 2, payload.length - 2, StandardCharsets.UTF_8));
+        sink.close(code, text(ByteBuffer.wrap(payload, 2, payload.length - 2)));
+    }
+
+    /** Decodes a text message or a close reason. Invalid UTF-8 must fail the connection (RFC 6455 §8.1). */
+    static String text(ByteBuffer bytes) throws FrameException {
+        try {
+            return StandardCharsets.UTF_8.newDecoder().decode(bytes).toString();
+        } catch (CharacterCodingException invalid) {
+            throw new FrameException(FrameException.INVALID_DATA, "the text is not valid UTF-8");
+        }
     }
 
     private static void require(boolean condition, String message) throws FrameException {

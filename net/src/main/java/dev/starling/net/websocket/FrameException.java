@@ -4,6 +4,7 @@ package dev.starling.net.websocket;
 public final class FrameException extends Exception {
     public static final int PROTOCOL_ERROR = 1002;
     public static final int UNSUPPORTED_DATA = 1003;
+    public static final int INVALID_DATA = 1007;
     public static final int TOO_BIG = 1009;
 
     private static final long serialVersionUID = 1L;

@@ -163,10 +163,7 @@ public final class WebSocketConnection implements AutoCloseable {
         @Override
         public void data(ByteBuffer piece) {
             if (!over && message.size() + piece.remaining() > messageBytesMax) {
-                over = true;
-                String reason = "a message has at most " + messageBytesMax + " bytes here";
-                listener.refused(FrameException.TOO_BIG, reason);
-                dismiss(FrameException.TOO_BIG, reason);
+                fail(FrameException.TOO_BIG, "a message has at most " + messageBytesMax + " bytes here");
             } else if (!over) {
                 holdInbound(piece.remaining());
                 message.write(piece.array(), piece.arrayOffset() + piece.position(), piece.remaining());
@@ -183,10 +180,20 @@ public final class WebSocketConnection implements AutoCloseable {
             // A reused buffer would stay as large as the longest message, and no limit would count it.
             message = new ByteArrayOutputStream();
             if (text) {
-                listener.text(new String(whole, StandardCharsets.UTF_8));
+                try {
+                    listener.text(FrameDecoder.text(ByteBuffer.wrap(whole)));
+                } catch (FrameException invalid) {
+                    fail(invalid.closeCode, invalid.reason);
+                }
             } else {
                 listener.binary(whole);
             }
+        }
+
+        private void fail(int code, String reason) {
+            over = true;
+            listener.refused(code, reason);
+            dismiss(code, reason);
         }
 
         @Override

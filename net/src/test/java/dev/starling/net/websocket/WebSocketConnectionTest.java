@@ -62,6 +62,29 @@ class WebSocketConnectionTest {
     }
 
     @Test
+    void a_text_or_close_reason_that_is_not_utf_8_closes_the_connection_with_1007() throws Exception {
+        for (String frame : List.of("818100000000ff", "818100000000c3", "88830000000003e8ff")) {
+            written.reset();
+            List<String> delivered = new ArrayList<>();
+            try (WebSocketConnection connection = reading(HexFormat.of().parseHex(frame))) {
+                connection.read(new AtText(() -> delivered.add(frame)), 1000);
+                assertThat(frames(connection)).as(frame).matches("88..03ef.*");
+            }
+            assertThat(delivered).isEmpty();
+        }
+    }
+
+    @Test
+    void a_character_may_be_split_between_fragments() throws Exception {
+        List<String> delivered = new ArrayList<>();
+        try (WebSocketConnection connection = reading(HexFormat.of().parseHex("018100000000c3" + "808100000000a9"))) {
+            connection.read(new AtText(() -> delivered.add("text")), 1000);
+            assertThat(frames(connection)).isEqualTo("880203e8");
+        }
+        assertThat(delivered).hasSize(1);
+    }
+
+    @Test
     void empty_messages_that_wait_count_too() throws Exception {
         try (WebSocketConnection connection = reading(new byte[0])) {
             for (int i = 0; i < 30_000; i++) {
