@@ -14,6 +14,10 @@ import io.netty.handler.codec.http.HttpVersion;
 import io.netty.handler.codec.http.LastHttpContent;
 import java.io.IOException;
 import java.io.OutputStream;
+import java.time.Instant;
+import java.time.ZoneOffset;
+import java.time.format.DateTimeFormatter;
+import java.util.Locale;
 import java.util.Map;
 
 /**
@@ -23,6 +27,10 @@ import java.util.Map;
 final class ResponseWriter extends OutputStream {
     /** Heap buffers, so that an abandoned response leaks nothing. */
     private static final UnpooledByteBufAllocator HEAP = new UnpooledByteBufAllocator(false);
+
+    /** The IMF-fixdate of RFC 9110 §5.6.7. The JDK's RFC_1123_DATE_TIME does not pad the day. */
+    private static final DateTimeFormatter DATE = DateTimeFormatter.ofPattern("EEE, dd MMM yyyy HH:mm:ss 'GMT'", Locale.US)
+            .withZone(ZoneOffset.UTC);
 
     private final EmbeddedChannel encoder = new EmbeddedChannel(new HttpResponseEncoder());
     private final OutputStream out;
@@ -40,6 +48,8 @@ final class ResponseWriter extends OutputStream {
      */
     void head(int status, Map<String, String> headers) throws IOException {
         HttpResponse response = new DefaultHttpResponse(HttpVersion.HTTP_1_1, HttpResponseStatus.valueOf(status));
+        // A server that has a clock must send the date (RFC 9110 §6.6.1).
+        response.headers().set("Date", DATE.format(Instant.now()));
         headers.forEach(response.headers()::set);
         encode(response);
     }

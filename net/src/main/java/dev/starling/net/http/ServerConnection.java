@@ -9,6 +9,7 @@ import java.net.Socket;
 import java.net.SocketTimeoutException;
 import java.nio.charset.StandardCharsets;
 import java.time.Duration;
+import java.util.LinkedHashMap;
 import java.util.Map;
 
 /** One accepted connection of an {@link HttpServer}: the request loop, the input buffer and the timeouts. Only its own thread reads and writes. */
@@ -44,25 +45,41 @@ final class ServerConnection implements AutoCloseable {
     /** Serves requests until the connection must be closed. */
     void serve(HttpServer.Handler handler) throws IOException {
         socket.setTcpNoDelay(true);
+        boolean isHead = false;
         try {
             HttpExchange exchange;
             do {
-                exchange = new HttpExchange(this, readHead(), limits.keepAlive());
+                isHead = false;
+                HttpHead head = readHead();
+                isHead = head.line().startsWith("HEAD ");
+                exchange = new HttpExchange(this, head, limits.keepAlive());
                 handler.handle(exchange);
             } while (exchange.isReusable() && (input.isReadable() || fill(limits.requestTimeout())));
         } catch (HttpException invalid) {
             handler.rejected(invalid.reason);
-            byte[] text = (invalid.reason + "\n").getBytes(StandardCharsets.UTF_8);
-            Map<String, String> headers = Map.of(
-                    "Content-Type", "text/plain; charset=utf-8",
-                    "X-Content-Type-Options", "nosniff",
-                    "Content-Length", Integer.toString(text.length),
-                    "Connection", "close");
-            OutputStream out = output();
-            new ResponseWriter(out).head(invalid.status, headers);
-            out.write(text);
-            linger(LINGER_TIMEOUT);
+            reject(invalid, isHead);
         }
+    }
+
+    private void reject(HttpException invalid, boolean isHead) throws IOException {
+        byte[] text = (invalid.reason + "\n").getBytes(StandardCharsets.UTF_8);
+        Map<String, String> headers = new LinkedHashMap<>();
+        headers.put("Content-Type", "text/plain; charset=utf-8");
+        headers.put("X-Content-Type-Options", "nosniff");
+        headers.put("Content-Length", Integer.toString(text.length));
+        headers.put("Connection", "close");
+        if (invalid.status == 426) {
+            // The response must name the required protocol and version (RFC 9110 §15.5.22, RFC 6455 §4.4).
+            headers.put("Upgrade", "websocket");
+            headers.put("Sec-WebSocket-Version", "13");
+            headers.put("Connection", "Upgrade, close");
+        }
+        OutputStream out = output();
+        new ResponseWriter(out).head(invalid.status, headers);
+        if (!isHead) {
+            out.write(text);
+        }
+        linger(LINGER_TIMEOUT);
     }
 
     private HttpHead readHead() throws IOException, HttpException {

@@ -1,6 +1,7 @@
 /**
- * The HTTP client for real sockets, on Netty's codec ({@code docs/adr/0036-netty-http-codec.md}). {@link
- * dev.starling.net.http.HttpFetcher} makes the requests, {@link
+ * The HTTP/1.1 client and server for real sockets, on Netty's codec ({@code docs/adr/0036-netty-http-codec.md}).
+ * {@link dev.starling.net.http.HttpServer} serves requests, {@link
+ * dev.starling.net.http.HttpFetcher} makes them, {@link
  * dev.starling.net.http.HttpUrl} parses URLs, and {@link dev.starling.net.http.TcpConnector} connects directly or through the proxy
  * that {@link dev.starling.net.http.ProxySettings} selects. All calls block, so they must not run on an event loop.
  */
