@@ -69,7 +69,7 @@ record Exemption(String name, Forbidden forbidden, String reason) {
             counts("ConnectionScope"),
             counts("StreamScope"),
             counts("Reservation"),
-            counts("Scope"),
+            counts("ResourceScope"),
             counts("ScopeTable"));
 
     /** Connections live on several loops and share one account; that is no machine, and blocks nobody. */
