@@ -73,9 +73,9 @@ public final class EngineMain {
         out.writeLong(outcome.fuel());
         out.writeInt(outcome.output().length);
         out.write(outcome.output());
-        byte[] said = outcome.said().getBytes(StandardCharsets.UTF_8);
-        out.writeInt(said.length);
-        out.write(said);
+        byte[] message = outcome.said().getBytes(StandardCharsets.UTF_8);
+        out.writeInt(message.length);
+        out.write(message);
         out.flush();
     }
 }

@@ -21,7 +21,7 @@ final class PresenceTable {
 
     /** The result of applying an update about a client. */
     enum Result {
-        NEWS,
+        CHANGED,
         KNOWN,
         /** The client left at a later clock, so the sender must announce it again with a higher one. */
         GONE_SINCE,
@@ -86,7 +86,7 @@ final class PresenceTable {
             known.ephemeral = Bytes.EMPTY;
         }
         changed.add(update.client());
-        return Result.NEWS;
+        return Result.CHANGED;
     }
 
     /**

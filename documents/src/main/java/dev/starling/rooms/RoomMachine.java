@@ -117,7 +117,7 @@ public final class RoomMachine implements Machine<RoomInput, RoomOutput> {
      * it and may then connect here.
      */
     public boolean wasDoor(String origin) {
-        return urlsSeen.stream().anyMatch(door -> PeerUrl.matchesOrigin(door, origin));
+        return urlsSeen.stream().anyMatch(url -> PeerUrl.matchesOrigin(url, origin));
     }
 
     /** Returns the URLs at which browsers can join the room, starting with this peer's. */
@@ -296,7 +296,7 @@ public final class RoomMachine implements Machine<RoomInput, RoomOutput> {
     private void answer(
             PresenceTable.Result taken, long client, Env<? super RoomOutput> env, RemovalNotice contradiction) {
         switch (taken) {
-            case NEWS, KNOWN -> {}
+            case CHANGED, KNOWN -> {}
             case GONE_SINCE -> contradiction.deliver(presences.state(client));
             case NOT_THEIRS -> refuse(RoomRefusal.NOT_THEIRS, env);
             case FULL -> refuse(RoomRefusal.TOO_MANY, env);

@@ -266,7 +266,7 @@ final class PathMonitor implements HostProtocol {
                     .max(Comparator.comparingLong(HostConnection::number))
                     .ifPresent(relayed -> {
                         present.joined(HolePuncher.class).ifPresent(puncher -> puncher.restart(relayed));
-                        present.joined(UdpTraversalService.class).ifPresent(ways -> ways.begin(relayed));
+                        present.joined(UdpTraversalService.class).ifPresent(traversal -> traversal.begin(relayed));
                     });
         }
     }

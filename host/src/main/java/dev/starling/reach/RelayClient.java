@@ -215,8 +215,8 @@ public final class RelayClient implements HostProtocol, Transport {
         return !address.has(MultiaddrProtocol.P2P_CIRCUIT);
     }
 
-    private RelayReservation reserve(PeerId relay, List<Multiaddr> autoNat, boolean named) {
-        RelayReservation reservation = new RelayReservation(host(), relay, autoNat, named, () -> {
+    private RelayReservation reserve(PeerId relay, List<Multiaddr> relayAddresses, boolean named) {
+        RelayReservation reservation = new RelayReservation(host(), relay, relayAddresses, named, () -> {
             reservationsByRelay.remove(relay);
             candidates.remove(relay);
             LinkLoop home = host().home();

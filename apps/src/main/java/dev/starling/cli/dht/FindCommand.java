@@ -101,8 +101,8 @@ public final class FindCommand extends CliCommand {
                 ? session.dht().providers(cid.hash())
                 : session.dht().providers(cid.hash(), count);
         AtomicBoolean any = new AtomicBoolean();
-        search.onNews(news -> {
-            if (news instanceof KadNews.Provider(KadPeer provider)) {
+        search.onNews(event -> {
+            if (event instanceof KadNews.Provider(KadPeer provider)) {
                 any.set(true);
                 print("provider", provider, console);
             }

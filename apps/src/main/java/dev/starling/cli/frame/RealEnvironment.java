@@ -196,16 +196,16 @@ public final class RealEnvironment implements CommandEnvironment {
     @Override
     public WebServer startServer(Mailboxes mailboxes, String host, int port) {
         try {
-            MailboxDoor door = MailboxDoor.open(mailboxes, host, port);
+            MailboxDoor server = MailboxDoor.open(mailboxes, host, port);
             return new WebServer() {
                 @Override
                 public int port() {
-                    return door.port();
+                    return server.port();
                 }
 
                 @Override
                 public void close() {
-                    door.close();
+                    server.close();
                 }
             };
         } catch (IOException e) {
@@ -218,27 +218,27 @@ public final class RealEnvironment implements CommandEnvironment {
         AtomicInteger port = new AtomicInteger();
         Supplier<String> address = () -> plan.address().apply(String.valueOf(port.get()));
         try {
-            WebDoor door = WebDoor.open(
+            WebDoor server = WebDoor.open(
                     rooms,
                     new WebDoor.Settings(plan.host(), plan.port(), plan.origins(), plan.refused()),
                     new RoomPage(address, room -> plan.picture().apply(address.get() + "/" + room), plan.ice()));
-            port.set(door.port());
-            return new OpenRoomServer(door);
+            port.set(server.port());
+            return new OpenRoomServer(server);
         } catch (IOException e) {
             throw new CommandFailed("cannot listen on " + plan.host() + ", port " + plan.port() + ": " + e.getMessage()
                     + "; choose another with --port, or --port 0 for any free port");
         }
     }
 
-    private record OpenRoomServer(WebDoor door) implements WebServer {
+    private record OpenRoomServer(WebDoor server) implements WebServer {
         @Override
         public int port() {
-            return door.port();
+            return server.port();
         }
 
         @Override
         public void close() {
-            door.close();
+            server.close();
         }
     }
 

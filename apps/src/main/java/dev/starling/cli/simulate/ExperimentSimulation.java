@@ -71,7 +71,7 @@ abstract class ExperimentSimulation extends Simulation implements DistributableR
         Duration before = cpu();
         boolean held;
         if (cluster.isEmpty()) {
-            held = tell(
+            held = report(
                     console,
                     progress,
                     each -> Series.run(withGcBetweenRuns(experiment), firstSeed, count, threads, each));
@@ -95,7 +95,7 @@ abstract class ExperimentSimulation extends Simulation implements DistributableR
 
     @Override
     public final boolean runAndReport(Console console, Progress progress, Crew crew) {
-        return tell(console, progress, crew.ask(sweeps().getFirst())::each);
+        return report(console, progress, crew.ask(sweeps().getFirst())::each);
     }
 
     /**
@@ -103,7 +103,7 @@ abstract class ExperimentSimulation extends Simulation implements DistributableR
      *
      * @param runs supplies the outcomes in seed order
      */
-    private boolean tell(Console console, Progress progress, Consumer<Consumer<Outcome>> runs) {
+    private boolean report(Console console, Progress progress, Consumer<Consumer<Outcome>> runs) {
         int count = count();
         List<Outcome> outcomes = new ArrayList<>();
         progress.at("simulating", 0, count);

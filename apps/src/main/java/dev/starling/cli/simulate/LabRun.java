@@ -65,7 +65,7 @@ record LabRun(@Nullable Claim claim, Path out, boolean fresh) implements Distrib
         if (claim != null) {
             Finding finding = Laboratory.begin(claim, crew).finding(progress);
             progress.clear();
-            tell(console, finding, false);
+            report(console, finding, false);
             return true;
         }
         try {
@@ -107,7 +107,7 @@ record LabRun(@Nullable Claim claim, Path out, boolean fresh) implements Distrib
             }
             findings.add(finding);
             progress.clear();
-            tell(console, finding, earlier.containsKey(one.name()));
+            report(console, finding, earlier.containsKey(one.name()));
         }
         store.report(findings);
         store.keep(
@@ -116,7 +116,7 @@ record LabRun(@Nullable Claim claim, Path out, boolean fresh) implements Distrib
         summary(console, findings);
     }
 
-    private static void tell(Console console, Finding finding, boolean earlier) {
+    private static void report(Console console, Finding finding, boolean earlier) {
         console.result(() -> json(finding), () -> {
             StringBuilder text = new StringBuilder(finding.claim().name() + ": " + LabReport.verdict(finding)
                     + (earlier ? " (found earlier)" : String.format(Locale.ROOT, " (%.1f s)", finding.seconds())));

@@ -149,7 +149,7 @@ public final class KadNetwork implements CrowdWatch<KadFrame, KadOutput.Tell> {
         crowd.kill(peer);
         members[peer] = null;
         online.removeIf(one -> one == peer);
-        pendingQueries.values().removeIf(wish -> wish.peer == peer);
+        pendingQueries.values().removeIf(query -> query.peer == peer);
     }
 
     public int members() {
@@ -219,9 +219,9 @@ public final class KadNetwork implements CrowdWatch<KadFrame, KadOutput.Tell> {
     @Override
     public void event(int peer, int tick, KadOutput.Tell event) {
         if (event.news() instanceof KadNews.Done || event.news() instanceof KadNews.Failed) {
-            PendingQuery wish = pendingQueries.remove(event.quest());
-            if (wish != null) {
-                outcomes.add(new Outcome(peer, wish.wish, event.news(), tick - wish.tick));
+            PendingQuery query = pendingQueries.remove(event.quest());
+            if (query != null) {
+                outcomes.add(new Outcome(peer, query.wish, event.news(), tick - query.tick));
             }
         }
     }

@@ -37,27 +37,27 @@ public final class Comparison {
                     "a comparison takes 8 peers or more and a share of dead from 0 to below 1, not " + peers + " and "
                             + dead);
         }
-        Map<String, Experiment> ways = new LinkedHashMap<>();
-        ways.put("unicast to all", unicast(peers, dead));
-        ways.put("flood", flood(peers, dead));
-        ways.put(
+        Map<String, Experiment> methods = new LinkedHashMap<>();
+        methods.put("unicast to all", unicast(peers, dead));
+        methods.put("flood", flood(peers, dead));
+        methods.put(
                 "push, 1 for ever",
                 gossip(GossipExperiment.among(peers, Mode.PUSH, 1).dead(dead)));
-        ways.put(
+        methods.put(
                 "push-pull, 1 for ever",
                 gossip(GossipExperiment.among(peers, Mode.PUSH_PULL, 1).dead(dead)));
         for (int fanout : new int[] {3, 6}) {
-            ways.put(
+            methods.put(
                     "infect and die, " + fanout,
                     gossip(GossipExperiment.among(peers, Mode.PUSH, fanout)
                             .forever(false)
                             .dead(dead)));
         }
-        ways.put("breadth-first tree", tree(Protocol.BFS, peers, dead));
-        ways.put("802.1D tree", tree(Protocol.STP, peers, dead));
-        ways.put("RSTP tree", tree(Protocol.RSTP, peers, dead));
-        ways.put("Plumtree", tree(Protocol.PLUMTREE, peers, dead));
-        return ways;
+        methods.put("breadth-first tree", tree(Protocol.BFS, peers, dead));
+        methods.put("802.1D tree", tree(Protocol.STP, peers, dead));
+        methods.put("RSTP tree", tree(Protocol.RSTP, peers, dead));
+        methods.put("Plumtree", tree(Protocol.PLUMTREE, peers, dead));
+        return methods;
     }
 
     private static Outcome outcome(long seed, double copies, double reach, double steps) {

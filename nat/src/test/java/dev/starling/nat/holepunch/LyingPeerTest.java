@@ -108,7 +108,7 @@ class LyingPeerTest {
         NatBehavior hard = new NatBehavior(Mapping.ADDRESS_AND_PORT_DEPENDENT, Filtering.ADDRESS_AND_PORT_DEPENDENT);
         NatProfile facing = new NatProfile(hard, Optional.of(ports), 0);
         handle(new DatagramInput.Command<>(new PathCommand.AddressConfirmed(VICTIM.ip())));
-        say(new PathMessage.NatInfo(66, VICTIM, facing, /* doubtful= */ false));
+        say(new PathMessage.NatInfo(66, VICTIM, facing, /* ambiguous= */ false));
         return own.tag();
     }
 

@@ -22,7 +22,7 @@ class PathMessageTest {
 
     private static PathMessage.NatInfo facts(Mapping mapping, Optional<Allocation> allocation, int last) {
         NatBehavior nat = new NatBehavior(mapping, Filtering.ADDRESS_AND_PORT_DEPENDENT);
-        return new PathMessage.NatInfo(-7, SEEN, new NatProfile(nat, allocation, last), /* doubtful= */ true);
+        return new PathMessage.NatInfo(-7, SEEN, new NatProfile(nat, allocation, last), /* ambiguous= */ true);
     }
 
     @Test

@@ -167,8 +167,8 @@ final class QuicStreams implements Multiplexer {
     }
 
     /** See {@link SendCapacity#hasSentAll}. */
-    boolean hasSentAll(long told) {
-        return capacity.hasSentAll(told, link.sentSinceReceived());
+    boolean hasSentAll(long reported) {
+        return capacity.hasSentAll(reported, link.sentSinceReceived());
     }
 
     long lostPackets() {
@@ -187,10 +187,10 @@ final class QuicStreams implements Multiplexer {
     }
 
     /** Returns a stream's capacity (see {@link SendCapacity#of}). There is none while quiche has unaccepted writes. */
-    long room(long told, long handedAt) {
+    long room(long reported, long handedAt) {
         return unacceptedBytes > 0
                 ? Long.MIN_VALUE / 2
-                : capacity.of(told, handedAt, link.bursts(), !waitingFins.isEmpty());
+                : capacity.of(reported, handedAt, link.bursts(), !waitingFins.isEmpty());
     }
 
     /** Marks a stream as blocked until a packet arrives. */

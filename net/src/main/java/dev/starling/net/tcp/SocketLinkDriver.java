@@ -180,8 +180,8 @@ public final class SocketLinkDriver implements LinkDriver, DriverLoop.Owner, Cha
 
     /** Called when a socket has closed. */
     @Override
-    public void operationComplete(ChannelFuture closed) {
-        forget(closed.channel());
+    public void operationComplete(ChannelFuture closeFuture) {
+        forget(closeFuture.channel());
     }
 
     private void forget(Channel socket) {

@@ -44,9 +44,9 @@ public final class MailboxDoor implements AutoCloseable {
      */
     public static MailboxDoor open(Mailboxes mailboxes, String host, int port) throws IOException {
         ServerSocket socket = ListeningSocket.open(host, port);
-        MailboxDoor server = new MailboxDoor(socket, mailboxes);
-        server.server.start("mailbox server", server::handle);
-        return server;
+        MailboxDoor opened = new MailboxDoor(socket, mailboxes);
+        opened.server.start("mailbox server", opened::handle);
+        return opened;
     }
 
     public int port() {

@@ -147,10 +147,10 @@ public final class WebDoor implements AutoCloseable {
 
     static WebDoor open(BrowserRooms rooms, Settings settings, Site site, MemoryBudget backlog) throws IOException {
         ServerSocket socket = ListeningSocket.open(settings.host(), settings.port());
-        WebDoor server = new WebDoor(socket, settings, rooms, site, backlog);
-        rooms.listening(server.addresses, true);
-        server.server.start("room server", server.new Requests());
-        return server;
+        WebDoor opened = new WebDoor(socket, settings, rooms, site, backlog);
+        rooms.listening(opened.addresses, true);
+        opened.server.start("room server", opened.new Requests());
+        return opened;
     }
 
     /** Returns the bound port. */

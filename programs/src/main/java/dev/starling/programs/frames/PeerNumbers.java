@@ -41,7 +41,7 @@ public final class PeerNumbers {
         }
         if (addresses.size() == ENTRIES_MAX) {
             throw new IllegalArgumentException(
-                    "no room for another peer than those " + ENTRIES_MAX + " that are known");
+                    "cannot add another peer, because the table is full with " + ENTRIES_MAX + " peers");
         }
         addresses.add(address);
         numbers.put(id, addresses.size() - 1);

@@ -507,7 +507,7 @@ public final class Servent implements AutoCloseable {
                     }
                 }
             }
-            case OverlayOutput.Notify<GnutellaMessage, GnutellaEvent> advertised -> told(advertised.event());
+            case OverlayOutput.Notify<GnutellaMessage, GnutellaEvent> notify -> onEvent(notify.event());
         }
     }
 
@@ -515,7 +515,7 @@ public final class Servent implements AutoCloseable {
         return neighbours.get(link);
     }
 
-    private void told(GnutellaEvent event) {
+    private void onEvent(GnutellaEvent event) {
         switch (event) {
             case GnutellaEvent.Hit e -> listener.hit(this, e.hit());
             case GnutellaEvent.PeerFound e -> {

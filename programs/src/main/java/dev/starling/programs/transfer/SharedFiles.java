@@ -190,8 +190,8 @@ public final class SharedFiles implements ServedFiles, Library, AutoCloseable {
     }
 
     @Override
-    public List<Result> find(Bytes text, Bytes wishes, int max) {
-        OptionalLong one = new Result(0, 0, Bytes.EMPTY, wishes)
+    public List<Result> find(Bytes text, Bytes extensions, int max) {
+        OptionalLong one = new Result(0, 0, Bytes.EMPTY, extensions)
                 .sha1()
                 .map(sha1 -> named(Result.urn(sha1)))
                 .orElse(OptionalLong.empty());

@@ -73,8 +73,8 @@ public record NatMatrix(Transport transport, List<NatRouter> kinds, List<Cell> c
                     .orElse("none");
         }
 
-        private long count(String way) {
-            return runs.stream().filter(run -> run.way().equals(way)).count();
+        private long count(String method) {
+            return runs.stream().filter(run -> run.way().equals(method)).count();
         }
     }
 

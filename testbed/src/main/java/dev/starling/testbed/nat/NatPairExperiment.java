@@ -110,7 +110,7 @@ public final class NatPairExperiment {
     // ---- streams
 
     private static void listen(PeerOptions options, List<String> listenPrefixes, int port) {
-        listenPrefixes.forEach(way -> options.listen(way + port + (way.endsWith("udp/") ? "/quic-v1" : "")));
+        listenPrefixes.forEach(prefix -> options.listen(prefix + port + (prefix.endsWith("udp/") ? "/quic-v1" : "")));
     }
 
     static Peer relay(SimulatedWorld world, List<String> listenPrefixes, RelayService service) {

@@ -95,9 +95,9 @@ final class KadSearch {
     }
 
     /** Handles a query event on the requester's event loop. */
-    private void onEvent(KadNews news) {
+    private void onEvent(KadNews event) {
         long nowNs = world.elapsed().toNanos();
-        switch (news) {
+        switch (event) {
             case KadNews.Heard(KadPeer peer, int depth) -> {
                 hops = depth + 1;
                 // An address from the requester's own table is found immediately, but the lookup continues.

@@ -39,9 +39,9 @@ final class SpreadOverlay implements RunningOverlay {
 
     SpreadOverlay(World world, OverlaySettings settings, TrafficCounter traffic) {
         this.world = world;
-        SpreadPeer.Protocol way =
+        SpreadPeer.Protocol protocol =
                 settings.kind() == OverlayKind.PLUMTREE ? SpreadPeer.Protocol.PLUMTREE : SpreadPeer.Protocol.GOSSIP;
-        own = new SpreadPeer.Settings(way, settings.peers(), settings.listenHost());
+        own = new SpreadPeer.Settings(protocol, settings.peers(), settings.listenHost());
         this.traffic = traffic;
         random = new SplittableRandom(settings.seed());
     }

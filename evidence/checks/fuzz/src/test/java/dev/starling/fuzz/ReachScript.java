@@ -45,7 +45,7 @@ final class ReachScript {
         say(HolePunchStream.initiator(OWN), message);
         say(HolePunchStream.responder(OWN), message);
         say(new DialRequestClient(OWN, 7), message);
-        say(new DialRequestServer(/* refuses= */ false, address -> DialRequestServer.Decision.DIAL_FOR_DATA), message);
+        say(new DialRequestServer(/* rejects= */ false, address -> DialRequestServer.Decision.DIAL_FOR_DATA), message);
         say(DialBackStream.client(), message);
         say(AutoNatV1Stream.client(PEER, OWN), message);
         say(AutoNatV1Stream.server(PEER), message);

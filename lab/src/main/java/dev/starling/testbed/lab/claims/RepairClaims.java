@@ -20,7 +20,7 @@ public final class RepairClaims implements ClaimSource {
         return List.of(squares(), divides(), bimodal());
     }
 
-    private static Claim antiEntropy(String name, String says, String form, Mode mode) {
+    private static Claim antiEntropy(String name, String statement, String form, Mode mode) {
         List<Point> points = new ArrayList<>();
         for (double residue : new double[] {0.5, 0.2, 0.1, 0.05}) {
             double expected = Theory.antiEntropy(mode, residue, 0, 1);
@@ -38,7 +38,7 @@ public final class RepairClaims implements ClaimSource {
         }
         return new Claim(
                 name,
-                says,
+                statement,
                 "Demers et al. 1987 (CSL-89-1)",
                 form,
                 "N = 10,000, one round from a residue of 0.5 to 0.05",

@@ -32,11 +32,11 @@ public final class VolunteerClaims implements ClaimSource {
      */
     private static double majority(int m, double theirs) {
         double sum = 0;
-        double ways = 1;
+        double binomial = 1;
         int all = 2 * m - 1;
         for (int j = 0; j <= all; j++) {
-            sum += j < m ? 0 : ways * Math.pow(theirs, j) * Math.pow(1 - theirs, all - j);
-            ways = ways * (all - j) / (j + 1);
+            sum += j < m ? 0 : binomial * Math.pow(theirs, j) * Math.pow(1 - theirs, all - j);
+            binomial = binomial * (all - j) / (j + 1);
         }
         return sum;
     }
