@@ -1,8 +1,8 @@
 package dev.starling.archfixture.sim.handler;
 
 /** The one class of the simulated world that may start a thread: no rule may report this class. */
-final class Watchdog {
-    private Watchdog() {}
+final class HandlerWatchdog {
+    private HandlerWatchdog() {}
 
     static Thread thread() {
         return Thread.ofPlatform().unstarted(() -> {});
