@@ -29,7 +29,8 @@ final class ResponseWriter extends OutputStream {
     private static final UnpooledByteBufAllocator HEAP = new UnpooledByteBufAllocator(false);
 
     /** The IMF-fixdate of RFC 9110 §5.6.7. The JDK's RFC_1123_DATE_TIME does not pad the day. */
-    private static final DateTimeFormatter DATE = DateTimeFormatter.ofPattern("EEE, dd MMM yyyy HH:mm:ss 'GMT'", Locale.US)
+    private static final DateTimeFormatter DATE = DateTimeFormatter.ofPattern(
+                    "EEE, dd MMM yyyy HH:mm:ss 'GMT'", Locale.US)
             .withZone(ZoneOffset.UTC);
 
     private final EmbeddedChannel encoder = new EmbeddedChannel(new HttpResponseEncoder());

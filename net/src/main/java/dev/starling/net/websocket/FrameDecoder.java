@@ -127,7 +127,9 @@ public final class FrameDecoder {
     private void checkStart() throws FrameException {
         int opcode = head[0] & 0x0f;
         require((head[0] & RESERVED) == 0, "a reserved bit is set, and no extension was agreed");
-        require((head[1] & MASKED) != 0 == masked, masked ? "a client's frame is not masked" : "a server's frame is masked");
+        require(
+                (head[1] & MASKED) != 0 == masked,
+                masked ? "a client's frame is not masked" : "a server's frame is masked");
         switch (opcode) {
             case FrameEncoder.CONTINUATION -> require(inMessage, "a continuation without a message");
             case FrameEncoder.BINARY -> require(!inMessage, "a message inside a message");
