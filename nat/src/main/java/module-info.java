@@ -12,7 +12,7 @@ module dev.starling.nat {
     exports dev.starling.nat;
     exports dev.starling.nat.traversal to
             dev.starling.srp;
-    exports dev.starling.nat.holepunch to
+    exports dev.starling.holepunch to
             dev.starling.host,
             dev.starling.simulator;
     exports dev.starling.stun;

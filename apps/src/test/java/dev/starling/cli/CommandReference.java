@@ -39,7 +39,8 @@ final class CommandReference {
 
     private void collect(CommandSpec parent) {
         // picocli also lists a subcommand under each of its aliases.
-        for (CommandLine line : parent.subcommands().values().stream().distinct().toList()) {
+        for (CommandLine line :
+                parent.subcommands().values().stream().distinct().toList()) {
             CommandSpec command = line.getCommandSpec();
             if (!command.subcommands().isEmpty() && command.userObject() instanceof CliCommand whole) {
                 whole.narrowHelp(command);
@@ -101,7 +102,8 @@ final class CommandReference {
                 .toList());
         return all.stream()
                 .filter(argument -> !argument.hidden())
-                .map(argument -> "| <code>%s</code> | %s |\n".formatted(cell(label(argument)), cell(argument.description())))
+                .map(argument ->
+                        "| <code>%s</code> | %s |\n".formatted(cell(label(argument)), cell(argument.description())))
                 .toList();
     }
 

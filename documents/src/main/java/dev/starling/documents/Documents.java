@@ -4,6 +4,7 @@ import dev.starling.core.Bytes;
 import dev.starling.document.wire.MalformedUpdate;
 import dev.starling.peer.Peer;
 import dev.starling.peer.PeerException;
+import dev.starling.peer.PeerStore;
 import dev.starling.peer.Stream;
 import dev.starling.peer.protocol.HostProtocol;
 import dev.starling.peer.protocol.ProtocolHost;
@@ -36,14 +37,13 @@ public final class Documents {
         final HashRandom random;
         final Optional<DocumentJournals> shelves;
 
-        PeerState(ProtocolHost host) {
-            random = HashRandom.of(host);
-            shelves = host.store()
-                    .map(store -> new DocumentJournals(store, host.home()::epochMs, () -> {
-                        host.count("documents-forsaken");
-                        report("a room that no browser has opened for " + DocumentJournals.GUEST_EXPIRY.toDays()
-                                + " days was removed from the store to free space");
-                    }));
+        PeerState(ProtocolHost host, HashRandom random, Optional<PeerStore> peerStore) {
+            this.random = random;
+            shelves = peerStore.map(store -> new DocumentJournals(store, host.home()::epochMs, () -> {
+                host.count("documents-forsaken");
+                report("a room that no browser has opened for " + DocumentJournals.GUEST_EXPIRY.toDays()
+                        + " days was removed from the store to free space");
+            }));
         }
 
         void report(String problem) {
@@ -73,13 +73,22 @@ public final class Documents {
      * Returns the documents of a peer. The first call adds the document protocols to the peer, and waits briefly for
      * its event loop.
      */
-    public static synchronized Documents on(Peer peer) {
+    public static Documents on(Peer peer) {
         ProtocolHost host = ProtocolHost.of(peer);
+        // The random seed and the store are awaited outside the monitor, because a wait inside it would block a
+        // simulation.
+        return host.joined(PeerState.class)
+                .map(present -> new Documents(peer, host, present))
+                .orElseGet(() -> register(peer, host, HashRandom.of(host), host.store()));
+    }
+
+    private static synchronized Documents register(
+            Peer peer, ProtocolHost host, HashRandom random, Optional<PeerStore> peerStore) {
         Optional<PeerState> present = host.joined(PeerState.class);
         if (present.isPresent()) {
             return new Documents(peer, host, present.get());
         }
-        PeerState made = new PeerState(host);
+        PeerState made = new PeerState(host, random, peerStore);
         Documents documents = new Documents(peer, host, made);
         peer.handle(PROTOCOL, documents::answer);
         peer.handle(EphemeralStreams.PROTOCOL, documents::answerEphemeral);

@@ -17,6 +17,7 @@ import dev.starling.sim.SimulatedWorld;
 import dev.starling.topics.RendezvousPoint;
 import java.time.Duration;
 import java.util.List;
+import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.function.Consumer;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
@@ -48,6 +49,16 @@ final class TwoHomesTest {
 
     private Peer atHome() {
         return atHome(options -> options.bootstrap(seedIp + ":9001"));
+    }
+
+    @Test
+    void concurrent_tasks_get_the_documents_of_their_peers_without_blocking_the_simulation() {
+        List<Documents> opened = new CopyOnWriteArrayList<>();
+        Peer first = atHome();
+        for (Peer peer : List.of(first, first, atHome())) {
+            world.spawn("open", () -> opened.add(Documents.on(peer)));
+        }
+        assertThat(world.runUntil(() -> opened.size() == 3, SOON)).isTrue();
     }
 
     @ParameterizedTest

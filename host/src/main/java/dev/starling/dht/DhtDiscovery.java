@@ -8,6 +8,7 @@ import dev.starling.identity.Hashes;
 import dev.starling.kad.KadNews;
 import dev.starling.kad.KadWish;
 import dev.starling.kad.wire.KadPeer;
+import dev.starling.retry.Backoff;
 import dev.starling.topics.Discovery;
 import java.util.ArrayList;
 import java.util.HashMap;
@@ -21,12 +22,11 @@ import java.util.function.Consumer;
  */
 final class DhtDiscovery implements Discovery {
     private static final long SECOND = 1_000_000_000L;
-    private static final long INITIAL_BACKOFF_NS = 5 * SECOND;
     /**
-     * The longest backoff between lookups. A lookup queries dozens of nodes, and peers that join later find this one
+     * The backoff between lookups. A lookup queries dozens of nodes, and peers that join later find this one
      * anyway.
      */
-    private static final long MAX_BACKOFF_NS = 600 * SECOND;
+    private static final Backoff BACKOFF = Backoff.exponential(5 * SECOND, 600 * SECOND);
 
     /**
      * The interval between announcements. Nodes return the newest providers first, and some serve addresses for only
@@ -45,7 +45,7 @@ final class DhtDiscovery implements Discovery {
         long announcedUntilNs;
         boolean announcing;
         long nextLookupNs = Long.MIN_VALUE;
-        long backoffNs = INITIAL_BACKOFF_NS;
+        int lookups;
 
         NameState(String name) {
             key = Multihash.sha2_256(Bytes.wrap(Hashes.sha256(Bytes.utf8(name).shared())))
@@ -66,8 +66,7 @@ final class DhtDiscovery implements Discovery {
         long nowNs = service.host().home().nowNs();
         announce(state, nowNs);
         if (nowNs >= state.nextLookupNs) {
-            state.nextLookupNs = nowNs + state.backoffNs;
-            state.backoffNs = Math.min(2 * state.backoffNs, MAX_BACKOFF_NS);
+            state.nextLookupNs = nowNs + BACKOFF.delayNs(++state.lookups);
             search(state.key, peer -> {
                 service.addToPeerStore(peer);
                 found.accept(peer.id());

@@ -4,13 +4,14 @@ import dev.starling.core.Bytes;
 import dev.starling.core.Env;
 import dev.starling.encoding.Multiaddr;
 import dev.starling.encoding.PeerId;
-import dev.starling.nat.holepunch.PathSignallingStream;
+import dev.starling.holepunch.PathSignallingStream;
 import dev.starling.peer.PeerException;
 import dev.starling.peer.link.LinkLoop;
 import dev.starling.peer.protocol.HostConnection;
 import dev.starling.peer.protocol.OpenedStream;
 import dev.starling.peer.protocol.ProtocolHost;
 import dev.starling.peer.protocol.StreamUse;
+import dev.starling.retry.Backoff;
 import java.nio.ByteBuffer;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -45,8 +46,7 @@ final class LivenessProbe {
     private static final long SLOW_NS = 250 * MS;
 
     private static final int SECONDARY_PROBES_MAX = 4;
-    private static final long INITIAL_BACKOFF_NS = 500 * MS;
-    private static final long MAX_BACKOFF_NS = 30_000 * MS;
+    private static final Backoff BACKOFF = Backoff.exponential(500 * MS, 30_000 * MS);
     private static final Duration DIAL_TIMEOUT = Duration.ofSeconds(3);
 
     private final PathMonitor monitor;
@@ -56,7 +56,7 @@ final class LivenessProbe {
     private final LinkLoop.Timer timer;
     private long sentNs;
     private long searchNs;
-    private long backoffNs = INITIAL_BACKOFF_NS;
+    private int searches;
     private boolean silent;
     private boolean over;
     /** The connections that this probe has dialed. */
@@ -217,10 +217,9 @@ final class LivenessProbe {
         }
         if (nowNs >= searchNs) {
             if (dialSecondary()) {
-                searchNs = nowNs + backoffNs;
-                backoffNs = Math.min(2 * backoffNs, MAX_BACKOFF_NS);
+                searchNs = nowNs + BACKOFF.delayNs(++searches);
             } else {
-                searchNs = nowNs + INITIAL_BACKOFF_NS;
+                searchNs = nowNs + BACKOFF.delayNs(1);
             }
         }
         timer.at(searchNs);

@@ -5,7 +5,7 @@ import dev.starling.core.IpAddress;
 import dev.starling.encoding.Multiaddr;
 import dev.starling.encoding.MultiaddrProtocol;
 import dev.starling.encoding.PeerId;
-import dev.starling.nat.holepunch.NatDescription;
+import dev.starling.holepunch.NatDescription;
 import dev.starling.peer.Connection.Identified;
 import dev.starling.peer.libp2p.cache.LruCache;
 import dev.starling.peer.protocol.HostConnection;

@@ -2,8 +2,8 @@ package dev.starling.reach;
 
 import dev.starling.core.Bytes;
 import dev.starling.encoding.PeerId;
-import dev.starling.nat.holepunch.ObservedAddressReply;
-import dev.starling.nat.holepunch.PathSignallingStream;
+import dev.starling.holepunch.ObservedAddressReply;
+import dev.starling.holepunch.PathSignallingStream;
 import dev.starling.peer.protocol.HostConnection;
 import dev.starling.peer.protocol.OpenedStream;
 import dev.starling.peer.protocol.StreamUse;

@@ -4,7 +4,7 @@ import dev.starling.core.Endpoint;
 import dev.starling.core.IpAddress;
 import dev.starling.encoding.Multiaddr;
 import dev.starling.encoding.PeerId;
-import dev.starling.nat.holepunch.PathSignallingStream;
+import dev.starling.holepunch.PathSignallingStream;
 import dev.starling.peer.Connection.Identified;
 import dev.starling.peer.link.DatagramDriver;
 import dev.starling.peer.link.LinkLoop;

@@ -3,7 +3,7 @@ package dev.starling.reach;
 import dev.starling.encoding.Multiaddr;
 import dev.starling.encoding.MultiaddrProtocol;
 import dev.starling.encoding.PeerId;
-import dev.starling.nat.holepunch.PathSignallingStream;
+import dev.starling.holepunch.PathSignallingStream;
 import dev.starling.peer.PeerException;
 import dev.starling.peer.link.Dialing;
 import dev.starling.peer.link.LinkLoop;

@@ -6,6 +6,7 @@ import dev.starling.peer.PeerException;
 import dev.starling.peer.link.LinkLoop;
 import dev.starling.peer.protocol.HostConnection;
 import dev.starling.peer.protocol.ProtocolHost;
+import dev.starling.retry.Backoff;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.HashSet;
@@ -22,7 +23,7 @@ import org.jspecify.annotations.Nullable;
  */
 final class TopicPeerFinder {
     private static final long SECOND = 1_000_000_000L;
-    private static final long MAX_BACKOFF_NS = 60 * SECOND;
+    private static final Backoff BACKOFF = Backoff.exponential(SECOND, 60 * SECOND);
     private static final Duration DIAL_TIMEOUT = Duration.ofSeconds(30);
     private static final int DIALS_MAX = 16;
     /** The prefix of discovery names, as in go-libp2p, so that its peers and Starling's find each other. */
@@ -41,7 +42,7 @@ final class TopicPeerFinder {
     private final Set<PeerId> dialed = new HashSet<>();
     private LinkLoop.@Nullable Timer timer;
 
-    private record Schedule(long atNs, long backoffNs) {}
+    private record Schedule(long atNs, int queries) {}
 
     /**
      * Creates the finder for one host.
@@ -66,7 +67,7 @@ final class TopicPeerFinder {
     }
 
     void join(String topic) {
-        topics.put(topic, new Schedule(host.home().nowNs(), SECOND));
+        topics.put(topic, new Schedule(host.home().nowNs(), 0));
         schedule();
     }
 
@@ -79,7 +80,7 @@ final class TopicPeerFinder {
     /** Resets all backoffs, because a new lookup may now find more peers. */
     void resetBackoff() {
         long nowNs = host.home().nowNs();
-        topics.replaceAll((topic, next) -> new Schedule(nowNs, SECOND));
+        topics.replaceAll((topic, next) -> new Schedule(nowNs, 0));
         schedule();
     }
 
@@ -106,7 +107,7 @@ final class TopicPeerFinder {
             if (peerCount.applyAsInt(topic) == 0) {
                 knownPeers.look(PREFIX + topic, peer -> found(topic, peer));
             }
-            return new Schedule(nowNs + next.backoffNs, Math.min(2 * next.backoffNs, MAX_BACKOFF_NS));
+            return new Schedule(nowNs + BACKOFF.delayNs(next.queries + 1), next.queries + 1);
         });
         schedule();
     }

@@ -2,7 +2,7 @@ package dev.starling.sim;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import dev.starling.nat.holepunch.PathEvent;
+import dev.starling.holepunch.PathEvent;
 import dev.starling.testing.Tier;
 import java.time.Duration;
 import java.util.ArrayList;

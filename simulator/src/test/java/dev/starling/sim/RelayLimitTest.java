@@ -5,7 +5,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.assertj.core.api.Assertions.catchThrowableOfType;
 
 import dev.starling.encoding.Multiaddr;
-import dev.starling.nat.holepunch.PathSignallingStream;
+import dev.starling.holepunch.PathSignallingStream;
 import dev.starling.peer.Connection;
 import dev.starling.peer.Peer;
 import dev.starling.peer.PeerException;

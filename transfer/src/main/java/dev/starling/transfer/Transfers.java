@@ -51,8 +51,12 @@ public final class Transfers {
     }
 
     /** Returns the instance of a peer. The first call adds the transfer protocols to the peer. */
-    public static synchronized Transfers on(Peer peer) {
-        ProtocolHost host = ProtocolHost.of(peer);
+    public static Transfers on(Peer peer) {
+        // This can wait for the peer's store, which must not happen inside the monitor.
+        return register(peer, ProtocolHost.of(peer));
+    }
+
+    private static synchronized Transfers register(Peer peer, ProtocolHost host) {
         return host.joined(Registration.class).map(Registration::transfers).orElseGet(() -> {
             Transfers made = new Transfers(peer, host);
             host.add(new Registration(made));

@@ -302,7 +302,10 @@ class HostCommandsTest {
     void somebody_else_than_expected_is_told_with_both_ids() {
         String wrong = tcp.replace(peerId, NOBODY);
         for (String security : new String[] {"noise", "tls"}) {
-            failed(Cli.run("ping", wrong, "--security", security), "expected " + NOBODY, "the remote peer is " + peerId);
+            failed(
+                    Cli.run("ping", wrong, "--security", security),
+                    "expected " + NOBODY,
+                    "the remote peer is " + peerId);
         }
     }
 

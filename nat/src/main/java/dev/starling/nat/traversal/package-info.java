@@ -13,7 +13,7 @@
  * </pre>
  *
  * <p>The Stream Relay Protocol uses a PunchSchedule, whose datagrams other implementations understand.
- * {@code dev.starling.nat.holepunch} uses a PortSpray. TURN and port mapping are in other packages.
+ * {@code dev.starling.holepunch} uses a PortSpray. TURN and port mapping are in other packages.
  */
 @NullMarked
 package dev.starling.nat.traversal;

@@ -32,13 +32,13 @@ final class StateWriter {
     private final LogFolder root;
     private final LogFolder packetsFolder;
     private final PeersFile peersFile;
-    private final PeerStoreFile bookFile;
+    private final PeerStoreFile peerStoreFile;
     private final StoreSettings settings;
     private final Consumer<? super String> warnings;
     private final WriteBacklog backlog;
     private final FolderRestorer upkeep;
     /** The protocol stores. Any thread may add one; the store's thread writes them. */
-    private final List<FolderProtocolStore> shelves = new CopyOnWriteArrayList<>();
+    private final List<FolderProtocolStore> protocolStores = new CopyOnWriteArrayList<>();
 
     private long checkAtNs;
     private long droppedByRemoved;
@@ -46,12 +46,12 @@ final class StateWriter {
     private @Nullable PacketLog log;
     private SegmentLog.@Nullable Tail distrusted;
     private PeersFile.@Nullable Content peersToWrite;
-    private @Nullable Bytes bookToWrite;
+    private @Nullable Bytes peerStoreToWrite;
     /** The content that was written last, in case the folder must be recreated. */
     private PeersFile.@Nullable Content peersWritten;
 
-    private @Nullable Bytes bookWritten;
-    private Bytes book = Bytes.EMPTY;
+    private @Nullable Bytes peerStoreWritten;
+    private Bytes storedPeerStore = Bytes.EMPTY;
     private long peersDueNs = Long.MIN_VALUE;
 
     private boolean failing;
@@ -81,7 +81,7 @@ final class StateWriter {
         this.settings = settings;
         this.warnings = warnings;
         peersFile = new PeersFile(root);
-        bookFile = new PeerStoreFile(root);
+        peerStoreFile = new PeerStoreFile(root);
         backlog = new WriteBacklog(settings.backlogBytes());
         retryAfterNs = settings.retryMinNs();
     }
@@ -93,7 +93,7 @@ final class StateWriter {
         List<SrpPacket> packets = new ArrayList<>();
         try {
             known = peersFile.read(warnings);
-            book = bookFile.read(warnings);
+            storedPeerStore = peerStoreFile.read(warnings);
         } catch (IOException e) {
             failed(e, nowNs);
         }
@@ -108,28 +108,28 @@ final class StateWriter {
 
     /** Returns the peer store snapshot that {@link #open} has read, or no bytes if there was none. */
     Bytes book() {
-        return book;
+        return storedPeerStore;
     }
 
     /** Moves the stored peer store snapshot aside because it is invalid. */
     void bookUnusable(String reason) {
-        bookFile.unusable(reason, warnings);
+        peerStoreFile.unusable(reason, warnings);
     }
 
     /** Includes a protocol's store in all further commits. */
-    void add(FolderProtocolStore shelf) {
-        shelves.add(shelf);
+    void add(FolderProtocolStore store) {
+        protocolStores.add(store);
     }
 
     /** Removes a protocol's store that has no pending changes. */
-    void remove(FolderProtocolStore shelf) {
-        shelves.remove(shelf);
-        droppedByRemoved += shelf.dropped();
+    void remove(FolderProtocolStore store) {
+        protocolStores.remove(store);
+        droppedByRemoved += store.dropped();
     }
 
     /** Sets the peer store snapshot for the next commit. */
     void book(Bytes changed) {
-        bookToWrite = changed;
+        peerStoreToWrite = changed;
     }
 
     private PacketLog openLog(Consumer<? super SrpPacket> packets) throws IOException {
@@ -160,9 +160,9 @@ final class StateWriter {
             }
             writePackets();
             writePeers(asked || last, nowNs);
-            for (FolderProtocolStore shelf : shelves) {
-                if (shelf.isWaiting()) {
-                    shelf.write();
+            for (FolderProtocolStore store : protocolStores) {
+                if (store.isWaiting()) {
+                    store.write();
                 }
             }
         } catch (IOException e) {
@@ -174,7 +174,7 @@ final class StateWriter {
             failing = false;
             warnings.accept("writing to " + root.path() + " works again; what was kept in memory is stored now.");
         }
-        return peersToWrite == null && bookToWrite == null;
+        return peersToWrite == null && peerStoreToWrite == null;
     }
 
     private void enqueue(PacketChange change) {
@@ -193,8 +193,8 @@ final class StateWriter {
         close();
         distrusted = null;
         peersToWrite = peersToWrite == null ? peersWritten : peersToWrite;
-        bookToWrite = bookToWrite == null ? bookWritten : bookToWrite;
-        shelves.forEach(FolderProtocolStore::renewed);
+        peerStoreToWrite = peerStoreToWrite == null ? peerStoreWritten : peerStoreToWrite;
+        protocolStores.forEach(FolderProtocolStore::renewed);
     }
 
     private void writePackets() throws IOException {
@@ -210,7 +210,7 @@ final class StateWriter {
     }
 
     private void writePeers(boolean atOnce, long nowNs) throws IOException {
-        if ((peersToWrite == null && bookToWrite == null) || !(atOnce || nowNs >= peersDueNs)) {
+        if ((peersToWrite == null && peerStoreToWrite == null) || !(atOnce || nowNs >= peersDueNs)) {
             return;
         }
         if (peersToWrite != null) {
@@ -218,16 +218,16 @@ final class StateWriter {
             peersWritten = peersToWrite;
             peersToWrite = null;
         }
-        if (bookToWrite != null) {
-            bookFile.write(bookToWrite);
-            bookWritten = bookToWrite;
-            bookToWrite = null;
+        if (peerStoreToWrite != null) {
+            peerStoreFile.write(peerStoreToWrite);
+            peerStoreWritten = peerStoreToWrite;
+            peerStoreToWrite = null;
         }
         peersDueNs = nowNs + settings.peersEveryNs();
     }
 
     private void failed(IOException e, long nowNs) {
-        shelves.forEach(FolderProtocolStore::distrust);
+        protocolStores.forEach(FolderProtocolStore::distrust);
         if (log != null) {
             SegmentLog.Tail tail = log.tail();
             distrusted = tail == null ? distrusted : tail;
@@ -255,7 +255,7 @@ final class StateWriter {
             return retryAtNs;
         }
         long lookNs = upkeep.equals(FolderRestorer.NONE) ? Env.NEVER : checkAtNs;
-        return peersToWrite == null && bookToWrite == null ? lookNs : Math.min(lookNs, peersDueNs);
+        return peersToWrite == null && peerStoreToWrite == null ? lookNs : Math.min(lookNs, peersDueNs);
     }
 
     /**
@@ -267,12 +267,14 @@ final class StateWriter {
         long all = dropped
                 + droppedByRemoved
                 + backlog.dropped()
-                + shelves.stream().mapToLong(FolderProtocolStore::dropped).sum();
+                + protocolStores.stream()
+                        .mapToLong(FolderProtocolStore::dropped)
+                        .sum();
         return log == null ? new StoreStatus(!failing, 0, 0, 0, 0, 0, all) : log.status(!failing, all);
     }
 
     void close() {
-        shelves.forEach(FolderProtocolStore::close);
+        protocolStores.forEach(FolderProtocolStore::close);
         if (log != null) {
             log.close();
             log = null;

@@ -18,7 +18,7 @@ final class BodyReader {
     private static final int SHOWN_MAX = 40;
 
     private final BodyType type;
-    private final @Nullable Object[] values = new @Nullable Object[BodyKey.values().length];
+    private final @Nullable Object[] values = new @Nullable Object[BodyField.values().length];
     private int seen;
     private boolean unready;
 
@@ -50,9 +50,9 @@ final class BodyReader {
         if (parser.nextToken() != JsonToken.START_OBJECT) {
             return "the body of a " + type + " must be a JSON object, not " + describeToken(parser);
         }
-        int allowed = BodyKey.allowed(type);
+        int allowed = BodyField.allowed(type);
         for (String name = parser.nextName(); name != null; name = parser.nextName()) {
-            BodyKey key = BodyKey.of(name);
+            BodyField key = BodyField.of(name);
             if (key == null || (key.bit() & allowed) == 0) {
                 return "a " + type + " has no key \"" + abbreviate(name) + "\"";
             }
@@ -65,13 +65,13 @@ final class BodyReader {
                 return problem;
             }
         }
-        int missing = BodyKey.required(type) & ~seen;
+        int missing = BodyField.required(type) & ~seen;
         return missing == 0
                 ? null
-                : "a " + type + " needs the key " + BodyKey.values()[Integer.numberOfTrailingZeros(missing)].json;
+                : "a " + type + " needs the key " + BodyField.values()[Integer.numberOfTrailingZeros(missing)].json;
     }
 
-    private @Nullable String readValue(JsonParser parser, BodyKey key) {
+    private @Nullable String readValue(JsonParser parser, BodyField key) {
         JsonToken token = parser.nextToken();
         if (token == JsonToken.VALUE_NULL && mayBeNull(key)) {
             unready = type == BodyType.JOIN;
@@ -86,15 +86,15 @@ final class BodyReader {
      * Returns whether the key may be null. Reference peers write null for their own properties that they do not know
      * yet.
      */
-    private boolean mayBeNull(BodyKey key) {
+    private boolean mayBeNull(BodyField key) {
         return switch (type) {
-            case PING, PONG -> key == BodyKey.NAT_TYPE;
-            case JOIN -> key == BodyKey.NAT_TYPE || key == BodyKey.ADDRESS || key == BodyKey.PORT;
+            case PING, PONG -> key == BodyField.NAT_TYPE;
+            case JOIN -> key == BodyField.NAT_TYPE || key == BodyField.ADDRESS || key == BodyField.PORT;
             case INTRO, QUERY -> false;
         };
     }
 
-    private static @Nullable Object value(JsonParser parser, JsonToken token, BodyKey.Kind kind) {
+    private static @Nullable Object value(JsonParser parser, JsonToken token, BodyField.Kind kind) {
         return switch (kind) {
             case BOOLEAN -> token.isBoolean() ? (Object) (token == JsonToken.VALUE_TRUE) : null;
             case PORT -> integer(parser, token, 1, 65_535);
@@ -236,75 +236,75 @@ final class BodyReader {
 
     private SrpBody ping() {
         return new SrpBody.Ping(
-                required(BodyKey.REQUESTER_PEER_ID),
-                get(BodyKey.CACHE_SUMMARY_HASH),
-                get(BodyKey.PROBE_EXTERNAL_PORT),
-                get(BodyKey.REFLECTION_ID),
-                get(BodyKey.PING_ID),
-                get(BodyKey.NAT_TYPE),
-                get(BodyKey.UPTIME),
-                get(BodyKey.CACHE_SIZE),
-                get(BodyKey.IS_CONNECTION),
-                get(BodyKey.IS_REFLECTION),
-                get(BodyKey.IS_PROBE),
-                get(BodyKey.IS_DEBUG),
-                get(BodyKey.TIMESTAMP));
+                required(BodyField.REQUESTER_PEER_ID),
+                get(BodyField.CACHE_SUMMARY_HASH),
+                get(BodyField.PROBE_EXTERNAL_PORT),
+                get(BodyField.REFLECTION_ID),
+                get(BodyField.PING_ID),
+                get(BodyField.NAT_TYPE),
+                get(BodyField.UPTIME),
+                get(BodyField.CACHE_SIZE),
+                get(BodyField.IS_CONNECTION),
+                get(BodyField.IS_REFLECTION),
+                get(BodyField.IS_PROBE),
+                get(BodyField.IS_DEBUG),
+                get(BodyField.TIMESTAMP));
     }
 
     private SrpBody pong() {
         return new SrpBody.Pong(
-                required(BodyKey.REQUESTER_PEER_ID),
-                required(BodyKey.RESPONDER_PEER_ID),
-                get(BodyKey.CACHE_SUMMARY_HASH),
-                get(BodyKey.PORT),
-                get(BodyKey.ADDRESS),
-                get(BodyKey.UPTIME),
-                get(BodyKey.CACHE_SIZE),
-                get(BodyKey.NAT_TYPE),
-                get(BodyKey.IS_REFLECTION),
-                get(BodyKey.IS_CONNECTION),
-                get(BodyKey.REFLECTION_ID),
-                get(BodyKey.PING_ID),
-                get(BodyKey.IS_DEBUG),
-                get(BodyKey.IS_PROBE),
-                get(BodyKey.REJECTED));
+                required(BodyField.REQUESTER_PEER_ID),
+                required(BodyField.RESPONDER_PEER_ID),
+                get(BodyField.CACHE_SUMMARY_HASH),
+                get(BodyField.PORT),
+                get(BodyField.ADDRESS),
+                get(BodyField.UPTIME),
+                get(BodyField.CACHE_SIZE),
+                get(BodyField.NAT_TYPE),
+                get(BodyField.IS_REFLECTION),
+                get(BodyField.IS_CONNECTION),
+                get(BodyField.REFLECTION_ID),
+                get(BodyField.PING_ID),
+                get(BodyField.IS_DEBUG),
+                get(BodyField.IS_PROBE),
+                get(BodyField.REJECTED));
     }
 
     private SrpBody intro() {
         return new SrpBody.Intro(
-                required(BodyKey.REQUESTER_PEER_ID),
-                required(BodyKey.RESPONDER_PEER_ID),
-                get(BodyKey.IS_RENDEZVOUS),
-                this.<Integer>required(BodyKey.NAT_TYPE),
-                required(BodyKey.ADDRESS),
-                this.<Integer>required(BodyKey.PORT),
-                get(BodyKey.TIMESTAMP));
+                required(BodyField.REQUESTER_PEER_ID),
+                required(BodyField.RESPONDER_PEER_ID),
+                get(BodyField.IS_RENDEZVOUS),
+                this.<Integer>required(BodyField.NAT_TYPE),
+                required(BodyField.ADDRESS),
+                this.<Integer>required(BodyField.PORT),
+                get(BodyField.TIMESTAMP));
     }
 
     private SrpBody join() {
         return new SrpBody.Join(
-                get(BodyKey.RENDEZVOUS_ADDRESS),
-                get(BodyKey.RENDEZVOUS_PORT),
-                get(BodyKey.RENDEZVOUS_TYPE),
-                get(BodyKey.RENDEZVOUS_PEER_ID),
-                get(BodyKey.RENDEZVOUS_DEADLINE),
-                get(BodyKey.RENDEZVOUS_REQUESTER_PEER_ID),
-                required(BodyKey.REQUESTER_PEER_ID),
-                this.<Integer>required(BodyKey.NAT_TYPE),
-                required(BodyKey.ADDRESS),
-                get(BodyKey.KEY),
-                this.<Integer>required(BodyKey.PORT),
-                get(BodyKey.IS_CONNECTION));
+                get(BodyField.RENDEZVOUS_ADDRESS),
+                get(BodyField.RENDEZVOUS_PORT),
+                get(BodyField.RENDEZVOUS_TYPE),
+                get(BodyField.RENDEZVOUS_PEER_ID),
+                get(BodyField.RENDEZVOUS_DEADLINE),
+                get(BodyField.RENDEZVOUS_REQUESTER_PEER_ID),
+                required(BodyField.REQUESTER_PEER_ID),
+                this.<Integer>required(BodyField.NAT_TYPE),
+                required(BodyField.ADDRESS),
+                get(BodyField.KEY),
+                this.<Integer>required(BodyField.PORT),
+                get(BodyField.IS_CONNECTION));
     }
 
-    /** Returns the value of a key, whose type follows from the key's {@link BodyKey.Kind}. */
+    /** Returns the value of a key, whose type follows from the key's {@link BodyField.Kind}. */
     @SuppressWarnings({"unchecked", "TypeParameterUnusedInFormals"})
-    private <T> @Nullable T get(BodyKey key) {
+    private <T> @Nullable T get(BodyField key) {
         return (T) values[key.ordinal()];
     }
 
     @SuppressWarnings("TypeParameterUnusedInFormals")
-    private <T> T required(BodyKey key) {
+    private <T> T required(BodyField key) {
         T value = get(key);
         if (value == null) {
             throw new IllegalStateException(key.json + " is missing although it was checked");

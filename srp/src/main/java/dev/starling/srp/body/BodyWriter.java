@@ -12,7 +12,7 @@ final class BodyWriter {
      * Adds a key. Byte strings are written in hexadecimal, numbers and booleans as literals, and all other values as
      * strings.
      */
-    BodyWriter put(BodyKey key, @Nullable Object value) {
+    BodyWriter put(BodyField key, @Nullable Object value) {
         if (value == null) {
             return this;
         }

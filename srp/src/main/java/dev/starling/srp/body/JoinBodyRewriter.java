@@ -29,12 +29,12 @@ public final class JoinBodyRewriter {
     }
 
     /** The keys that a relay sets, in the order in which it appends the missing ones. */
-    private static final List<BodyKey> RENDEZVOUS_KEYS = List.of(
-            BodyKey.RENDEZVOUS_ADDRESS,
-            BodyKey.RENDEZVOUS_PORT,
-            BodyKey.RENDEZVOUS_TYPE,
-            BodyKey.RENDEZVOUS_PEER_ID,
-            BodyKey.RENDEZVOUS_DEADLINE);
+    private static final List<BodyField> RENDEZVOUS_KEYS = List.of(
+            BodyField.RENDEZVOUS_ADDRESS,
+            BodyField.RENDEZVOUS_PORT,
+            BodyField.RENDEZVOUS_TYPE,
+            BodyField.RENDEZVOUS_PEER_ID,
+            BodyField.RENDEZVOUS_DEADLINE);
 
     private JoinBodyRewriter() {}
 
@@ -45,13 +45,13 @@ public final class JoinBodyRewriter {
      */
     public static Original original(Bytes filledIn, Predicate<Bytes> hasId) {
         Map<String, String> members = members(filledIn);
-        if (members == null || !members.containsKey(BodyKey.RENDEZVOUS_DEADLINE.json)) {
+        if (members == null || !members.containsKey(BodyField.RENDEZVOUS_DEADLINE.json)) {
             return Original.NONE;
         }
-        boolean reply = members.containsKey(BodyKey.RENDEZVOUS_REQUESTER_PEER_ID.json);
-        boolean overwritten = before(members, BodyKey.RENDEZVOUS_PEER_ID, BodyKey.RENDEZVOUS_ADDRESS);
-        for (BodyKey key : RENDEZVOUS_KEYS) {
-            if (!reply || key != BodyKey.RENDEZVOUS_TYPE) {
+        boolean reply = members.containsKey(BodyField.RENDEZVOUS_REQUESTER_PEER_ID.json);
+        boolean overwritten = before(members, BodyField.RENDEZVOUS_PEER_ID, BodyField.RENDEZVOUS_ADDRESS);
+        for (BodyField key : RENDEZVOUS_KEYS) {
+            if (!reply || key != BodyField.RENDEZVOUS_TYPE) {
                 members.remove(key.json);
             }
         }
@@ -68,10 +68,10 @@ public final class JoinBodyRewriter {
      * type with its own.
      */
     private static boolean withSomeType(Map<String, String> members, Predicate<Bytes> hasId) {
-        String key = BodyKey.RENDEZVOUS_TYPE.json;
+        String key = BodyField.RENDEZVOUS_TYPE.json;
         for (int bits = 0; bits < 32; bits++) {
             if (SrpBodies.isNatType(bits)) {
-                members.replace(key, member(BodyKey.RENDEZVOUS_TYPE, bits));
+                members.replace(key, member(BodyField.RENDEZVOUS_TYPE, bits));
                 if (hasId.test(object(members))) {
                     return true;
                 }
@@ -81,7 +81,7 @@ public final class JoinBodyRewriter {
         return hasId.test(object(members));
     }
 
-    private static boolean before(Map<String, String> members, BodyKey one, BodyKey other) {
+    private static boolean before(Map<String, String> members, BodyField one, BodyField other) {
         for (String name : members.keySet()) {
             if (name.equals(one.json)) {
                 return true;
@@ -108,14 +108,14 @@ public final class JoinBodyRewriter {
         }
         Object[] values = {address, port, natType, peerId, deadlineMs};
         for (int i = 0; i < values.length; i++) {
-            BodyKey key = RENDEZVOUS_KEYS.get(i);
+            BodyField key = RENDEZVOUS_KEYS.get(i);
             members.put(key.json, member(key, values[i]));
         }
         Bytes filled = object(members);
         return filled.length() <= SrpBodies.BYTES_MAX ? filled : message;
     }
 
-    private static String member(BodyKey key, Object value) {
+    private static String member(BodyField key, Object value) {
         String object = new String(new BodyWriter().put(key, value).end().shared(), StandardCharsets.ISO_8859_1);
         return object.substring(1, object.length() - 1);
     }

@@ -64,55 +64,55 @@ public final class SrpBodies {
         BodyWriter out = new BodyWriter();
         boolean flagsFirst = b.isConnection() != null && b.cacheSize() == null;
         if (!flagsFirst) {
-            out.put(BodyKey.REQUESTER_PEER_ID, b.requesterPeerId());
+            out.put(BodyField.REQUESTER_PEER_ID, b.requesterPeerId());
         }
-        out.put(BodyKey.NAT_TYPE, b.natType())
-                .put(BodyKey.CACHE_SIZE, b.cacheSize())
-                .put(BodyKey.IS_CONNECTION, b.isConnection())
-                .put(BodyKey.IS_REFLECTION, b.isReflection())
-                .put(BodyKey.REFLECTION_ID, b.reflectionId())
-                .put(BodyKey.IS_PROBE, b.isProbe())
-                .put(BodyKey.PROBE_EXTERNAL_PORT, b.probeExternalPort())
-                .put(BodyKey.PING_ID, b.pingId())
-                .put(BodyKey.IS_DEBUG, b.isDebug())
-                .put(BodyKey.CACHE_SUMMARY_HASH, b.cacheSummaryHash());
+        out.put(BodyField.NAT_TYPE, b.natType())
+                .put(BodyField.CACHE_SIZE, b.cacheSize())
+                .put(BodyField.IS_CONNECTION, b.isConnection())
+                .put(BodyField.IS_REFLECTION, b.isReflection())
+                .put(BodyField.REFLECTION_ID, b.reflectionId())
+                .put(BodyField.IS_PROBE, b.isProbe())
+                .put(BodyField.PROBE_EXTERNAL_PORT, b.probeExternalPort())
+                .put(BodyField.PING_ID, b.pingId())
+                .put(BodyField.IS_DEBUG, b.isDebug())
+                .put(BodyField.CACHE_SUMMARY_HASH, b.cacheSummaryHash());
         if (flagsFirst) {
-            out.put(BodyKey.REQUESTER_PEER_ID, b.requesterPeerId());
+            out.put(BodyField.REQUESTER_PEER_ID, b.requesterPeerId());
         }
-        return out.put(BodyKey.UPTIME, b.uptime())
-                .put(BodyKey.TIMESTAMP, b.timestamp())
+        return out.put(BodyField.UPTIME, b.uptime())
+                .put(BodyField.TIMESTAMP, b.timestamp())
                 .end();
     }
 
     private static Bytes pong(SrpBody.Pong b) {
         return new BodyWriter()
-                .put(BodyKey.CACHE_SIZE, b.cacheSize())
-                .put(BodyKey.UPTIME, b.uptime())
-                .put(BodyKey.RESPONDER_PEER_ID, b.responderPeerId())
-                .put(BodyKey.REQUESTER_PEER_ID, b.requesterPeerId())
-                .put(BodyKey.PORT, b.port())
-                .put(BodyKey.IS_PROBE, b.isProbe())
-                .put(BodyKey.ADDRESS, b.address())
-                .put(BodyKey.REFLECTION_ID, b.reflectionId())
-                .put(BodyKey.PING_ID, b.pingId())
-                .put(BodyKey.IS_REFLECTION, b.isReflection())
-                .put(BodyKey.NAT_TYPE, b.natType())
-                .put(BodyKey.IS_CONNECTION, b.isConnection())
-                .put(BodyKey.IS_DEBUG, b.isDebug())
-                .put(BodyKey.REJECTED, b.rejected())
-                .put(BodyKey.CACHE_SUMMARY_HASH, b.cacheSummaryHash())
+                .put(BodyField.CACHE_SIZE, b.cacheSize())
+                .put(BodyField.UPTIME, b.uptime())
+                .put(BodyField.RESPONDER_PEER_ID, b.responderPeerId())
+                .put(BodyField.REQUESTER_PEER_ID, b.requesterPeerId())
+                .put(BodyField.PORT, b.port())
+                .put(BodyField.IS_PROBE, b.isProbe())
+                .put(BodyField.ADDRESS, b.address())
+                .put(BodyField.REFLECTION_ID, b.reflectionId())
+                .put(BodyField.PING_ID, b.pingId())
+                .put(BodyField.IS_REFLECTION, b.isReflection())
+                .put(BodyField.NAT_TYPE, b.natType())
+                .put(BodyField.IS_CONNECTION, b.isConnection())
+                .put(BodyField.IS_DEBUG, b.isDebug())
+                .put(BodyField.REJECTED, b.rejected())
+                .put(BodyField.CACHE_SUMMARY_HASH, b.cacheSummaryHash())
                 .end();
     }
 
     private static Bytes intro(SrpBody.Intro b) {
         return new BodyWriter()
-                .put(BodyKey.REQUESTER_PEER_ID, b.requesterPeerId())
-                .put(BodyKey.RESPONDER_PEER_ID, b.responderPeerId())
-                .put(BodyKey.IS_RENDEZVOUS, b.isRendezvous())
-                .put(BodyKey.NAT_TYPE, b.natType())
-                .put(BodyKey.ADDRESS, b.address())
-                .put(BodyKey.PORT, b.port())
-                .put(BodyKey.TIMESTAMP, b.timestamp())
+                .put(BodyField.REQUESTER_PEER_ID, b.requesterPeerId())
+                .put(BodyField.RESPONDER_PEER_ID, b.responderPeerId())
+                .put(BodyField.IS_RENDEZVOUS, b.isRendezvous())
+                .put(BodyField.NAT_TYPE, b.natType())
+                .put(BodyField.ADDRESS, b.address())
+                .put(BodyField.PORT, b.port())
+                .put(BodyField.TIMESTAMP, b.timestamp())
                 .end();
     }
 
@@ -122,23 +122,23 @@ public final class SrpBodies {
      */
     private static Bytes join(SrpBody.Join b) {
         BodyWriter out = new BodyWriter()
-                .put(BodyKey.REQUESTER_PEER_ID, b.requesterPeerId())
-                .put(BodyKey.NAT_TYPE, b.natType())
-                .put(BodyKey.ADDRESS, b.address())
-                .put(BodyKey.PORT, b.port())
-                .put(BodyKey.KEY, b.key())
-                .put(BodyKey.IS_CONNECTION, b.isConnection());
+                .put(BodyField.REQUESTER_PEER_ID, b.requesterPeerId())
+                .put(BodyField.NAT_TYPE, b.natType())
+                .put(BodyField.ADDRESS, b.address())
+                .put(BodyField.PORT, b.port())
+                .put(BodyField.KEY, b.key())
+                .put(BodyField.IS_CONNECTION, b.isConnection());
         boolean reply = b.rendezvousRequesterPeerId() != null;
         if (reply) {
-            out.put(BodyKey.RENDEZVOUS_TYPE, b.rendezvousType())
-                    .put(BodyKey.RENDEZVOUS_REQUESTER_PEER_ID, b.rendezvousRequesterPeerId());
+            out.put(BodyField.RENDEZVOUS_TYPE, b.rendezvousType())
+                    .put(BodyField.RENDEZVOUS_REQUESTER_PEER_ID, b.rendezvousRequesterPeerId());
         }
-        out.put(BodyKey.RENDEZVOUS_ADDRESS, b.rendezvousAddress()).put(BodyKey.RENDEZVOUS_PORT, b.rendezvousPort());
+        out.put(BodyField.RENDEZVOUS_ADDRESS, b.rendezvousAddress()).put(BodyField.RENDEZVOUS_PORT, b.rendezvousPort());
         if (!reply) {
-            out.put(BodyKey.RENDEZVOUS_TYPE, b.rendezvousType());
+            out.put(BodyField.RENDEZVOUS_TYPE, b.rendezvousType());
         }
-        return out.put(BodyKey.RENDEZVOUS_PEER_ID, b.rendezvousPeerId())
-                .put(BodyKey.RENDEZVOUS_DEADLINE, b.rendezvousDeadline())
+        return out.put(BodyField.RENDEZVOUS_PEER_ID, b.rendezvousPeerId())
+                .put(BodyField.RENDEZVOUS_DEADLINE, b.rendezvousDeadline())
                 .end();
     }
 }

@@ -189,7 +189,7 @@ public final class SrpClaims {
             double idle = mean(all, SpreadExperiment.StableResult::idleDatagrams);
             report(
                     "complete-" + size,
-                    at + "runs in which all have all within 2.5 s",
+                    at + "runs with complete delivery within 2.5 s",
                     DOCUMENT,
                     complete,
                     "%",
@@ -204,18 +204,11 @@ public final class SrpClaims {
                     atMost(1),
                     runs);
             double extra = mean(all, SpreadExperiment.StableResult::extraDatagrams);
-            report(
-                    "extra-" + size,
-                    at + "datagrams a peer and message, over a tree's",
-                    OURS,
-                    extra,
-                    "",
-                    atMost(3),
-                    runs);
-            report("idle-" + size, at + "idle datagrams a peer and second", OURS, idle, "", atMost(2), runs);
+            report("extra-" + size, at + "extra datagrams per peer and message", OURS, extra, "", atMost(3), runs);
+            report("idle-" + size, at + "idle datagrams per peer and second", OURS, idle, "", atMost(2), runs);
             report(
                     "idle-bytes-" + size,
-                    at + "idle bytes a peer and second",
+                    at + "idle bytes per peer and second",
                     OURS,
                     mean(all, SpreadExperiment.StableResult::idleBytes),
                     "B",

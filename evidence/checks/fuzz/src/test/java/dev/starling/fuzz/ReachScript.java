@@ -16,11 +16,11 @@ import dev.starling.dcutr.HolePunchStream;
 import dev.starling.encoding.LengthPrefixed;
 import dev.starling.encoding.Multiaddr;
 import dev.starling.encoding.PeerId;
+import dev.starling.holepunch.ObservedAddressReply;
+import dev.starling.holepunch.PathCommand;
+import dev.starling.holepunch.PathConfig;
+import dev.starling.holepunch.PathMachine;
 import dev.starling.identity.Identity;
-import dev.starling.nat.holepunch.ObservedAddressReply;
-import dev.starling.nat.holepunch.PathCommand;
-import dev.starling.nat.holepunch.PathConfig;
-import dev.starling.nat.holepunch.PathMachine;
 import java.util.List;
 import java.util.Random;
 

@@ -1,4 +1,4 @@
-package dev.starling.nat.holepunch;
+package dev.starling.holepunch;
 
 /**
  * The anti-amplification limit for the address that the remote peer claims. Until it is validated, we send at most

@@ -1,4 +1,4 @@
-package dev.starling.nat.holepunch;
+package dev.starling.holepunch;
 
 /**
  * The configuration of a traversal attempt. Times are in nanoseconds.

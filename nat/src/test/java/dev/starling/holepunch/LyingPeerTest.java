@@ -1,4 +1,4 @@
-package dev.starling.nat.holepunch;
+package dev.starling.holepunch;
 
 import static org.assertj.core.api.Assertions.assertThat;
 

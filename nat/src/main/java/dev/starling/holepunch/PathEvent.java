@@ -1,4 +1,4 @@
-package dev.starling.nat.holepunch;
+package dev.starling.holepunch;
 
 import dev.starling.core.Bytes;
 import dev.starling.core.Endpoint;

@@ -1,4 +1,4 @@
-package dev.starling.nat.holepunch;
+package dev.starling.holepunch;
 
 import java.nio.ByteBuffer;
 import org.jspecify.annotations.Nullable;

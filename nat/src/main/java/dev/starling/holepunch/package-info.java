@@ -10,10 +10,10 @@
  *   FOUND   ──► one side selects the path and announces it over the relay; both hand the two ports to QUIC
  * </pre>
  *
- * <p>{@link dev.starling.nat.holepunch.PathMachine} is one side of one attempt. The traversal strategy comes from
+ * <p>{@link dev.starling.holepunch.PathMachine} is one side of one attempt. The traversal strategy comes from
  * {@code dev.starling.nat.traversal}, which the Stream Relay Protocol uses too.
  */
 @NullMarked
-package dev.starling.nat.holepunch;
+package dev.starling.holepunch;
 
 import org.jspecify.annotations.NullMarked;

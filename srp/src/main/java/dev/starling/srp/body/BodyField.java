@@ -8,7 +8,7 @@ import org.jspecify.annotations.Nullable;
  * The JSON keys of control packets and the kind of value that each takes (docs/protocol/srp.md §3). Each key has a bit,
  * so the sets of allowed and required keys are plain integers.
  */
-enum BodyKey {
+enum BodyField {
     REQUESTER_PEER_ID("requesterPeerId", Kind.PEER_ID),
     RESPONDER_PEER_ID("responderPeerId", Kind.PEER_ID),
     CACHE_SUMMARY_HASH("cacheSummaryHash", Kind.SUMMARY_HASH),
@@ -60,27 +60,27 @@ enum BodyKey {
         }
     }
 
-    private static final Map<String, BodyKey> BY_NAME = byName();
+    private static final Map<String, BodyField> BY_NAME = byName();
 
     /** The name of the key in JSON. */
     final String json;
 
     final Kind kind;
 
-    BodyKey(String json, Kind kind) {
+    BodyField(String json, Kind kind) {
         this.json = json;
         this.kind = kind;
     }
 
-    private static Map<String, BodyKey> byName() {
-        Map<String, BodyKey> keys = new LinkedHashMap<>();
-        for (BodyKey key : values()) {
+    private static Map<String, BodyField> byName() {
+        Map<String, BodyField> keys = new LinkedHashMap<>();
+        for (BodyField key : values()) {
             keys.put(key.json, key);
         }
         return keys;
     }
 
-    static @Nullable BodyKey of(String name) {
+    static @Nullable BodyField of(String name) {
         return BY_NAME.get(name);
     }
 
@@ -164,9 +164,9 @@ enum BodyKey {
                     IS_CONNECTION,
                     INITIAL);
 
-    private static int set(BodyKey... keys) {
+    private static int set(BodyField... keys) {
         int bits = 0;
-        for (BodyKey key : keys) {
+        for (BodyField key : keys) {
             bits |= key.bit();
         }
         return bits;
