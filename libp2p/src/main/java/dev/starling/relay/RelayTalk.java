@@ -50,7 +50,7 @@ public final class RelayTalk implements Machine<LayerInput, LayerOutput<RelayMes
      * with the code {@code relay-} followed by the status code.
      */
     public static RelayTalk asking(RelayCodec codec, RelayMessage request) {
-        return new RelayTalk(codec, Optional.of(request), Optional.empty(), /* early= */ false);
+        return new RelayTalk(codec, Optional.of(request), Optional.empty(), /* optimistic= */ false);
     }
 
     /**
@@ -59,7 +59,7 @@ public final class RelayTalk implements Machine<LayerInput, LayerOutput<RelayMes
      * saves a round trip to the target.
      */
     public static RelayTalk calling(RelayCodec codec, RelayMessage request) {
-        return new RelayTalk(codec, Optional.of(request), Optional.empty(), /* early= */ true);
+        return new RelayTalk(codec, Optional.of(request), Optional.empty(), /* optimistic= */ true);
     }
 
     /**
@@ -67,7 +67,7 @@ public final class RelayTalk implements Machine<LayerInput, LayerOutput<RelayMes
      * {@link #framed}.
      */
     public static RelayTalk answering(RelayCodec codec) {
-        return new RelayTalk(codec, Optional.empty(), Optional.empty(), /* early= */ false);
+        return new RelayTalk(codec, Optional.empty(), Optional.empty(), /* optimistic= */ false);
     }
 
     /**
@@ -75,7 +75,7 @@ public final class RelayTalk implements Machine<LayerInput, LayerOutput<RelayMes
      * circuit.
      */
     public static RelayTalk answering(RelayCodec codec, RelayStatus responseStatus) {
-        return new RelayTalk(codec, Optional.empty(), Optional.of(responseStatus), /* early= */ false);
+        return new RelayTalk(codec, Optional.empty(), Optional.of(responseStatus), /* optimistic= */ false);
     }
 
     /** Encodes a message with its length prefix. */

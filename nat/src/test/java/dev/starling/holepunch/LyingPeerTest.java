@@ -34,7 +34,7 @@ class LyingPeerTest {
             List.of(Endpoint.parse("11.0.0.1:3478"), Endpoint.parse("11.0.0.1:3479"));
 
     private final Bench<PathEvent> bench = new Bench<>();
-    private final PathMachine machine = new PathMachine(/* chooses= */ true, REFLECTORS, PathConfig.DEFAULT);
+    private final PathMachine machine = new PathMachine(/* selectsPath= */ true, REFLECTORS, PathConfig.DEFAULT);
     private final Bench<Void> reflecting = new Bench<>();
     private final StunServerMachine reflector = new StunServerMachine(StunServerMachine.Config.DEFAULT);
     private final List<PathEvent> told = new ArrayList<>();
