@@ -109,7 +109,7 @@ public enum Multibase {
         Multibase base = first < BY_PREFIX.length ? BY_PREFIX[first] : null;
         if (base == null) {
             throw new IllegalArgumentException(
-                    "no known multibase prefix: " + quote(text) + "; expected e.g. b (base32) or z (base58btc)");
+                    quote(text) + " does not begin with a known multibase prefix, such as b (base32) or z (base58btc)");
         }
         return base;
     }

@@ -69,7 +69,8 @@ public final class StatusCommand extends CliCommand {
                     state == null
                             ? "no host or seed of yours runs on this machine; start one with 'starling host', or name the state"
                                     + " folder of a service with --state"
-                            : "no host or seed has a status socket in the state folder " + state);
+                            : "no host or seed is running with the state folder \"" + state
+                                    + "\"; check the path, or start one");
         }
         return ExitCode.DONE;
     }
@@ -113,7 +114,8 @@ public final class StatusCommand extends CliCommand {
                     + TerminalText.inline(connection.path("address").asString()) + "/p2p/"
                     + connection.path("peerId").asString() + "  "
                     + connection.path("method").asString() + ", "
-                    + connection.path("streams").asLong() + " streams");
+                    + connection.path("streams").asLong()
+                    + (connection.path("streams").asLong() == 1 ? " stream" : " streams"));
         }
         return String.join("\n", lines);
     }

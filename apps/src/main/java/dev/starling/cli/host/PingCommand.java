@@ -57,7 +57,7 @@ public final class PingCommand extends CliCommand {
     private @Nullable Multiaddr address;
 
     @Option(
-            names = {"-n", "--count"},
+            names = {"-n", "-c", "--count"},
             paramLabel = "N",
             order = 10,
             description = "Number of pings to send. Default: 5.")

@@ -22,8 +22,7 @@ final class AnnounceOption {
             names = "--announce",
             paramLabel = "HOST",
             order = 11,
-            description =
-                    "The public IP address or name for all services, if a NAT maps it to this machine with the same ports.")
+            description = "Public IP address or name to advertise. Use it behind a cloud NAT that keeps port numbers.")
     private @Nullable String host;
 
     AnnounceOption() {}

@@ -27,9 +27,8 @@ public final class PeerLookupOptions {
             paramLabel = "MULTIADDR",
             converter = StreamAddressConverter.class,
             order = 20,
-            description =
-                    "Relay that the target is also connected to (such as a 'starling seed --relay'), or a node of the same DHT."
-                            + " With it, a peer id is enough, even if both sides are behind NATs. May be repeated.")
+            description = "Seed or DHT node through which to find the target, as HOST:PORT or multiaddr."
+                    + " With it, a peer id is enough, even if both sides are behind NATs. May be repeated.")
     List<Multiaddr> bootstrap = new ArrayList<>();
 
     public PeerLookupOptions() {}

@@ -30,7 +30,8 @@ final class AnonymitySimulation extends ExperimentSimulation {
     @Option(
             names = "--fluff",
             paramLabel = "Q",
-            description = "The probability that a peer ends a dandelion's stem. Default: 0.1.")
+            description =
+                    "For Dandelion: probability that a peer stops relaying along one path and broadcasts. Default: 0.1.")
     private @Nullable Double fluff;
 
     @Option(

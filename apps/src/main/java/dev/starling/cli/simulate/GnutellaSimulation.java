@@ -21,7 +21,7 @@ final class GnutellaSimulation extends ExperimentSimulation {
     @Option(
             names = "--gnutella",
             paramLabel = "0.4|0.6",
-            description = "The protocol's version; --version 0.4|0.6 is an alias. Default: ${DEFAULT-VALUE}.")
+            description = "Gnutella version: 0.4 or 0.6 (also accepted as --version). Default: ${DEFAULT-VALUE}.")
     private String version = "0.4";
 
     @Option(names = "--queries", paramLabel = "N", description = "Number of searches per run. Default: 100.")

@@ -69,8 +69,7 @@ final class KademliaSimulation extends ExperimentSimulation {
 
     @Option(
             names = "--undefended",
-            description =
-                    "For eclipse: disable the defence that widens a lookup if too many nodes are close to the key.")
+            description = "In the eclipse attack, do not widen lookups when suspiciously many nodes surround the key.")
     private boolean undefended;
 
     @Option(

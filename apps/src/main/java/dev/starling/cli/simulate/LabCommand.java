@@ -115,7 +115,7 @@ public final class LabCommand extends CliCommand {
             index = "1",
             arity = "0..1",
             paramLabel = "NAME",
-            description = "The claim to run, or all; a file to gather; the first word of the command to share.")
+            description = "For run: a claim, or all. For gather: a file. For share: the start of the command.")
     private String name = "";
 
     @Parameters(
@@ -144,7 +144,7 @@ public final class LabCommand extends CliCommand {
             names = "--cluster",
             paramLabel = "HOST:PORT",
             converter = ClusterAddress.Converter.class,
-            description = "Address of a 'starling lab member', whose cluster run also uses and member joins.")
+            description = "Address of a 'starling lab member'. With run, also use its cluster; with member, join it.")
     private List<ClusterAddress> cluster = List.of();
 
     @Option(

@@ -79,13 +79,14 @@ final class MembershipSimulation extends ExperimentSimulation {
     @Option(
             names = "--replace",
             paramLabel = "on|off",
-            description = "For hyparview: whether a dropped peer seeks a new link. Default: on.")
+            description = "For hyparview: whether a peer looks for a new neighbour after one drops it. Default: on.")
     private @Nullable SimulationSwitch replace;
 
     @Option(
             names = "--refresh",
             paramLabel = "ROUNDS",
-            description = "For hyparview: rounds between new links through a contact peer; 0 for never. Default: 30.")
+            description =
+                    "For hyparview: ask a contact peer for a new link every ROUNDS rounds; 0 disables this. Default: 30.")
     private @Nullable Integer refresh;
 
     @Option(

@@ -33,7 +33,11 @@ final class RumorSimulation extends ExperimentSimulation {
                     "Whether a peer loses interest after k contacts (on), or with probability 1/k at each (off). Default: on.")
     private SimulationSwitch counter = SimulationSwitch.on;
 
-    @Option(names = "--k", paramLabel = "K", description = "The parameter k of --counter. Default: ${DEFAULT-VALUE}.")
+    @Option(
+            names = "--k",
+            paramLabel = "K",
+            description =
+                    "Number of contacts after which a peer stops spreading; see --counter. Default: ${DEFAULT-VALUE}.")
     private int k = 1;
 
     @Option(

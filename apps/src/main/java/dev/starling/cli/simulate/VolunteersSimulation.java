@@ -53,7 +53,7 @@ final class VolunteersSimulation extends ExperimentSimulation {
             names = "--lies",
             paramLabel = "WORD",
             description =
-                    "When liars cheat: any-time, when-trusted, or together (if another liar has the same unit). Default: ${DEFAULT-VALUE}.")
+                    "When dishonest volunteers return wrong results: any-time, when-trusted, or together (only if two have the same input). Default: ${DEFAULT-VALUE}.")
     private String lies = "any-time";
 
     @Option(

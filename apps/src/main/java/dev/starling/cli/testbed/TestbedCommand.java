@@ -170,7 +170,8 @@ public final class TestbedCommand extends CliCommand {
             index = "1",
             arity = "0..1",
             paramLabel = "FILE",
-            description = "A scenario, a recording, the peer that begins a snapshot, or the id of a trace.")
+            description =
+                    "For run: a scenario. For replay: a recording. For snapshot: the first peer. For trace: its id.")
     private String file = "";
 
     @Option(

@@ -27,7 +27,10 @@ import picocli.CommandLine.Option;
 
 /** The options that export a testbed's trace spans. */
 final class TraceOptions {
-    @Option(names = "--trace", paramLabel = "FILE", description = "Write every span to this file, a line of JSON each.")
+    @Option(
+            names = "--trace",
+            paramLabel = "FILE",
+            description = "Write every tracing span to this file as one line of JSON.")
     private @Nullable Path file;
 
     @Option(

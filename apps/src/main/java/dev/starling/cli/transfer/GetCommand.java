@@ -69,7 +69,7 @@ public final class GetCommand extends CliCommand {
     @Option(
             names = {"-y", "--yes", "--accept-file"},
             order = 2,
-            description = "Save without asking for confirmation on a terminal.")
+            description = "Do not ask before saving. Without a terminal, get never asks.")
     private boolean yes;
 
     @Option(
@@ -244,7 +244,7 @@ public final class GetCommand extends CliCommand {
      * @param remoteReason the reason that the sender receives
      */
     private static CommandFailed postponed(Getting getting, String remoteReason, String why) {
-        return new CommandFailed(why
+        return new CommandFailed((why.endsWith(".") ? why : why + ".")
                 + (getting.postpone(remoteReason)
                         ? " The code is still valid."
                         : " The sender must create a new code."));

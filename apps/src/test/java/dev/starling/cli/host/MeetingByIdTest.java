@@ -72,7 +72,8 @@ class MeetingByIdTest {
         Result result = Cli.run("ping", peerId);
         assertThat(result.exitCode()).isEqualTo(2);
         assertThat(result.err()).contains("--bootstrap");
-        assertThat(Cli.run("ping", "12D3KooWnonsense").err()).contains("neither an address nor a peer id");
+        assertThat(Cli.run("ping", "12D3KooWnonsense").err())
+                .contains("neither an address nor a peer id", "it has 16 characters instead of 52");
     }
 
     @Test

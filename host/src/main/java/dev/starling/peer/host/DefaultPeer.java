@@ -52,8 +52,10 @@ final class DefaultPeer implements Peer, ProtocolHost.Composable {
     private final Bytes id;
     /** Null if the Stream Relay Protocol is disabled. */
     private final @Nullable SrpHost srp;
-    /** Guards the lazy creation of the libp2p host. */
-    /** Not a monitor, because a new host waits for the peer store, which would pin a virtual thread on JDK 21. */
+    /**
+     * Guards the lazy creation of the libp2p host. It is not a monitor, because a new host waits for the peer store,
+     * which would pin a virtual thread on JDK 21.
+     */
     private final Lock hostLock = new ReentrantLock();
 
     private final AtomicBoolean listening = new AtomicBoolean();

@@ -50,7 +50,8 @@ public final class SecretFile {
     private static PeerException refused(Path file, String why, String command) {
         return new PeerException(
                 PeerException.Code.STORAGE,
-                "the secret key " + file + " " + why + "; if you trust it still, run: " + command);
+                "the secret key " + file + " " + why + "; generate a new key if it may have been exposed, or else run: "
+                        + command);
     }
 
     /**

@@ -32,7 +32,7 @@ public record WebSocketClient(TcpConnector connector, Supplier<SSLSocketFactory>
             String key = WsHandshake.newKey(random);
             String request = WsHandshake.request(url.authority(), url.target(), key);
             socket.getOutputStream().write(request.getBytes(StandardCharsets.ISO_8859_1));
-            WsHandshake.checkResponse(HttpHead.read(socket, connector.timeout()), key);
+            WsHandshake.checkResponse(readResponse(socket), key);
             upgraded = true;
             return new WebSocketConnection(
                     socket, messageBytesMax, new MemoryBudget(QUEUED_BYTES_MAX, QUEUED_BYTES_MAX), random);
@@ -42,6 +42,15 @@ public record WebSocketClient(TcpConnector connector, Supplier<SSLSocketFactory>
             if (!upgraded) {
                 tcp.close();
             }
+        }
+    }
+
+    private HttpHead readResponse(Socket socket) throws IOException {
+        try {
+            return HttpHead.read(socket, connector.timeout());
+        } catch (HttpException malformed) {
+            throw new IOException(
+                    "the server did not answer in HTTP, so check the port (" + malformed.reason + ")", malformed);
         }
     }
 
