@@ -45,7 +45,8 @@ final class FileTree {
         long pieceBytes = info.number("piece length", 0);
         if (pieceBytes < PIECE_BYTES_MIN || Long.bitCount(pieceBytes) != 1) {
             throw new IllegalArgumentException(
-                    "pieces of " + pieceBytes + " bytes; in version 2 they have a power of two from 16 KiB on");
+                    "the piece length of a version 2 torrent must be a power of two of at least 16 KiB, not "
+                            + pieceBytes);
         }
         FileTree tree = new FileTree(pieceBytes);
         Bencoded root = info.get("file tree")
@@ -83,7 +84,7 @@ final class FileTree {
     Bytes hashes(Bencoded layers) {
         if (layers.keys() > roots.size() + UNKNOWN_LAYERS_MAX) {
             throw new IllegalArgumentException(
-                    "the torrent has hashes for " + layers.keys() + " files, and " + roots.size() + " files");
+                    "the torrent has hashes for " + layers.keys() + " files, but " + roots.size() + " files need them");
         }
         Map<String, Bencoded> byRoot = layers.table();
         ByteArrayOutputStream all = new ByteArrayOutputStream();
@@ -146,7 +147,7 @@ final class FileTree {
         pathChars += original.length();
         if (pathChars > PATH_CHARS_MAX) {
             throw new IllegalArgumentException(
-                    "the torrent's paths have more than " + PATH_CHARS_MAX + " letters in all");
+                    "the torrent's paths have more than " + PATH_CHARS_MAX + " characters in total");
         }
         if (Math.ceilDiv(at + length, pieceBytes) > PIECES_MAX) {
             throw new IllegalArgumentException("the torrent has more than " + PIECES_MAX + " pieces");

@@ -43,7 +43,7 @@ public record Magnet(Bytes infoHash, String name, List<String> trackers, List<En
     public static Magnet parse(String pasted) {
         String text = Texts.pasted(pasted);
         if (!startsWith(text, SCHEME)) {
-            throw new IllegalArgumentException("a magnet link begins with " + SCHEME);
+            throw new IllegalArgumentException("\"" + text + "\" is not a magnet link: it must begin with " + SCHEME);
         }
         Bytes hash = Bytes.EMPTY;
         String name = "";
@@ -66,7 +66,8 @@ public record Magnet(Bytes infoHash, String name, List<String> trackers, List<En
             }
         }
         if (hash.isEmpty()) {
-            throw new IllegalArgumentException("the magnet link names no torrent: it has no xt=" + V1_PREFIX + "…");
+            throw new IllegalArgumentException("the magnet link has no info hash (xt=" + V1_PREFIX
+                    + "…); copy the whole link, and put it in quotes in a shell");
         }
         return new Magnet(hash, name, trackers, peers);
     }
@@ -97,7 +98,7 @@ public record Magnet(Bytes infoHash, String name, List<String> trackers, List<En
         return URLDecoder.decode(text.replaceAll("%(?![0-9A-Fa-f]{2})", "%25"), StandardCharsets.UTF_8);
     }
 
-    /** Adds a peer's address. A host name is ignored, because peers can be found without it. */
+    /** Adds a peer's address. A host name is left to the caller, who can get it from {@link #parameter}. */
     private static void addAddress(String text, List<Endpoint> to) {
         try {
             to.add(Endpoint.parse(text));
@@ -110,7 +111,7 @@ public record Magnet(Bytes infoHash, String name, List<String> trackers, List<En
         if (startsWith(topic, V2_PREFIX)) {
             String digits = topic.substring(V2_PREFIX.length());
             if (!digits.matches("[0-9A-Fa-f]{64}")) {
-                throw new IllegalArgumentException("the magnet link's hash of version 2 has 64 digits, not " + digits);
+                throw new IllegalArgumentException(invalidHash(digits, "64 hexadecimal digits after " + V2_PREFIX));
             }
             return Bytes.fromHex(digits).slice(0, Metainfo.HASH_BYTES);
         }
@@ -122,9 +123,14 @@ public record Magnet(Bytes infoHash, String name, List<String> trackers, List<En
             return Bytes.fromHex(digits);
         }
         if (!digits.matches("[2-7A-Za-z]{32}")) {
-            throw new IllegalArgumentException("the magnet link's hash has 40 digits, or 32 letters, not " + digits);
+            throw new IllegalArgumentException(invalidHash(digits, "40 hexadecimal digits or 32 base32 characters"));
         }
         return Multibase.decode("b" + digits.toLowerCase(Locale.ROOT));
+    }
+
+    private static String invalidHash(String digits, String expected) {
+        return "the magnet link's info hash \"" + digits + "\" (" + digits.length()
+                + " characters) is invalid: expected " + expected + "; copy the whole link again";
     }
 
     @Override

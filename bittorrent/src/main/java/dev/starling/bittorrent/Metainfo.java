@@ -92,11 +92,12 @@ public record Metainfo(
         try {
             all = Bencoded.first(file, VALUES_MAX);
         } catch (IllegalArgumentException e) {
-            throw new IllegalArgumentException("this is not a torrent file: " + e.getMessage(), e);
+            throw new IllegalArgumentException("this is not a torrent file: " + whyUndecodable(file, e), e);
         }
         Bencoded info = all.get("info")
                 .filter(Bencoded::isTable)
-                .orElseThrow(() -> new IllegalArgumentException("this is not a torrent file: it has no \"info\""));
+                .orElseThrow(() ->
+                        new IllegalArgumentException("this is not a torrent file: it has no \"info\" dictionary"));
         List<List<String>> trackers = new ArrayList<>();
         for (Bencoded tier : all.items("announce-list")) {
             List<String> some = texts(tier);
@@ -104,9 +105,8 @@ public record Metainfo(
                 trackers.add(some);
             }
             if (trackers.size() > TIERS_MAX) {
-                throw new IllegalArgumentException("the torrent wants "
-                        + all.items("announce-list").size() + " trackers to be asked at once; at most " + TIERS_MAX
-                        + " are");
+                throw new IllegalArgumentException("the torrent lists "
+                        + all.items("announce-list").size() + " trackers in separate tiers; the limit is " + TIERS_MAX);
             }
         }
         if (trackers.isEmpty() && !all.text("announce", "").isBlank()) {
@@ -116,6 +116,17 @@ public record Metainfo(
                 .map(urls -> urls.text().map(List::of).orElseGet(() -> texts(urls)))
                 .orElse(List.of());
         return of(info, all.get("piece layers").orElse(NOTHING), TorrentPaths.encoding(all), trackers, webSeeds);
+    }
+
+    private static String whyUndecodable(byte[] file, IllegalArgumentException error) {
+        if (file.length == 0) {
+            return "it is empty";
+        }
+        return switch (file[0]) {
+            case 'd' -> "it is damaged, incomplete or in another format (" + error.getMessage() + ")";
+            case '<' -> "it looks like a web page";
+            default -> "it does not begin with a bencoded dictionary";
+        };
     }
 
     private static List<String> texts(Bencoded list) {
@@ -138,7 +149,8 @@ public record Metainfo(
         String name = TorrentPaths.confined(originalName);
         long pieceBytes = info.number("piece length", 0);
         if (pieceBytes < 1 || pieceBytes > PIECE_BYTES_MAX) {
-            throw new IllegalArgumentException("pieces of " + pieceBytes + " bytes; they have 1 to " + PIECE_BYTES_MAX);
+            throw new IllegalArgumentException(
+                    "the torrent's piece length must be from 1 to " + PIECE_BYTES_MAX + " bytes, not " + pieceBytes);
         }
         Bytes hashes = info.bytes("pieces");
         boolean v2Only = isV2Only(info);
@@ -171,8 +183,8 @@ public record Metainfo(
                 webSeeds);
         long pieces = Math.ceilDiv(read.row.bytes(), pieceBytes);
         if (!v2Only && hashes.length() != pieces * HASH_BYTES) {
-            throw new IllegalArgumentException("the torrent has hashes for " + hashes.length() / (double) HASH_BYTES
-                    + " pieces, and " + pieces + " pieces");
+            throw new IllegalArgumentException("the torrent has " + hashes.length() + " bytes of piece hashes, but its "
+                    + pieces + " pieces need " + pieces * HASH_BYTES);
         }
         return read;
     }
@@ -202,7 +214,7 @@ public record Metainfo(
     private static List<File> listed(Bencoded info, Charset encoding) {
         List<Bencoded> given = info.items("files");
         if (given.isEmpty() || given.size() > FILES_MAX) {
-            throw new IllegalArgumentException("a torrent has 1 to " + FILES_MAX + " files, not " + given.size());
+            throw new IllegalArgumentException("a torrent must have 1 to " + FILES_MAX + " files, not " + given.size());
         }
         List<File> files = new ArrayList<>(given.size());
         for (Bencoded file : given) {
@@ -216,12 +228,12 @@ public record Metainfo(
         long sum = 0;
         for (File file : files) {
             if (file.bytes() > BYTES_MAX - sum) {
-                throw new IllegalArgumentException("the torrent's files are longer than any disk");
+                throw new IllegalArgumentException("the torrent's files add up to more than 2^60 bytes");
             }
             sum += file.bytes();
         }
         if (sum == 0) {
-            throw new IllegalArgumentException("there is nothing in the torrent's files");
+            throw new IllegalArgumentException("all of the torrent's files are empty");
         }
     }
 

@@ -36,7 +36,7 @@ final class TorrentPaths {
     private static String joined(List<Bencoded> names, Charset encoding) {
         if (names.size() > PATH_CHARS_MAX) {
             throw new IllegalArgumentException("the torrent has a path of " + names.size() + " names; at most "
-                    + PATH_CHARS_MAX + " letters are taken");
+                    + PATH_CHARS_MAX + " characters are allowed");
         }
         return joined(names.stream().map(name -> name.text(encoding).orElse("")).toList());
     }
@@ -45,7 +45,7 @@ final class TorrentPaths {
         long letters = names.stream().mapToLong(name -> name.length() + 1L).sum() - 1;
         if (letters > PATH_CHARS_MAX) {
             throw new IllegalArgumentException(
-                    "the torrent has a path of " + letters + " letters; at most " + PATH_CHARS_MAX + " are taken");
+                    "the torrent has a path of " + letters + " characters; at most " + PATH_CHARS_MAX + " are allowed");
         }
         return String.join("/", names);
     }

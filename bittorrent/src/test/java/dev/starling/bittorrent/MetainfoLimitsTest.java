@@ -49,7 +49,7 @@ class MetainfoLimitsTest {
 
     @Test
     void a_path_of_thousands_of_folders_is_refused() {
-        refused(Map.of("info", first(3_000)), "a path of 5999 letters");
+        refused(Map.of("info", first(3_000)), "a path of 5999 characters");
         refused(Map.of("info", first(5_000)), "a path of 5000 names");
     }
 
@@ -70,7 +70,7 @@ class MetainfoLimitsTest {
 
     @Test
     void a_long_folder_name_counts_for_each_file_in_it() {
-        refused(Map.of("info", second("a".repeat(4_000), 9_000, 1)), "letters in all");
+        refused(Map.of("info", second("a".repeat(4_000), 9_000, 1)), "characters in total");
     }
 
     @Test

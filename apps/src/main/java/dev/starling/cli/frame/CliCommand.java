@@ -81,7 +81,7 @@ public abstract class CliCommand {
                 .toList();
     }
 
-    private CommandSpec model() {
+    final CommandSpec model() {
         if (spec == null) {
             throw new IllegalStateException("picocli has not made this command's model");
         }

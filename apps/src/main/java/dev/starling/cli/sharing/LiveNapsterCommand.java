@@ -223,7 +223,9 @@ public final class LiveNapsterCommand extends CliCommand {
 
         @Override
         public void refused(String why) {
-            results.stop().because(new CommandFailed("the server refused the login: " + TerminalText.inline(why)));
+            results.stop()
+                    .because(new CommandFailed("the server refused the login: " + TerminalText.inline(why)
+                            + "; try another --nick or --server"));
         }
     }
 }

@@ -51,7 +51,7 @@ final class SharingOptions {
 
     void check(CliCommand command) {
         if (search != null && search.isBlank()) {
-            throw command.usage("--search takes words of a file's name");
+            throw command.usage("--search is empty; specify one or more words of a file name");
         }
         if (get && search == null) {
             throw command.usage("--get requires --search");
@@ -88,11 +88,16 @@ final class SharingOptions {
             return endpoint(command, option, text);
         }
         int port = Integer.parseInt(text.substring(colon + 1));
+        if (port > 65_535) {
+            throw command.usage(option + " must have a port of at most 65535, not " + port);
+        }
         return shell.worlds()
                 .lookUp(text.substring(0, colon))
-                .filter(ip -> ip.v4() && port <= 65_535)
+                .filter(ip -> ip.v4())
                 .map(ip -> new Endpoint(ip, port))
-                .orElseThrow(() -> new CommandFailed(
-                        option + ": " + text.substring(0, colon) + " cannot be resolved to an IPv4 address"));
+                .orElseThrow(
+                        () -> new CommandFailed(
+                                option + ": " + text.substring(0, colon)
+                                        + " cannot be resolved to an IPv4 address; check its spelling and the network, or give an IP address"));
     }
 }

@@ -45,6 +45,8 @@ final class SharingSession {
     private static final Duration LONG = Duration.ofDays(3650);
     private static final Duration QUIET = Duration.ofSeconds(2);
     private static final Duration SEARCH_TIMEOUT = Duration.ofSeconds(10);
+    private static final String NOT_CONNECTED =
+            "not connected to any peer or server; check the address given with --connect (gnutella) or --server (napster)";
     private static final Duration CONNECT_TIMEOUT = Duration.ofSeconds(15);
     private static final Duration TICK = Duration.ofMillis(50);
 
@@ -130,9 +132,7 @@ final class SharingSession {
     private int once(SharingNetwork network, String words) {
         if (!search(network, words)) {
             throw new CommandFailed(
-                    network.isConnected()
-                            ? "no results for \"" + words + "\" within 10 s"
-                            : "not connected to any peer or server");
+                    network.isConnected() ? "no results for \"" + words + "\" within 10 s" : NOT_CONNECTED);
         }
         if (options.get) {
             fetch(network, findings.get(1).orElseThrow());
@@ -212,12 +212,12 @@ final class SharingSession {
                 if (words.length < 2) {
                     console.note("search needs words from a file name");
                 } else if (!search(network, words[1])) {
-                    throw new CommandFailed(
-                            network.isConnected() ? "no results" : "not connected to any peer or server");
+                    throw new CommandFailed(network.isConnected() ? "no results" : NOT_CONNECTED);
                 }
             }
             case "get" -> get(network, words.length < 2 ? "" : words[1]);
-            default -> console.note("there is no command \"" + words[0] + "\"; there are search, get, peers and quit");
+            default ->
+                console.note("there is no command \"" + words[0] + "\"; type search WORDS, get N, peers or quit");
         }
     }
 
@@ -279,7 +279,8 @@ final class SharingSession {
         OptionalLong free = to.store().free();
         if (free.isPresent() && free.getAsLong() < found.bytes()) {
             throw new CommandFailed(to.target() + " needs " + ByteSize.text((double) found.bytes()) + ", but only "
-                    + ByteSize.text((double) free.getAsLong()) + " are free there");
+                    + ByteSize.text((double) free.getAsLong())
+                    + " are free there; free some space, or choose another path with --output");
         }
         return to;
     }

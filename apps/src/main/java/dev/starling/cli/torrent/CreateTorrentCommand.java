@@ -46,6 +46,7 @@ import picocli.CommandLine.Parameters;
 public final class CreateTorrentCommand extends CliCommand {
     private static final int PIECE_BYTES_MIN = 16 << 10;
     private static final int PIECE_BYTES_MAX = 128 << 20;
+    private static final int OWNER_EXECUTE = 0100;
 
     @Parameters(arity = "0..1", paramLabel = "PATH", description = "The file or folder to create the torrent from.")
     private @Nullable Path path;
@@ -102,10 +103,7 @@ public final class CreateTorrentCommand extends CliCommand {
                     read -> progress.at("MiB read", (int) (read >> 20), (int) (bytes >> 20)));
             progress.clear();
             given.notes().forEach(console::note);
-            int empty = emptyFolders(given.contents().listing());
-            if (empty > 0) {
-                console.note("a torrent can contain only files; empty folders left out: " + empty);
-            }
+            reportLosses(given.contents().listing(), console);
             Path file = output == null ? Path.of(made.name() + ".torrent") : output;
             writeNew(file, made.encode());
             console.result(
@@ -162,6 +160,22 @@ public final class CreateTorrentCommand extends CliCommand {
                     || String.valueOf(url.getAuthority()).matches("(.*@)?[\\p{L}\\w.-]+(:[0-9]{1,5})?");
         } catch (IllegalArgumentException e) {
             return false;
+        }
+    }
+
+    /** Reports what the torrent does not record. Adding the attribute {@code x} of BEP 47 would change the info hash. */
+    private static void reportLosses(Listing listing, Console console) {
+        int empty = emptyFolders(listing);
+        if (empty > 0) {
+            console.note("a torrent can contain only files; empty folders left out: " + empty);
+        }
+        List<String> executable = listing.entries().stream()
+                .filter(entry -> !entry.folder() && (entry.mode() & OWNER_EXECUTE) != 0)
+                .map(Listing.Entry::path)
+                .toList();
+        if (!executable.isEmpty()) {
+            console.note("the torrent does not record the executable bit of " + TorrentFormatter.firstFiles(executable)
+                    + "; downloaders must set it with chmod +x, or you can share an archive instead");
         }
     }
 

@@ -106,7 +106,8 @@ final class DownloadDiagnostics implements AutoCloseable {
         return source.kind() + (source.url().isEmpty() ? "" : " " + source.url()) + ": " + source.status();
     }
 
-    private void note(String sentence) {
+    /** Prints a note in place of the progress line. */
+    void note(String sentence) {
         if (shell.errIsTerminal()) {
             Console.write(shell, Progress.CLEAR);
         }

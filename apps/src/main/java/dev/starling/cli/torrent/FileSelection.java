@@ -35,7 +35,7 @@ record FileSelection(List<Range> ranges) {
                 ranges.add(new Range(first, range.group(2) == null ? first : Integer.parseInt(range.group(2))));
             } else if (!item.isBlank()) {
                 throw new IllegalArgumentException(
-                        "so= in the magnet link lists files as 0,2,4-6, not as \"" + item + "\"");
+                        "so= in the magnet link must list file numbers such as 0,2,4-6, not \"" + item + "\"");
             }
         }
         return new FileSelection(ranges);

@@ -44,7 +44,7 @@ import picocli.CommandLine.Parameters;
         footer = {
             "  starling torrent get debian.iso.torrent",
             "  starling torrent get holiday.torrent --output /mnt/photos --seed",
-            "  starling torrent get magnet:?xt=urn:btih:c12fe1c06bba254a9dc9f519b335aa7c1367a88a"
+            "  starling torrent get 'magnet:?xt=urn:btih:c12fe1c06bba254a9dc9f519b335aa7c1367a88a&dn=holiday'"
         })
 public final class GetTorrentCommand extends CliCommand {
     static final String ELSEWHERE = "; existing files are not overwritten: choose another path with --output";
@@ -94,14 +94,17 @@ public final class GetTorrentCommand extends CliCommand {
             fetched.found(options.peers(this), true);
             try (TransferProgressLine _ = TransferProgressLine.begin(
                             shell(), console.json(), () -> TorrentFormatter.progress(fetched, skippedBytes.get()));
-                    DownloadDiagnostics _ = DownloadDiagnostics.begin(shell(), console, client, fetched)) {
+                    DownloadDiagnostics diagnostics = DownloadDiagnostics.begin(shell(), console, client, fetched)) {
+                if (wanted instanceof TorrentArgument.Link link) {
+                    session.resolvePeers(shell(), link.peers(), fetched, diagnostics::note);
+                }
                 Metainfo known = session.await("the torrent", fetched.described());
                 long bytes = describe(known, selection, console);
                 int kept = session.await("what is there", fetched.checked());
                 Path taken = there.get();
                 if (taken != null && kept < known.pieces()) {
-                    throw new CommandFailed(taken + " exists, and " + (known.pieces() - kept) + " of " + known.pieces()
-                            + " pieces do not match the torrent" + ELSEWHERE);
+                    throw new CommandFailed(taken + " exists, and "
+                            + TorrentFormatter.mismatch(known, fetched.verifiedPieces()) + ELSEWHERE);
                 }
                 if (kept > 0 && kept < known.pieces()) {
                     console.note("resuming: " + 100L * kept / known.pieces() + " % is already downloaded");
@@ -200,7 +203,8 @@ public final class GetTorrentCommand extends CliCommand {
             throw new PeerException(
                     PeerException.Code.STORAGE,
                     to.target() + " needs " + ByteSize.text((double) listing.bytes()) + ", but only "
-                            + ByteSize.text((double) free.getAsLong()) + " are free there");
+                            + ByteSize.text((double) free.getAsLong())
+                            + " are free there; free some space, or choose another path with --output");
         }
         Store.Part part = to.store(files.links()).part(listing, known.pieceBytes());
         return partial ? new SelectedFiles(known, files.listing(), selection, part) : part;

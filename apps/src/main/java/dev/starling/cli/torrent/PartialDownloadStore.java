@@ -91,7 +91,8 @@ final class PartialDownloadStore implements Store.Part {
         for (int entry : stored) {
             Listing.Entry expected = listing.entries().get(entry);
             if (!expected.folder() && size(entry) > expected.bytes()) {
-                throw refusal(paths.get(entry) + " has " + size(entry) + " bytes, not " + expected.bytes());
+                throw refusal(paths.get(entry) + " has " + size(entry) + " bytes, but the torrent's file has "
+                        + expected.bytes());
             }
             refuseLinks(paths.get(entry));
         }
@@ -111,8 +112,7 @@ final class PartialDownloadStore implements Store.Part {
         }
         unproven.andNot(proven);
         if (foreign > 0 || valid.isEmpty()) {
-            throw refusal(target + " exists, and " + (torrent.pieces() - valid.cardinality()) + " of "
-                    + torrent.pieces() + " pieces do not match the torrent");
+            throw refusal(target + " exists, and " + TorrentFormatter.mismatch(torrent, valid));
         }
     }
 

@@ -39,6 +39,7 @@ import picocli.CommandLine.Parameters;
         })
 public final class SeedTorrentCommand extends CliCommand {
     private static final Duration ANNOUNCE_WAIT = Duration.ofSeconds(2);
+    private static final String FILES_HINT = "; name the file or folder that has the torrent's data with --files PATH";
 
     @Parameters(arity = "0..1", paramLabel = "TORRENT", description = "The torrent file.")
     private @Nullable Path file;
@@ -72,14 +73,13 @@ public final class SeedTorrentCommand extends CliCommand {
         Metainfo torrent = TorrentArgument.read(file);
         Listing listing = TorrentListing.of(torrent).withoutLinks();
         Path given = files == null ? byName(Path.of(""), torrent) : within(files, torrent, listing);
+        if (Files.notExists(given)) {
+            throw new CommandFailed("cannot find the torrent's data: \"" + given + "\" does not exist" + FILES_HINT);
+        }
         try (TorrentSession session = TorrentSession.open(shell(), console, options, this)) {
             Torrent seeded = session.client()
                     .add(torrent, known -> shell().worlds().files().openExisting(given, listing, known.pieces()));
-            int right = session.await("the files", seeded.checked());
-            if (right < torrent.pieces()) {
-                throw new CommandFailed(torrent.pieces() - right + " of " + torrent.pieces() + " pieces of " + given
-                        + " do not match the torrent");
-            }
+            verify(session, seeded, torrent, given);
             seeded.found(options.peers(this), true);
             // Wait for the trackers, so that a peer that starts right after the next line finds this one.
             session.await("trackers", () -> seeded.known().await(ANNOUNCE_WAIT));
@@ -107,6 +107,20 @@ public final class SeedTorrentCommand extends CliCommand {
             return ExitCode.DONE;
         } catch (PeerException e) {
             throw new CommandFailed(String.valueOf(e.getMessage()));
+        }
+    }
+
+    private static void verify(TorrentSession session, Torrent seeded, Metainfo torrent, Path data) {
+        int valid;
+        try {
+            valid = session.await("the files", seeded.checked());
+        } catch (PeerException e) {
+            throw new CommandFailed(e.getMessage() + FILES_HINT);
+        }
+        if (valid < torrent.pieces()) {
+            throw new CommandFailed(
+                    "cannot seed " + data + ": " + TorrentFormatter.mismatch(torrent, seeded.verifiedPieces())
+                            + "; name an unchanged copy with --files PATH, or create a new torrent");
         }
     }
 

@@ -4,6 +4,9 @@ import dev.starling.bittorrent.Magnet;
 import dev.starling.bittorrent.Metainfo;
 import dev.starling.cli.frame.CliCommand;
 import dev.starling.cli.frame.CommandFailed;
+import dev.starling.cli.frame.FileErrors;
+import dev.starling.cli.frame.PastedCommand;
+import dev.starling.core.Endpoint;
 import dev.starling.peer.http.UrlText;
 import dev.starling.text.Texts;
 import java.io.File;
@@ -22,16 +25,26 @@ sealed interface TorrentArgument {
     /** The size limit of a torrent file. A million pieces take 20 MB. */
     int BYTES_MAX = 100 << 20;
 
+    /** The end of a message about a file that is not a usable torrent. */
+    String ADVICE = "; specify a valid .torrent file, or create one with 'starling torrent create'";
+
     /** Matches a bare info hash. */
     Pattern HASH = Pattern.compile("(?i)(?:(?:urn:)?btih:)?([0-9a-f]{40}|[a-z2-7]{32})");
 
     record Whole(Metainfo torrent) implements TorrentArgument {}
 
-    record Link(Magnet magnet, List<String> webSeeds, FileSelection selection) implements TorrentArgument {}
+    /** A magnet link. {@code peers} has the values of {@code x.pe} that {@link Magnet#peers} lacks, such as host names. */
+    record Link(Magnet magnet, List<String> webSeeds, List<String> peers, FileSelection selection)
+            implements TorrentArgument {}
 
     record Remote(URI url) implements TorrentArgument {}
 
-    static TorrentArgument of(String given, CliCommand command) {
+    static TorrentArgument of(String argument, CliCommand command) {
+        String given = new File(argument).exists()
+                ? argument
+                : PastedCommand.parse(argument, "torrent get", command)
+                        .map(PastedCommand::argument)
+                        .orElse(argument);
         String pasted = Texts.pasted(given);
         Matcher hash = HASH.matcher(pasted);
         boolean onlyHash = hash.matches() && !new File(given).exists();
@@ -41,6 +54,9 @@ sealed interface TorrentArgument {
                 return new Link(
                         Magnet.parse(link),
                         Magnet.parameter(link, "ws"),
+                        Magnet.parameter(link, "x.pe").stream()
+                                .filter(peer -> !isEndpoint(peer))
+                                .toList(),
                         FileSelection.parse(Magnet.parameter(link, "so")));
             }
             if (pasted.matches("(?is)https?://.*")) {
@@ -53,11 +69,23 @@ sealed interface TorrentArgument {
         return new Whole(read(Path.of(given)));
     }
 
+    private static boolean isEndpoint(String text) {
+        try {
+            Endpoint.parse(text);
+            return true;
+        } catch (IllegalArgumentException e) {
+            return false;
+        }
+    }
+
     static boolean isLink(String given) {
         return Texts.pasted(given).regionMatches(true, 0, "magnet:", 0, 7);
     }
 
     static Metainfo read(Path file) {
+        if (Files.isDirectory(file)) {
+            throw new CommandFailed(file + " is a folder, not a torrent file" + ADVICE);
+        }
         try (InputStream in = Files.newInputStream(file)) {
             // The size comes first, so that a large file that is named by mistake is not read into memory.
             long size = Files.size(file);
@@ -72,15 +100,16 @@ sealed interface TorrentArgument {
             }
             return Metainfo.read(bytes);
         } catch (NoSuchFileException e) {
-            throw new CommandFailed("there is no file " + file);
+            throw new CommandFailed("the torrent file \"" + file + "\" does not exist; check the path");
         } catch (IOException e) {
-            throw new CommandFailed("cannot read " + file + ": " + e.getMessage());
+            throw new CommandFailed("cannot read the torrent file \"" + file + "\": " + FileErrors.text(e));
         } catch (IllegalArgumentException | ArithmeticException e) {
-            throw new CommandFailed(file + ": " + e.getMessage());
+            throw new CommandFailed("cannot use \"" + file + "\": " + e.getMessage() + ADVICE);
         }
     }
 
     private static CommandFailed tooLarge(Path file) {
-        return new CommandFailed(file + " is not a torrent file: it has more than " + (BYTES_MAX >> 20) + " MiB");
+        return new CommandFailed(
+                file + " is not a torrent file: it has more than " + (BYTES_MAX >> 20) + " MiB" + ADVICE);
     }
 }

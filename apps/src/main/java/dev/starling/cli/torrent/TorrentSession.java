@@ -1,6 +1,7 @@
 package dev.starling.cli.torrent;
 
 import dev.starling.bittorrent.Metainfo;
+import dev.starling.cli.address.UdpAddress;
 import dev.starling.cli.frame.CliCommand;
 import dev.starling.cli.frame.CommandFailed;
 import dev.starling.cli.frame.Console;
@@ -16,12 +17,14 @@ import dev.starling.peer.World;
 import dev.starling.peer.http.UrlText;
 import dev.starling.peer.link.LinkDriver;
 import dev.starling.peer.link.WebQuestion;
+import dev.starling.programs.bittorrent.Torrent;
 import dev.starling.programs.bittorrent.TorrentClient;
 import java.net.URI;
 import java.time.Duration;
 import java.util.Iterator;
 import java.util.List;
 import java.util.Optional;
+import java.util.function.Consumer;
 import java.util.function.Supplier;
 
 /** A command's BitTorrent client, with waits that Ctrl-C ends. */
@@ -76,6 +79,28 @@ final class TorrentSession implements AutoCloseable {
         }
     }
 
+    /**
+     * Resolves the host names among a magnet link's peers in the background, and reports each peer that cannot be used. The link's
+     * author named these peers, not the user, so the filter for private addresses applies.
+     */
+    void resolvePeers(Shell shell, List<String> peers, Torrent torrent, Consumer<String> notes) {
+        if (peers.isEmpty()) {
+            return;
+        }
+        world.spawn("resolves the peers of a magnet link", () -> {
+            for (String peer : peers) {
+                try {
+                    torrent.found(List.of(UdpAddress.parseSeed(peer).endpoint(shell.worlds())), false);
+                } catch (PeerException | CommandFailed e) {
+                    if (Thread.currentThread().isInterrupted()) {
+                        return;
+                    }
+                    notes.accept("skipping the peer x.pe=" + peer + " of the magnet link: " + e.getMessage());
+                }
+            }
+        });
+    }
+
     private static TorrentClient listen(World world, TorrentOptions options, CliCommand command) {
         Iterator<Multiaddr> places = options.listens(command).iterator();
         while (true) {
@@ -106,8 +131,11 @@ final class TorrentSession implements AutoCloseable {
                 return links.fetch(new WebQuestion(
                         url, ip -> !publicOnly || isPublic(ip), TorrentArgument.BYTES_MAX, Optional.empty()));
             }));
-        } catch (PeerException | IllegalArgumentException | ArithmeticException e) {
-            throw new CommandFailed(name + ": " + e.getMessage());
+        } catch (PeerException e) {
+            throw new CommandFailed("cannot download " + name + ": " + e.getMessage());
+        } catch (IllegalArgumentException | ArithmeticException e) {
+            throw new CommandFailed(
+                    "cannot use " + name + ": " + e.getMessage() + "; specify the URL of a valid .torrent file");
         }
     }
 

@@ -8,6 +8,7 @@ import dev.starling.cli.frame.ExitCode;
 import dev.starling.cli.frame.FileAccess;
 import dev.starling.cli.frame.JsonLine;
 import dev.starling.cli.frame.Output;
+import dev.starling.cli.frame.PastedCommand;
 import dev.starling.cli.frame.Shell;
 import dev.starling.cli.frame.StopSignal;
 import dev.starling.cli.frame.TerminalText;
@@ -155,7 +156,7 @@ public final class GetCommand extends CliCommand {
         }
         Code given;
         try {
-            given = asTyped ? new Code(typed.strip()) : Code.typed(typed);
+            given = asTyped ? new Code(typed.strip()) : Code.typed(withoutOptions(typed));
         } catch (IllegalArgumentException e) {
             throw usage(String.valueOf(e.getMessage()));
         }
@@ -164,6 +165,14 @@ public final class GetCommand extends CliCommand {
                     + given.meant().get() + "? If not, add --as-typed");
         }
         return given;
+    }
+
+    /** Reduces a pasted command with options to its code. {@link Code#typed} recognizes a command without options. */
+    private String withoutOptions(String typed) {
+        return PastedCommand.parse(typed, "get|receive|recv|rx", this)
+                .filter(PastedCommand::hasOptions)
+                .map(PastedCommand::argument)
+                .orElse(typed);
     }
 
     private void download(

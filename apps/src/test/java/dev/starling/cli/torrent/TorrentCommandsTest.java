@@ -11,12 +11,15 @@ import dev.starling.identity.Hashes;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.List;
 import java.util.Map;
 import java.util.SplittableRandom;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
+import org.junit.jupiter.api.condition.DisabledOnOs;
+import org.junit.jupiter.api.condition.OS;
 import org.junit.jupiter.api.io.TempDir;
 
 /** {@code starling torrent create}, {@code seed} and {@code get} over loopback sockets. */
@@ -93,6 +96,94 @@ final class TorrentCommandsTest {
 
         assertThat(created.exitCode()).as(created.err()).isZero();
         assertThat(Files.readString(torrent, StandardCharsets.ISO_8859_1)).contains("24:http://my_tracker:8000/a");
+    }
+
+    @Test
+    @Tag("system")
+    void a_pasted_command_yields_its_link_whose_peers_may_have_host_names(@TempDir Path folder) throws Exception {
+        String original = Files.writeString(folder.resolve("a"), "content").toString();
+        String torrent = folder.resolve("a.torrent").toString();
+        Cli.run("torrent", "create", original, "--output", torrent);
+        Running seeder = new Cli().start(onLoopback("torrent", "seed", torrent, "--files", original));
+        Map<String, Object> seeding = Json.object(seeder.firstLine());
+        String pasted = "starling torrent get '" + seeding.get("magnet") + "&x.pe=no-port&x.pe=localhost:"
+                + seeding.get("port") + "'";
+
+        Result result = Cli.run(onLoopback(
+                "torrent",
+                "get",
+                pasted,
+                "--private",
+                "--output",
+                folder.resolve("b").toString()));
+        seeder.stop();
+
+        assertThat(result.err()).contains("skipping the peer x.pe=no-port of the magnet link");
+        assertThat(folder.resolve("b")).hasContent("content");
+        assertThat(Cli.run(onLoopback("torrent", "get", pasted + " --seed")).err())
+                .contains("its --seed would be lost");
+    }
+
+    @Test
+    @DisabledOnOs(OS.WINDOWS)
+    void create_warns_about_executable_files_and_keeps_the_info_hash(@TempDir Path folder) throws Exception {
+        Path set = Files.createDirectory(folder.resolve("set"));
+        Path script = Files.writeString(set.resolve("run.sh"), "true");
+        Result plain = Cli.run(
+                "torrent", "create", set.toString(), "-o", folder.resolve("1").toString());
+        assertThat(script.toFile().setExecutable(true)).isTrue();
+
+        Result executable = Cli.run(
+                "torrent", "create", set.toString(), "-o", folder.resolve("2").toString());
+
+        assertThat(plain.err()).doesNotContain("executable");
+        assertThat(executable.err()).contains("does not record the executable bit of \"run.sh\";");
+        assertThat(folder.resolve("2")).hasSameBinaryContentAs(folder.resolve("1"));
+    }
+
+    @Test
+    @Tag("system")
+    void mismatched_pieces_are_reported_with_their_files(@TempDir Path folder) throws Exception {
+        Path set = Files.createDirectory(folder.resolve("set"));
+        for (String name : List.of("a", "b", "c", "d", "e")) {
+            Files.writeString(set.resolve(name), name.repeat(16_384));
+        }
+        String torrent = folder.resolve("set.torrent").toString();
+        Cli.run("torrent", "create", set.toString(), "--output", torrent);
+
+        Files.writeString(set.resolve("b"), "x".repeat(16_384));
+        assertThat(Cli.run(onLoopback("torrent", "seed", torrent, "--files", set.toString()))
+                        .err())
+                .contains("1 of 5 pieces does not match the torrent (in \"b\");");
+
+        for (String name : List.of("c", "d", "e")) {
+            Files.writeString(set.resolve(name), "x".repeat(16_384));
+        }
+        String[] get = onLoopback("torrent", "get", torrent, "--output", folder.toString());
+        String four = "4 of 5 pieces do not match the torrent (in \"b\", \"c\", \"d\" and 1 more file);";
+        assertThat(Cli.run(get).err()).contains(four);
+        Files.delete(set.resolve("e"));
+        assertThat(Cli.run(get).err()).contains(four);
+    }
+
+    @Test
+    void errors_name_the_value_and_the_remedy(@TempDir Path folder) throws Exception {
+        String text = Files.writeString(folder.resolve("not-in-the-current-folder"), "text")
+                .toString();
+        String empty = Files.createDirectory(folder.resolve("in")).toString();
+        String torrent = folder.resolve("t").toString();
+        Cli.run("torrent", "create", text, "--output", torrent);
+
+        assertThat(Cli.run(onLoopback("torrent", "get", text)).err())
+                .contains(text, "it does not begin with a bencoded dictionary; specify a valid .torrent file");
+        assertThat(Cli.run(onLoopback("torrent", "get", empty)).err()).contains("is a folder, not a torrent file");
+        assertThat(Cli.run(onLoopback("torrent", "get", "magnet:?xt=urn:btih:c12fe1"))
+                        .err())
+                .contains("info hash \"c12fe1\" (6 characters) is invalid: expected 40 hexadecimal digits");
+        assertThat(Cli.run(onLoopback("torrent", "seed", torrent)).err())
+                .contains("not-in-the-current-folder\" does not exist", "--files PATH");
+        assertThat(Cli.run("torrent", "create", empty).err())
+                .contains("cannot create a torrent from \"in\": the folder has no file with any data");
     }
 
     /** Without {@code --no-dht} the commands would contact public bootstrap nodes. */

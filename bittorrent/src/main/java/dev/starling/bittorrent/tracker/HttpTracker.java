@@ -132,6 +132,14 @@ public final class HttpTracker {
                 peers);
     }
 
+    /** Counts the peers of an announce response that {@link #parseResponse} skips because they have no valid IP address. */
+    public static int skippedPeers(byte[] body) {
+        return (int) dictionary(body).stream()
+                .flatMap(response -> response.items("peers").stream())
+                .filter(peer -> endpoint(peer) == null)
+                .count();
+    }
+
     /** Parses a peer in the dictionary format. Returns null for a host name or an invalid address. */
     private static @Nullable Endpoint endpoint(Bencoded peer) {
         try {

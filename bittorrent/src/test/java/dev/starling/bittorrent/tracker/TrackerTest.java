@@ -396,4 +396,13 @@ class TrackerTest {
                 .asString()
                 .isEqualTo("d5:filesd20:" + "a".repeat(20) + "d8:completei2e10:downloadedi0e10:incompletei3eeee");
     }
+
+    @Test
+    void peers_with_host_names_are_counted_as_skipped() {
+        byte[] body = "d5:peersld2:ip9:192.0.2.74:porti5000eed2:ip11:example.org4:porti1eeee"
+                .getBytes(StandardCharsets.US_ASCII);
+
+        assertThat(HttpTracker.parseResponse(body).peers()).containsExactly(PEER);
+        assertThat(HttpTracker.skippedPeers(body)).isEqualTo(1);
+    }
 }

@@ -27,6 +27,7 @@ public final class HttpExchange implements AutoCloseable {
     private final long bodyBytes;
     private long unreadBytes;
     private boolean keepAlive;
+    private boolean responseBegun;
     private boolean complete;
 
     HttpExchange(ServerConnection connection, HttpHead head, boolean keepAliveAllowed) throws HttpException {
@@ -188,6 +189,7 @@ public final class HttpExchange implements AutoCloseable {
         }
         ResponseWriter writer = new ResponseWriter(connection.output());
         writer.head(status, all);
+        responseBegun = true;
         return writer;
     }
 
@@ -202,7 +204,13 @@ public final class HttpExchange implements AutoCloseable {
 
     /** Returns the socket for a protocol upgrade. The server closes it when the handler returns. */
     public Socket socket() {
+        responseBegun = true;
         return connection.socket();
+    }
+
+    /** Tests whether a response head has been written, or the handler has taken over the socket. */
+    boolean hasResponseBegun() {
+        return responseBegun;
     }
 
     boolean isReusable() {

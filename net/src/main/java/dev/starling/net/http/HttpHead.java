@@ -85,6 +85,7 @@ public record HttpHead(String line, Map<String, List<String>> headers) {
         private int length;
         private int lineLength;
         private boolean isFolded;
+        private int emptyLinesAllowed;
 
         /** Creates a collector with the default limits. */
         public Collector() {
@@ -95,6 +96,11 @@ public record HttpHead(String line, Map<String, List<String>> headers) {
             this.lineBytesMax = lineBytesMax;
             this.headBytesMax = headBytesMax;
             this.headersMax = headersMax;
+        }
+
+        /** Ignores up to this many empty lines before the start line, as a server should (RFC 9112 §2.2). */
+        void allowEmptyLines(int count) {
+            emptyLinesAllowed = count;
         }
 
         /**
@@ -112,7 +118,10 @@ public record HttpHead(String line, Map<String, List<String>> headers) {
                     if (previous != '\r') {
                         throw new HttpException(400, "a line without CR LF at its end");
                     }
-                    if (lineLength == 0) {
+                    if (length == 2 && emptyLinesAllowed > 0) {
+                        emptyLinesAllowed--;
+                        length = 0;
+                    } else if (lineLength == 0) {
                         lineLength = length;
                     } else if (length >= 4 && bytes[length - 3] == '\n') {
                         return true;

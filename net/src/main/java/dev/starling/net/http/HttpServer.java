@@ -24,7 +24,7 @@ public final class HttpServer implements AutoCloseable {
     /** The application behind a server. Its methods are called on many threads at once. */
     public interface Handler {
         /**
-         * Responds to a request.
+         * Responds to a request. An unchecked exception closes the connection, after a 500 response if no response has begun.
          *
          * @throws HttpException before the response has begun, to reject the request with a plain-text error
          */

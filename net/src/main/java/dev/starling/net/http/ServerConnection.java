@@ -25,6 +25,7 @@ final class ServerConnection implements AutoCloseable {
     private static final int WRITE_BYTES = 256 << 10;
 
     private static final int LINGER_READS_MAX = 8;
+    private static final int EMPTY_LINES_MAX = 8;
 
     private final Socket socket;
     private final ServerLimits limits;
@@ -53,11 +54,29 @@ final class ServerConnection implements AutoCloseable {
                 HttpHead head = readHead();
                 isHead = head.line().startsWith("HEAD ");
                 exchange = new HttpExchange(this, head, limits.keepAlive());
-                handler.handle(exchange);
+                handle(handler, exchange, isHead);
             } while (exchange.isReusable() && (input.isReadable() || fill(limits.requestTimeout())));
         } catch (HttpException invalid) {
             handler.rejected(invalid.reason);
             reject(invalid, isHead);
+        }
+    }
+
+    /** Answers a handler's unchecked exception with 500, and rethrows it for the thread's uncaught exception handler to report. */
+    private void handle(HttpServer.Handler handler, HttpExchange exchange, boolean isHead)
+            throws IOException, HttpException {
+        try {
+            handler.handle(exchange);
+        } catch (RuntimeException failure) {
+            if (!exchange.hasResponseBegun()) {
+                try {
+                    // The exception's message is not for the client, because it may reveal internals.
+                    reject(new HttpException(500, "internal server error"), isHead);
+                } catch (IOException disconnected) {
+                    failure.addSuppressed(disconnected);
+                }
+            }
+            throw failure;
         }
     }
 
@@ -86,6 +105,7 @@ final class ServerConnection implements AutoCloseable {
         requestDeadlineNs = System.nanoTime() + limits.requestTimeout().toNanos();
         HttpHead.Collector collector =
                 new HttpHead.Collector(limits.lineBytesMax(), limits.headBytesMax(), limits.headersMax());
+        collector.allowEmptyLines(EMPTY_LINES_MAX);
         while (!collector.take(input)) {
             if (!fill(requestTimeLeft())) {
                 throw new EOFException("the connection ended inside a request");

@@ -58,4 +58,34 @@ class HttpServerTest {
                         "\r\nSec-WebSocket-Version: 13\r\n",
                         "\r\nConnection: Upgrade, close\r\n");
     }
+
+    @Test
+    void an_unchecked_exception_is_answered_with_500_without_its_message() throws IOException {
+        HttpServer.Handler failing = exchange -> {
+            throw new IllegalStateException("a deliberate failure");
+        };
+
+        assertThat(response("GET", failing)).startsWith("HTTP/1.1 500 ").endsWith("\r\n\r\ninternal server error\n");
+    }
+
+    @Test
+    void an_unchecked_exception_adds_nothing_to_a_response_that_has_begun() throws IOException {
+        HttpServer.Handler failing = exchange -> {
+            exchange.respond(200, Map.of(), 10L).write('a');
+            throw new IllegalStateException("a deliberate failure");
+        };
+
+        assertThat(response("GET", failing)).startsWith("HTTP/1.1 200 ").endsWith("\r\n\r\na");
+    }
+
+    @Test
+    void a_few_empty_lines_before_the_request_line_are_ignored() throws IOException {
+        HttpServer.Handler echo = exchange -> {
+            exchange.closeAfterResponse();
+            exchange.respond(200, Map.of(), exchange.method().getBytes(StandardCharsets.US_ASCII));
+        };
+
+        assertThat(response("\r\nGET", echo)).startsWith("HTTP/1.1 200 ").endsWith("\r\n\r\nGET");
+        assertThat(response("\r\n".repeat(20) + "GET", echo)).startsWith("HTTP/1.1 400 ");
+    }
 }

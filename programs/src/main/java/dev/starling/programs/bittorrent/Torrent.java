@@ -523,6 +523,13 @@ public final class Torrent implements AutoCloseable {
                 List.copyOf(banned));
     }
 
+    /** Returns a snapshot of the indexes of the verified pieces. It is empty until the existing files have been checked. */
+    public BitSet verifiedPieces() {
+        synchronized (have) {
+            return (BitSet) have.clone();
+        }
+    }
+
     /** Returns the metadata, if it is known. */
     public Optional<Metainfo> torrent() {
         return Optional.ofNullable(torrent);

@@ -47,7 +47,9 @@ public final class TorrentMaker {
             Contents contents, int pieceBytes, List<List<String>> trackers, boolean secret, LongConsumer progress) {
         Listing listing = contents.listing();
         if (listing.bytes() == 0) {
-            throw new IllegalArgumentException("there is nothing in " + listing.name());
+            throw new IllegalArgumentException("cannot create a torrent from \"" + listing.name() + "\": "
+                    + (listing.folder() ? "the folder has no file with any data" : "the file is empty")
+                    + "; a torrent needs at least one byte of content");
         }
         Map<String, byte[]> info = new TreeMap<>();
         info.put("name", Bencode.text(listing.name()));

@@ -55,6 +55,17 @@ final class TrackerClient implements AutoCloseable {
             Map<String, TorrentSource> statuses,
             Map<String, Bytes> trackerIds) {}
 
+    /** A tracker's response, and the number of its peers that have no IP address. */
+    private record Reply(Announce.Response response, int skippedPeers) {
+        String status() {
+            int peers = response.peers().size() + skippedPeers;
+            return "it named " + peers + (peers == 1 ? " peer" : " peers")
+                    + (skippedPeers == 0
+                            ? ""
+                            : "; skipped " + skippedPeers + " with a host name or an invalid address");
+        }
+    }
+
     /**
      * Creates the announcer.
      *
@@ -156,12 +167,9 @@ final class TrackerClient implements AutoCloseable {
                 ask.event() == Announce.Event.STOPPED ? 0 : WANTED);
         one.statuses().putIfAbsent(ask.tracker(), source(ask.tracker(), "no answer yet", false));
         try {
-            Announce.Response answer = ask(one, ask.tracker(), announce);
-            int peers = answer.peers().size();
-            one.statuses()
-                    .put(
-                            ask.tracker(),
-                            source(ask.tracker(), "it named " + peers + (peers == 1 ? " peer" : " peers"), false));
+            Reply reply = ask(one, ask.tracker(), announce);
+            Announce.Response answer = reply.response();
+            one.statuses().put(ask.tracker(), source(ask.tracker(), reply.status(), false));
             torrent.found(answer.peers(), false);
             one.run().submit(new Announcer.Input.Answered(ask.tracker(), answer.intervalSeconds()));
         } catch (PeerException | IllegalArgumentException e) {
@@ -171,19 +179,23 @@ final class TrackerClient implements AutoCloseable {
         torrent.announced();
     }
 
-    private Announce.Response ask(AnnounceState one, String tracker, Announce announce) {
+    private Reply ask(AnnounceState one, String tracker, Announce announce) {
         URI address = UrlText.toUri(tracker);
         String scheme = address.getScheme().toLowerCase(Locale.ROOT);
         return switch (scheme) {
             case "http", "https" -> byHttp(one, address.toString(), announce);
             case "udp" ->
-                udp.announce(
-                        address, announce, announce.event() == Announce.Event.STOPPED ? STOP_TIMEOUT : UDP_TIMEOUT);
+                new Reply(
+                        udp.announce(
+                                address,
+                                announce,
+                                announce.event() == Announce.Event.STOPPED ? STOP_TIMEOUT : UDP_TIMEOUT),
+                        0);
             default -> throw new IllegalArgumentException("only http://, https:// and udp:// trackers are supported");
         };
     }
 
-    private Announce.Response byHttp(AnnounceState one, String tracker, Announce announce) {
+    private Reply byHttp(AnnounceState one, String tracker, Announce announce) {
         String url =
                 HttpTracker.announceUrl(tracker, announce, key, one.trackerIds().getOrDefault(tracker, Bytes.EMPTY));
         byte[] body;
@@ -197,7 +209,7 @@ final class TrackerClient implements AutoCloseable {
         }
         Announce.Response answer = HttpTracker.parseResponse(body);
         HttpTracker.trackerId(body).ifPresent(id -> one.trackerIds().put(tracker, id));
-        return answer;
+        return new Reply(answer, HttpTracker.skippedPeers(body));
     }
 
     /** Returns a request, with the address filter, for a URL from a torrent. */

@@ -143,7 +143,11 @@ public final class TrackerServer implements AutoCloseable {
             Endpoint from = link.link().remoteAddress().endpoint().orElseThrow();
             String path = question < 0 ? "" : line[1].substring(0, question);
             if (!line[0].equals("GET") || !(path.endsWith("/announce") || path.endsWith("/scrape"))) {
-                answer(link, "404 Not Found", "a tracker: ask /announce\n".getBytes(StandardCharsets.US_ASCII));
+                answer(
+                        link,
+                        "404 Not Found",
+                        "this is a BitTorrent tracker; use GET /announce or /scrape\n"
+                                .getBytes(StandardCharsets.US_ASCII));
                 return;
             }
             byte[] answer;

@@ -76,7 +76,7 @@ final class PushConnections {
         String servent = hit.servent().toString();
         SourceConnector.Caller before = waiting.put(servent, caller);
         if (before != null) {
-            before.unreachable("another file of the same owner was asked for");
+            before.unreachable("a newer request to the same peer replaced this one");
         }
         links.home().execute(() -> {
             LinkLoop.Timer timer = links.home().timer(() -> {
@@ -84,8 +84,8 @@ final class PushConnections {
                     caller.unreachable(hit.address()
                             + (permitted.test(hit.address()) || hit.firewalled()
                                     ? " cannot be reached"
-                                    : " is connected to with --private only")
-                            + ", and did not connect when it was asked to"
+                                    : " is a private address, which is dialed only with --private")
+                            + ", and it did not answer a push request"
                             + (hit.firewalled() && hit.address().ip().isPrivate()
                                     ? "; on a network of your own, its owner needs --private"
                                     : ""));

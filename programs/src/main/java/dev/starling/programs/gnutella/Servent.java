@@ -326,7 +326,7 @@ public final class Servent implements AutoCloseable {
     public void search(Guid guid, String text) {
         Bytes words = Bytes.utf8(text);
         if (words.length() > GnutellaCodec.QUERY_TEXT_BYTES_MAX) {
-            throw new IllegalArgumentException("a query has up to " + GnutellaCodec.QUERY_TEXT_BYTES_MAX
+            throw new IllegalArgumentException("a query may have at most " + GnutellaCodec.QUERY_TEXT_BYTES_MAX
                     + " bytes of text, not " + words.length());
         }
         run.submit(new OverlayInput.Command<>(new GnutellaCommand.Search(guid, words)));

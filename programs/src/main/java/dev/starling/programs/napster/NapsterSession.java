@@ -178,8 +178,8 @@ public final class NapsterSession implements AutoCloseable {
             }
             int refused = answered ? Math.min(files, these.refused.get()) : 0;
             if (!answered) {
-                listener.notTaken("the server has not said within " + NapsterClient.TIMEOUT.toSeconds()
-                        + " s whether it has taken the files");
+                listener.notTaken("the server did not confirm within " + NapsterClient.TIMEOUT.toSeconds()
+                        + " s that it has indexed the shared files");
             } else if (refused > 0) {
                 listener.notTaken("the server has refused " + refused + " of " + files + " files: " + these.why);
             }

@@ -73,7 +73,7 @@ final class NapsterTransfers {
             Awaited mine = new Awaited(caller, bytes);
             Awaited before = wanted.put(key(nick, file), mine);
             if (before != null) {
-                before.caller.unreachable("it was asked for again");
+                before.caller.unreachable("a newer request for the same file replaced this one");
             }
             links.home().execute(() -> {
                 LinkLoop.Timer timer = links.home().timer(() -> {
@@ -94,7 +94,8 @@ final class NapsterTransfers {
             if (self.firewalled()) {
                 Awaited vain = wanted.remove(key);
                 if (vain != null) {
-                    vain.caller.unreachable("neither " + where.nick() + " nor this machine can be connected to");
+                    vain.caller.unreachable(
+                            "neither " + where.nick() + " nor this machine accepts inbound connections");
                 }
                 return vain != null;
             }
@@ -113,7 +114,7 @@ final class NapsterTransfers {
             mine.caller.unreachable(where.nick() + " is at the private address " + owner
                     + (owner.ip().isLoopback()
                             ? ": that user must connect to the server by the address that others use"
-                            : ", which is connected to with --private only"));
+                            : "; add --private to connect to it"));
             return true;
         }
         TimedDial.begin(

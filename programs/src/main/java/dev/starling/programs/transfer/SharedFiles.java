@@ -157,9 +157,10 @@ public final class SharedFiles implements ServedFiles, Library, AutoCloseable {
         Set<String> seen = ConcurrentHashMap.newKeySet();
         new TreeMap<>(offered).forEach((number, file) -> {
             if (file.name().contains("\"") || file.name().length() > NAPSTER_NAME_MAX) {
-                skipped.accept(file.name() + " has a name that Napster cannot say");
+                skipped.accept(
+                        file.name() + " has a name that the Napster protocol cannot carry; rename it to share it");
             } else if (!seen.add(file.name())) {
-                skipped.accept("there are two files called " + file.name());
+                skipped.accept("another shared file is also called " + file.name() + "; rename one of them");
             } else {
                 tunes.add(new Tune(file.name(), NO_DIGEST, file.size(), 128, 44_100, 0));
             }

@@ -134,7 +134,7 @@ class NapsterTransfersTest {
         world.run(Duration.ofSeconds(2));
         FileDownload fetch = fetch(seeker, "anna", new MemoryShare("copy", BYTES));
         assertThatThrownBy(() -> fetch.complete().await(Duration.ofMinutes(10)))
-                .hasMessageContaining("neither anna nor this machine can be connected to");
+                .hasMessageContaining("neither anna nor this machine accepts inbound connections");
     }
 
     /** Its line is slow, and that of who searches is not. */
