@@ -49,7 +49,7 @@ final class ReachScript {
         say(DialBackStream.client(), message);
         say(AutoNatV1Stream.client(PEER, OWN), message);
         say(AutoNatV1Stream.server(PEER), message);
-        new PathMachine(/* chooses= */ false, List.of(), PathConfig.DEFAULT)
+        new PathMachine(/* selectsPath= */ false, List.of(), PathConfig.DEFAULT)
                 .handle(new DatagramInput.Command<>(new PathCommand.MessageReceived(message)), new Deaf<>());
         EncodingTargets.read(() -> ObservedAddressReply.of(message))
                 .ifPresent(said ->
