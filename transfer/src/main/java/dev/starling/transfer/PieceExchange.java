@@ -91,7 +91,9 @@ final class PieceExchange {
         if (whole.isEmpty()) {
             throw new PeerException(PeerException.Code.UNKNOWN_PEER, from + " has announced no address");
         }
-        Connection first = machine.connect(ProtocolHost.of(peer), from, whole, CONNECT_TIMEOUT);
+        ProtocolHost host = ProtocolHost.of(peer);
+        Connection first =
+                machine.connect(host, from, BootstrapRelays.addTo(whole, from, host, Duration.ZERO), CONNECT_TIMEOUT);
         Connection connection = DirectConnection.await(peer, first, DirectConnection.TIMEOUT)
                 .orElseThrow(
                         () -> new PeerException(PeerException.Code.UNREACHABLE, from + " is reached only by a relay"));

@@ -28,6 +28,6 @@ record StreamPipe(Stream stream) implements Pipe {
     @Override
     public String path() {
         Connection connection = stream.connection();
-        return connection.relayed() ? "by way of a relay" : DIRECTLY;
+        return connection.relayed() ? "through a relay" : DIRECTLY;
     }
 }

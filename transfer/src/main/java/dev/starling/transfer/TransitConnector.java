@@ -29,7 +29,7 @@ import java.util.concurrent.atomic.AtomicBoolean;
  * relays after a delay, and the sender selects one connection.
  */
 final class TransitConnector implements AutoCloseable {
-    static final String BY_RELAY = "by way of the relay ";
+    static final String BY_RELAY = "through the relay ";
 
     private static final Duration RELAYS_AFTER = Duration.ofSeconds(2);
     /** The delay before relays between two Starlings, which leaves libp2p time for hole punching. */

@@ -3,6 +3,7 @@ package dev.starling.transfer;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import dev.starling.encoding.Multiaddr;
 import dev.starling.identity.Hashes;
 import dev.starling.peer.Peer;
 import dev.starling.peer.protocol.ProtocolHost;
@@ -37,6 +38,7 @@ class TransfersBehindRoutersTest {
     private final List<String> notes = new ArrayList<>();
     private final List<Peer> peers = new ArrayList<>();
     private Peer seed;
+    private boolean bootstrapHasPeerId = true;
 
     private void seed(boolean limited) {
         RelayLimits limits = limited ? RelayLimits.DEFAULT : RelayLimits.DEFAULT.circuit(CircuitLimit.NONE);
@@ -51,10 +53,11 @@ class TransfersBehindRoutersTest {
     }
 
     private Transfers behind(NatKind router) {
+        Multiaddr full = seed.addresses().getFirst();
+        Multiaddr bootstrap = bootstrapHasPeerId ? full : full.withoutPeerId().orElseThrow();
         peers.add(world.nextNat(router)
-                .peer(options -> options.srp(false)
-                        .listen("/ip4/0.0.0.0/tcp/4001")
-                        .bootstrap(seed.addresses().getFirst().toString())));
+                .peer(options ->
+                        options.srp(false).listen("/ip4/0.0.0.0/tcp/4001").bootstrap(bootstrap.toString())));
         return Transfers.on(peers.getLast());
     }
 
@@ -101,11 +104,21 @@ class TransfersBehindRoutersTest {
     }
 
     @Test
+    void a_transfer_between_two_homes_is_direct_if_the_bootstrap_address_has_no_peer_id() {
+        bootstrapHasPeerId = false;
+        seed(/* limited= */ true);
+        pass(NatKind.PRC, NatKind.PRC);
+
+        assertThat(carried()).isLessThan(100_000);
+        assertThat(notes).noneMatch(note -> note.contains("relay"));
+    }
+
+    @Test
     void where_there_is_no_way_through_the_relay_carries_it_and_that_is_said() {
         seed(false);
         pass(NatKind.SYM, NatKind.SYM);
 
-        assertThat(notes).contains("there is no direct connection; receiving by way of a relay");
+        assertThat(notes).contains("there is no direct connection; receiving through a relay");
     }
 
     @Test

@@ -230,8 +230,13 @@ public final class GetCommand extends CliCommand {
                         .with("path", where)
                         .with("bytes", files.bytes())
                         .with("kept", end.kept())
-                        .with("way", end.way()),
+                        .with("way", jsonWay(end.way())),
                 () -> "saved: " + TerminalText.inline(where));
+    }
+
+    /** Returns the value of the JSON field {@code way}, which keeps its released wording because scripts compare it. */
+    static String jsonWay(String path) {
+        return path.replaceFirst("^through ", "by way of ");
     }
 
     private boolean canResume(Getting getting, Offered.Files files) {
