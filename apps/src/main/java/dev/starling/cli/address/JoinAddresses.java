@@ -32,6 +32,15 @@ public record JoinAddresses(List<Multiaddr> addresses, Scope scope) {
                             : INTERNET);
         }
 
+        /** Returns the scope of an IP address or a DNS name, as written in a URL. */
+        public static Scope ofHost(String host) {
+            try {
+                return of(IpAddress.parse(host.replace("[", "").replace("]", "")));
+            } catch (IllegalArgumentException name) {
+                return host.equalsIgnoreCase("localhost") ? THIS_MACHINE : INTERNET;
+            }
+        }
+
         public static Scope of(IpAddress ip) {
             return ip.isLoopback() || ip.isAny() ? THIS_MACHINE : ip.isPrivate() ? LOCAL_NETWORK : INTERNET;
         }

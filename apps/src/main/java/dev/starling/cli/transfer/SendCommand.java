@@ -228,8 +228,8 @@ public final class SendCommand extends CliCommand {
         console.result(
                 () -> JsonLine.event("code").with("code", made.text()),
                 () -> "code: " + TerminalText.inline(made.text()));
-        String at = place.serverOption(shell());
-        console.note("the receiver runs  starling get " + at + made + "  or  wormhole " + at + "receive " + made);
+        ReceiverCommands commands = place.receiverCommands(this);
+        console.note("the receiver runs  " + commands.starling(made) + "  or  " + commands.wormhole(made));
         if (receivers > 1) {
             console.note(
                     "receivers that use magic-wormhole must start a few seconds apart, because it does not wait for its turn");

@@ -6,7 +6,6 @@ import dev.starling.cli.frame.CliCommand;
 import dev.starling.cli.frame.Console;
 import dev.starling.cli.frame.Progress;
 import dev.starling.cli.frame.Shell;
-import dev.starling.cli.frame.TerminalText;
 import dev.starling.encoding.Multiaddr;
 import dev.starling.peer.PeerOptions;
 import dev.starling.text.Texts;
@@ -79,12 +78,23 @@ final class TransferServerOptions {
         return Texts.pasted(server == null ? shell.variable(SERVER_VARIABLE) : server);
     }
 
-    /**
-     * Returns the option that the other side needs for the same server, with a trailing space, or an empty string for
-     * the default.
-     */
-    String serverOption(Shell shell) {
-        return url(shell).isEmpty() ? "" : "--relay-url " + TerminalText.word(url(shell)) + " ";
+    /** Returns the commands with which a receiver uses the same servers. */
+    ReceiverCommands receiverCommands(CliCommand command) {
+        return new ReceiverCommands(mailboxServer(command), transitRelay(command), bootstrap);
+    }
+
+    private Optional<URI> mailboxServer(CliCommand command) {
+        String url = url(command.shell());
+        return url.isEmpty() ? Optional.empty() : Optional.of(server(url, command));
+    }
+
+    private Optional<Hints.Place> transitRelay(CliCommand command) {
+        String helper = Texts.pasted(relay == null ? command.shell().variable(RELAY_VARIABLE) : relay);
+        return switch (helper) {
+            case "" -> Optional.of(TransferOptions.PUBLIC_RELAY);
+            case "none" -> Optional.empty();
+            default -> Optional.of(place(helper, command));
+        };
     }
 
     /** Configures the underlying host. */
@@ -104,15 +114,8 @@ final class TransferServerOptions {
     }
 
     private void set(TransferOptions options, CliCommand command) {
-        Shell shell = command.shell();
-        String url = url(shell);
-        if (!url.isEmpty()) {
-            options.server(server(url, command));
-        }
-        String helper = Texts.pasted(relay == null ? shell.variable(RELAY_VARIABLE) : relay);
-        if (!helper.isEmpty()) {
-            options.relay(helper.equals("none") ? Optional.empty() : Optional.of(place(helper, command)));
-        }
+        mailboxServer(command).ifPresent(options::server);
+        options.relay(transitRelay(command));
     }
 
     void apply(TransferOptions options, CliCommand command, Console console) {

@@ -80,6 +80,16 @@ class SendCommandsTest {
         Result sent = sending.end();
         assertThat(sent.exitCode()).as(sent.err()).isZero();
         assertThat(Json.object(sent.lines().getLast())).containsEntry("event", "sent");
+        assertThat(sent.err())
+                .contains("starling get --relay-url '" + servers.get(1) + "' --transit-helper '" + servers.get(3));
+    }
+
+    @Test
+    void the_json_field_way_keeps_its_released_values() {
+        assertThat(GetCommand.jsonWay("directly")).isEqualTo("directly");
+        assertThat(GetCommand.jsonWay("through a relay")).isEqualTo("by way of a relay");
+        assertThat(GetCommand.jsonWay("through the relay 192.0.2.7:4001"))
+                .isEqualTo("by way of the relay 192.0.2.7:4001");
     }
 
     @Test

@@ -1,0 +1,60 @@
+package dev.starling.cli.transfer;
+
+import dev.starling.cli.address.JoinAddresses.Scope;
+import dev.starling.cli.frame.TerminalText;
+import dev.starling.encoding.Multiaddr;
+import dev.starling.transfer.TransferOptions;
+import dev.starling.wormhole.Code;
+import dev.starling.wormhole.transit.Hints;
+import java.net.URI;
+import java.util.List;
+import java.util.Objects;
+import java.util.Optional;
+
+/**
+ * Builds the commands that {@code send} prints for the receiver. They repeat the sender's servers, except for defaults
+ * and for servers in a narrower scope than the mailbox server, which the receiver may be unable to reach.
+ *
+ * @param server the mailbox server, or empty for the default
+ * @param relay the transit relay, or empty if it is disabled
+ */
+record ReceiverCommands(Optional<URI> server, Optional<Hints.Place> relay, List<Multiaddr> bootstrap) {
+    /** Returns the command for Starling. */
+    String starling(Code code) {
+        StringBuilder command = new StringBuilder("starling get ").append(sharedOptions());
+        if (relay.isEmpty()) {
+            command.append(option("--transit-helper", "none"));
+        }
+        bootstrap.stream()
+                .filter(address -> isReachable(Scope.of(address)))
+                .forEach(address -> command.append(option("--bootstrap", address.toString())));
+        return command.append(code).toString();
+    }
+
+    /** Returns the command for magic-wormhole, which has neither bootstrap peers nor the value {@code none}. */
+    String wormhole(Code code) {
+        return "wormhole " + sharedOptions() + "receive " + code;
+    }
+
+    private String sharedOptions() {
+        return server.map(url -> option("--relay-url", url.toString())).orElse("")
+                + relay.filter(place -> !place.equals(TransferOptions.PUBLIC_RELAY))
+                        .filter(place -> isReachable(Scope.ofHost(place.host())))
+                        .map(place -> option("--transit-helper", hint(place)))
+                        .orElse("");
+    }
+
+    private boolean isReachable(Scope scope) {
+        Scope mailbox = server.map(url -> Scope.ofHost(Objects.requireNonNullElse(url.getHost(), "")))
+                .orElse(Scope.INTERNET);
+        return scope.compareTo(mailbox) <= 0;
+    }
+
+    private static String hint(Hints.Place place) {
+        return "tcp:" + (place.host().contains(":") ? "[" + place.host() + "]" : place.host()) + ":" + place.port();
+    }
+
+    private static String option(String name, String value) {
+        return name + " " + TerminalText.word(value) + " ";
+    }
+}
