@@ -128,7 +128,7 @@ final class CompanyRows {
                                 "chat x",
                                 row("chat", "ROOM"),
                                 row("chat x --name " + EMPTY, "1 to 64"),
-                                row("chat x --into nowhere", "--into", "nowhere"),
+                                row("chat x --into /dev/null", "--into", "/dev/null"),
                                 row("chat x --relay-url 192.0.2.7:4000", "192.0.2.7:4000", "ws://"),
                                 row("chat x --secret-file " + EMPTY, "--secret-file")),
                         inCompany("compute x.wasm --inputs x --out y"),

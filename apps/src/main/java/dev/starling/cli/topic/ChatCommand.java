@@ -152,14 +152,27 @@ public final class ChatCommand extends CliCommand {
     }
 
     private ChatFiles.Settings transfers() {
-        if (!Files.isDirectory(into.toAbsolutePath())) {
-            throw usage("--into must be an existing folder, not " + into);
-        }
         Optional<URI> named = Optional.ofNullable(server)
                 .map(url -> MailboxUrl.parse(url)
                         .orElseThrow(() -> usage("\"" + url
                                 + "\" is not a valid mailbox server; expected e.g. ws://192.0.2.7:4000/v1")));
+        createDownloadFolder();
         return new ChatFiles.Settings(named, into, settings.timeout());
+    }
+
+    private void createDownloadFolder() {
+        Path folder = into.toAbsolutePath();
+        if (Files.isDirectory(folder)) {
+            return;
+        }
+        if (Files.exists(folder)) {
+            throw usage("--into must be a folder, but " + into + " is a file");
+        }
+        try {
+            Files.createDirectories(folder);
+        } catch (IOException e) {
+            throw new CommandFailed("cannot create the folder " + into + " for --into: " + FileErrors.text(e));
+        }
     }
 
     private String room() {
@@ -200,7 +213,8 @@ public final class ChatCommand extends CliCommand {
         if (!metOthers) {
             company.warnIfUnconnected(session, console);
             if (session.peer().connections().stream().anyMatch(ChatCommand::hasRooms)) {
-                console.note("a peer was reached, but nobody in this room: check the room's name and its secret");
+                console.note("connected, but nobody else is in this room yet;"
+                        + " if you expect others, check the room's name and its secret");
             }
             console.note(Invitation.of("chat", room(), hasSecret, session.peer()));
         }

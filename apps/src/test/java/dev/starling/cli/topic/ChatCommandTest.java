@@ -72,6 +72,15 @@ class ChatCommandTest {
 
     @Test
     @Tag("system")
+    void a_missing_download_folder_is_created() {
+        Path into = folder.resolve("new/downloads");
+        Result result = new Cli().reads("/quit\n").call("chat", "attic", "--commands", "--into", into.toString());
+        assertThat(result.exitCode()).as(result.err()).isZero();
+        assertThat(into).isEmptyDirectory();
+    }
+
+    @Test
+    @Tag("system")
     void a_secret_keeps_others_out() throws Exception {
         Path secret = Files.writeString(folder.resolve("secret"), "only we\n");
         Running ann = new Cli().start("chat", "den", "--secret-file", secret.toString(), "--json");
@@ -80,7 +89,9 @@ class ChatCommandTest {
         Result eve = new Cli().reads("hi\n").call("chat", "den", "--bootstrap", at, "--timeout", "500ms");
         assertThat(eve.exitCode()).isEqualTo(1);
         assertThat(eve.err())
-                .containsAnyOf("check the room's name and its secret", "no bootstrap peer has responded yet");
+                .containsAnyOf(
+                        "connected, but nobody else is in this room yet; if you expect others, check the room's name and its secret",
+                        "no bootstrap peer has responded yet");
         Result ben = new Cli().reads("hi\n").call("chat", "den", "--bootstrap", at, "--secret-file", secret.toString());
         assertThat(ben.exitCode()).as(ben.err()).isZero();
         ann.stop();
