@@ -159,10 +159,13 @@ final class RendezvousClient implements HostProtocol, Discovery {
             return;
         }
         // This entry prevents a duplicate request while the response is pending.
-        point.registered.put(name, new Registration(addresses, nowNs + 60 * SECOND));
+        Registration pending = new Registration(addresses, nowNs + 60 * SECOND);
+        point.registered.put(name, pending);
+        // The entry stays, because the point may have stored the registration, which must then be removed on leaving.
+        Runnable retryAtNextLookup = () -> point.registered.replace(name, pending, new Registration(addresses, nowNs));
         Bytes record = PeerRecord.seal(host.identity(), host.home().epochMs(), addresses)
                 .encoded();
-        sendRequest(point, new RendezvousMessage.Register(name, record, 0), answer -> {
+        Consumer<RendezvousMessage> answered = answer -> {
             if (answer instanceof RendezvousMessage.Registered(RendezvousStatus status, long seconds)) {
                 if (status == RendezvousStatus.OK) {
                     point.registered.put(name, new Registration(addresses, nowNs + seconds * SECOND / 2));
@@ -170,7 +173,8 @@ final class RendezvousClient implements HostProtocol, Discovery {
                     host.count("rendezvous-" + status.code());
                 }
             }
-        });
+        };
+        sendRequest(point, new RendezvousMessage.Register(name, record, 0), answered, retryAtNextLookup);
     }
 
     @Override
@@ -186,19 +190,27 @@ final class RendezvousClient implements HostProtocol, Discovery {
     // ---- streams
 
     private void sendRequest(Point point, RendezvousMessage request, Consumer<RendezvousMessage> answered) {
+        sendRequest(point, request, answered, () -> {});
+    }
+
+    /** Sends a request. Both callbacks run on the host's event loop, and {@code failed} runs if the stream fails. */
+    private void sendRequest(
+            Point point, RendezvousMessage request, Consumer<RendezvousMessage> answered, Runnable failed) {
         HostConnection connection = point.connection;
         connection
                 .loop()
                 .execute(() -> connection.open(
                         List.of(RendezvousCodec.PROTOCOL),
-                        new StreamUse<>(RendezvousTalk.asking(request), new ResponseHandler(answered))));
+                        new StreamUse<>(RendezvousTalk.asking(request), new ResponseHandler(answered, failed))));
     }
 
     /** Receives one response. Runs on the connection's event loop. */
     private final class ResponseHandler implements StreamUse.Result<Boolean> {
         private final Consumer<RendezvousMessage> answered;
+        private final Runnable failed;
 
-        ResponseHandler(Consumer<RendezvousMessage> answered) {
+        ResponseHandler(Consumer<RendezvousMessage> answered, Runnable failed) {
+            this.failed = failed;
             this.answered = answered;
         }
 
@@ -218,6 +230,7 @@ final class RendezvousClient implements HostProtocol, Discovery {
         public void ended(String code, String reason) {
             if (!code.equals(StreamUse.DONE)) {
                 host.count("rendezvous-unanswered");
+                host.home().execute(failed);
             }
         }
     }

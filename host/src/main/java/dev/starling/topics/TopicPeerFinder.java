@@ -11,6 +11,7 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.HashSet;
 import java.util.LinkedHashMap;
+import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
@@ -26,6 +27,8 @@ final class TopicPeerFinder {
     private static final Backoff BACKOFF = Backoff.exponential(SECOND, 60 * SECOND);
     private static final Duration DIAL_TIMEOUT = Duration.ofSeconds(30);
     private static final int DIALS_MAX = 16;
+    /** The number of peers from the previous lookup that a topic without neighbours dials again. */
+    private static final int REDIALS_MAX = 4;
     /** The prefix of discovery names, as in go-libp2p, so that its peers and Starling's find each other. */
     private static final String PREFIX = "floodsub:";
 
@@ -40,6 +43,12 @@ final class TopicPeerFinder {
     private final Map<String, Schedule> topics = new LinkedHashMap<>();
 
     private final Set<PeerId> dialed = new HashSet<>();
+    /**
+     * The peers that the sources have returned for each topic since its last lookup. A source need not repeat them: a
+     * rendezvous point, for example, returns only new registrations.
+     */
+    private final Map<String, Set<PeerId>> lastFound = new LinkedHashMap<>();
+
     private LinkLoop.@Nullable Timer timer;
 
     private record Schedule(long atNs, int queries) {}
@@ -72,6 +81,7 @@ final class TopicPeerFinder {
     }
 
     void leave(String topic) {
+        lastFound.remove(topic);
         if (topics.remove(topic) != null) {
             sources.forEach(source -> source.leave(PREFIX + topic));
         }
@@ -102,14 +112,28 @@ final class TopicPeerFinder {
             if (next.atNs > nowNs) {
                 return next;
             }
+            Set<PeerId> previous = lastFound.remove(topic);
             // Run discovery even with enough neighbours, so that later peers can find this one.
-            sources.forEach(source -> source.look(PREFIX + topic, peer -> found(topic, peer)));
+            sources.forEach(source -> source.look(PREFIX + topic, peer -> discovered(topic, peer)));
             if (peerCount.applyAsInt(topic) == 0) {
+                if (previous != null) {
+                    previous.forEach(this::dial);
+                }
                 knownPeers.look(PREFIX + topic, peer -> found(topic, peer));
             }
             return new Schedule(nowNs + BACKOFF.delayNs(next.queries + 1), next.queries + 1);
         });
         schedule();
+    }
+
+    private void discovered(String topic, PeerId peer) {
+        if (topics.containsKey(topic)) {
+            Set<PeerId> peers = lastFound.computeIfAbsent(topic, first -> new LinkedHashSet<>());
+            if (peers.size() < REDIALS_MAX) {
+                peers.add(peer);
+            }
+        }
+        found(topic, peer);
     }
 
     private void found(String topic, PeerId peer) {
