@@ -28,6 +28,9 @@ public final class Wording {
 
     private static final Pattern JAVADOC_CODE = Pattern.compile("\\{@(?:code|link|value)\\s[^{}]*}|@param \\w+");
     private static final Pattern CODE_SPAN = Pattern.compile("`[^`\n]+`");
+    /** An identifier in the first column of a table, such as the name of a claim. */
+    private static final Pattern ROW_ID = Pattern.compile("(?m)^\\| [a-z-]+ \\|");
+
     private static final Pattern YAML_KEY = Pattern.compile("(?m)^\\s*[\\w-]+:");
 
     private final List<Rule> rules = new ArrayList<>();
@@ -74,7 +77,7 @@ public final class Wording {
 
     private void check(Path file, String name) throws IOException {
         if (name.endsWith(".md")) {
-            report(name, blank(YAML_KEY, blank(CODE_SPAN, Files.readString(file))));
+            report(name, blank(YAML_KEY, blank(ROW_ID, blank(CODE_SPAN, Files.readString(file)))));
         } else if (name.matches(".*/src/main/.*\\.java")) {
             report(name, prose(Files.readString(file)));
         } else if (name.matches(".*/src/main/.*\\.(html|js|css)") && !name.endsWith("/yjs.js")) {
