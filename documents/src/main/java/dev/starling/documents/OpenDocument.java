@@ -77,6 +77,8 @@ public final class OpenDocument implements AutoCloseable {
     /** Guards the document and the following fields. */
     private final Object lock = new Object();
 
+    private final EditGate gate = new EditGate(lock);
+
     private final Document document;
     private final HashRandom random;
     private final UnannouncedUpdates unannounced = new UnannouncedUpdates();
@@ -172,9 +174,7 @@ public final class OpenDocument implements AutoCloseable {
      * origin as remote.
      */
     public void edit(@Nullable Object origin, Consumer<? super Document> edit) {
-        synchronized (lock) {
-            document.transact(origin, () -> edit.accept(document));
-        }
+        gate.edit(() -> document.transact(origin, () -> edit.accept(document)));
     }
 
     /**
@@ -389,11 +389,15 @@ public final class OpenDocument implements AutoCloseable {
 
     // ---- synchronizing with a neighbour
 
-    /**
-     * Runs every second on the host's event loop. It synchronizes with new neighbours, and periodically with a random
-     * one.
-     */
+    /** Runs every second on the host's event loop, which serves other protocols too and must not wait for a long edit. */
     private void tick() {
+        if (!gate.runUnlessEditing(this::maintain)) {
+            timer.at(host.home().nowNs() + TICK_NS);
+        }
+    }
+
+    /** Synchronizes with new neighbours, and periodically with a random one. Schedules the next tick. */
+    private void maintain() {
         List<PeerId> neighbours = topic.peers();
         long now = host.home().nowNs();
         synchronized (lock) {
