@@ -77,7 +77,7 @@ final class FilesTest {
                 assertThat(Files.size(song.path())).isEqualTo(3_000_000);
                 Path photo = Files.write(folder.resolve("photo ä.jpg"), new byte[2_000_000]);
                 page.setInputFiles("#choose", photo);
-                Chromium.sees(page, "#sent", "saved as photo ä.jpg");
+                Chromium.sees(page, "#sent", "photo ä.jpg", "saved as");
                 String name = scheme.name().toLowerCase(Locale.ROOT);
                 Chromium.screenshot(page, "files-" + name);
                 assertThat(Axe.findings(page, name)).isEmpty();
