@@ -37,8 +37,8 @@ isolate() {
 
 prepare_namespaces() {
   local address folder
-  # These folders get private contents: the names of `ip netns`, shared memory, and the files that JVMs name by process id.
-  for folder in /run /dev/shm "/tmp/hsperfdata_$(id -un)"; do
+  # These folders get private contents: the names of `ip netns`, and shared memory.
+  for folder in /run /dev/shm; do
     mkdir -p "$folder" && mount -t tmpfs -o mode=755 tmpfs "$folder" || return
   done
   ip link set lo up || return

@@ -393,7 +393,7 @@ public final class TestbedCommand extends CliCommand {
             boolean started = job.start();
             if (!started) {
                 console.note("not all peers were ready and linked after "
-                        + world.elapsed().minus(began).toSeconds() + " s; continuing with those that are");
+                        + world.elapsed().minus(began).toSeconds() + " s; continuing with the other peers");
             }
             print(console, started, world, file);
             page.begins(file);

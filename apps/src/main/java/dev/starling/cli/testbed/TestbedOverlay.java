@@ -100,7 +100,7 @@ final class TestbedOverlay {
         OverlaySettings settings = run.settings();
         if (!started) {
             console.note("not all peers were linked within "
-                    + settings.patience().toSeconds() + " s; continuing with those that are");
+                    + settings.patience().toSeconds() + " s; continuing with the other peers");
         }
         console.result(
                 () -> JsonLine.event("started")
