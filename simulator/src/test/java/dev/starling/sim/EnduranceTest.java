@@ -173,15 +173,15 @@ class EnduranceTest {
                         .removeIf(path -> path.contains(".machine.dialer.")
                                 || path.contains(".gate.ips.")
                                 // Rates of those who want to be dialed back.
-                                || path.contains(".ofAll.")
-                                || path.contains(".ofPeers.")
+                                || path.contains(".totalRate.")
+                                || path.contains(".perPeerRate.")
                                 // Whom we have asked whether they reach us.
-                                || path.contains(".tried{}.")
+                                || path.contains(".states{}.")
                                 // Where others have seen us, what was spoken with them and what they have proven.
                                 || path.contains(".verified.")
-                                || path.endsWith(".seen")
-                                || path.contains(".own.")
-                                || path.contains(".spoken.known.")
+                                || path.endsWith(".observations")
+                                || path.contains(".hostAddresses.")
+                                || path.contains(".securityCache.")
                                 || path.contains(".links.contacted.")
                                 || path.contains(".book."));
                 assertThat(after).as("seed %d", seed).isEmpty();
