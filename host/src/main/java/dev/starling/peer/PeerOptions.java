@@ -46,6 +46,7 @@ public final class PeerOptions {
     private final List<Multiaddr> seeds = new ArrayList<>();
 
     private boolean listensByDefault = true;
+    private boolean reservesRelays = true;
     private int bootstrapBelow = 4;
     private boolean mdns;
     private boolean mdnsDials;
@@ -106,6 +107,20 @@ public final class PeerOptions {
     public PeerOptions listenByDefault(boolean value) {
         listensByDefault = value;
         return this;
+    }
+
+    /**
+     * Sets whether this peer reserves slots at relays and accepts connections through them. The default is true. Turn
+     * it off for a peer that only dials, especially if another process is reachable under the same identity.
+     */
+    public PeerOptions reservesRelays(boolean value) {
+        reservesRelays = value;
+        return this;
+    }
+
+    /** Returns the value of {@link #reservesRelays(boolean)}. */
+    public boolean reservesRelays() {
+        return reservesRelays;
     }
 
     /**

@@ -25,7 +25,7 @@ public final class Reach {
             Paths paths = new Paths();
             NatDiagnostics diagnostics = new NatDiagnostics(observed);
             RelayAssistedPunch assistedPunch = new RelayAssistedPunch(paths);
-            RelayClient relays = new RelayClient(assistedPunch);
+            RelayClient relays = new RelayClient(assistedPunch, options.reservesRelays());
             PortMapper mapped = new PortMapper(options.portLease(), options.portNews());
             AutoNatClient autoNat = new AutoNatClient(observed, mapped::addresses, () -> {
                 mapped.refresh();

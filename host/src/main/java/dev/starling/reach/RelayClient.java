@@ -68,8 +68,15 @@ public final class RelayClient implements HostProtocol, Transport {
 
     private final RelayAssistedPunch assistedPunch;
 
-    /** Creates the client for one host. */
-    RelayClient(RelayAssistedPunch assistedPunch) {
+    private final boolean reserves;
+
+    /**
+     * Creates the client for one host.
+     *
+     * @param reserves false for a host that only dials
+     */
+    RelayClient(RelayAssistedPunch assistedPunch, boolean reserves) {
+        this.reserves = reserves;
         this.assistedPunch = assistedPunch;
     }
 
@@ -99,7 +106,7 @@ public final class RelayClient implements HostProtocol, Transport {
 
     @Override
     public Map<String, StreamService> serves() {
-        return Map.of(RelayCodec.STOP.protocol(), this::serveStop);
+        return reserves ? Map.of(RelayCodec.STOP.protocol(), this::serveStop) : Map.of();
     }
 
     // ---- inbound circuits
@@ -169,7 +176,7 @@ public final class RelayClient implements HostProtocol, Transport {
     private void updateReservations() {
         boolean listens = host().addresses().stream().anyMatch(RelayClient::direct);
         AutoNatClient verdicts = autoNat;
-        if (!listens || verdicts == null) {
+        if (!reserves || !listens || verdicts == null) {
             return;
         }
         List<Multiaddr> all = host().addressesFor(ANYWHERE).stream()
@@ -290,6 +297,10 @@ public final class RelayClient implements HostProtocol, Transport {
             throw new PeerException(
                     PeerException.Code.BAD_ADDRESS,
                     "a relay address must have the form /ip4/…/tcp/…/p2p/ID/p2p-circuit, not " + address);
+        }
+        if (!reserves) {
+            throw new PeerException(
+                    PeerException.Code.UNSUPPORTED, "cannot listen on " + address + " with reservesRelays(false)");
         }
         host().home().execute(() -> {
             RelayReservation before = reservationsByRelay.get(circuitAddress.relayId());

@@ -21,7 +21,7 @@ final class MailboxChannel {
     static final String DONE = "done";
 
     /** The result of a successful key exchange. */
-    record Agreed(WormholeKeys keys, Optional<RemoteStarling> partner) {}
+    record Agreed(WormholeKeys keys, Optional<RemoteStarling> partner, Map<?, ?> versions) {}
 
     private final MailboxSession mailbox;
     private final TransferOptions options;
@@ -78,7 +78,7 @@ final class MailboxChannel {
                     waitingReported = true;
                 }
                 case WormholeOutput.Agreed(WormholeKeys keys, Map<?, ?> versions) -> {
-                    return new Agreed(keys, RemoteStarling.of(versions));
+                    return new Agreed(keys, RemoteStarling.of(versions), versions);
                 }
                 case WormholeOutput.Heard early -> unexpected(early);
                 case WormholeOutput.Closed over -> unexpected(over);

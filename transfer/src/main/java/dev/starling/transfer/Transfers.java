@@ -79,6 +79,21 @@ public final class Transfers {
         return new Getting(this, code, set(options));
     }
 
+    /**
+     * Exchanges a short text, such as a ticket, with another Starling that calls this method. One side sets no
+     * {@linkplain TransferOptions#code code} and shows the generated one, and the other side sets that code. This method
+     * blocks until both have the other's text, which may take as long as the other user does.
+     *
+     * @param text at most 16,384 characters
+     * @param named called on this thread with the generated code
+     * @return the other side's text
+     * @throws PeerException with {@code PROTOCOL} if the code is wrong, {@code UNREACHABLE} if the mailbox server is, or
+     *     {@code TIMEOUT} or {@code RESET} if the other side does not finish
+     */
+    public String exchange(String text, Consumer<Code> named, Consumer<? super TransferOptions> options) {
+        return TextExchange.run(host, text, named, set(options));
+    }
+
     private static TransferOptions set(Consumer<? super TransferOptions> options) {
         TransferOptions set = new TransferOptions();
         options.accept(set);

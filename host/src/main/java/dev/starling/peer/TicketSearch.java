@@ -1,0 +1,41 @@
+package dev.starling.peer;
+
+import dev.starling.encoding.Multiaddr;
+import dev.starling.peer.protocol.HostProtocol;
+import dev.starling.peer.protocol.PeerSearch;
+import dev.starling.peer.protocol.ProtocolHost;
+import java.time.Duration;
+import java.util.List;
+
+/** Contributes a ticket's hints to the host's search for that peer. */
+record TicketSearch(Peer peer, Ticket ticket, Duration timeout) implements HostProtocol {
+    @Override
+    public void search(PeerSearch search) {
+        if (!search.peer().equals(ticket.peerId())) {
+            return;
+        }
+        ProtocolHost host = ProtocolHost.of(peer);
+        for (Multiaddr node : ticket.bootstrap()) {
+            // The host dials its own bootstrap peers anyway.
+            if (!host.bootstrap().contains(node)) {
+                Runnable done = search.looking();
+                host.apart("ticket", () -> {
+                    meet(host, node);
+                    host.home().execute(done);
+                });
+            }
+        }
+        search.found(ticket.addresses().stream()
+                .map(address -> address.withPeerId(ticket.peerId()))
+                .toList());
+    }
+
+    /** Connects to a bootstrap peer. If identify shows that it is a relay, the search asks it for the peer. */
+    private void meet(ProtocolHost host, Multiaddr node) {
+        try {
+            peer.connect(List.of(node), timeout).identified().await(timeout);
+        } catch (PeerException unreachable) {
+            host.count("ticket-bootstrap-unreachable");
+        }
+    }
+}

@@ -1,0 +1,75 @@
+package dev.starling.transfer;
+
+import dev.starling.peer.PeerException;
+import dev.starling.peer.protocol.ProtocolHost;
+import dev.starling.wormhole.Code;
+import dev.starling.wormhole.WormholeOutput;
+import dev.starling.wormhole.WormholePlan;
+import java.time.Duration;
+import java.util.Map;
+import java.util.function.Consumer;
+
+/** Exchanges one short text in each direction through the mailbox, after a key exchange by a code. */
+final class TextExchange {
+    private static final String TEXT = "starling-exchange";
+    private static final String CONFIRMED = "starling-exchanged";
+    private static final int CHARS_MAX = 16_384;
+    private static final Duration RESPONSE_TIMEOUT = Duration.ofSeconds(30);
+
+    private TextExchange() {}
+
+    static String run(ProtocolHost host, String text, Consumer<Code> named, TransferOptions options) {
+        if (text.length() > CHARS_MAX) {
+            throw new PeerException(
+                    PeerException.Code.TOO_LARGE,
+                    "an exchanged text has at most " + CHARS_MAX + " characters, not " + text.length() + "; send it instead");
+        }
+        WormholePlan plan = new WormholePlan(
+                options.code(),
+                options.words(),
+                /* expects= */ options.code().isPresent(),
+                /* again= */ false,
+                /* shared= */ false,
+                /* lasting= */ false,
+                Map.of(TEXT, true));
+        try (MailboxSession mailbox = new MailboxSession(host, options.serverAddresses(), plan)) {
+            MailboxChannel channel = new MailboxChannel(mailbox, options, named);
+            MailboxChannel.Agreed agreed = channel.agree();
+            // The code of a file transfer must not lead to the text.
+            if (!agreed.versions().containsKey(TEXT)) {
+                mailbox.send(Map.of("error", "this code was used with 'starling pair'; create a new one"));
+                throw new PeerException(
+                        PeerException.Code.PROTOCOL,
+                        "the other side uses this code for a file transfer; both sides must run the same command");
+            }
+            channel.verify(agreed.keys(), reason -> mailbox.send(Map.of("error", reason)));
+            mailbox.send(Map.of(TEXT, text));
+            String received = field(mailbox, TEXT);
+            mailbox.send(Map.of(CONFIRMED, "yes"));
+            field(mailbox, CONFIRMED);
+            return received;
+        }
+    }
+
+    private static String field(MailboxSession mailbox, String name) {
+        while (true) {
+            WormholeOutput event = mailbox.events()
+                    .next(RESPONSE_TIMEOUT)
+                    .orElseThrow(() -> new PeerException(
+                            PeerException.Code.TIMEOUT, "the other side stopped responding; try again with a new code"));
+            if (event instanceof WormholeOutput.Heard(Map<?, ?> message)) {
+                if (message.get(name) instanceof String value && value.length() <= CHARS_MAX) {
+                    return value;
+                }
+                throw new PeerException(
+                        PeerException.Code.RESET,
+                        message.get("error") instanceof String error
+                                ? "the other side says: " + error
+                                : "the other side sent an unexpected message; try again with a new code");
+            }
+            if (event instanceof WormholeOutput.Failed failed) {
+                throw new PeerException(PeerException.Code.UNREACHABLE, failed.reason());
+            }
+        }
+    }
+}
