@@ -20,5 +20,6 @@ module dev.starling.net {
     exports dev.starling.net.files;
     exports dev.starling.net.page to
             dev.starling.apps;
+    exports dev.starling.net.tunnel;
     exports dev.starling.net.web;
 }

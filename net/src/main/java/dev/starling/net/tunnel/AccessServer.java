@@ -1,0 +1,90 @@
+package dev.starling.net.tunnel;
+
+import dev.starling.encoding.PeerId;
+import dev.starling.peer.Peer;
+import dev.starling.peer.PeerException;
+import dev.starling.peer.Stream;
+import dev.starling.peer.protocol.HostProtocol;
+import dev.starling.peer.protocol.ProtocolHost;
+import java.time.Duration;
+import java.util.Map;
+import java.util.Optional;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.atomic.AtomicBoolean;
+
+/** Keeps a peer's exposed services, answers {@link AccessRequest}s and remembers delegations. This class is thread-safe. */
+final class AccessServer implements HostProtocol {
+    private static final Duration REQUEST_TIMEOUT = Duration.ofSeconds(10);
+
+    private final Peer peer;
+    private final Map<String, Exposure> services = new ConcurrentHashMap<>();
+    /** The identity for which each caller acts, until its last connection closes. */
+    private final Map<PeerId, PeerId> principals = new ConcurrentHashMap<>();
+
+    private final AtomicBoolean started = new AtomicBoolean();
+
+    AccessServer(Peer peer) {
+        this.peer = peer;
+    }
+
+    /** Adds a service, or throws with {@code UNSUPPORTED} if its name is taken. */
+    void add(String name, Exposure service) {
+        if (services.putIfAbsent(name, service) != null) {
+            throw new PeerException(
+                    PeerException.Code.UNSUPPORTED,
+                    "this peer already exposes a service named " + name + "; choose another name");
+        }
+        if (started.compareAndSet(false, true)) {
+            ProtocolHost.of(peer).add(this);
+            peer.handle(AccessRequest.PROTOCOL, this::answer);
+        }
+    }
+
+    void remove(String name, Exposure service) {
+        services.remove(name, service);
+    }
+
+    @Override
+    public void disconnected(PeerId caller) {
+        principals.remove(caller);
+    }
+
+    /** Returns the identity whose permissions apply to a stream. */
+    PeerId callerOf(Stream stream) {
+        PeerId caller = stream.connection().remote();
+        return principals.getOrDefault(caller, caller);
+    }
+
+    private void answer(Stream stream) {
+        stream.timeout(REQUEST_TIMEOUT);
+        AccessRequest request;
+        try {
+            request = AccessRequest.decode(stream.readAll(AccessRequest.BYTES_MAX));
+        } catch (IllegalArgumentException e) {
+            throw new PeerException(PeerException.Code.PROTOCOL, "malformed tunnel access request", e);
+        }
+        stream.write(new byte[] {decide(request, stream)});
+    }
+
+    private byte decide(AccessRequest request, Stream stream) {
+        Exposure service = services.get(request.name());
+        if (service == null) {
+            return AccessRequest.UNKNOWN_SERVICE;
+        }
+        PeerId caller = stream.connection().remote();
+        Optional<PeerId> principal = request.principal(caller, peer.peerId());
+        if (principal.isEmpty()) {
+            service.reportRefusal(caller, "its delegation is invalid");
+            return AccessRequest.DENIED;
+        }
+        if (!service.admits(principal.get())) {
+            return AccessRequest.DENIED;
+        }
+        principals.put(caller, principal.get());
+        // The caller may already have disconnected.
+        if (peer.connections().stream().noneMatch(connection -> connection.remote().equals(caller))) {
+            principals.remove(caller);
+        }
+        return AccessRequest.GRANTED;
+    }
+}

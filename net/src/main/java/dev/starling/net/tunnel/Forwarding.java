@@ -1,0 +1,110 @@
+package dev.starling.net.tunnel;
+
+import dev.starling.peer.Peer;
+import dev.starling.peer.PeerException;
+import dev.starling.peer.Stream;
+import dev.starling.peer.protocol.ProtocolHost;
+import java.io.IOException;
+import java.nio.channels.ServerSocketChannel;
+import java.nio.channels.SocketChannel;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.function.Consumer;
+
+/** A local port that leads to another peer's service, from {@link Tunnels#forward}. This class is thread-safe. */
+public final class Forwarding implements AutoCloseable {
+    /** The pause after a failed accept, which usually means that the process has no file descriptor left. */
+    private static final Duration ACCEPT_PAUSE = Duration.ofSeconds(1);
+
+    private final RemoteService service;
+    private final ServerSocketChannel server;
+    private final TunnelAddress localAddress;
+    private final Consumer<TunnelEvent> events;
+    private final ProtocolHost host;
+    private final Splices splices;
+
+    Forwarding(Peer peer, RemoteService service, TunnelAddress local, Consumer<TunnelEvent> events) {
+        this.service = service;
+        this.events = events;
+        host = ProtocolHost.of(peer);
+        server = LocalSockets.listen(local);
+        try {
+            localAddress = TunnelAddress.of(server.getLocalAddress());
+            splices = new Splices(peer, events, this::close);
+        } catch (IOException | PeerException e) {
+            LocalSockets.close(server);
+            throw new PeerException(PeerException.Code.CLOSED, "cannot forward " + local + ": " + e.getMessage(), e);
+        }
+    }
+
+    void start() {
+        host.apart("forward " + service.name(), this::accept);
+    }
+
+    private void accept() {
+        while (server.isOpen()) {
+            try {
+                SocketChannel socket = server.accept();
+                host.apart("forward " + service.name(), () -> serve(socket));
+            } catch (IOException e) {
+                if (server.isOpen()) {
+                    fail("cannot accept a connection at " + localAddress + ": " + e.getMessage());
+                    pause();
+                }
+            }
+        }
+    }
+
+    private void pause() {
+        try {
+            Thread.sleep(ACCEPT_PAUSE);
+        } catch (InterruptedException e) {
+            close();
+        }
+    }
+
+    private void serve(SocketChannel socket) {
+        try (socket) {
+            LocalSockets.prepare(socket);
+            Stream stream = service.open();
+            splices.run(
+                    new Splice(service.name(), service.peerId(), socket, stream),
+                    new TunnelEvent(TunnelEvent.Kind.OPENED, service.name(), service.peerId(), ""),
+                    any -> true);
+        } catch (IOException | PeerException e) {
+            fail(String.valueOf(e.getMessage()));
+        }
+    }
+
+    private void fail(String reason) {
+        events.accept(new TunnelEvent(TunnelEvent.Kind.FAILED, service.name(), service.peerId(), reason));
+    }
+
+    /** Returns the bound address, which has the actual port if port 0 was requested. */
+    public TunnelAddress localAddress() {
+        return localAddress;
+    }
+
+    /** Returns the number of open connections. */
+    public int connections() {
+        return splices.size();
+    }
+
+    /** Stops listening and resets the open connections, without blocking. Closing the peer does the same. */
+    @Override
+    public void close() {
+        LocalSockets.close(server);
+        if (splices.close()) {
+            localAddress.path().ifPresent(Forwarding::remove);
+        }
+    }
+
+    private static void remove(Path socketFile) {
+        try {
+            Files.deleteIfExists(socketFile);
+        } catch (IOException e) {
+            // The next listener at this path replaces the abandoned socket.
+        }
+    }
+}

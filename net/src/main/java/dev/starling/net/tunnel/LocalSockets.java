@@ -1,0 +1,167 @@
+package dev.starling.net.tunnel;
+
+import dev.starling.net.socket.BindErrors;
+import dev.starling.peer.PeerException;
+import java.io.IOException;
+import java.net.ConnectException;
+import java.net.InetSocketAddress;
+import java.net.SocketAddress;
+import java.net.StandardProtocolFamily;
+import java.net.StandardSocketOptions;
+import java.net.UnixDomainSocketAddress;
+import java.net.UnknownHostException;
+import java.nio.channels.Channel;
+import java.nio.channels.ServerSocketChannel;
+import java.nio.channels.SocketChannel;
+import java.nio.file.Files;
+import java.nio.file.LinkOption;
+import java.nio.file.Path;
+import java.nio.file.attribute.PosixFileAttributeView;
+import java.nio.file.attribute.PosixFilePermissions;
+import java.util.List;
+
+/** Connects, binds and closes the blocking sockets at the ends of a tunnel. */
+final class LocalSockets {
+    private static final int CONNECT_TIMEOUT_MS = 10_000;
+    /** The kernel lowers this to its own maximum. */
+    private static final int BACKLOG = 4096;
+
+    private static final int FILE_TYPE_MASK = 0xf000;
+    private static final int SOCKET_FILE_TYPE = 0xc000;
+
+    private LocalSockets() {}
+
+    /** Connects to the first address of the target that accepts. */
+    static SocketChannel connect(TunnelAddress target) throws IOException {
+        List<SocketAddress> addresses = resolve(target);
+        for (int index = 0; ; index++) {
+            try {
+                return connect(addresses.get(index));
+            } catch (IOException e) {
+                if (index == addresses.size() - 1) {
+                    throw e;
+                }
+            }
+        }
+    }
+
+    private static List<SocketAddress> resolve(TunnelAddress address) throws IOException {
+        try {
+            return address.resolve();
+        } catch (UnknownHostException e) {
+            throw new IOException("the name " + address.host() + " cannot be resolved", e);
+        }
+    }
+
+    private static SocketChannel connect(SocketAddress address) throws IOException {
+        if (address instanceof UnixDomainSocketAddress) {
+            return SocketChannel.open(address);
+        }
+        SocketChannel channel = SocketChannel.open();
+        try {
+            channel.socket().connect(address, CONNECT_TIMEOUT_MS);
+            return channel;
+        } catch (IOException e) {
+            close(channel);
+            throw e;
+        }
+    }
+
+    /**
+     * Prepares a connected socket. Until {@link #closeInOrder}, closing it sends a reset. That also holds if this
+     * process is killed, so the local program never takes a truncated stream for a complete one.
+     */
+    static void prepare(SocketChannel channel) throws IOException {
+        if (channel.getLocalAddress() instanceof InetSocketAddress) {
+            channel.setOption(StandardSocketOptions.TCP_NODELAY, true);
+            channel.setOption(StandardSocketOptions.SO_KEEPALIVE, true);
+            channel.setOption(StandardSocketOptions.SO_LINGER, 0);
+        }
+    }
+
+    /** Closes a prepared socket after the data that has been written to it. */
+    static void closeInOrder(SocketChannel channel) {
+        try {
+            if (channel.getLocalAddress() instanceof InetSocketAddress) {
+                channel.setOption(StandardSocketOptions.SO_LINGER, -1);
+            }
+        } catch (IOException alreadyClosed) {
+            // The connection has been aborted in the meantime.
+        }
+        close(channel);
+    }
+
+    static void close(Channel channel) {
+        try {
+            channel.close();
+        } catch (IOException e) {
+            // The descriptor is released in any case.
+        }
+    }
+
+    /**
+     * Binds a listening socket. A Unix socket is usable only by its owner, and replaces one that a dead process left.
+     *
+     * @throws PeerException with {@code CANNOT_BIND}
+     */
+    static ServerSocketChannel listen(TunnelAddress local) {
+        Path path = local.path().orElse(null);
+        try {
+            if (path != null) {
+                removeIfAbandoned(path);
+            }
+            SocketAddress address = resolve(local).getFirst();
+            ServerSocketChannel server = ServerSocketChannel.open(family(address));
+            try {
+                server.bind(address, BACKLOG);
+                if (path != null) {
+                    restrictToOwner(path);
+                }
+                return server;
+            } catch (IOException e) {
+                close(server);
+                throw e;
+            }
+        } catch (IOException e) {
+            throw new PeerException(
+                    PeerException.Code.CANNOT_BIND,
+                    "cannot listen on " + local + ": " + BindErrors.reason(e)
+                            + (path == null ? "; choose another address, or port 0 for any free port" : "; choose another path"),
+                    e);
+        }
+    }
+
+    private static StandardProtocolFamily family(SocketAddress address) {
+        if (address instanceof InetSocketAddress inet) {
+            return inet.getAddress().getAddress().length == 4 ? StandardProtocolFamily.INET : StandardProtocolFamily.INET6;
+        }
+        return StandardProtocolFamily.UNIX;
+    }
+
+    private static void restrictToOwner(Path path) throws IOException {
+        PosixFileAttributeView view = Files.getFileAttributeView(path, PosixFileAttributeView.class);
+        if (view != null) {
+            view.setPermissions(PosixFilePermissions.fromString("rw-------"));
+        }
+    }
+
+    private static void removeIfAbandoned(Path path) throws IOException {
+        if (!isSocket(path)) {
+            return;
+        }
+        try {
+            close(SocketChannel.open(UnixDomainSocketAddress.of(path)));
+        } catch (ConnectException nobodyListens) {
+            Files.deleteIfExists(path);
+        }
+    }
+
+    private static boolean isSocket(Path path) {
+        try {
+            return Files.getAttribute(path, "unix:mode", LinkOption.NOFOLLOW_LINKS) instanceof Integer mode
+                    && (mode & FILE_TYPE_MASK) == SOCKET_FILE_TYPE;
+        } catch (IOException | UnsupportedOperationException missingOrUnknown) {
+            return false;
+        }
+    }
+}

@@ -1,0 +1,264 @@
+package dev.starling.net.tunnel;
+
+import dev.starling.encoding.PeerId;
+import dev.starling.identity.Identity;
+import dev.starling.peer.Connection;
+import dev.starling.peer.Peer;
+import dev.starling.peer.PeerException;
+import dev.starling.peer.Stream;
+import dev.starling.peer.Ticket;
+import dev.starling.peer.protocol.ProtocolHost;
+import dev.starling.reach.Paths;
+import java.time.Duration;
+import java.util.Optional;
+import java.util.concurrent.locks.ReentrantLock;
+import java.util.function.Consumer;
+import java.util.function.Supplier;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * A service of another peer, from {@link Tunnels#service}. It connects when it is first used, and again whenever the
+ * connection has ended, so it survives restarts of the other peer. This class is thread-safe.
+ */
+public final class RemoteService {
+    private static final Duration TIMEOUT = Duration.ofSeconds(30);
+    private static final Duration POLL_INTERVAL = Duration.ofMillis(10);
+
+    /** The wait for hole punching. An open stream stays on its connection, so it should not begin on a relay. */
+    private static final Duration DIRECT_WAIT = Duration.ofSeconds(3);
+
+    /** The wait if the relay is nearly useless for a tunnel. It covers a second DCUtR attempt. */
+    private static final Duration DIRECT_WAIT_IF_LIMITED = Duration.ofSeconds(10);
+
+    /** The time after which an unused connection is tested, because a NAT or a restart may have ended it silently. */
+    private static final Duration IDLE = Duration.ofSeconds(10);
+
+    private static final Duration IDLE_TEST_TIMEOUT = Duration.ofSeconds(5);
+
+    private final Peer peer;
+    private final Ticket ticket;
+    private final String name;
+    private final Consumer<TunnelEvent> events;
+    private volatile Duration timeout = TIMEOUT;
+    private volatile @Nullable Delegation delegation;
+
+    /** Guards the following fields. Concurrent callers share one attempt to connect. */
+    private final ReentrantLock lock = new ReentrantLock();
+
+    private Peer dialer;
+    private @Nullable Connection checked;
+    private long usedNs;
+    private long failedNs;
+    private @Nullable PeerException failure;
+
+    private record Delegation(Identity principal, Supplier<Peer> fallback) {}
+
+    RemoteService(Peer peer, Ticket ticket, String name, Consumer<TunnelEvent> events) {
+        this.peer = peer;
+        this.ticket = ticket;
+        this.name = name;
+        this.events = events;
+        dialer = peer;
+    }
+
+    /** Returns the id of the peer that exposes the service. */
+    public PeerId peerId() {
+        return ticket.peerId();
+    }
+
+    /** Returns the name of the service. */
+    public String name() {
+        return name;
+    }
+
+    /** Sets the time limit for finding the peer, and for each later step of opening a stream. The default is 30 seconds. */
+    public RemoteService timeout(Duration value) {
+        timeout = value;
+        return this;
+    }
+
+    /**
+     * Uses the permissions of another identity. libp2p expects one host for each peer id, so several processes that
+     * share an identity should each connect under a temporary one and call this method before their first connection.
+     * All services of one remote peer must use the same principal.
+     *
+     * @param principal the identity that signs the delegation, which is valid only from this peer to the service's peer
+     * @param fallback opens a peer with the principal's identity. It is called at most once, if the other side is a
+     *     program such as Kubo that does not know delegations
+     */
+    public RemoteService onBehalfOf(Identity principal, Supplier<Peer> fallback) {
+        delegation = new Delegation(principal, fallback);
+        return this;
+    }
+
+    /**
+     * Blocks until there is a connection to the peer, and checks that the service may be used. It waits a few seconds
+     * for hole punching before it settles for a relay.
+     *
+     * @throws PeerException with {@code NOT_FOUND} if the peer has no such service, {@code RESET} if it refuses access,
+     *     or the codes of {@link Ticket#connect}
+     */
+    public Connection connect() {
+        long askedNs = System.nanoTime();
+        lock.lock();
+        try {
+            PeerException shared = failure;
+            if (shared != null && failedNs - askedNs >= 0) {
+                throw new PeerException(shared.code(), String.valueOf(shared.getMessage()), shared);
+            }
+            return connectOrRememberFailure();
+        } finally {
+            lock.unlock();
+        }
+    }
+
+    private Connection connectOrRememberFailure() {
+        try {
+            Connection connection = checked;
+            if (connection == null || !isCurrent(connection)) {
+                connection = establish();
+            }
+            checked = connection;
+            usedNs = System.nanoTime();
+            return connection;
+        } catch (PeerException e) {
+            checked = null;
+            failure = e;
+            failedNs = System.nanoTime();
+            throw e;
+        }
+    }
+
+    private boolean isCurrent(Connection connection) {
+        if (!connection.isOpen()
+                || (connection.relayed() && direct().isPresent())
+                || connection.limit().filter(limit -> limit.nearlyReached().isDone()).isPresent()) {
+            return false;
+        }
+        if (System.nanoTime() - usedNs < IDLE.toNanos()) {
+            return true;
+        }
+        try {
+            connection.ping(IDLE_TEST_TIMEOUT);
+        } catch (PeerException e) {
+            if (e.code() == PeerException.Code.TIMEOUT) {
+                // Open streams continue if the path was only slow.
+                connection.close();
+            }
+        }
+        return connection.isOpen();
+    }
+
+    private Connection establish() {
+        Connection connection = preferDirect(ticket.connect(dialer, timeout));
+        Delegation acting = delegation;
+        if (!requestAccess(connection, acting) && acting != null) {
+            connection.close();
+            dialer = acting.fallback().get();
+            delegation = null;
+            return establish();
+        }
+        ProtocolHost.of(dialer).protect(peerId(), Tunnels.protocol(name), true);
+        if (connection.relayed()) {
+            events.accept(new TunnelEvent(TunnelEvent.Kind.RELAYED, name, peerId(), describeRelay(connection)));
+        }
+        return connection;
+    }
+
+    private Connection preferDirect(Connection first) {
+        Duration wait = first.limit().isPresent() ? DIRECT_WAIT_IF_LIMITED : DIRECT_WAIT;
+        long endNs = System.nanoTime() + wait.toNanos();
+        while (first.relayed() && direct().isEmpty() && first.isOpen() && System.nanoTime() - endNs < 0) {
+            if (first.limit().isEmpty() && Paths.whyRelayed(dialer, first).isPresent()) {
+                break;
+            }
+            try {
+                Thread.sleep(POLL_INTERVAL);
+            } catch (InterruptedException e) {
+                Thread.currentThread().interrupt();
+                throw new PeerException(PeerException.Code.INTERRUPTED, "interrupted while connecting", e);
+            }
+        }
+        return first.relayed() ? direct().orElse(first) : first;
+    }
+
+    private Optional<Connection> direct() {
+        return dialer.connections().reversed().stream()
+                .filter(one -> one.remote().equals(peerId()) && one.isOpen() && !one.relayed())
+                .findFirst();
+    }
+
+    private String describeRelay(Connection connection) {
+        String why = Paths.whyRelayed(dialer, connection).orElse("hole punching has not succeeded");
+        return "there is no direct path (" + why + "), so the data goes through a relay"
+                + connection
+                        .limit()
+                        .map(limit -> " that ends the connection after about "
+                                + limit.bytesLeft().stream()
+                                        .mapToObj(bytes -> bytes / 1024 + " KiB or ")
+                                        .findFirst()
+                                        .orElse("")
+                                + limit.timeLeft()
+                                        .map(time -> time.toSeconds() + " seconds")
+                                        .orElse("that")
+                                + ". Use a relay without limits ('starling seed --all'), or forward a port at one"
+                                + " side's router")
+                        .orElse("");
+    }
+
+    /** Returns true if access is granted, and false if the peer does not know the protocol. */
+    private boolean requestAccess(Connection connection, @Nullable Delegation acting) {
+        AccessRequest request = new AccessRequest(
+                name,
+                Optional.ofNullable(acting)
+                        .map(one -> AccessRequest.delegate(one.principal(), peer.peerId(), peerId())));
+        byte status;
+        try (Stream stream = connection.open(timeout, AccessRequest.PROTOCOL)) {
+            stream.timeout(timeout);
+            stream.write(request.encode());
+            stream.closeWrite();
+            status = stream.readExactly(1)[0];
+        } catch (PeerException e) {
+            // go-libp2p resets the stream when data follows a proposal that it has rejected.
+            if (e.code() == PeerException.Code.PROTOCOL || e.code() == PeerException.Code.RESET) {
+                return false;
+            }
+            throw e;
+        }
+        if (status == AccessRequest.UNKNOWN_SERVICE) {
+            throw unknownService();
+        }
+        if (status != AccessRequest.GRANTED) {
+            PeerId self = acting == null ? dialer.peerId() : acting.principal().peerId();
+            throw new PeerException(
+                    PeerException.Code.RESET,
+                    "the peer refuses access to its service " + name + "; its owner must allow the peer id " + self);
+        }
+        return true;
+    }
+
+    private PeerException unknownService() {
+        return new PeerException(
+                PeerException.Code.NOT_FOUND,
+                "the peer " + peerId() + " has no service named " + name + "; check the name, and that it is exposed");
+    }
+
+    /**
+     * Opens one connection to the service as a stream, blocking like {@link #connect}. If the other side cannot reach
+     * its target, it resets the stream.
+     *
+     * @throws PeerException with the codes of {@link #connect} and {@link Connection#open(String...)}
+     */
+    public Stream open() {
+        for (int attempt = 1; ; attempt++) {
+            Connection connection = connect();
+            try {
+                return connection.open(timeout, Tunnels.protocol(name));
+            } catch (PeerException e) {
+                if (e.code() != PeerException.Code.CLOSED || attempt > 1) {
+                    throw e.code() == PeerException.Code.PROTOCOL ? unknownService() : e;
+                }
+            }
+        }
+    }
+}

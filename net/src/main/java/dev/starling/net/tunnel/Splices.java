@@ -1,0 +1,90 @@
+package dev.starling.net.tunnel;
+
+import dev.starling.peer.ConnectionEvent;
+import dev.starling.peer.Peer;
+import dev.starling.peer.Pending;
+import dev.starling.peer.Subscription;
+import dev.starling.peer.protocol.HostProtocol;
+import dev.starling.peer.protocol.ProtocolHost;
+import java.util.Optional;
+import java.util.Set;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.function.Consumer;
+import java.util.function.Predicate;
+
+/** The open connections of one exposed or forwarded service. This class is thread-safe. */
+final class Splices {
+    private final ProtocolHost host;
+    private final Consumer<TunnelEvent> events;
+    private final Set<Splice> open = ConcurrentHashMap.newKeySet();
+    private final Subscription connectionEvents;
+    private final Subscription shutdown;
+    private volatile boolean closed;
+
+    /**
+     * Creates an empty set.
+     *
+     * @param onPeerClose called when the peer is about to close, which would otherwise end open streams in order
+     */
+    Splices(Peer peer, Consumer<TunnelEvent> events, Runnable onPeerClose) {
+        host = ProtocolHost.of(peer);
+        this.events = events;
+        connectionEvents = peer.onConnection(event -> {
+            if (event instanceof ConnectionEvent.Closed ended) {
+                open.forEach(splice -> splice.onConnectionClosed(ended.connection()));
+            }
+        });
+        shutdown = host.add(new HostProtocol() {
+            @Override
+            public Optional<Pending<Boolean>> leave() {
+                onPeerClose.run();
+                return Optional.empty();
+            }
+
+            @Override
+            public void end() {
+                onPeerClose.run();
+            }
+        });
+    }
+
+    /**
+     * Runs a connection until it ends, and reports it.
+     *
+     * @param permitted checked once the connection is in the set, so that a concurrent revocation cannot miss it
+     */
+    void run(Splice splice, TunnelEvent opened, Predicate<Splice> permitted) {
+        open.add(splice);
+        TunnelEvent outcome;
+        try {
+            if (closed || !permitted.test(splice)) {
+                splice.abort("the tunnel was closed");
+            }
+            events.accept(opened);
+            outcome = splice.run(host);
+        } finally {
+            open.remove(splice);
+        }
+        events.accept(outcome);
+    }
+
+    int size() {
+        return open.size();
+    }
+
+    void abortIf(Predicate<Splice> condition, String reason) {
+        open.stream().filter(condition).forEach(splice -> splice.abort(reason));
+    }
+
+    /** Resets all connections, and returns false if an earlier call has done so. */
+    boolean close() {
+        boolean first = !closed;
+        closed = true;
+        abortIf(any -> true, "the tunnel was closed");
+        if (first) {
+            connectionEvents.close();
+            shutdown.close();
+        }
+        return first;
+    }
+}

@@ -1,0 +1,135 @@
+package dev.starling.net.tunnel;
+
+import dev.starling.encoding.PeerId;
+import dev.starling.peer.Peer;
+import dev.starling.peer.PeerException;
+import dev.starling.peer.PeerOptions;
+import dev.starling.peer.Ticket;
+import dev.starling.peer.protocol.HostProtocol;
+import dev.starling.peer.protocol.ProtocolHost;
+import java.util.List;
+import java.util.Locale;
+import java.util.concurrent.CopyOnWriteArrayList;
+import java.util.concurrent.locks.ReentrantLock;
+import java.util.function.Consumer;
+import java.util.function.Predicate;
+import java.util.regex.Pattern;
+
+/**
+ * Forwards TCP ports and Unix sockets between peers of the real world. Each connection is one stream with the protocol
+ * id {@code /x/NAME}, as in Kubo's {@code ipfs p2p}. A half-close is passed on, and a broken connection becomes a TCP
+ * reset. This class is thread-safe.
+ *
+ * <p>Each event is counted in the peer's status, as {@code host.tunnel-opened}, {@code -closed}, {@code -failed},
+ * {@code -refused} or {@code -relayed}.
+ */
+public final class Tunnels {
+    private static final String PREFIX = "/x/";
+    private static final Pattern NAME = Pattern.compile("[\\p{L}\\p{N}_][\\p{L}\\p{M}\\p{N}_./+-]{0,63}");
+    private static final int STREAMS = 4096;
+    private static final ReentrantLock REGISTRATION = new ReentrantLock();
+
+    /** Registers the instance with its host, so that each host has only one. */
+    private record Registration(Tunnels tunnels) implements HostProtocol {}
+
+    private final Peer peer;
+    private final ProtocolHost host;
+    private final AccessServer access;
+    private final List<Consumer<? super TunnelEvent>> listeners = new CopyOnWriteArrayList<>();
+
+    private Tunnels(Peer peer, ProtocolHost host) {
+        this.peer = peer;
+        this.host = host;
+        access = new AccessServer(peer);
+    }
+
+    /** Returns the instance of a peer. */
+    public static Tunnels on(Peer peer) {
+        ProtocolHost host = ProtocolHost.of(peer);
+        REGISTRATION.lock();
+        try {
+            return host.joined(Registration.class).map(Registration::tunnels).orElseGet(() -> {
+                Tunnels made = new Tunnels(peer, host);
+                host.add(new Registration(made));
+                return made;
+            });
+        } finally {
+            REGISTRATION.unlock();
+        }
+    }
+
+    /** Raises a peer's limit of concurrent streams over one TCP connection from 256 to 4,096. Both sides need it. */
+    public static void allowManyConnections(PeerOptions options) {
+        options.yamux(yamux -> yamux.streams(yamux.streams().inboundMax(STREAMS).outboundMax(STREAMS)));
+    }
+
+    /**
+     * Returns the protocol id of a service.
+     *
+     * @param name 1 to 64 letters, digits and {@code _ . / + -}, beginning with a letter, a digit or an underscore
+     * @throws PeerException with {@code PROTOCOL} if the name is invalid
+     */
+    public static String protocol(String name) {
+        if (!NAME.matcher(name).matches()) {
+            throw new PeerException(
+                    PeerException.Code.PROTOCOL,
+                    "\"" + name + "\" is not a valid service name; use 1 to 64 letters, digits and _ . / + -, such as ssh");
+        }
+        return PREFIX + name;
+    }
+
+    /**
+     * Lets other peers connect to a local server. The server sees them as clients on this machine, so it must not trust
+     * that address more than the allowed peers. This method does not block.
+     *
+     * @param name the name of the service; see {@link #protocol}
+     * @param allowed decides who may connect, before the target is contacted. It is called on any thread, and must not
+     *     block
+     * @throws PeerException with {@code UNSUPPORTED} if the name is in use, or {@code PROTOCOL} if it is invalid
+     */
+    public Exposure expose(String name, TunnelAddress target, Predicate<? super PeerId> allowed) {
+        protocol(name);
+        Exposure exposure = new Exposure(peer, name, target, allowed, access, this::report);
+        exposure.start(peer);
+        return exposure;
+    }
+
+    /**
+     * Returns another peer's service, without connecting to it.
+     *
+     * @throws PeerException with {@code PROTOCOL} if the name is invalid
+     */
+    public RemoteService service(Ticket remote, String name) {
+        protocol(name);
+        return new RemoteService(peer, remote, name, this::report);
+    }
+
+    /** Forwards a local address to another peer's service, like {@link #forward(RemoteService, TunnelAddress)}. */
+    public Forwarding forward(Ticket remote, String name, TunnelAddress local) {
+        return forward(service(remote, name), local);
+    }
+
+    /**
+     * Listens at a local address, and forwards each connection to a service. Every program that can connect to this
+     * address uses this peer's permission. This method does not contact the other peer. If that fails later, the local
+     * connection is reset and a {@code FAILED} event has the reason.
+     *
+     * @throws PeerException with {@code CANNOT_BIND} if the address cannot be bound
+     */
+    public Forwarding forward(RemoteService service, TunnelAddress local) {
+        Forwarding forwarding = new Forwarding(peer, service, local, this::report);
+        forwarding.start();
+        return forwarding;
+    }
+
+    /** Adds a listener for the events of all tunnels of this peer. It is called concurrently, on the connections' threads. */
+    public Tunnels onEvent(Consumer<? super TunnelEvent> listener) {
+        listeners.add(listener);
+        return this;
+    }
+
+    private void report(TunnelEvent event) {
+        host.count("tunnel-" + event.kind().name().toLowerCase(Locale.ROOT));
+        listeners.forEach(listener -> listener.accept(event));
+    }
+}
