@@ -64,6 +64,7 @@
     <conscrypt.version>2.9.0</conscrypt.version>
     <jline.version>4.6.0</jline.version>
     <qrcodegen.version>1.8.0</qrcodegen.version>
+    <tomlj.version>2.2.0</tomlj.version>
     <xchart.version>3.8.8</xchart.version>
 
     <junit.version>6.1.3</junit.version>
@@ -314,6 +315,11 @@
         <version>${qrcodegen.version}</version>
       </dependency>
       <dependency>
+        <groupId>org.tomlj</groupId>
+        <artifactId>tomlj</artifactId>
+        <version>${tomlj.version}</version>
+      </dependency>
+      <dependency>
         <groupId>redis.clients</groupId>
         <artifactId>jedis</artifactId>
         <version>${jedis.version}</version>
@@ -438,6 +444,8 @@
           <!-- The address of a test's page does not take the place of the user's testbed's. -->
           <environmentVariables>
             <XDG_RUNTIME_DIR>${project.build.directory}/runtime</XDG_RUNTIME_DIR>
+            <!-- Tests do not use the identity and the configuration of the developer. -->
+            <STARLING_HOME>${project.build.directory}/no-profile</STARLING_HOME>
           </environmentVariables>
           <systemPropertyVariables>
             <starling.test.tier>${starling.test.tier}</starling.test.tier>

@@ -33,6 +33,8 @@ export PYTHONPATH=$ROOT/evidence/lib${PYTHONPATH:+:$PYTHONPATH} PYTHONDONTWRITEB
 . "$ROOT/evidence/lib/junit.sh"
 . "$ROOT/evidence/lib/packages.sh"
 . "$ROOT/evidence/lib/isolation.sh"
+# Checks do not use the identity and the configuration of the developer.
+export STARLING_HOME=$WORK/no-profile
 
 # Prints the comment at the top of the script and exits with code 2.
 usage() {

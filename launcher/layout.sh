@@ -58,7 +58,7 @@ select_jars() { # select_jars host|standard|cluster
   for jar in "${prelinked:-$lib}"/*.jar; do
     case ${jar##*/} in
       starling-apps-*) first=$jar ;; # --version opens no other jar.
-      starling-* | picocli-* | netty-* | bcprov-* | jackson-core-* | qrcodegen-*) host+=:$jar ;;
+      starling-* | picocli-* | netty-* | bcprov-* | jackson-core-* | qrcodegen-* | tomlj-*) host+=:$jar ;;
       hazelcast-*) cluster=:$jar ;;
       *) others+=:$jar ;;
     esac

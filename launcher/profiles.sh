@@ -12,14 +12,14 @@ use() { # use CACHE JARS ARGUMENT_FILE…
 
 select_profile() { # select_profile ARGUMENT…
   local arguments=" $* "
-  # The command is the first argument that is not an option. Of the global options, only --color takes a value.
+  # The command is the first argument that is not an option. Of the global options, only --color and --config take a value.
   while [[ ${1:-} == -* ]]; do
-    [[ $1 == --color ]] && shift
+    [[ $1 == --color || $1 == --config ]] && shift
     shift
   done
   case "${1:-}$arguments" in
     ' --version ' | ' --version --json ') use version standard short instant ;;
-    ' '* | 'help '* | 'inspect '* | 'key '* | 'completion '* | *' --help '*) use texts standard short instant ;;
+    ' '* | 'help '* | 'inspect '* | 'key '* | 'id '* | 'contacts '* | 'config '* | 'completion '* | *' --help '*) use texts standard short instant ;;
     'ping '* | 'identify '*)
       case $arguments in
         # The cache for ping does not contain TLS, WebSocket or QUIC.
@@ -31,6 +31,8 @@ select_profile() { # select_profile ARGUMENT…
     'host '*) use streams standard server streams ciphers native-curves ;;
     'perf '*) use streams standard streams ciphers dial bulk native-curves ;;
     'call '*) use streams standard streams ciphers dial native-curves ;;
+    'expose '*) use streams standard server streams tunnel ciphers native-curves ;;
+    'forward '*) use streams standard server streams tunnel ciphers dial native-curves ;;
     'send '* | 'get '* | 'receive '*)
       use codes host instant streams ciphers
       [[ $1 != send ]] && argument_files+=' dial'

@@ -1,5 +1,5 @@
 /** The {@code starling} command line. */
-@SuppressWarnings("requires-automatic") // Jedis and Conscrypt have no module descriptor yet.
+@SuppressWarnings("requires-automatic") // Jedis, Conscrypt and TomlJ have no module descriptor yet.
 module dev.starling.apps {
     requires static transitive org.jspecify;
     requires dev.starling.cluster;
@@ -13,6 +13,7 @@ module dev.starling.apps {
     requires jdk.unsupported;
     requires org.conscrypt;
     requires org.jline.reader;
+    requires org.tomlj;
     requires redis.clients.jedis;
     requires tools.jackson.core;
     requires tools.jackson.databind;
@@ -32,6 +33,8 @@ module dev.starling.apps {
     opens dev.starling.cli.group to
             info.picocli;
     opens dev.starling.cli.host to
+            info.picocli;
+    opens dev.starling.cli.identity to
             info.picocli;
     opens dev.starling.cli.interop to
             info.picocli;
@@ -54,5 +57,7 @@ module dev.starling.apps {
     opens dev.starling.cli.topic to
             info.picocli;
     opens dev.starling.cli.torrent to
+            info.picocli;
+    opens dev.starling.cli.tunnel to
             info.picocli;
 }

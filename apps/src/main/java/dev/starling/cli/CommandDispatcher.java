@@ -1,5 +1,6 @@
 package dev.starling.cli;
 
+import dev.starling.cli.address.NamedBootstrapPeers;
 import dev.starling.cli.frame.BuildInfo;
 import dev.starling.cli.frame.CliCommand;
 import dev.starling.cli.frame.CommandFailed;
@@ -14,6 +15,7 @@ import dev.starling.cli.frame.Shell;
 import dev.starling.cli.frame.StopSignal;
 import dev.starling.cli.frame.Suggestions;
 import dev.starling.cli.frame.TerminalText;
+import dev.starling.cli.profile.Configuration;
 import dev.starling.peer.PeerException;
 import java.io.PrintWriter;
 import java.io.StringWriter;
@@ -38,6 +40,7 @@ final class CommandDispatcher {
     private final Shell shell;
     private String commandName = CommandModel.PROGRAM;
     private boolean json;
+    private Configuration configuration = Configuration.NONE;
     /** Whether {@code starling help} was used, which prints the unabridged help. */
     private boolean fullHelp;
 
@@ -72,7 +75,7 @@ final class CommandDispatcher {
     private int dispatch(List<String> arguments) {
         int at = 0;
         while (at < arguments.size() && arguments.get(at).startsWith("-")) {
-            at += arguments.get(at).equals("--color") ? 2 : 1;
+            at += Set.of("--color", "--config").contains(arguments.get(at)) ? 2 : 1;
         }
         if (at >= arguments.size()) {
             return withoutCommand(arguments);
@@ -116,7 +119,8 @@ final class CommandDispatcher {
         return execute(CommandModel.overview(shell), options);
     }
 
-    private int execute(CommandLine line, List<String> arguments) {
+    private int execute(CommandLine line, List<String> given) {
+        List<String> arguments = NamedBootstrapPeers.expand(line.getCommandSpec(), given, shell.environment());
         PathConverter.refuseDashes(line, parsed(line, arguments));
         CommonOptions common = CommandModel.common(line);
         if (line.isUsageHelpRequested()) {
@@ -128,11 +132,29 @@ final class CommandDispatcher {
         commandName = line.getCommandName();
         Console console = new Console(shell, commandName, common.json, common.color);
         CliCommand command = line.getCommand();
+        if (!(command instanceof RootCommand)) {
+            configuration = configure(line, arguments).configuration();
+        }
         try {
             return command.run(console);
         } finally {
             console.out().flushLast();
         }
+    }
+
+    /** Applies the environment and the configuration file to a command whose flags have been parsed. */
+    private CliCommand configure(CommandLine line, List<String> arguments) {
+        CliCommand command = line.getCommand();
+        command.configured(new ConfigurationLoader(shell, line).apply(arguments), () -> {
+            CommandLine again = CommandModel.again(line, shell);
+            try {
+                parsed(again, arguments);
+                return configure(again, arguments);
+            } catch (PeerException e) {
+                throw new CommandFailed(String.valueOf(e.getMessage()));
+            }
+        });
+        return command;
     }
 
     private static ParseResult parsed(CommandLine line, List<String> arguments) {
@@ -168,7 +190,7 @@ final class CommandDispatcher {
     private int usageProblem(ParameterException e) {
         CommandLine line = e.getCommandLine();
         String name = line.getCommandSpec().qualifiedName();
-        String problem = describe(e);
+        String problem = describe(e) + ConfigurationLoader.origins(describe(e), configuration.applied());
         Console.write(shell, TerminalText.inline(name + ": " + problem) + "\nTry '" + name + " --help'.\n");
         printJsonError(problem);
         return ExitCode.USAGE;

@@ -51,6 +51,18 @@ final class CommandModel {
         return configure(new CommandLine(command).setCommandName(called), shell);
     }
 
+    /** Builds a new instance of the command of a model, with no option set. */
+    static CommandLine again(CommandLine line, Shell shell) {
+        List<String> words = List.of(line.getCommandName().split(" "));
+        Commands known = CommandTable.COMMANDS;
+        CliCommand command = new RootCommand(shell);
+        for (String name : words.subList(1, words.size())) {
+            command = Objects.requireNonNull(known.find(name)).make().apply(shell);
+            known = command.subcommands();
+        }
+        return of(line.getCommandName(), command, shell);
+    }
+
     /**
      * Builds a command with its subcommands. It also accepts their options, which may precede the subcommand's name.
      */

@@ -1,7 +1,11 @@
 package dev.starling.cli.frame;
 
+import dev.starling.cli.profile.Configuration;
+import java.nio.file.Path;
 import java.util.List;
+import java.util.Optional;
 import java.util.Set;
+import java.util.function.Supplier;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Mixin;
@@ -19,6 +23,9 @@ public abstract class CliCommand {
 
     @Spec
     private @Nullable CommandSpec spec;
+
+    private Configuration configuration = Configuration.NONE;
+    private Supplier<CliCommand> rereader = () -> this;
 
     public CliCommand(Shell shell) {
         this.shell = shell;
@@ -51,12 +58,44 @@ public abstract class CliCommand {
     }
 
     /** Returns whether every command has this option. */
-    protected static boolean isCommon(OptionSpec option) {
+    public static boolean isCommon(OptionSpec option) {
         return CommonOptions.has(option);
     }
 
     public final CommonOptions common() {
         return common;
+    }
+
+    /** Sets the configuration that has been applied to the options, and the means to apply it again. */
+    public final void configured(Configuration applied, Supplier<CliCommand> again) {
+        configuration = applied;
+        rereader = again;
+    }
+
+    public final Configuration configuration() {
+        return configuration;
+    }
+
+    /** Returns the configuration file that is in use. */
+    public final Optional<Path> configurationFile() {
+        return configuration.file();
+    }
+
+    /**
+     * Returns a new instance of this command, with the same flags and environment and the file's current content.
+     *
+     * @throws CommandFailed if the file is invalid
+     */
+    public final CliCommand reread() {
+        return rereader.get();
+    }
+
+    /** Returns the values of a repeatable option that have the given type. The command need not have the option. */
+    public final <T> List<T> valuesOf(String option, Class<T> type) {
+        OptionSpec known = model().findOption(option);
+        return known != null && known.getValue() instanceof List<?> values
+                ? values.stream().filter(type::isInstance).map(type::cast).toList()
+                : List.of();
     }
 
     /** Returns the last word of the command's name. */

@@ -1,13 +1,15 @@
 package dev.starling.cli.frame;
 
+import java.nio.file.Path;
 import java.util.Set;
+import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Model.OptionSpec;
 import picocli.CommandLine.Option;
 
 /** The options that every command has. */
 @SuppressWarnings("UnusedVariable") // picocli reads help and version from the model, not from the fields.
 public final class CommonOptions {
-    private static final Set<String> NAMES = Set.of("--help", "--version", "--json", "--color");
+    private static final Set<String> NAMES = Set.of("--help", "--version", "--json", "--color", "--config");
 
     @Option(
             names = {"-h", "--help"},
@@ -37,6 +39,13 @@ public final class CommonOptions {
             description =
                     "When to use colour: always, never or auto (on a terminal, unless NO_COLOR is set). Default: auto.")
     public ColorMode color = ColorMode.AUTO;
+
+    @Option(
+            names = "--config",
+            paramLabel = "FILE",
+            order = 104,
+            description = "Configuration file (TOML) with values for options. Default: the one of 'starling init'.")
+    public @Nullable Path config;
 
     CommonOptions() {}
 

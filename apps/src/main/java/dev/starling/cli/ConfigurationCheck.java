@@ -1,0 +1,108 @@
+package dev.starling.cli;
+
+import dev.starling.cli.frame.CliCommand;
+import dev.starling.cli.frame.CommandFailed;
+import dev.starling.cli.frame.Commands;
+import dev.starling.cli.frame.Shell;
+import dev.starling.cli.frame.Suggestions;
+import dev.starling.cli.profile.Setting;
+import dev.starling.cli.profile.SharedKey;
+import dev.starling.cli.tunnel.DeclaredTunnels;
+import java.util.Arrays;
+import java.util.Collection;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import picocli.CommandLine;
+import picocli.CommandLine.Model.OptionSpec;
+import picocli.CommandLine.ParameterException;
+
+/** Rejects unknown tables, unknown keys and invalid values anywhere in the configuration file, whichever command runs. */
+final class ConfigurationCheck {
+    private final Shell shell;
+    private final Map<List<String>, CommandLine> models = new HashMap<>();
+
+    ConfigurationCheck(Shell shell) {
+        this.shell = shell;
+    }
+
+    /** Throws {@link CommandFailed} with the line of the first invalid setting. */
+    void check(List<Setting> settings) {
+        for (Setting setting : settings) {
+            List<String> table = setting.table();
+            if (table.isEmpty()) {
+                checkShared(setting);
+            } else if (DeclaredTunnels.keysOf(table).isEmpty()) {
+                checkOption(setting);
+            } else if (!setting.key().isEmpty() && !DeclaredTunnels.keysOf(table).contains(setting.key())) {
+                throw unknown(setting, DeclaredTunnels.keysOf(table));
+            }
+        }
+    }
+
+    private static void checkShared(Setting setting) {
+        SharedKey key = SharedKey.named(setting.key())
+                .orElseThrow(() -> unknown(
+                        setting,
+                        Arrays.stream(SharedKey.values()).map(SharedKey::key).toList()));
+        if (!key.isList() && setting.values().size() != 1) {
+            throw new CommandFailed(setting.origin() + ": " + setting.key() + " takes one value, not a list");
+        }
+    }
+
+    private void checkOption(Setting setting) {
+        CommandLine model = models.computeIfAbsent(setting.table(), table -> model(setting));
+        if (setting.key().isEmpty()) {
+            return;
+        }
+        OptionSpec option = model.getCommandSpec().optionsMap().get("--" + setting.key());
+        if (option == null || CliCommand.isCommon(option)) {
+            throw unknown(
+                    setting,
+                    model.getCommandSpec().options().stream()
+                            .filter(one -> !CliCommand.isCommon(one) && !one.hidden())
+                            .map(one -> one.longestName().replaceFirst("^-+", ""))
+                            .toList());
+        }
+        try {
+            model.parseArgs(ConfigurationLoader.asArguments(option, setting).toArray(String[]::new));
+        } catch (ParameterException e) {
+            throw new CommandFailed(setting.origin() + ": " + e.getMessage());
+        }
+    }
+
+    private CommandLine model(Setting setting) {
+        Commands known = CommandTable.COMMANDS;
+        CliCommand command = null;
+        for (String name : setting.table()) {
+            Commands.Entry entry = known.find(name);
+            if (entry == null || !entry.name().equals(name)) {
+                throw new CommandFailed(setting.origin() + ": unknown table [" + String.join(".", setting.table())
+                        + "]; a table is named after a command, such as [seed] or [torrent.get]"
+                        + Suggestions.sentence(name, known.names()));
+            }
+            command = entry.make().apply(shell);
+            known = command.subcommands();
+        }
+        if (command == null) {
+            throw new IllegalArgumentException("not in a table: " + setting);
+        }
+        return CommandModel.of(CommandModel.PROGRAM + " " + String.join(" ", setting.table()), command, shell);
+    }
+
+    private static CommandFailed unknown(Setting setting, Collection<String> known) {
+        String similar = Suggestions.sentence(setting.key(), known);
+        String where = setting.table().isEmpty() ? "" : " in [" + String.join(".", setting.table()) + "]";
+        String hint;
+        if (!similar.isEmpty()) {
+            hint = similar;
+        } else if (SharedKey.named(setting.key()).isPresent()) {
+            hint = "; to set it for all commands, move it above the first table";
+        } else if (known.isEmpty()) {
+            hint = "; put it into the table of one action, such as [torrent.get]";
+        } else {
+            hint = "; the keys are " + String.join(", ", known);
+        }
+        return new CommandFailed(setting.origin() + ": unknown key \"" + setting.key() + "\"" + where + hint);
+    }
+}

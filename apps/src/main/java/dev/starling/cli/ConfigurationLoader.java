@@ -1,0 +1,174 @@
+package dev.starling.cli;
+
+import dev.starling.cli.frame.CliCommand;
+import dev.starling.cli.frame.CommandFailed;
+import dev.starling.cli.frame.PathConverter;
+import dev.starling.cli.frame.Shell;
+import dev.starling.cli.profile.Configuration;
+import dev.starling.cli.profile.Setting;
+import dev.starling.cli.profile.SharedKey;
+import dev.starling.cli.profile.TomlFile;
+import dev.starling.cli.profile.UserFolders;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Locale;
+import java.util.Map;
+import java.util.Optional;
+import java.util.stream.Stream;
+import picocli.CommandLine;
+import picocli.CommandLine.Model.OptionSpec;
+import picocli.CommandLine.ParameterException;
+
+/**
+ * Fills the options that a command line does not give from the environment and the configuration file. The values are
+ * parsed as further arguments, so they have the same syntax and checks as flags.
+ */
+final class ConfigurationLoader {
+    private static final String FILE_VARIABLE = "STARLING_CONFIG";
+    /** Options that exclude each other, so that the one from the stronger source hides the other. */
+    private static final Map<String, String> RIVALS = Map.of("--key", "--state", "--state", "--key");
+
+    private final Shell shell;
+    private final CommandLine line;
+    /** The command's name, followed by its action if it has one. */
+    private final List<String> command;
+
+    /** Creates a loader for a command whose flags have been parsed. */
+    ConfigurationLoader(Shell shell, CommandLine line) {
+        this.shell = shell;
+        this.line = line;
+        List<String> words = List.of(line.getCommandName().split(" "));
+        command = words.subList(1, words.size());
+    }
+
+    /**
+     * Reads the configuration and parses the command again with it.
+     *
+     * @throws CommandFailed with the origin of an invalid setting
+     */
+    Configuration apply(List<String> arguments) {
+        Optional<Path> file = file();
+        List<Setting> inFile = file.map(path -> TomlFile.read(path).settings()).orElse(List.of());
+        new ConfigurationCheck(shell).check(inFile);
+        Map<String, Setting> applied = choose(inFile);
+        if (!applied.isEmpty()) {
+            parse(arguments, applied);
+        }
+        return new Configuration(file, inFile, applied);
+    }
+
+    private Optional<Path> file() {
+        Path named = CommandModel.common(line).config;
+        if (named == null && !shell.variable(FILE_VARIABLE).isEmpty()) {
+            named = new PathConverter(shell).convert(shell.variable(FILE_VARIABLE));
+        }
+        if (named != null) {
+            // init creates the file.
+            return Optional.of(named).filter(path -> !command.equals(List.of("init")) || Files.exists(path));
+        }
+        return UserFolders.of(shell.environment()).map(UserFolders::configFile).filter(Files::exists);
+    }
+
+    private Map<String, Setting> choose(List<Setting> inFile) {
+        Map<String, Setting> chosen = new LinkedHashMap<>();
+        for (OptionSpec option : line.getCommandSpec().options()) {
+            String name = option.longestName();
+            if (!CliCommand.isCommon(option) && !isFlag(name) && !isFlag(RIVALS.getOrDefault(name, name))) {
+                strongest(option, inFile).ifPresent(setting -> chosen.put(name, setting));
+            }
+        }
+        Setting key = chosen.get("--key");
+        Setting state = chosen.get("--state");
+        if (key != null && state != null && rank(key) != rank(state)) {
+            chosen.remove(rank(key) < rank(state) ? "--state" : "--key");
+        }
+        return chosen;
+    }
+
+    private static int rank(Setting setting) {
+        return (setting.source() == Setting.Source.FILE ? 2 : 0) + (setting.table().isEmpty() ? 1 : 0);
+    }
+
+    private boolean isFlag(String option) {
+        return line.getParseResult().hasMatchedOption(option);
+    }
+
+    private Optional<Setting> strongest(OptionSpec option, List<Setting> inFile) {
+        String key = option.longestName().replaceFirst("^-+", "");
+        List<String> path = Stream.concat(command.stream(), Stream.of(key)).toList();
+        Optional<SharedKey> shared = SharedKey.named(key).filter(one -> one.appliesTo(command.getFirst()));
+        return SharedKey.fromVariable(shell.environment(), Setting.variable(path), path, option.isMultiValue())
+                .or(() -> shared.flatMap(one ->
+                        one.fromEnvironment(shell.environment()).map(found -> one.usableBy(command.getFirst(), found))))
+                .or(() -> inFile.stream()
+                        .filter(setting -> setting.table().equals(command)
+                                && List.of(option.names()).contains("--" + setting.key()))
+                        .findFirst())
+                .or(() -> shared.flatMap(one -> inFile.stream()
+                        .filter(setting -> setting.path().equals(List.of(key)))
+                        .findFirst()
+                        .map(found -> one.usableBy(command.getFirst(), found))));
+    }
+
+    private void parse(List<String> arguments, Map<String, Setting> applied) {
+        int end = arguments.contains("--") ? arguments.indexOf("--") : arguments.size();
+        List<String> all = new ArrayList<>(arguments.subList(0, end));
+        applied.forEach((name, setting) ->
+                all.addAll(asArguments(line.getCommandSpec().findOption(name), setting)));
+        all.addAll(arguments.subList(end, arguments.size()));
+        try {
+            line.parseArgs(all.toArray(String[]::new));
+        } catch (ParameterException e) {
+            String message = String.valueOf(e.getMessage());
+            throw new CommandFailed(message + origins(message, applied));
+        }
+    }
+
+    /** Returns the arguments that give an option a setting's value. */
+    static List<String> asArguments(OptionSpec option, Setting setting) {
+        String name = option.longestName();
+        if (!option.isMultiValue() && setting.values().size() != 1) {
+            throw new CommandFailed(setting.origin() + ": " + setting.key() + " takes one value, not a list");
+        }
+        if (option.arity().min() > 0) {
+            return setting.values().stream()
+                    .map(value -> name + "=" + (option.type() == Path.class ? besideFile(value, setting) : value))
+                    .toList();
+        }
+        String value = setting.values().isEmpty() ? "false" : setting.values().getFirst();
+        return switch (value.toLowerCase(Locale.ROOT)) {
+            case "true" -> List.of(name);
+            case "false" -> List.of();
+            default -> {
+                if (option.arity().max() == 0) {
+                    throw new CommandFailed(
+                            setting.origin() + ": " + setting.key() + " must be true or false, not \"" + value + "\"");
+                }
+                yield List.of(name + "=" + value);
+            }
+        };
+    }
+
+    /** A relative path in the file refers to the file's folder, because commands run in any folder. */
+    private static String besideFile(String path, Setting setting) {
+        return path.isEmpty() || path.startsWith("~") || path.contains("\0")
+                ? path
+                : setting.folder().map(folder -> folder.resolve(path).toString()).orElse(path);
+    }
+
+    /** Returns a sentence about each configured option that an error message names, or an empty string. */
+    static String origins(String message, Map<String, Setting> applied) {
+        StringBuilder text = new StringBuilder();
+        applied.forEach((name, setting) -> {
+            boolean named = message.matches("(?s).*" + name + "(?![a-z-]).*")
+                    || setting.values().stream().anyMatch(value -> message.contains("\"" + value + "\""));
+            if (named) {
+                text.append(" (").append(name).append(" comes from ").append(setting.origin()).append(')');
+            }
+        });
+        return text.toString();
+    }
+}

@@ -1,0 +1,25 @@
+package dev.starling.cli.profile;
+
+import java.nio.file.Path;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+
+/**
+ * The configuration of one run of a command.
+ *
+ * @param file the configuration file, if there is one
+ * @param inFile all settings of that file
+ * @param applied the settings that became options of this command, by the option's longest name
+ */
+public record Configuration(Optional<Path> file, List<Setting> inFile, Map<String, Setting> applied) {
+    public static final Configuration NONE = new Configuration(Optional.empty(), List.of(), Map.of());
+
+    /** The bootstrap peers of the public IPFS network, which a profile without a seed uses. */
+    public static final String PUBLIC_NETWORK = "/dnsaddr/bootstrap.libp2p.io";
+
+    /** Returns whether an option's value comes from the environment or the file, and not from the command line. */
+    public boolean provides(String option) {
+        return applied.containsKey(option);
+    }
+}

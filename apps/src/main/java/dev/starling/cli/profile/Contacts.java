@@ -1,0 +1,159 @@
+package dev.starling.cli.profile;
+
+import dev.starling.encoding.PeerId;
+import dev.starling.peer.PeerException;
+import dev.starling.peer.Ticket;
+import dev.starling.text.Texts;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.text.Normalizer;
+import java.util.Collections;
+import java.util.Locale;
+import java.util.Map;
+import java.util.Optional;
+import java.util.SortedMap;
+import java.util.TreeMap;
+import java.util.function.Consumer;
+import java.util.regex.Pattern;
+
+/** The user's names for other peers, as they were when the file was read. Names are local, and their case is ignored. */
+public final class Contacts {
+    /** A name is shorter than any peer id or ticket, and unlike a wormhole code it begins with a letter. */
+    private static final Pattern NAME = Pattern.compile("\\p{L}[\\p{L}\\p{M}\\p{N}_.-]{0,39}");
+
+    private static final String HEADER = "# Starling's contacts: name = \"ticket\". See 'starling contacts --help'.\n\n";
+
+    private final SortedMap<String, Ticket> byName;
+
+    private Contacts(SortedMap<String, Ticket> byName) {
+        this.byName = Collections.unmodifiableSortedMap(byName);
+    }
+
+    /** Reads the contacts of the user that the environment describes. There are none without a file. */
+    public static Contacts read(Map<String, String> environment) {
+        return UserFolders.of(environment)
+                .map(UserFolders::contactsFile)
+                .filter(Files::exists)
+                .map(file -> of(TomlFile.read(file)))
+                .orElseGet(() -> new Contacts(new TreeMap<>()));
+    }
+
+    private static Contacts of(TomlFile file) {
+        SortedMap<String, Ticket> all = new TreeMap<>();
+        for (Setting entry : file.settings()) {
+            try {
+                if (entry.path().size() != 1 || entry.values().size() != 1) {
+                    throw invalid("a contact has the form name = \"ticket\"; a name with a dot needs quotes too");
+                }
+                if (all.put(checkedName(entry.key()), Ticket.parse(entry.values().getFirst())) != null) {
+                    throw invalid("the name " + entry.key() + " is used twice; remove one");
+                }
+            } catch (PeerException e) {
+                throw new PeerException(PeerException.Code.STORAGE, entry.origin() + ": " + e.getMessage(), e);
+            }
+        }
+        return new Contacts(all);
+    }
+
+    private static String normalize(String name) {
+        return Normalizer.normalize(Texts.pasted(name), Normalizer.Form.NFC).toLowerCase(Locale.ROOT);
+    }
+
+    /** Returns whether a text has the form of a name. */
+    public static boolean isName(String text) {
+        return NAME.matcher(normalize(text)).matches();
+    }
+
+    /** Returns a name in its stored form, or throws with {@code BAD_ADDRESS}. */
+    public static String checkedName(String text) {
+        if (!isName(text)) {
+            throw invalid("\"" + text + "\" is not a valid contact name; use a letter followed by up to 39 letters,"
+                    + " digits, '.', '_' or '-', such as laptop");
+        }
+        return normalize(text);
+    }
+
+    private static PeerException invalid(String message) {
+        return new PeerException(PeerException.Code.BAD_ADDRESS, message);
+    }
+
+    public SortedMap<String, Ticket> all() {
+        return byName;
+    }
+
+    public Optional<Ticket> named(String name) {
+        return Optional.ofNullable(byName.get(normalize(name)));
+    }
+
+    /** Returns the name of a peer, if it is a contact. */
+    public Optional<String> nameOf(PeerId peer) {
+        return byName.entrySet().stream()
+                .filter(entry -> entry.getValue().peerId().equals(peer))
+                .map(Map.Entry::getKey)
+                .findFirst();
+    }
+
+    /** Returns the peer that a contact name, a ticket, a peer id or a multiaddr names, or throws with {@code BAD_ADDRESS}. */
+    public Ticket resolve(String text) {
+        return isName(text) ? named(text).orElseThrow(() -> invalid(unknown(text))) : Ticket.parse(text);
+    }
+
+    /** Returns the error message for a name that is not a contact. */
+    public String unknown(String name) {
+        return "there is no contact \"" + name + "\""
+                + (byName.isEmpty() || byName.size() > 10 ? "" : " (there are: " + String.join(", ", byName.keySet()) + ")")
+                + "; add it with 'starling pair " + name + "' or 'starling contacts add " + name + " TICKET'";
+    }
+
+    /**
+     * Adds a contact or updates its addresses.
+     *
+     * @param replace whether the name may move to another peer, which then inherits its permissions
+     * @throws PeerException with {@code STORAGE} if the name belongs to another peer and may not move
+     */
+    public static void add(UserFolders folders, String name, Ticket ticket, boolean replace) {
+        change(folders, file -> {
+            Optional<PeerId> before = of(file).named(name).map(Ticket::peerId);
+            if (!replace && before.isPresent() && !before.get().equals(ticket.peerId())) {
+                throw new PeerException(
+                        PeerException.Code.STORAGE,
+                        "the contact " + name + " is another peer, " + before.get()
+                                + "; choose another name, or add --force to replace it");
+            }
+            file.set(keyIn(file, name), ticket.toString());
+        });
+    }
+
+    /** Removes a contact, or throws with {@code NOT_FOUND}. */
+    public static void remove(UserFolders folders, String name) {
+        change(folders, file -> {
+            if (of(file).named(name).isEmpty()) {
+                throw new PeerException(
+                        PeerException.Code.NOT_FOUND,
+                        "there is no contact \"" + name + "\"; 'starling contacts list' shows the names");
+            }
+            file.remove(keyIn(file, name));
+        });
+    }
+
+    /** Returns the name as the file spells it. */
+    private static String keyIn(TomlFile file, String name) {
+        return file.settings().stream()
+                .map(Setting::key)
+                .filter(key -> normalize(key).equals(normalize(name)))
+                .findFirst()
+                .orElseGet(() -> checkedName(name));
+    }
+
+    private static void change(UserFolders folders, Consumer<TomlFile> edit) {
+        UserFolders.create(folders.config());
+        UserFolders.create(folders.running());
+        Path path = folders.contactsFile();
+        LockFile lock = LockFile.lock(folders.running().resolve("contacts.lock"));
+        try (lock) {
+            TomlFile file = TomlFile.readOr(path, HEADER);
+            edit.accept(file);
+            file.write();
+        }
+    }
+}

@@ -1,0 +1,81 @@
+package dev.starling.cli.profile;
+
+import dev.starling.encoding.ProtoReader;
+import dev.starling.encoding.ProtoWriter;
+import dev.starling.peer.Connection;
+import dev.starling.peer.Peer;
+import dev.starling.peer.PeerException;
+import dev.starling.peer.Stream;
+import java.time.Duration;
+
+/**
+ * The services of a seed, which {@code starling init} asks for. They are at the seed's own host, and port 0 means that
+ * a service does not run. The format is in {@code docs/protocol/tunnels.md}.
+ *
+ * @param turnUser empty unless the seed lets every peer use its TURN server, which has the STUN port
+ */
+public record SeedServices(int mailboxPort, int transitPort, int stunPort, String turnUser, String turnPassword) {
+    /** What {@code seed --all} runs, for a seed that cannot be asked. */
+    public static final SeedServices ASSUMED = new SeedServices(4000, 4001, 3478, "", "");
+
+    private static final String PROTOCOL = "/starling/services/1.0.0";
+    private static final int BYTES_MAX = 4096;
+    private static final int PORT_MAX = 65_535;
+
+    /** Answers other peers' queries with these services. */
+    public void serve(Peer peer) {
+        byte[] response = new ProtoWriter()
+                .number(1, mailboxPort)
+                .number(2, transitPort)
+                .number(3, stunPort)
+                .text(4, turnUser)
+                .text(5, turnPassword)
+                .toArray();
+        peer.handle(PROTOCOL, stream -> stream.write(response));
+    }
+
+    /** Asks a seed, or throws with {@code PROTOCOL} if the peer is not a seed or is one of an earlier release. */
+    public static SeedServices query(Connection seed, Duration timeout) {
+        try (Stream stream = seed.open(timeout, PROTOCOL)) {
+            stream.timeout(timeout);
+            return decode(ProtoReader.of(stream.readAll(BYTES_MAX)));
+        } catch (IllegalArgumentException e) {
+            throw new PeerException(PeerException.Code.PROTOCOL, "its list of services is malformed", e);
+        }
+    }
+
+    private static SeedServices decode(ProtoReader in) {
+        int mailbox = 0;
+        int transit = 0;
+        int stun = 0;
+        String user = "";
+        String password = "";
+        while (in.next()) {
+            switch (in.field()) {
+                case 1 -> mailbox = port(in);
+                case 2 -> transit = port(in);
+                case 3 -> stun = port(in);
+                case 4 -> user = credential(in);
+                case 5 -> password = credential(in);
+                default -> in.skip();
+            }
+        }
+        return new SeedServices(mailbox, transit, stun, user, password);
+    }
+
+    private static int port(ProtoReader in) {
+        long port = in.number();
+        if (port < 0 || port > PORT_MAX) {
+            throw new IllegalArgumentException("invalid port " + port);
+        }
+        return (int) port;
+    }
+
+    private static String credential(ProtoReader in) {
+        String text = in.text(BYTES_MAX);
+        if (!text.matches("[A-Za-z0-9+/=_.-]*")) {
+            throw new IllegalArgumentException("invalid TURN credentials");
+        }
+        return text;
+    }
+}

@@ -1,0 +1,111 @@
+package dev.starling.cli.profile;
+
+import dev.starling.net.FileProblems;
+import dev.starling.peer.PeerException;
+import java.io.IOException;
+import java.nio.file.FileSystems;
+import java.nio.file.Files;
+import java.nio.file.LinkOption;
+import java.nio.file.Path;
+import java.nio.file.attribute.PosixFilePermissions;
+import java.util.Locale;
+import java.util.Map;
+import java.util.Optional;
+
+/**
+ * The folders of a user's profile. The private key is kept apart from the configuration, which people synchronize
+ * between machines.
+ *
+ * @param config holds the configuration and the contacts
+ * @param data holds the identity and the records of running commands
+ */
+public record UserFolders(Path config, Path data) {
+    /** Names one folder for everything, instead of the platform's folders. */
+    public static final String HOME_VARIABLE = "STARLING_HOME";
+
+    /** Returns the folders, or empty if the environment names no home folder. */
+    public static Optional<UserFolders> of(Map<String, String> environment) {
+        return of(environment, System.getProperty("os.name", ""));
+    }
+
+    static Optional<UserFolders> of(Map<String, String> environment, String operatingSystem) {
+        String own = environment.getOrDefault(HOME_VARIABLE, "");
+        if (!own.isEmpty()) {
+            Path folder = Path.of(own).toAbsolutePath();
+            return Optional.of(new UserFolders(folder, folder));
+        }
+        String system = operatingSystem.toLowerCase(Locale.ROOT);
+        Optional<Path> config = folder(environment, system, "XDG_CONFIG_HOME", ".config", "APPDATA");
+        Optional<Path> data = folder(environment, system, "XDG_DATA_HOME", ".local/share", "LOCALAPPDATA");
+        return config.flatMap(first -> data.map(second -> new UserFolders(first, second)));
+    }
+
+    /** Returns the folders, or throws with {@code STORAGE} if there is no home folder. */
+    public static UserFolders required(Map<String, String> environment) {
+        return of(environment)
+                .orElseThrow(() -> new PeerException(
+                        PeerException.Code.STORAGE,
+                        "there is no folder for the profile, because HOME is not set; set HOME or " + HOME_VARIABLE));
+    }
+
+    private static Optional<Path> folder(
+            Map<String, String> environment, String system, String xdg, String belowHome, String windows) {
+        Optional<Path> named = absolute(environment, xdg).map(base -> base.resolve("starling"));
+        if (named.isPresent()) {
+            return named;
+        }
+        if (system.startsWith("windows")) {
+            return absolute(environment, windows).map(base -> base.resolve("Starling"));
+        }
+        return absolute(environment, "HOME")
+                .map(home -> home.resolve(
+                        system.startsWith("mac") ? "Library/Application Support/Starling" : belowHome + "/starling"));
+    }
+
+    /** The XDG specification requires that relative paths are ignored. */
+    private static Optional<Path> absolute(Map<String, String> environment, String variable) {
+        return Optional.of(Path.of(environment.getOrDefault(variable, ""))).filter(Path::isAbsolute);
+    }
+
+    public Path configFile() {
+        return config.resolve("config.toml");
+    }
+
+    public Path contactsFile() {
+        return config.resolve("contacts.toml");
+    }
+
+    public Path identityFile() {
+        return data.resolve("identity.key");
+    }
+
+    Path running() {
+        return data.resolve("running.d");
+    }
+
+    /** Returns whether {@code init} has created an identity. A broken link counts, so that it is reported and not replaced. */
+    public boolean hasIdentity() {
+        return Files.exists(identityFile(), LinkOption.NOFOLLOW_LINKS);
+    }
+
+    /** Creates a folder that only its owner can use, unless it exists. */
+    public static void create(Path folder) {
+        try {
+            if (Files.isDirectory(folder)) {
+                return;
+            }
+            if (FileSystems.getDefault().supportedFileAttributeViews().contains("posix")) {
+                Files.createDirectories(
+                        folder, PosixFilePermissions.asFileAttribute(PosixFilePermissions.fromString("rwx------")));
+            } else {
+                Files.createDirectories(folder);
+            }
+        } catch (IOException e) {
+            throw new PeerException(
+                    PeerException.Code.STORAGE,
+                    "cannot create the folder " + folder + ": " + FileProblems.text(e) + "; choose another with "
+                            + HOME_VARIABLE,
+                    e);
+        }
+    }
+}

@@ -1,0 +1,89 @@
+package dev.starling.cli.tunnel;
+
+import dev.starling.cli.frame.CommandFailed;
+import dev.starling.cli.profile.Configuration;
+import dev.starling.cli.profile.Setting;
+import dev.starling.net.tunnel.TunnelAddress;
+import dev.starling.peer.PeerException;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.function.Function;
+
+/** Reads the tables {@code [expose.NAME]} and {@code [forward.NAME]} of the configuration file. */
+public final class DeclaredTunnels {
+    private static final Map<String, List<String>> KEYS =
+            Map.of("expose", List.of("target", "allow", "public"), "forward", List.of("peer", "name", "local"));
+
+    private DeclaredTunnels() {}
+
+    /** Returns the keys of a table that declares a tunnel, or an empty list for any other table. */
+    public static List<String> keysOf(List<String> table) {
+        return table.size() == 2 ? KEYS.getOrDefault(table.getFirst(), List.of()) : List.of();
+    }
+
+    /** Returns the tunnels that the file declares for a command, in order. */
+    static List<Table> of(Configuration configuration, String command) {
+        Map<String, Table> tables = new LinkedHashMap<>();
+        for (Setting setting : configuration.inFile()) {
+            if (!keysOf(setting.table()).isEmpty() && setting.table().getFirst().equals(command)) {
+                tables.computeIfAbsent(
+                                setting.table().getLast(),
+                                name -> new Table(command, name, setting.origin(), new LinkedHashMap<>()))
+                        .settings()
+                        .put(setting.key(), setting);
+            }
+        }
+        return List.copyOf(tables.values());
+    }
+
+    /** One declaration. Its methods throw {@link CommandFailed} with the line of a missing or invalid value. */
+    record Table(String command, String name, String origin, Map<String, Setting> settings) {
+        List<String> list(String key) {
+            Setting setting = settings.get(key);
+            return setting == null ? List.of() : setting.values();
+        }
+
+        Optional<String> text(String key) {
+            if (list(key).size() > 1) {
+                throw invalid(key, key + " takes one value, not a list");
+            }
+            return list(key).stream().findFirst();
+        }
+
+        <T> T required(String key, Function<String, T> parser) {
+            String text = text(key).orElseThrow(() -> invalid(key, "the key " + key + " is missing"));
+            try {
+                return parser.apply(text);
+            } catch (PeerException e) {
+                throw invalid(key, String.valueOf(e.getMessage()));
+            }
+        }
+
+        /** Returns an address. The path of a Unix socket must be absolute, because commands run in any folder. */
+        TunnelAddress address(String key) {
+            return required(key, text -> {
+                TunnelAddress address = TunnelAddress.parse(text);
+                if (address.path().isPresent() && !text.matches("(unix:)?(/|[A-Za-z]:).*")) {
+                    throw invalid(key, "the path \"" + text + "\" must be absolute");
+                }
+                return address;
+            });
+        }
+
+        boolean flag(String key) {
+            String text = text(key).orElse("false");
+            if (!text.equals("true") && !text.equals("false")) {
+                throw invalid(key, key + " must be true or false, not \"" + text + "\"");
+            }
+            return text.equals("true");
+        }
+
+        CommandFailed invalid(String key, String problem) {
+            Setting setting = settings.get(key);
+            return new CommandFailed(
+                    (setting == null ? origin : setting.origin()) + ", in [" + command + "." + name + "]: " + problem);
+        }
+    }
+}
