@@ -1,5 +1,6 @@
 package dev.starling.cli;
 
+import dev.starling.cli.address.ContactAware;
 import dev.starling.cli.frame.CliCommand;
 import dev.starling.cli.frame.Commands;
 import dev.starling.cli.frame.CommonOptions;
@@ -48,7 +49,19 @@ final class CommandModel {
 
     /** Builds the model of one command under the name by which it was invoked. */
     static CommandLine of(String called, CliCommand command, Shell shell) {
-        return configure(new CommandLine(command).setCommandName(called), shell);
+        return configure(new CommandLine(command, new Factory(shell)).setCommandName(called), shell);
+    }
+
+    /** Creates converters, and gives the environment to those that look up contacts. */
+    private record Factory(Shell shell) implements CommandLine.IFactory {
+        @Override
+        public <K> K create(Class<K> type) throws Exception {
+            K made = CommandLine.defaultFactory().create(type);
+            if (made instanceof ContactAware converter) {
+                converter.environment(shell.environment());
+            }
+            return made;
+        }
     }
 
     /** Builds a new instance of the command of a model, with no option set. */

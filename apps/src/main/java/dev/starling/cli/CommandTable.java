@@ -1,5 +1,12 @@
 package dev.starling.cli;
 
+import dev.starling.cli.tunnel.ForwardCommand;
+import dev.starling.cli.tunnel.ExposeCommand;
+import dev.starling.cli.identity.ConfigCommand;
+import dev.starling.cli.identity.ContactsCommand;
+import dev.starling.cli.identity.IdCommand;
+import dev.starling.cli.identity.PairCommand;
+import dev.starling.cli.identity.InitCommand;
 import dev.starling.cli.bench.BenchCommand;
 import dev.starling.cli.compute.ComputeCommand;
 import dev.starling.cli.compute.VolunteerCommand;
@@ -49,6 +56,17 @@ final class CommandTable {
                     new Commands.Entry("tracker", TrackerCommand::new),
                     new Commands.Entry("gnutella", LiveGnutellaCommand::new),
                     new Commands.Entry("napster", LiveNapsterCommand::new)),
+            group(
+                    "Reach another machine by name",
+                    new Commands.Entry("init", InitCommand::new),
+                    new Commands.Entry("pair", PairCommand::new),
+                    new Commands.Entry("expose", ExposeCommand::new),
+                    new Commands.Entry("forward", ForwardCommand::new),
+                    new Commands.Entry("id", IdCommand::new),
+                    new Commands.Entry("contacts", ContactsCommand::new),
+                    new Commands.Entry(
+                            "config",
+                            shell -> new ConfigCommand(shell, () -> ConfigurationLoader.commandVariables(shell)))),
             group(
                     "Chat and publish messages",
                     new Commands.Entry("chat", ChatCommand::new),

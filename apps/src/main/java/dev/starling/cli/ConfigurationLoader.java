@@ -2,7 +2,6 @@ package dev.starling.cli;
 
 import dev.starling.cli.frame.CliCommand;
 import dev.starling.cli.frame.CommandFailed;
-import dev.starling.cli.frame.PathConverter;
 import dev.starling.cli.frame.Shell;
 import dev.starling.cli.profile.Configuration;
 import dev.starling.cli.profile.Setting;
@@ -27,7 +26,6 @@ import picocli.CommandLine.ParameterException;
  * parsed as further arguments, so they have the same syntax and checks as flags.
  */
 final class ConfigurationLoader {
-    private static final String FILE_VARIABLE = "STARLING_CONFIG";
     /** Options that exclude each other, so that the one from the stronger source hides the other. */
     private static final Map<String, String> RIVALS = Map.of("--key", "--state", "--state", "--key");
 
@@ -61,13 +59,10 @@ final class ConfigurationLoader {
     }
 
     private Optional<Path> file() {
-        Path named = CommandModel.common(line).config;
-        if (named == null && !shell.variable(FILE_VARIABLE).isEmpty()) {
-            named = new PathConverter(shell).convert(shell.variable(FILE_VARIABLE));
-        }
-        if (named != null) {
+        Optional<Path> named = line.<CliCommand>getCommand().namedConfigurationFile();
+        if (named.isPresent()) {
             // init creates the file.
-            return Optional.of(named).filter(path -> !command.equals(List.of("init")) || Files.exists(path));
+            return named.filter(path -> !command.equals(List.of("init")) || Files.exists(path));
         }
         return UserFolders.of(shell.environment()).map(UserFolders::configFile).filter(Files::exists);
     }
@@ -97,8 +92,8 @@ final class ConfigurationLoader {
     }
 
     private Optional<Setting> strongest(OptionSpec option, List<Setting> inFile) {
-        String key = option.longestName().replaceFirst("^-+", "");
-        List<String> path = Stream.concat(command.stream(), Stream.of(key)).toList();
+        List<String> path = path(command, option);
+        String key = path.getLast();
         Optional<SharedKey> shared = SharedKey.named(key).filter(one -> one.appliesTo(command.getFirst()));
         return SharedKey.fromVariable(shell.environment(), Setting.variable(path), path, option.isMultiValue())
                 .or(() -> shared.flatMap(one ->
@@ -157,6 +152,33 @@ final class ConfigurationLoader {
         return path.isEmpty() || path.startsWith("~") || path.contains("\0")
                 ? path
                 : setting.folder().map(folder -> folder.resolve(path).toString()).orElse(path);
+    }
+
+    /** Returns the environment variables that set an option of one command. This builds the model of every command. */
+    static List<Setting> commandVariables(Shell shell) {
+        List<Setting> all = new ArrayList<>();
+        collectVariables(CommandModel.tree(shell), List.of(), shell, all);
+        return all;
+    }
+
+    private static void collectVariables(CommandLine model, List<String> table, Shell shell, List<Setting> all) {
+        model.getSubcommands().forEach((name, below) -> {
+            if (name.equals(below.getCommandName())) {
+                collectVariables(below, Stream.concat(table.stream(), Stream.of(name)).toList(), shell, all);
+            }
+        });
+        for (OptionSpec option : model.getCommandSpec().options()) {
+            if (model.getSubcommands().isEmpty() && !CliCommand.isCommon(option)) {
+                List<String> path = path(table, option);
+                SharedKey.fromVariable(shell.environment(), Setting.variable(path), path, option.isMultiValue())
+                        .ifPresent(all::add);
+            }
+        }
+    }
+
+    private static List<String> path(List<String> table, OptionSpec option) {
+        return Stream.concat(table.stream(), Stream.of(option.longestName().replaceFirst("^-+", "")))
+                .toList();
     }
 
     /** Returns a sentence about each configured option that an error message names, or an empty string. */

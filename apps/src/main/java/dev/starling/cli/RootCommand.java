@@ -13,14 +13,15 @@ import picocli.CommandLine.Command;
             "'starling COMMAND --help' shows a command's options and examples.",
             "",
             "Addresses are multiaddrs such as /ip4/192.0.2.7/udp/9001, or HOST:PORT.",
-            "Environment: JAVA_HOME (a JDK 25 or newer), NO_COLOR, STARLING_SECRET, STARLING_DEBUG (stack traces),"
+            "Environment: JAVA_HOME (a JDK 25 or newer), NO_COLOR, STARLING_HOME, STARLING_CONFIG, STARLING_SECRET, STARLING_DEBUG (stack traces),"
                     + " STARLING_NO_BUILD, STARLING_RECORD, STARLING_JAVA_OPTS."
         },
         footer = {
-            "  starling send holiday/                  send a folder; prints a code",
-            "  starling get 7-crossover-clockwork      receive it with that code",
-            "  starling chat kitchen --mdns            chat on the local network",
-            "  starling ping /ip4/192.0.2.7/tcp/4001   test the connection to a peer"
+            "  starling send holiday/                         send a folder; prints a code",
+            "  starling get 7-crossover-clockwork             receive it with that code",
+            "  starling chat kitchen --mdns                   chat on the local network",
+            "  starling expose 22 --name ssh --allow laptop   let a paired machine reach a port",
+            "  starling ping /ip4/192.0.2.7/tcp/4001          test the connection to a peer"
         })
 final class RootCommand extends CliCommand {
     RootCommand(Shell shell) {

@@ -1,5 +1,6 @@
 package dev.starling.cli.compute;
 
+import dev.starling.cli.session.IdentityUse;
 import dev.starling.cli.address.JoinAddresses;
 import dev.starling.cli.frame.ByteSize;
 import dev.starling.cli.frame.CliCommand;
@@ -114,7 +115,7 @@ public final class ComputeCommand extends CliCommand {
     private final DiscoveryOptions company = new DiscoveryOptions();
 
     @Mixin
-    private final HostSettings settings = new HostSettings();
+    private final HostSettings settings = new HostSettings().as(IdentityUse.NONE);
 
     @Option(
             names = "--cores",

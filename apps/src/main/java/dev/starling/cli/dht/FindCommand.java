@@ -1,5 +1,6 @@
 package dev.starling.cli.dht;
 
+import dev.starling.cli.session.IdentityUse;
 import dev.starling.cli.frame.CliCommand;
 import dev.starling.cli.frame.CommandFailed;
 import dev.starling.cli.frame.Console;
@@ -44,7 +45,7 @@ public final class FindCommand extends CliCommand {
             arity = "0..1",
             paramLabel = "PEER|CID|NAME",
             converter = LookupTarget.Converter.class,
-            description = "The peer id, content id (CID) or IPNS name (/ipns/k51…) to look up.")
+            description = "The peer (contact name, ticket or peer id), content id (CID) or IPNS name (/ipns/k51…) to look up.")
     private @Nullable LookupTarget wanted;
 
     @Option(
@@ -58,7 +59,7 @@ public final class FindCommand extends CliCommand {
     private final DhtJoinOptions network = new DhtJoinOptions();
 
     @Mixin
-    private final HostSettings settings = new HostSettings();
+    private final HostSettings settings = new HostSettings().as(IdentityUse.CLIENT);
 
     public FindCommand(Shell shell) {
         super(shell);

@@ -1,5 +1,8 @@
 package dev.starling.cli.dht;
 
+import java.util.Optional;
+import dev.starling.peer.Ticket;
+import dev.starling.cli.address.ContactAware;
 import dev.starling.encoding.Cid;
 import dev.starling.encoding.PeerId;
 import dev.starling.kad.value.IpnsName;
@@ -19,7 +22,7 @@ sealed interface LookupTarget {
     record OfName(PeerId name) implements LookupTarget {}
 
     /** Parses the argument. */
-    final class Converter implements ITypeConverter<LookupTarget> {
+    final class Converter extends ContactAware implements ITypeConverter<LookupTarget> {
         private static final String PEER = "/p2p/";
         private static final String NAME = "/ipns/";
 
@@ -28,6 +31,10 @@ sealed interface LookupTarget {
         @Override
         public LookupTarget convert(String text) {
             String bare = Texts.pasted(text);
+            Optional<Ticket> named = ticket(bare);
+            if (named.isPresent()) {
+                return new OfPeer(named.get().peerId());
+            }
             try {
                 return wanted(ContentLink.path(bare));
             } catch (IllegalArgumentException e) {

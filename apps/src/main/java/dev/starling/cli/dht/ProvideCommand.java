@@ -1,5 +1,6 @@
 package dev.starling.cli.dht;
 
+import dev.starling.cli.session.IdentityUse;
 import dev.starling.cli.address.AnnouncedAddressConverter;
 import dev.starling.cli.address.StreamAddressConverter;
 import dev.starling.cli.frame.CliCommand;
@@ -79,7 +80,7 @@ public final class ProvideCommand extends CliCommand {
     private final DhtJoinOptions network = new DhtJoinOptions();
 
     @Mixin
-    private final HostSettings settings = new HostSettings();
+    private final HostSettings settings = new HostSettings().as(IdentityUse.SERVER);
 
     public ProvideCommand(Shell shell) {
         super(shell);
@@ -92,7 +93,7 @@ public final class ProvideCommand extends CliCommand {
             throw usage("missing argument CID: specify a content id such as bafkrei…");
         }
         if (once && announce.isEmpty()) {
-            announce = settings.ofKey(shell().worlds())
+            announce = settings.lastingId(shell())
                     .map(peer -> RunningHosts.addresses(shell(), peer))
                     .orElse(List.of());
             if (announce.isEmpty()) {

@@ -1,5 +1,6 @@
 package dev.starling.cli.dht;
 
+import dev.starling.cli.session.IdentityUse;
 import dev.starling.cli.frame.CliCommand;
 import dev.starling.cli.frame.Console;
 import dev.starling.cli.frame.ExitCode;
@@ -36,7 +37,7 @@ public final class PublishNameCommand extends CliCommand {
     private final DhtJoinOptions network = new DhtJoinOptions();
 
     @Mixin
-    private final HostSettings settings = new HostSettings();
+    private final HostSettings settings = new HostSettings().as(IdentityUse.AUTHENTICATED_CLIENT);
 
     public PublishNameCommand(Shell shell) {
         super(shell);
@@ -45,7 +46,7 @@ public final class PublishNameCommand extends CliCommand {
     @Override
     public int run(Console console) {
         String path = path();
-        if (settings.state() == null && !settings.hasKey()) {
+        if (settings.state() == null && settings.lastingId(shell()).isEmpty()) {
             console.note("this name uses a temporary key, so it cannot be updated after the command ends."
                     + " To reuse a key, give --key FILE ('starling key generate') or --state DIR");
         }

@@ -1,5 +1,8 @@
 package dev.starling.cli.dht;
 
+import dev.starling.peer.Ticket;
+import dev.starling.cli.address.ContactAware;
+import dev.starling.cli.session.IdentityUse;
 import dev.starling.cli.frame.CliCommand;
 import dev.starling.cli.frame.Console;
 import dev.starling.cli.frame.ExitCode;
@@ -27,14 +30,14 @@ public final class ResolveNameCommand extends CliCommand {
             arity = "0..1",
             paramLabel = "NAME",
             converter = Name.class,
-            description = "The IPNS name: k51… or 12D3Koo…, with or without the prefix /ipns/.")
+            description = "The IPNS name: k51… or 12D3Koo…, with or without the prefix /ipns/; or a contact name or ticket.")
     private @Nullable PeerId name;
 
     @Mixin
     private final DhtJoinOptions network = new DhtJoinOptions();
 
     @Mixin
-    private final HostSettings settings = new HostSettings();
+    private final HostSettings settings = new HostSettings().as(IdentityUse.CLIENT);
 
     public ResolveNameCommand(Shell shell) {
         super(shell);
@@ -53,14 +56,14 @@ public final class ResolveNameCommand extends CliCommand {
     }
 
     /** Parses an IPNS name in either of its text forms. */
-    static final class Name implements ITypeConverter<PeerId> {
+    static final class Name extends ContactAware implements ITypeConverter<PeerId> {
         Name() {}
 
         @Override
         public PeerId convert(String text) {
             String bare = Texts.pasted(text);
             try {
-                return IpnsName.parse(ContentLink.path(bare));
+                return ticket(bare).map(Ticket::peerId).orElseGet(() -> IpnsName.parse(ContentLink.path(bare)));
             } catch (IllegalArgumentException e) {
                 throw new TypeConversionException("\"" + bare
                         + "\" is not a valid IPNS name (such as k51… or /ipns/12D3Koo…): " + e.getMessage());

@@ -98,15 +98,28 @@ public abstract class CliCommand {
                 : List.of();
     }
 
+    /** Returns the file that the command line or the environment names for the configuration, whether it exists or not. */
+    public final Optional<Path> namedConfigurationFile() {
+        String variable = shell.variable("STARLING_CONFIG");
+        return Optional.ofNullable(common.config)
+                .or(() -> variable.isEmpty() ? Optional.empty() : Optional.of(Path.of(variable)));
+    }
+
+    /** Returns the command's name as it is typed, such as {@code starling torrent get}. */
+    public final String fullName() {
+        return model().name();
+    }
+
     /** Returns the last word of the command's name. */
     protected final String commandName() {
         return model().name().substring(model().name().lastIndexOf(' ') + 1);
     }
 
-    /** Returns the longest names of the options that were given. */
+    /** Returns the longest names of the options that were given, without those that are configured for all commands. */
     public final List<String> given() {
         return model().commandLine().getParseResult().matchedOptions().stream()
                 .map(OptionSpec::longestName)
+                .filter(name -> !configuration.providesForAllCommands(name))
                 .toList();
     }
 

@@ -108,7 +108,7 @@ public final class PublishCommand extends CliCommand {
     @Override
     public int run(Console console) {
         ClusterKeys keys = group.keys(this);
-        if (text == null && file == null) {
+        if (text == null && file == null && !configuration().provides("--bootstrap")) {
             text = network.lastAddressMeantAsText();
         }
         network.requireBootstrap(this);

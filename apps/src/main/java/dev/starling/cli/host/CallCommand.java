@@ -1,6 +1,7 @@
 package dev.starling.cli.host;
 
-import dev.starling.cli.address.PeerAddressConverter;
+import dev.starling.cli.session.IdentityUse;
+import dev.starling.cli.address.NamedPeer;
 import dev.starling.cli.frame.CliCommand;
 import dev.starling.cli.frame.CommandFailed;
 import dev.starling.cli.frame.Console;
@@ -47,9 +48,9 @@ public final class CallCommand extends CliCommand {
             index = "0",
             arity = "0..1",
             paramLabel = "PEER",
-            converter = PeerAddressConverter.class,
-            description = "The host to call: its address, or with --bootstrap its peer id.")
-    private @Nullable Multiaddr address;
+            converter = NamedPeer.Converter.class,
+            description = "The host to call: a contact name, a ticket, its address, or with --bootstrap its peer id.")
+    private @Nullable NamedPeer address;
 
     @Parameters(
             index = "1",
@@ -62,7 +63,7 @@ public final class CallCommand extends CliCommand {
     private final PeerLookupOptions meeting = new PeerLookupOptions();
 
     @Mixin
-    private final HostSettings settings = new HostSettings();
+    private final HostSettings settings = new HostSettings().as(IdentityUse.AUTHENTICATED_CLIENT);
 
     public CallCommand(Shell shell) {
         super(shell);
@@ -82,7 +83,7 @@ public final class CallCommand extends CliCommand {
         }
         OutputStream out = shell().outIsTerminal() ? new TerminalSafeOutputStream(shell().out()) : shell().out();
         try (HostSession session = meeting.open(shell(), console, settings, to)) {
-            StreamPipe wire = new StreamPipe(session.stop());
+            StreamPipe wire = new StreamPipe(session.stop(), id, /* keepOpen= */ false);
             session.peer().onConnection(wire::onEvent);
             Connection connection = PeerLookupOptions.preferUnlimited(
                     session, console, session.connect(to, settings).connection());

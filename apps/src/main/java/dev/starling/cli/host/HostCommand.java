@@ -1,5 +1,8 @@
 package dev.starling.cli.host;
 
+import java.util.Optional;
+import dev.starling.cli.session.SharedIdentity;
+import dev.starling.cli.session.IdentityUse;
 import dev.starling.cli.address.AnnouncedAddressConverter;
 import dev.starling.cli.address.StreamAddressConverter;
 import dev.starling.cli.frame.CliCommand;
@@ -144,7 +147,7 @@ public final class HostCommand extends CliCommand {
     private @Nullable Path certificateKey;
 
     @Mixin
-    private final HostSettings settings = new HostSettings();
+    private final HostSettings settings = new HostSettings().as(IdentityUse.SERVER);
 
     public HostCommand(Shell shell) {
         super(shell);
@@ -191,7 +194,11 @@ public final class HostCommand extends CliCommand {
             if (perf) {
                 peer.handle(Perf.PROTOCOL, Perf.server());
             }
-            dht.join(peer, privateNetwork || addresses.stream().allMatch(HostCommand::isLoopback));
+            Optional<SharedIdentity> secondary = session.share().filter(share -> !share.isPrimary());
+            secondary.ifPresentOrElse(
+                    share -> console.note(share.describePrimary() + " has the same identity, so this host uses neither"
+                            + " relays nor the DHT; for an identity of its own, add --state DIR"),
+                    () -> dht.join(peer, privateNetwork || addresses.stream().allMatch(HostCommand::isLoopback)));
             topics.forEach(name -> Gossip.on(peer).topic(name));
             PeerStatusLine status = new PeerStatusLine("host", session.world(), peer);
             CommandEnvironment.StatusRegistration answering =

@@ -1,6 +1,7 @@
 package dev.starling.cli.host;
 
-import dev.starling.cli.address.PeerAddressConverter;
+import dev.starling.cli.session.IdentityUse;
+import dev.starling.cli.address.NamedPeer;
 import dev.starling.cli.frame.CliCommand;
 import dev.starling.cli.frame.CommandFailed;
 import dev.starling.cli.frame.Console;
@@ -42,15 +43,15 @@ public final class IdentifyCommand extends CliCommand {
     @Parameters(
             arity = "0..1",
             paramLabel = "PEER",
-            converter = PeerAddressConverter.class,
-            description = "The host to ask: its address, or with --bootstrap its peer id.")
-    private @Nullable Multiaddr address;
+            converter = NamedPeer.Converter.class,
+            description = "The host to ask: a contact name, a ticket, its address, or with --bootstrap its peer id.")
+    private @Nullable NamedPeer address;
 
     @Mixin
     private final PeerLookupOptions meeting = new PeerLookupOptions();
 
     @Mixin
-    private final HostSettings settings = new HostSettings();
+    private final HostSettings settings = new HostSettings().as(IdentityUse.CLIENT);
 
     public IdentifyCommand(Shell shell) {
         super(shell);

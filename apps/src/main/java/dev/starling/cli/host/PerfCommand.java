@@ -1,6 +1,7 @@
 package dev.starling.cli.host;
 
-import dev.starling.cli.address.PeerAddressConverter;
+import dev.starling.cli.session.IdentityUse;
+import dev.starling.cli.address.NamedPeer;
 import dev.starling.cli.frame.ByteSize;
 import dev.starling.cli.frame.CliCommand;
 import dev.starling.cli.frame.Console;
@@ -46,9 +47,9 @@ public final class PerfCommand extends CliCommand {
     @Parameters(
             arity = "0..1",
             paramLabel = "PEER",
-            converter = PeerAddressConverter.class,
-            description = "The host to measure against: its address, or with --bootstrap its peer id.")
-    private @Nullable Multiaddr address;
+            converter = NamedPeer.Converter.class,
+            description = "The host to measure against: a contact name, a ticket, its address, or with --bootstrap its peer id.")
+    private @Nullable NamedPeer address;
 
     @Option(
             names = "--upload",
@@ -77,7 +78,7 @@ public final class PerfCommand extends CliCommand {
     private final PeerLookupOptions meeting = new PeerLookupOptions();
 
     @Mixin
-    private final HostSettings settings = HostSettings.forBulk();
+    private final HostSettings settings = HostSettings.forBulk().as(IdentityUse.CLIENT);
 
     public PerfCommand(Shell shell) {
         super(shell);

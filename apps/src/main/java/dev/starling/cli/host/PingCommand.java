@@ -1,6 +1,7 @@
 package dev.starling.cli.host;
 
-import dev.starling.cli.address.PeerAddressConverter;
+import dev.starling.cli.session.IdentityUse;
+import dev.starling.cli.address.NamedPeer;
 import dev.starling.cli.frame.CliCommand;
 import dev.starling.cli.frame.CommandFailed;
 import dev.starling.cli.frame.Console;
@@ -52,9 +53,9 @@ public final class PingCommand extends CliCommand {
     @Parameters(
             arity = "0..1",
             paramLabel = "PEER",
-            converter = PeerAddressConverter.class,
-            description = "The host to ping: its address, or with --bootstrap its peer id.")
-    private @Nullable Multiaddr address;
+            converter = NamedPeer.Converter.class,
+            description = "The host to ping: a contact name, a ticket, its address, or with --bootstrap its peer id.")
+    private @Nullable NamedPeer address;
 
     @Option(
             names = {"-n", "-c", "--count"},
@@ -75,7 +76,7 @@ public final class PingCommand extends CliCommand {
     private final PeerLookupOptions meeting = new PeerLookupOptions();
 
     @Mixin
-    private final HostSettings settings = new HostSettings();
+    private final HostSettings settings = new HostSettings().as(IdentityUse.CLIENT);
 
     public PingCommand(Shell shell) {
         super(shell);

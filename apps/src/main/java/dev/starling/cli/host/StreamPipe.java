@@ -21,7 +21,7 @@ import org.jspecify.annotations.Nullable;
  * Connects a stream to an input and an output, with one thread for each direction. The end of the input closes only the
  * sending half, and the transfer ends when both halves are closed.
  */
-final class StreamPipe {
+public final class StreamPipe {
     private static final int BLOCK_BYTES = 64 << 10;
     /** The polling interval for stop requests. */
     private static final long SLICE_MS = 50;
@@ -40,14 +40,29 @@ final class StreamPipe {
 
     private final BlockingQueue<Event> events = new LinkedBlockingQueue<>();
     private final StopSignal stop;
+    private final String protocol;
+    private final boolean keepOpen;
+    private volatile boolean receivedNothing = true;
 
-    StreamPipe(StopSignal stop) {
+    /**
+     * Creates a pipe for a stream that is about to be opened.
+     *
+     * @param keepOpen whether the sending half stays open after the input has ended, until the received data ends
+     */
+    public StreamPipe(StopSignal stop, String protocol, boolean keepOpen) {
         this.stop = stop;
+        this.protocol = protocol;
+        this.keepOpen = keepOpen;
     }
 
-    /** Receives the host's events. The stream must be the only one that the host opens. */
-    void onEvent(ConnectionEvent event) {
-        if (event instanceof ConnectionEvent.StreamClosed closed && closed.outbound()) {
+    /** Returns whether no byte has arrived. */
+    public boolean receivedNothing() {
+        return receivedNothing;
+    }
+
+    /** Receives the host's events. The stream must be the only one that the host opens for its protocol. */
+    public void onEvent(ConnectionEvent event) {
+        if (event instanceof ConnectionEvent.StreamClosed closed && closed.outbound() && closed.protocol().equals(protocol)) {
             events.add(new Event.Closed(closed.code()));
         }
     }
@@ -59,7 +74,7 @@ final class StreamPipe {
      * @throws Output.Closed if the output's reader has closed the pipe
      * @throws StopSignal.Stopped on Ctrl-C, which resets the stream
      */
-    void run(Stream stream, InputStream in, OutputStream out) {
+    public void run(Stream stream, InputStream in, OutputStream out) {
         Thread.ofPlatform().daemon().name("call stdin").start(() -> send(stream, in));
         Thread.ofPlatform().daemon().name("call stdout").start(() -> receive(stream, out));
         boolean received = false;
@@ -68,7 +83,10 @@ final class StreamPipe {
             while (!received || !over) {
                 switch (next(SLICE_MS)) {
                     case null -> stop.check();
-                    case Event.Received() -> received = true;
+                    case Event.Received() -> {
+                        received = true;
+                        over |= keepOpen;
+                    }
                     case Event.Closed(String code) -> over = finished(code, stream);
                     case Event.Failed(RuntimeException cause) -> throw cause;
                 }
@@ -107,7 +125,9 @@ final class StreamPipe {
             for (int bytes = in.read(block); bytes >= 0; bytes = in.read(block)) {
                 stream.write(block, 0, bytes);
             }
-            stream.closeWrite();
+            if (!keepOpen) {
+                stream.closeWrite();
+            }
         } catch (IOException e) {
             events.add(new Event.Failed(new CommandFailed("cannot read stdin: " + FileErrors.text(e))));
         } catch (PeerException e) {
@@ -122,6 +142,7 @@ final class StreamPipe {
         byte[] block = new byte[BLOCK_BYTES];
         try {
             for (int bytes = read(stream, block); bytes >= 0; bytes = read(stream, block)) {
+                receivedNothing = false;
                 out.write(block, 0, bytes);
                 out.flush();
             }

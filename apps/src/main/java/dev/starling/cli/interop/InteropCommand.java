@@ -1,5 +1,6 @@
 package dev.starling.cli.interop;
 
+import dev.starling.cli.session.IdentityUse;
 import dev.starling.cli.frame.CliCommand;
 import dev.starling.cli.frame.CommandFailed;
 import dev.starling.cli.frame.Console;
@@ -77,7 +78,7 @@ public final class InteropCommand extends CliCommand {
             return runKadNode(console);
         }
         InteropSettings settings = InteropSettings.of(shell().environment());
-        HostSettings host = new HostSettings();
+        HostSettings host = new HostSettings().as(IdentityUse.NONE);
         host.security = List.of(settings.security());
         host.timeout = settings.timeout();
         try (HostSession session = HostSession.open(shell(), console, host, options -> {
@@ -107,7 +108,7 @@ public final class InteropCommand extends CliCommand {
     private int runKadNode(Console console) {
         InteropKad.Role role = InteropKad.Role.of(shell().environment());
         InteropSettings settings = InteropSettings.ofDhtNode(shell().environment());
-        HostSettings host = new HostSettings();
+        HostSettings host = new HostSettings().as(IdentityUse.NONE);
         host.timeout = settings.timeout();
         try (HostSession session =
                 HostSession.open(shell(), console, host, options -> options.listen(settings.listenAddress()))) {

@@ -22,4 +22,10 @@ public record Configuration(Optional<Path> file, List<Setting> inFile, Map<Strin
     public boolean provides(String option) {
         return applied.containsKey(option);
     }
+
+    /** Returns whether an option's value comes from a {@link SharedKey}. */
+    public boolean providesForAllCommands(String option) {
+        Setting setting = applied.get(option);
+        return setting != null && setting.table().isEmpty();
+    }
 }

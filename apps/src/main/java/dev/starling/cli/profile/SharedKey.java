@@ -13,7 +13,7 @@ import java.util.stream.Stream;
  * this meaning.
  */
 public enum SharedKey {
-    BOOTSTRAP("bootstrap", true, "none", Groups.LIBP2P + " " + Groups.SEED_ONLY + " id"),
+    BOOTSTRAP("bootstrap", true, "none", Groups.LIBP2P + " " + Groups.SEED_ONLY + " id pair"),
     KEY("key", false, "the identity of 'starling init'", Groups.LIBP2P + " send get subscribe publish id pair"),
     RELAY_URL("relay-url", false, "magic-wormhole's public mailbox server", "send get pair"),
     TRANSIT_HELPER("transit-helper", false, "magic-wormhole's public transit relay", "send get"),
@@ -26,8 +26,8 @@ public enum SharedKey {
         static final String LIBP2P =
                 "chat cursors topic ping identify call perf host find provide name compute volunteer expose forward";
 
-        /** These commands need a Starling seed, and gain nothing from the IPFS network. */
-        static final String SEED_ONLY = "send get subscribe publish netcheck";
+        /** These commands need a Starling seed, or must not work with strangers in the IPFS network. */
+        static final String SEED_ONLY = "send get subscribe publish netcheck compute volunteer";
     }
 
     /** Variables of magic-wormhole, which take precedence over the file like Starling's own. */

@@ -1,5 +1,9 @@
 package dev.starling.cli.session;
 
+import dev.starling.topics.Gossip;
+import dev.starling.dht.Dht;
+import dev.starling.cli.profile.UserFolders;
+import dev.starling.cli.frame.Shell;
 import dev.starling.cli.address.StreamAddressConverter;
 import dev.starling.cli.frame.Console;
 import dev.starling.core.IpAddress;
@@ -64,6 +68,18 @@ public final class DiscoveryOptions {
             console.note("no bootstrap peer has responded yet at "
                     + bootstrap.stream().map(Multiaddr::toString).collect(Collectors.joining(", "))
                     + "; check the address, or wait for the next attempt");
+        }
+    }
+
+    /** Prepares the peer's topics. After {@code starling init}, their members are also found through the DHT. */
+    public void joinTopics(HostSession session, Shell shell) {
+        Gossip gossip = Gossip.on(session.peer());
+        gossip.nearby(privateAddresses);
+        if (hasBootstrap()
+                && UserFolders.of(shell.environment()).filter(UserFolders::hasIdentity).isPresent()) {
+            boolean nearby = privateAddresses || bootstrap.stream().allMatch(DiscoveryOptions::isLoopback);
+            DhtMode.CLIENT.join(session.peer(), nearby);
+            gossip.discovery(Dht.on(session.peer()).discovery());
         }
     }
 

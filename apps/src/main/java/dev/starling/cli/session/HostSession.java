@@ -1,5 +1,9 @@
 package dev.starling.cli.session;
 
+import java.util.function.Function;
+import java.util.Optional;
+import dev.starling.peer.Ticket;
+import dev.starling.net.tunnel.Tunnels;
 import dev.starling.cli.frame.CommandEnvironment;
 import dev.starling.cli.frame.CommandFailed;
 import dev.starling.cli.frame.Console;
@@ -36,30 +40,93 @@ public final class HostSession implements AutoCloseable {
     private static final Duration ATTEMPT_MIN = Duration.ofSeconds(5);
 
     private final Shell shell;
-    private final StopSignal stop;
-    private final World world;
+    private final Console console;
+    private final HostSettings settings;
+    private final StopSignal stop = new StopSignal();
+    private final AtomicBoolean closing = new AtomicBoolean();
     private final CommandEnvironment.@Nullable State state;
+    private final @Nullable SharedIdentity share;
+    private final World world;
     private final Peer peer;
-    private final AtomicBoolean closing;
+    private @Nullable ServiceKeeper services;
+    private Optional<Ticket> hints = Optional.empty();
 
     private HostSession(
             Shell shell,
-            StopSignal stop,
-            World world,
-            CommandEnvironment.@Nullable State state,
-            Peer peer,
-            AtomicBoolean closing) {
+            Console console,
+            HostSettings settings,
+            TlsFiles files,
+            boolean serves,
+            Consumer<PeerOptions> more) {
         this.shell = shell;
-        this.stop = stop;
-        this.world = world;
-        this.state = state;
-        this.peer = peer;
-        this.closing = closing;
+        this.console = console;
+        this.settings = settings;
+        shell.worlds().signalsTo(stop);
+        state = settings.state == null ? null : shell.worlds().state(settings.state, console::note);
+        share = settings.identity == null && settings.key == null && state == null
+                ? SharedIdentity.acquire(shell, console, settings)
+                : null;
+        world = openWorld(shell, console, files, serves, stop, closing);
+        try {
+            peer = world.peer(identity(shell, settings, state, share, world), configure(console, settings, state, share, more));
+            if (share != null && share.listens()) {
+                services();
+            }
+        } catch (RuntimeException | Error e) {
+            close();
+            throw e;
+        }
+    }
+
+    /** A failed handler ends the command, unless it is a server. Failures during shutdown are only logged. */
+    private static World openWorld(
+            Shell shell, Console console, TlsFiles files, boolean serves, StopSignal stop, AtomicBoolean closing) {
+        Consumer<String> problems = problem -> {
+            if (serves || closing.get()) {
+                console.note(problem);
+            } else {
+                stop.because(new CommandFailed(problem));
+            }
+        };
+        return shell.worlds().open(problems, () -> stop.because(PeerSession.broken()), files);
+    }
+
+    private static Identity identity(
+            Shell shell,
+            HostSettings settings,
+            CommandEnvironment.@Nullable State state,
+            @Nullable SharedIdentity share,
+            World world) {
+        if (settings.identity != null) {
+            return settings.identity;
+        }
+        return share == null ? shell.worlds().identity(settings.key, state, world) : share.identity();
+    }
+
+    private static Consumer<PeerOptions> configure(
+            Console console,
+            HostSettings settings,
+            CommandEnvironment.@Nullable State state,
+            @Nullable SharedIdentity share,
+            Consumer<PeerOptions> more) {
+        return options -> {
+            options.srp(false).listenByDefault(false).security(settings.security).onWrongBootstrap(console::note);
+            if (state != null) {
+                options.store(state.store());
+            }
+            if (share != null) {
+                options.reservesRelays(share.isPrimary());
+                if (share.isPrimary()) {
+                    Tunnels.allowManyConnections(options);
+                }
+            }
+            more.accept(options);
+        };
     }
 
     /** Opens a host and installs the signal handlers. */
     public static HostSession open(Shell shell, Console console, HostSettings settings, Consumer<PeerOptions> more) {
-        return open(shell, console, settings, new TlsFiles(null, null, settings.trust), /* serves= */ false, more);
+        return new HostSession(shell, console, settings, new TlsFiles(null, null, settings.trust), /* serves= */ false, more);
     }
 
     /**
@@ -67,52 +134,39 @@ public final class HostSession implements AutoCloseable {
      */
     public static HostSession serving(
             Shell shell, Console console, HostSettings settings, TlsFiles files, Consumer<PeerOptions> more) {
-        return open(shell, console, settings, files, /* serves= */ true, more);
+        return new HostSession(shell, console, settings, files, /* serves= */ true, more);
     }
 
-    private static HostSession open(
-            Shell shell,
-            Console console,
-            HostSettings settings,
-            TlsFiles files,
-            boolean serves,
-            Consumer<PeerOptions> more) {
-        StopSignal stop = new StopSignal();
-        shell.worlds().signalsTo(stop);
-        CommandEnvironment.State state =
-                settings.state == null ? null : shell.worlds().state(settings.state, console::note);
-        AtomicBoolean closing = new AtomicBoolean();
-        // A failed handler ends the command, unless it is a server. Failures during shutdown are only logged.
-        World world = shell.worlds()
-                .open(
-                        problem -> {
-                            if (serves || closing.get()) {
-                                console.note(problem);
-                            } else {
-                                stop.because(new CommandFailed(problem));
-                            }
-                        },
-                        () -> stop.because(PeerSession.broken()),
-                        files);
-        try {
-            Identity identity = settings.identity != null
-                    ? settings.identity
-                    : shell.worlds().identity(settings.key, state, world);
-            Peer peer = world.peer(identity, options -> {
-                options.srp(false)
-                        .listenByDefault(false)
-                        .security(settings.security)
-                        .onWrongBootstrap(console::note);
-                if (state != null) {
-                    options.store(state.store());
-                }
-                more.accept(options);
-            });
-            return new HostSession(shell, stop, world, state, peer, closing);
-        } catch (RuntimeException | Error e) {
-            close(world, state);
-            throw e;
+    /** Opens a further peer in this session's world, without the state folder. */
+    public Peer addPeer(Identity identity, Consumer<PeerOptions> more) {
+        return world.peer(identity, configure(console, settings, null, null, more));
+    }
+
+    /** Returns this process's share in the profile's identity, if its peer has that identity. */
+    public Optional<SharedIdentity> share() {
+        return Optional.ofNullable(share);
+    }
+
+    /** Returns whether the peer has the same id in the next run. */
+    public boolean hasLastingIdentity() {
+        return share != null || settings.key != null || state != null;
+    }
+
+    /** Returns the keeper of this process's tunnels, and starts it if necessary. */
+    public ServiceKeeper services() {
+        ServiceKeeper keeper = services;
+        if (keeper == null) {
+            keeper = new ServiceKeeper(shell, console, settings, share);
+            services = keeper;
+            keeper.serveOn(peer);
+            keeper.start(world);
         }
+        return keeper;
+    }
+
+    /** Lets {@link #connect} use a ticket's addresses for that peer. */
+    void hint(Ticket ticket) {
+        hints = Optional.of(ticket);
     }
 
     public Peer peer() {
@@ -141,16 +195,22 @@ public final class HostSession implements AutoCloseable {
         if (showStatus) {
             Console.write(shell, "connecting to " + TerminalText.inline(address.toString()) + " …");
         }
+        Optional<Ticket> ticket = hints.filter(known -> address.peerId().equals(Optional.of(known.peerId())));
         Duration began = world.elapsed();
         try {
-            Connection connection = await("connect", () -> connectWithRetries(world, peer, address, settings.timeout));
+            Duration timeout = settings.connectTimeout();
+            Connection connection = await(
+                    "connect",
+                    () -> ticket.isPresent()
+                            ? withRetries(world, left -> ticket.get().connect(peer, left), timeout)
+                            : connectWithRetries(world, peer, address, timeout));
             return new TimedConnection(connection, world.elapsed().minus(began));
         } catch (PeerException e) {
             if (e.code() != PeerException.Code.UNREACHABLE) {
                 throw e;
             }
             String reason = String.valueOf(e.getMessage());
-            throw new CommandFailed(reason + advice(reason, settings.timeout));
+            throw new CommandFailed(reason + advice(reason, settings.connectTimeout()));
         } finally {
             if (showStatus) {
                 Console.write(shell, Progress.CLEAR);
@@ -160,12 +220,16 @@ public final class HostSession implements AutoCloseable {
 
     /** Repeats connection attempts, each with its own timeout, until the overall timeout. */
     static Connection connectWithRetries(World world, Peer peer, Multiaddr address, Duration timeout) {
+        return withRetries(world, left -> peer.connect(List.of(address), left), timeout);
+    }
+
+    private static Connection withRetries(World world, Function<Duration, Connection> attempt, Duration timeout) {
         Duration end = world.elapsed().plus(timeout);
         PeerException late = null;
         for (Duration left = timeout; ; left = end.minus(world.elapsed())) {
             Duration began = world.elapsed();
             try {
-                return peer.connect(List.of(address), left);
+                return attempt.apply(left);
             } catch (PeerException e) {
                 boolean waited = world.elapsed().minus(began).compareTo(ATTEMPT_MIN) >= 0;
                 if (!waited || e.code() != PeerException.Code.UNREACHABLE) {
@@ -200,19 +264,15 @@ public final class HostSession implements AutoCloseable {
         return StoppableCall.of(world, stop, name, blocking);
     }
 
-    private static void close(World world, CommandEnvironment.@Nullable State state) {
-        try {
-            world.close();
-        } finally {
-            if (state != null) {
-                state.close();
-            }
-        }
-    }
-
     @Override
     public void close() {
         closing.set(true);
-        close(world, state);
+        if (services != null) {
+            services.stop();
+        }
+        try (state;
+                share) {
+            world.close();
+        }
     }
 }

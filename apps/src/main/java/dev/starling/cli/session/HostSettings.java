@@ -1,5 +1,9 @@
 package dev.starling.cli.session;
 
+import java.util.stream.Stream;
+import dev.starling.encoding.MultiaddrProtocol;
+import dev.starling.cli.frame.Shell;
+import dev.starling.cli.address.PeerAddressConverter;
 import dev.starling.cli.frame.CliCommand;
 import dev.starling.cli.frame.CommandEnvironment;
 import dev.starling.cli.frame.Durations;
@@ -16,6 +20,7 @@ import picocli.CommandLine.Option;
 /** The options that the libp2p commands share. */
 public final class HostSettings {
     private static final List<String> KNOWN = List.of("noise", "tls");
+    private static final Duration LOOKUP_TIMEOUT = Duration.ofMinutes(1);
 
     @Option(
             names = "--security",
@@ -31,7 +36,7 @@ public final class HostSettings {
             paramLabel = "DIR",
             order = 31,
             description =
-                    "Folder that stores this peer's identity and known peers. Default: none, so each run has a new identity.")
+                    "Folder that stores this peer's identity and known peers. Default: none; the identity is that of 'starling init', or else new in each run.")
     @Nullable
     Path state;
 
@@ -65,7 +70,60 @@ public final class HostSettings {
     @Nullable
     Identity identity;
 
+    private IdentityUse use = IdentityUse.MEMBER;
+    private String commandName = "starling";
+    private List<Multiaddr> bootstrap = List.of();
+    private List<Multiaddr> targets = List.of();
+    private boolean hasListenAddress;
+    private boolean hasTimeout;
+
     public HostSettings() {}
+
+    /** Sets how the command uses the identity of {@code starling init}. The default is {@link IdentityUse#MEMBER}. */
+    public HostSettings as(IdentityUse value) {
+        use = value;
+        return this;
+    }
+
+    IdentityUse use() {
+        return use;
+    }
+
+    String commandName() {
+        return commandName;
+    }
+
+    boolean hasListenAddress() {
+        return hasListenAddress;
+    }
+
+    /** Names the peers that the command will dial, if they are not just the values of {@code --bootstrap}. */
+    public void dials(List<Multiaddr> bootstrapPeers, List<Multiaddr> others) {
+        bootstrap = bootstrapPeers;
+        targets = others;
+    }
+
+    List<Multiaddr> bootstrap() {
+        return bootstrap;
+    }
+
+    List<Multiaddr> dialed() {
+        return Stream.concat(bootstrap.stream(), targets.stream()).toList();
+    }
+
+    /** Returns the time limit for reaching a peer, which is longer if that may need a lookup in the public DHT. */
+    public Duration connectTimeout() {
+        boolean lookup = bootstrap.stream().anyMatch(address -> address.has(MultiaddrProtocol.DNSADDR))
+                && targets.stream().anyMatch(PeerAddressConverter::isId);
+        return lookup && !hasTimeout ? LOOKUP_TIMEOUT : timeout;
+    }
+
+    /** Returns the identity of {@code --key}, which the host then does not use itself. */
+    public Optional<Identity> takeKey(CommandEnvironment worlds) {
+        Optional<Identity> taken = Optional.ofNullable(key).map(file -> worlds.keys().read(file, false));
+        key = null;
+        return taken;
+    }
 
     /** Sets the identity for a command that has neither a key file nor a state folder. */
     public void identity(@Nullable Identity value) {
@@ -89,26 +147,24 @@ public final class HostSettings {
         return key != null;
     }
 
-    /** Returns the peer id of the key file, if one was given. */
-    public Optional<PeerId> ofKey(CommandEnvironment worlds) {
+    /** Returns the peer id of the key file, or else of the profile unless there is a state folder. */
+    public Optional<PeerId> lastingId(Shell shell) {
         return Optional.ofNullable(key)
-                .map(file -> worlds.keys().read(file, false).peerId());
+                .map(file -> shell.worlds().keys().read(file, false))
+                .or(() -> state == null ? SharedIdentity.stored(shell) : Optional.empty())
+                .map(Identity::peerId);
     }
 
     public Duration timeout() {
         return timeout;
     }
 
-    /** Requires the address here, because picocli would report only a missing argument and hide other errors. */
-    static Multiaddr required(@Nullable Multiaddr address, CliCommand command) {
-        if (address == null) {
-            throw command.usage("missing argument PEER: specify the host's multiaddr, such as /ip4/192.0.2.7/tcp/4001");
-        }
-        return address;
-    }
-
-    /** Validates the options' values and combinations. */
+    /** Validates the options' values and combinations, and notes the command's other options that concern the host. */
     public void check(CliCommand command) {
+        commandName = command.fullName();
+        bootstrap = command.valuesOf("--bootstrap", Multiaddr.class);
+        hasListenAddress = command.given().contains("--listen");
+        hasTimeout = command.given().contains("--timeout");
         if (key != null && state != null) {
             throw command.usage(CommandEnvironment.ONE_IDENTITY);
         }

@@ -1,5 +1,8 @@
 package dev.starling.cli.session;
 
+import java.util.stream.Stream;
+import dev.starling.peer.Ticket;
+import dev.starling.cli.address.NamedPeer;
 import dev.starling.cli.address.PeerAddressConverter;
 import dev.starling.cli.address.StreamAddressConverter;
 import dev.starling.cli.frame.CliCommand;
@@ -31,22 +34,38 @@ public final class PeerLookupOptions {
                     + " With it, a peer id is enough, even if both sides are behind NATs. May be repeated.")
     List<Multiaddr> bootstrap = new ArrayList<>();
 
+    private Optional<Ticket> ticket = Optional.empty();
+
     public PeerLookupOptions() {}
 
-    /** Returns the peer to connect to, or throws a usage error if it is missing or cannot be located. */
-    public Multiaddr required(@Nullable Multiaddr address, CliCommand command) {
-        Multiaddr to = HostSettings.required(address, command);
-        if (PeerAddressConverter.isId(to) && bootstrap.isEmpty()) {
-            throw command.usage("cannot locate " + to.peerId().orElseThrow()
+    /**
+     * Returns the address to connect to. The peer is required here, because picocli would report only a missing
+     * argument and hide other errors.
+     */
+    public Multiaddr required(@Nullable NamedPeer peer, CliCommand command) {
+        if (peer == null) {
+            throw command.usage("missing argument PEER: specify a contact, a ticket, or the host's multiaddr, such as"
+                    + " /ip4/192.0.2.7/tcp/4001");
+        }
+        if (peer.needsLookup() && bootstrap.isEmpty() && !peer.hasHints()) {
+            throw command.usage("cannot locate " + peer.label()
                     + ": specify its address, or --bootstrap MULTIADDR with a peer that it is connected with");
         }
-        return to;
+        ticket = peer.ticket();
+        // A peer with a known address is no reason to contact the configured network.
+        boolean unneeded = !peer.needsLookup() && command.configuration().providesForAllCommands("--bootstrap");
+        bootstrap = Stream.concat(unneeded ? Stream.empty() : bootstrap.stream(), peer.bootstrap().stream())
+                .distinct()
+                .toList();
+        return peer.address();
     }
 
     /** Opens a host that can locate {@code to}, also if it is only a peer id. */
     public HostSession open(Shell shell, Console console, HostSettings settings, Multiaddr to) {
+        settings.dials(bootstrap, List.of(to));
         HostSession session = HostSession.open(shell, console, settings, this::apply);
-        if (PeerAddressConverter.isId(to)) {
+        ticket.ifPresent(session::hint);
+        if (PeerAddressConverter.isId(to) && !bootstrap.isEmpty()) {
             // The bootstrap peers may relay for the target, or belong to a DHT that knows its addresses.
             DhtMode.CLIENT.join(session.peer(), allLoopback());
         }

@@ -1,5 +1,8 @@
 package dev.starling.cli.session;
 
+import dev.starling.peer.PeerException;
+import dev.starling.cli.profile.UserFolders;
+import dev.starling.cli.profile.RunningCommands;
 import dev.starling.cli.frame.CommandEnvironment;
 import dev.starling.cli.frame.CommandFailed;
 import dev.starling.cli.frame.Console;
@@ -34,8 +37,15 @@ public final class PeerSession implements AutoCloseable {
     private final World world;
     private final CommandEnvironment.@Nullable State state;
     private final Peer peer;
+    private final @Nullable RunningCommands claim;
 
-    private PeerSession(StopSignal stop, World world, CommandEnvironment.@Nullable State state, Peer peer) {
+    private PeerSession(
+            StopSignal stop,
+            World world,
+            CommandEnvironment.@Nullable State state,
+            Peer peer,
+            @Nullable RunningCommands claim) {
+        this.claim = claim;
         this.stop = stop;
         this.world = world;
         this.state = state;
@@ -80,8 +90,12 @@ public final class PeerSession implements AutoCloseable {
         // A failed handler ends the command, unless it is a server.
         Consumer<String> problems = serves ? console::note : problem -> stop.because(new CommandFailed(problem));
         World world = shell.worlds().open(problems, () -> stop.because(broken()), TlsFiles.NONE);
+        // A seed is infrastructure with its own identity, and two peers of a group cannot share one.
+        RunningCommands claim = serves || network.key != null || state != null ? null : claimProfile(shell);
         try {
-            Identity identity = shell.worlds().identity(network.key, state, world);
+            Identity identity = claim == null
+                    ? shell.worlds().identity(network.key, state, world)
+                    : SharedIdentity.stored(shell).orElseGet(world::newIdentity);
             Peer peer = world.peer(identity, options -> {
                 options.listen(listen.toString())
                         .bootstrap(bootstrap)
@@ -92,10 +106,26 @@ public final class PeerSession implements AutoCloseable {
                 }
                 more.accept(options);
             });
-            return new PeerSession(stop, world, state, peer);
+            return new PeerSession(stop, world, state, peer, claim);
         } catch (RuntimeException | Error e) {
-            close(world, state);
+            try (claim) {
+                close(world, state);
+            }
             throw e;
+        }
+    }
+
+    /** Returns the exclusive right to use the profile's identity for groups, or null. */
+    private static @Nullable RunningCommands claimProfile(Shell shell) {
+        try {
+            return UserFolders.of(shell.environment())
+                    .filter(UserFolders::hasIdentity)
+                    .map(RunningCommands::new)
+                    .filter(running -> running.claim("group"))
+                    .orElse(null);
+        } catch (PeerException readOnly) {
+            // Another process may be using it.
+            return null;
         }
     }
 
@@ -186,7 +216,9 @@ public final class PeerSession implements AutoCloseable {
 
     @Override
     public void close() {
-        close(world, state);
+        try (claim) {
+            close(world, state);
+        }
     }
 
     private static void close(World world, CommandEnvironment.@Nullable State state) {

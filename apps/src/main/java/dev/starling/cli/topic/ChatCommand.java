@@ -20,7 +20,6 @@ import dev.starling.documents.Documents;
 import dev.starling.documents.OpenDocument;
 import dev.starling.peer.Connection;
 import dev.starling.peer.PeerException;
-import dev.starling.topics.Gossip;
 import java.io.IOException;
 import java.net.URI;
 import java.nio.file.Files;
@@ -121,7 +120,7 @@ public final class ChatCommand extends CliCommand {
         ChatFiles.Settings transfers = transfers();
         HeapGrowthLimit heap = HeapGrowthLimit.ofThisProcess();
         try (HostSession session = HostSession.open(shell(), console, settings, company::apply)) {
-            Gossip.on(session.peer()).nearby(company.privateAddresses());
+            company.joinTopics(session, shell());
             try (OpenDocument document = Documents.on(session.peer())
                             .onProblem(console::note)
                             .open(roomName, key);

@@ -18,7 +18,6 @@ import dev.starling.documents.BrowserRooms;
 import dev.starling.documents.Documents;
 import dev.starling.documents.OpenDocument;
 import dev.starling.documents.Presence;
-import dev.starling.topics.Gossip;
 import java.net.URLEncoder;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
@@ -138,7 +137,7 @@ public final class CursorsCommand extends CliCommand {
         }
         try (HostSession session = HostSession.open(
                 shell(), console, settings, options -> company.applyAt(IpAddress.parse(host), options))) {
-            Gossip.on(session.peer()).nearby(company.privateAddresses());
+            company.joinTopics(session, shell());
             Documents documents = Documents.on(session.peer()).onProblem(problem -> noteOnce(problem, console));
             try (BrowserRooms rooms = BrowserRooms.on(
                             session.peer(),

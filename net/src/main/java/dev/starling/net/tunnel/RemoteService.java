@@ -1,12 +1,12 @@
 package dev.starling.net.tunnel;
 
+import java.util.function.BiFunction;
 import dev.starling.encoding.PeerId;
 import dev.starling.identity.Identity;
 import dev.starling.peer.Connection;
 import dev.starling.peer.Peer;
 import dev.starling.peer.PeerException;
 import dev.starling.peer.Stream;
-import dev.starling.peer.Ticket;
 import dev.starling.peer.protocol.ProtocolHost;
 import dev.starling.reach.Paths;
 import java.time.Duration;
@@ -36,9 +36,10 @@ public final class RemoteService {
     private static final Duration IDLE_TEST_TIMEOUT = Duration.ofSeconds(5);
 
     private final Peer peer;
-    private final Ticket ticket;
+    private final BiFunction<Peer, Duration, Connection> dial;
     private final String name;
     private final Consumer<TunnelEvent> events;
+    private volatile @Nullable PeerId remote;
     private volatile Duration timeout = TIMEOUT;
     private volatile @Nullable Delegation delegation;
 
@@ -53,17 +54,19 @@ public final class RemoteService {
 
     private record Delegation(Identity principal, Supplier<Peer> fallback) {}
 
-    RemoteService(Peer peer, Ticket ticket, String name, Consumer<TunnelEvent> events) {
+    RemoteService(Peer peer, BiFunction<Peer, Duration, Connection> dial, Optional<PeerId> remote, String name, Consumer<TunnelEvent> events) {
         this.peer = peer;
-        this.ticket = ticket;
+        this.dial = dial;
+        this.remote = remote.orElse(null);
         this.name = name;
         this.events = events;
         dialer = peer;
     }
 
-    /** Returns the id of the peer that exposes the service. */
-    public PeerId peerId() {
-        return ticket.peerId();
+    /** Returns the id of the peer that exposes the service, or the local peer's id while it is unknown. */
+    PeerId peerId() {
+        PeerId known = remote;
+        return known == null ? peer.peerId() : known;
     }
 
     /** Returns the name of the service. */
@@ -96,7 +99,7 @@ public final class RemoteService {
      * for hole punching before it settles for a relay.
      *
      * @throws PeerException with {@code NOT_FOUND} if the peer has no such service, {@code RESET} if it refuses access,
-     *     or the codes of {@link Ticket#connect}
+     *     or the codes of {@link Peer#connect(java.util.List, Duration)}
      */
     public Connection connect() {
         long askedNs = System.nanoTime();
@@ -150,7 +153,9 @@ public final class RemoteService {
     }
 
     private Connection establish() {
-        Connection connection = preferDirect(ticket.connect(dialer, timeout));
+        Connection first = dial.apply(dialer, timeout);
+        remote = first.remote();
+        Connection connection = preferDirect(first);
         Delegation acting = delegation;
         if (!requestAccess(connection, acting) && acting != null) {
             connection.close();

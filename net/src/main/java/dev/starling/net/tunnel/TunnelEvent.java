@@ -48,7 +48,10 @@ public final class TunnelEvent {
         return name;
     }
 
-    /** Returns the peer at the other end. For a caller that acts for another identity, it is that identity. */
+    /**
+     * Returns the peer at the other end. For a caller that acts for another identity, it is that identity. If nobody has
+     * responded at an address without a peer id, it is the local peer.
+     */
     public PeerId peer() {
         return peer;
     }

@@ -1,5 +1,7 @@
 package dev.starling.net.tunnel;
 
+import java.util.Optional;
+import dev.starling.encoding.Multiaddr;
 import dev.starling.encoding.PeerId;
 import dev.starling.peer.Peer;
 import dev.starling.peer.PeerException;
@@ -101,7 +103,19 @@ public final class Tunnels {
      */
     public RemoteService service(Ticket remote, String name) {
         protocol(name);
-        return new RemoteService(peer, remote, name, this::report);
+        return new RemoteService(peer, remote::connect, Optional.of(remote.peerId()), name, this::report);
+    }
+
+    /**
+     * Returns the service of the peer at an address, without connecting to it. If the address has no peer id, any peer
+     * that responds there is trusted.
+     *
+     * @throws PeerException with {@code PROTOCOL} if the name is invalid
+     */
+    public RemoteService service(Multiaddr remote, String name) {
+        protocol(name);
+        return new RemoteService(
+                peer, (from, timeout) -> from.connect(remote, timeout), remote.peerId(), name, this::report);
     }
 
     /** Forwards a local address to another peer's service, like {@link #forward(RemoteService, TunnelAddress)}. */

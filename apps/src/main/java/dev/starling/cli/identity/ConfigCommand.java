@@ -1,0 +1,135 @@
+package dev.starling.cli.identity;
+
+import dev.starling.cli.frame.CliCommand;
+import dev.starling.cli.frame.Console;
+import dev.starling.cli.frame.ExitCode;
+import dev.starling.cli.frame.JsonLine;
+import dev.starling.cli.frame.Shell;
+import dev.starling.cli.frame.TerminalText;
+import dev.starling.cli.profile.Setting;
+import dev.starling.cli.profile.Setting.Source;
+import dev.starling.cli.profile.SharedKey;
+import dev.starling.cli.profile.UserFolders;
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Locale;
+import java.util.Map;
+import java.util.Optional;
+import java.util.function.Supplier;
+import org.jspecify.annotations.Nullable;
+import picocli.CommandLine.Command;
+import picocli.CommandLine.Option;
+
+/** {@code starling config}. */
+@Command(
+        header = "Show each configured value and where it comes from.",
+        description = {
+            "A flag takes precedence over the environment, the environment over the configuration file, and the file over"
+                    + " the default. The option --NAME of a command is the key NAME in its table, such as [seed], and the"
+                    + " variable STARLING_COMMAND_NAME. The keys that this command always lists apply to all commands that have"
+                    + " the option, and their variables are STARLING_NAME. Passwords are hidden.",
+            "",
+            "With --json {\"event\":\"profile\",\"config\",\"identity\",\"contacts\"}, and then for each value"
+                    + " {\"event\":\"setting\",\"name\",\"values\",\"source\":\"flag|environment|file|default\",\"origin\"}."
+        },
+        footer = {"  starling config", "  STARLING_BOOTSTRAP=192.0.2.7:9001 starling config"})
+public final class ConfigCommand extends CliCommand {
+    private static final int NAME_COLUMNS = 16;
+
+    private final Supplier<List<Setting>> commandVariables;
+
+    @Option(
+            names = "--bootstrap",
+            paramLabel = "MULTIADDR",
+            order = 10,
+            description = "Show the result as if a command were given this bootstrap peer; may be repeated.")
+    private List<String> bootstrap = new ArrayList<>();
+
+    @Option(
+            names = "--key",
+            paramLabel = "FILE",
+            order = 11,
+            description = "Show the result as if a command were given this private key file.")
+    private @Nullable String key;
+
+    /**
+     * Creates the command.
+     *
+     * @param commandVariables returns the variables that set an option of one command
+     */
+    public ConfigCommand(Shell shell, Supplier<List<Setting>> commandVariables) {
+        super(shell);
+        this.commandVariables = commandVariables;
+    }
+
+    @Override
+    public int run(Console console) {
+        printFiles(console);
+        Map<String, Setting> all = new LinkedHashMap<>();
+        for (SharedKey shared : SharedKey.values()) {
+            all.put(shared.key(), new Setting(List.of(shared.key()), List.of(shared.defaultText()), Source.DEFAULT, "default"));
+        }
+        List<Setting> weakestFirst = new ArrayList<>(configuration().inFile());
+        for (SharedKey shared : SharedKey.values()) {
+            shared.fromEnvironment(shell().environment()).ifPresent(weakestFirst::add);
+        }
+        weakestFirst.addAll(commandVariables.get());
+        if (!bootstrap.isEmpty()) {
+            weakestFirst.add(new Setting(List.of("bootstrap"), bootstrap, Source.FLAG, "the flag --bootstrap"));
+        }
+        if (key != null) {
+            weakestFirst.add(new Setting(List.of("key"), List.of(key), Source.FLAG, "the flag --key"));
+        }
+        weakestFirst.stream().filter(one -> !one.key().isEmpty()).forEach(one -> all.put(one.name(), one));
+        all.values().forEach(setting -> print(setting, console));
+        return ExitCode.DONE;
+    }
+
+    private void printFiles(Console console) {
+        Optional<UserFolders> folders = UserFolders.of(shell().environment());
+        Optional<Path> identity = folders.filter(UserFolders::hasIdentity).map(UserFolders::identityFile);
+        Optional<Path> contacts = folders.map(UserFolders::contactsFile);
+        console.result(
+                () -> with(with(with(JsonLine.event("profile"), "config", configurationFile()), "identity", identity), "contacts", contacts),
+                () -> row("config file", text(configurationFile())) + "\n" + row("identity", text(identity)) + "\n"
+                        + row("contacts", text(contacts)) + "\n");
+    }
+
+    private static JsonLine with(JsonLine line, String name, Optional<Path> path) {
+        return path.map(one -> line.with(name, one.toString())).orElseGet(() -> line.withNull(name));
+    }
+
+    private static String text(Optional<Path> path) {
+        return path.map(Path::toString).orElse("none; 'starling init' creates it");
+    }
+
+    private static String row(String name, String value) {
+        return TerminalText.inline(name + " ".repeat(Math.max(1, NAME_COLUMNS - name.length())) + value);
+    }
+
+    private static void print(Setting setting, Console console) {
+        List<String> values = setting.values().stream()
+                .map(value -> withoutPassword(setting.key(), value))
+                .toList();
+        console.result(
+                () -> JsonLine.event("setting")
+                        .with("name", setting.name())
+                        .with("values", setting.source() == Source.DEFAULT ? List.of() : values)
+                        .with("source", setting.source().name().toLowerCase(Locale.ROOT))
+                        .with("origin", setting.origin()),
+                () -> row(setting.name(), values.isEmpty() ? "none" : String.join(", ", values)) + "  "
+                        + console.paint().faint("(" + TerminalText.inline(setting.origin()) + ")"));
+    }
+
+    private static String withoutPassword(String key, String value) {
+        if (key.contains("password") || key.equals("secret") || key.equals("token") || key.equals("code")) {
+            return "***";
+        }
+        if (key.equals("turn-user")) {
+            return value.replaceFirst("(?s):.*", ":***");
+        }
+        return value.replaceFirst("(?s)^((?:turn:|[a-z]+://)?[^:@]*):.*@", "$1:***@");
+    }
+}

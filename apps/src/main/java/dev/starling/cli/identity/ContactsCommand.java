@@ -1,0 +1,147 @@
+package dev.starling.cli.identity;
+
+import dev.starling.cli.frame.ActionsCommand;
+import dev.starling.cli.frame.CliCommand;
+import dev.starling.cli.frame.Commands;
+import dev.starling.cli.frame.Console;
+import dev.starling.cli.frame.ExitCode;
+import dev.starling.cli.frame.JsonLine;
+import dev.starling.cli.frame.Shell;
+import dev.starling.cli.frame.TerminalText;
+import dev.starling.cli.profile.Contacts;
+import dev.starling.cli.profile.UserFolders;
+import dev.starling.peer.PeerException;
+import dev.starling.peer.Ticket;
+import java.util.List;
+import java.util.Map;
+import org.jspecify.annotations.Nullable;
+import picocli.CommandLine.Command;
+import picocli.CommandLine.Option;
+import picocli.CommandLine.Parameters;
+
+/** {@code starling contacts}, with the subcommands {@code add}, {@code list} and {@code remove}. */
+@Command(
+        header = "Add, list or remove names for other peers.",
+        synopsisSubcommandLabel = "ACTION",
+        description = "A contact's name is accepted wherever a peer is named. Names are stored only on this machine, and a"
+                + " contact has no access until 'starling expose --allow' names it.",
+        footer = {"  starling contacts add desktop starlingaefcmab…", "  starling contacts list", "  starling contacts remove desktop"})
+public final class ContactsCommand extends ActionsCommand {
+    public ContactsCommand(Shell shell) {
+        super(
+                shell,
+                new Commands(List.of(
+                        new Commands.Entry("add", Add::new),
+                        new Commands.Entry("list", Show::new),
+                        new Commands.Entry("remove", Remove::new))),
+                "missing action: specify add, list or remove");
+    }
+
+    static JsonLine json(String event, String name, Ticket ticket) {
+        return JsonLine.event(event)
+                .with("name", name)
+                .with("peerId", ticket.peerId().toString())
+                .with("ticket", ticket.toString());
+    }
+
+    /** Returns a name in its stored form, or throws a usage error. */
+    static String name(@Nullable String given, CliCommand command) {
+        if (given == null) {
+            throw command.usage("missing argument NAME: specify your name for the other peer, such as laptop");
+        }
+        try {
+            return Contacts.checkedName(given);
+        } catch (PeerException e) {
+            throw command.usage(String.valueOf(e.getMessage()));
+        }
+    }
+
+    @Command(
+            header = "Store a peer under a name.",
+            description = "Adding the same peer again updates its addresses. With --json one line"
+                    + " {\"event\":\"contact\",\"name\",\"peerId\",\"ticket\"}.",
+            footer = "  starling contacts add desktop starlingaefcmab…")
+    static final class Add extends CliCommand {
+        @Parameters(index = "0", arity = "0..1", paramLabel = "NAME", description = "Your name for the peer, such as laptop.")
+        private @Nullable String name;
+
+        @Parameters(
+                index = "1",
+                arity = "0..1",
+                paramLabel = "PEER",
+                description = "Its ticket from 'starling id', its peer id, or a multiaddr that ends with its peer id.")
+        private @Nullable String peer;
+
+        @Option(
+                names = "--force",
+                order = 1,
+                description = "Give the name to this peer even if another has it. It inherits that peer's access.")
+        private boolean force;
+
+        Add(Shell shell) {
+            super(shell);
+        }
+
+        @Override
+        public int run(Console console) {
+            String stored = name(name, this);
+            if (peer == null) {
+                throw usage("missing argument PEER: specify the ticket that 'starling id' prints on the other machine");
+            }
+            Ticket ticket;
+            try {
+                ticket = Ticket.parse(peer);
+            } catch (PeerException e) {
+                throw usage(String.valueOf(e.getMessage()));
+            }
+            Contacts.add(UserFolders.required(shell().environment()), stored, ticket, force);
+            console.result(() -> json("contact", stored, ticket), () -> stored + " is " + ticket.peerId());
+            return ExitCode.DONE;
+        }
+    }
+
+    @Command(
+            header = "List the contacts.",
+            description = "With --json one line {\"event\":\"contact\",\"name\",\"peerId\",\"ticket\"} for each.",
+            footer = "  starling contacts list")
+    static final class Show extends CliCommand {
+        Show(Shell shell) {
+            super(shell);
+        }
+
+        @Override
+        public int run(Console console) {
+            Map<String, Ticket> all = Contacts.read(shell().environment()).all();
+            int width = all.keySet().stream().mapToInt(String::length).max().orElse(0);
+            all.forEach((name, ticket) -> console.result(
+                    () -> json("contact", name, ticket),
+                    () -> TerminalText.inline(name) + " ".repeat(width + 2 - name.length()) + ticket.peerId()));
+            if (all.isEmpty()) {
+                console.note("there are no contacts; add one with 'starling pair NAME' or 'starling contacts add'");
+            }
+            return ExitCode.DONE;
+        }
+    }
+
+    @Command(
+            header = "Remove a contact.",
+            description = "A running 'starling expose' that allows the contact by name closes its connections within a"
+                    + " second. With --json one line {\"event\":\"removed\",\"name\"}.",
+            footer = "  starling contacts remove desktop")
+    static final class Remove extends CliCommand {
+        @Parameters(arity = "0..1", paramLabel = "NAME", description = "The name of the contact.")
+        private @Nullable String name;
+
+        Remove(Shell shell) {
+            super(shell);
+        }
+
+        @Override
+        public int run(Console console) {
+            String stored = name(name, this);
+            Contacts.remove(UserFolders.required(shell().environment()), stored);
+            console.result(() -> JsonLine.event("removed").with("name", stored), () -> "removed " + stored);
+            return ExitCode.DONE;
+        }
+    }
+}

@@ -1,0 +1,124 @@
+package dev.starling.cli.session;
+
+import dev.starling.cli.frame.Console;
+import dev.starling.cli.frame.Shell;
+import dev.starling.cli.profile.Contacts;
+import dev.starling.cli.profile.TunnelDeclaration;
+import dev.starling.cli.profile.WatchedContacts;
+import dev.starling.net.tunnel.TunnelEvent;
+import dev.starling.peer.Peer;
+import dev.starling.peer.PeerException;
+import dev.starling.peer.World;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.concurrent.locks.ReentrantLock;
+import java.util.function.Consumer;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Keeps a listening process in step with the user's profile. It publishes the process's addresses and tunnels, applies
+ * changed contacts, and in the primary process it also serves the other processes' tunnels. This class is thread-safe.
+ */
+public final class ServiceKeeper {
+    private static final Duration INTERVAL = Duration.ofMillis(500);
+
+    private final Console console;
+    private final HostSettings settings;
+    private final @Nullable SharedIdentity share;
+    private final WatchedContacts contacts;
+    private final ReentrantLock lock = new ReentrantLock();
+    private final Map<Peer, ExposedServices> services = new LinkedHashMap<>();
+    private List<TunnelDeclaration> own = List.of();
+    private String lastProblem = "";
+    private volatile Consumer<TunnelEvent> events;
+    private volatile boolean stopped;
+
+    ServiceKeeper(Shell shell, Console console, HostSettings settings, @Nullable SharedIdentity share) {
+        this.console = console;
+        this.settings = settings;
+        this.share = share;
+        contacts = new WatchedContacts(shell.environment(), console::note);
+        events = new TunnelLog(console, contacts::last, /* verbose= */ false);
+    }
+
+    /** Serves the tunnels on a further peer of this process. */
+    public void serveOn(Peer peer) {
+        lock.lock();
+        try {
+            services.put(peer, new ExposedServices(peer, event -> events.accept(event)));
+            refresh();
+        } finally {
+            lock.unlock();
+        }
+    }
+
+    /** Starts this process's own tunnels, and prints their connections from now on. */
+    public void expose(List<TunnelDeclaration> declarations) {
+        lock.lock();
+        try {
+            events = new TunnelLog(console, contacts::last, /* verbose= */ true);
+            own = declarations;
+            refresh();
+        } finally {
+            lock.unlock();
+        }
+    }
+
+    void start(World world) {
+        world.spawn("profile", () -> {
+            try {
+                while (!stopped) {
+                    world.sleep(INTERVAL);
+                    refreshAndReport();
+                }
+            } catch (PeerException closed) {
+                // The command has ended.
+            }
+        });
+    }
+
+    private void refreshAndReport() {
+        lock.lock();
+        try {
+            refresh();
+            lastProblem = "";
+        } catch (PeerException e) {
+            String problem = String.valueOf(e.getMessage());
+            if (!stopped && !problem.equals(lastProblem)) {
+                console.note(problem);
+            }
+            lastProblem = problem;
+        } finally {
+            lock.unlock();
+        }
+    }
+
+    private void refresh() {
+        List<TunnelDeclaration> all = new ArrayList<>(own);
+        if (share != null && share.isPrimary()) {
+            share.siblings().forEach(sibling -> all.addAll(sibling.tunnels()));
+        }
+        // Without tunnels, a command does not depend on the contacts.
+        Contacts current = all.isEmpty() ? contacts.last() : contacts.current();
+        services.values().forEach(one -> one.update(all, current));
+        if (share != null) {
+            share.publish(
+                    settings,
+                    services.keySet().stream()
+                            .flatMap(peer -> peer.addresses().stream())
+                            .toList(),
+                    own,
+                    services.values().stream()
+                            .flatMap(one -> one.names().stream())
+                            .distinct()
+                            .toList());
+        }
+    }
+
+    void stop() {
+        stopped = true;
+    }
+}

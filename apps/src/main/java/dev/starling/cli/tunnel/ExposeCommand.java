@@ -1,0 +1,178 @@
+package dev.starling.cli.tunnel;
+
+import dev.starling.cli.frame.CliCommand;
+import dev.starling.cli.frame.CommandEnvironment;
+import dev.starling.cli.frame.Console;
+import dev.starling.cli.frame.ExitCode;
+import dev.starling.cli.frame.Shell;
+import dev.starling.cli.frame.TlsFiles;
+import dev.starling.cli.profile.Contacts;
+import dev.starling.cli.profile.TunnelDeclaration;
+import dev.starling.cli.session.HostSession;
+import dev.starling.cli.session.HostSettings;
+import dev.starling.cli.session.IdentityUse;
+import dev.starling.cli.session.PeerStatusLine;
+import dev.starling.net.tunnel.TunnelAddress;
+import dev.starling.net.tunnel.Tunnels;
+import dev.starling.peer.PeerException;
+import dev.starling.peer.PeerOptions;
+import java.util.ArrayList;
+import java.util.List;
+import org.jspecify.annotations.Nullable;
+import picocli.CommandLine.Command;
+import picocli.CommandLine.Mixin;
+import picocli.CommandLine.Option;
+import picocli.CommandLine.Parameters;
+
+/** {@code starling expose}. */
+@Command(
+        header = "Let other peers connect to a port or Unix socket on this machine.",
+        description = {
+            "Offers TARGET under a name, which the allowed peers use with 'starling forward', also from behind NATs. The"
+                    + " target sees them as local clients. Without TARGET, it runs the [expose.NAME] tables of the"
+                    + " configuration file.",
+            "",
+            "Runs until Ctrl-C or SIGTERM. With --json the first line is {\"event\":\"listening\",\"peerId\",\"addrs\","
+                    + "\"ticket\",\"services\"}; then {\"event\":\"tunnel\",\"state\":\"opened|closed|failed|refused\","
+                    + "\"name\",\"peerId\",\"sentBytes\",\"receivedBytes\",\"reason\"}, and {\"event\":\"reached\","
+                    + "\"addrs\"} once other networks can reach this peer."
+        },
+        footer = {
+            "  starling expose 127.0.0.1:22 --name ssh --allow laptop",
+            "  starling expose 8080 --name web --public",
+            "  starling expose unix:/run/app.sock --name app --allow ann --allow bob"
+        })
+public final class ExposeCommand extends CliCommand {
+    @Parameters(
+            arity = "0..1",
+            paramLabel = "TARGET",
+            description = "The server to offer: HOST:PORT, a port on 127.0.0.1, or unix:PATH.")
+    private @Nullable String target;
+
+    @Option(
+            names = "--name",
+            paramLabel = "NAME",
+            order = 1,
+            description = "The name by which peers ask for this service. Its protocol id is /x/NAME.")
+    private @Nullable String name;
+
+    @Option(
+            names = "--allow",
+            paramLabel = "PEER",
+            order = 2,
+            arity = "1..*",
+            split = ",",
+            description = "Peers that may connect: contact names, tickets or peer ids; may be repeated.")
+    private List<String> allowed = new ArrayList<>();
+
+    @Option(names = "--public", order = 3, description = "Let every peer on the internet connect, instead of --allow.")
+    private boolean everyone;
+
+    @Mixin
+    private final TunnelHostOptions network = new TunnelHostOptions();
+
+    @Mixin
+    private final HostSettings settings = HostSettings.forBulk().as(IdentityUse.SERVER);
+
+    public ExposeCommand(Shell shell) {
+        super(shell);
+    }
+
+    @Override
+    public int run(Console console) {
+        settings.check(this);
+        List<TunnelDeclaration> tunnels = declarations();
+        TlsFiles files = new TlsFiles(null, null, settings.trust);
+        try (HostSession session =
+                HostSession.serving(shell(), console, settings, files, options -> apply(options, console))) {
+            ExposeRun run = new ExposeRun(session, network, tunnels, console);
+            PeerStatusLine status = new PeerStatusLine("host", session.world(), session.peer());
+            CommandEnvironment.StatusRegistration answering =
+                    shell().worlds().serveStatus(shell().environment(), settings.state(), status::text);
+            try (answering) {
+                run.start();
+                if (!session.hasLastingIdentity()) {
+                    console.note("this peer id is new in each run; to keep one, run 'starling init' once");
+                }
+                run.await();
+            }
+            return ExitCode.DONE;
+        }
+    }
+
+    /** While another process is reachable under this identity, this one stays away from the bootstrap peers. */
+    private void apply(PeerOptions options, Console console) {
+        ExposeRun.allowManyCallers(options);
+        network.applyListeners(options);
+        if (options.reservesRelays()) {
+            if (!network.hasListenAddress()) {
+                network.applyFreePorts(options, network.bootstrap());
+            }
+            network.applyNetwork(options, network.bootstrap(), console);
+        }
+    }
+
+    private List<TunnelDeclaration> declarations() {
+        Contacts contacts = Contacts.read(shell().environment());
+        // --allow takes several values, so it also takes a target that follows them.
+        if (target == null && allowed.size() > 1 && allowed.getLast().matches("[0-9]+|.*:.*|[.~]?/(?!p2p/|ip[46]/|dns).*")) {
+            target = allowed.removeLast();
+        }
+        if (target != null) {
+            return List.of(fromArguments(target, contacts));
+        }
+        List<TunnelDeclaration> declared = DeclaredTunnels.of(configuration(), "expose").stream()
+                .filter(table -> name == null || table.name().equals(name))
+                .map(table -> fromTable(table, contacts))
+                .toList();
+        if (declared.isEmpty() || !allowed.isEmpty() || everyone) {
+            throw usage("missing argument TARGET: specify the server to offer, such as 127.0.0.1:22");
+        }
+        return declared;
+    }
+
+    private TunnelDeclaration fromArguments(String server, Contacts contacts) {
+        String service = name;
+        if (service == null) {
+            throw usage("missing option --name NAME: choose the name by which peers ask for " + server + ", such as ssh");
+        }
+        if (allowed.isEmpty() != everyone) {
+            throw usage(
+                    everyone
+                            ? "--allow and --public cannot be combined; leave out --public to admit only these peers"
+                            : "access is denied by default: add --allow PEER, or --public to admit every peer");
+        }
+        try {
+            return declaration(service, TunnelAddress.parse(server), allowed, everyone, contacts);
+        } catch (PeerException e) {
+            throw usage(String.valueOf(e.getMessage()));
+        }
+    }
+
+    private static TunnelDeclaration fromTable(DeclaredTunnels.Table table, Contacts contacts) {
+        TunnelAddress server = table.address("target");
+        if (table.list("allow").isEmpty() != table.flag("public")) {
+            throw table.invalid("allow", "set either allow = [\"PEER\"] or public = true");
+        }
+        try {
+            return declaration(table.name(), server, table.list("allow"), table.flag("public"), contacts);
+        } catch (PeerException e) {
+            throw table.invalid("allow", String.valueOf(e.getMessage()));
+        }
+    }
+
+    private static TunnelDeclaration declaration(
+            String service, TunnelAddress server, List<String> peers, boolean open, Contacts contacts) {
+        Tunnels.protocol(service);
+        if (server.path().isEmpty() && server.port() == 0) {
+            throw new PeerException(
+                    PeerException.Code.BAD_ADDRESS, "the target " + server + " has port 0; give its server's port");
+        }
+        List<String> allow = new ArrayList<>();
+        for (String peer : peers) {
+            String id = contacts.resolve(peer).peerId().toString();
+            allow.add(Contacts.isName(peer) ? Contacts.checkedName(peer) : id);
+        }
+        return new TunnelDeclaration(service, server, List.copyOf(allow), open);
+    }
+}

@@ -1,0 +1,151 @@
+package dev.starling.cli.tunnel;
+
+import dev.starling.cli.address.NamedPeer;
+import dev.starling.cli.frame.CliCommand;
+import dev.starling.cli.frame.Console;
+import dev.starling.cli.frame.Shell;
+import dev.starling.cli.session.HostSettings;
+import dev.starling.cli.session.IdentityUse;
+import dev.starling.net.tunnel.TunnelAddress;
+import dev.starling.net.tunnel.Tunnels;
+import dev.starling.peer.PeerException;
+import java.util.List;
+import java.util.Optional;
+import org.jspecify.annotations.Nullable;
+import picocli.CommandLine.Command;
+import picocli.CommandLine.Mixin;
+import picocli.CommandLine.Option;
+import picocli.CommandLine.Parameters;
+import picocli.CommandLine.TypeConversionException;
+
+/** {@code starling forward}. */
+@Command(
+        header = "Connect a local port, or stdin and stdout, to a peer's exposed service.",
+        description = {
+            "Uses a service of 'starling expose' or of Kubo's 'ipfs p2p listen /x/NAME'. With --local it runs until"
+                    + " Ctrl-C, and reconnects when the peer restarts. Without arguments, it runs the [forward.NAME] tables of"
+                    + " the configuration file.",
+            "",
+            "With --stdio it exits with 0 when both sides have ended, and with 1 if the connection breaks. With --local"
+                    + " and --json it prints {\"event\":\"forwarding\",\"local\",\"peer\",\"name\"}, and then the tunnel"
+                    + " events of 'starling expose'."
+        },
+        footer = {
+            "  starling forward desktop web --local 127.0.0.1:8080",
+            "  ssh -o ProxyCommand='starling forward desktop ssh --stdio' desktop",
+            "  starling forward desktop app --local unix:./app.sock"
+        })
+public final class ForwardCommand extends CliCommand {
+    @Parameters(
+            index = "0",
+            arity = "0..1",
+            paramLabel = "PEER",
+            converter = NamedPeer.Converter.class,
+            description = "The peer that exposes the service: a contact name, a ticket, a peer id or a multiaddr.")
+    private @Nullable NamedPeer peer;
+
+    @Parameters(index = "1", arity = "0..1", paramLabel = "NAME", description = "The name of the service.")
+    private @Nullable String name;
+
+    @Option(
+            names = "--local",
+            paramLabel = "HOST:PORT",
+            order = 1,
+            description = "Address at which local programs connect: HOST:PORT, a port on 127.0.0.1, or unix:PATH."
+                    + " Port 0 picks a free port.")
+    private @Nullable String local;
+
+    @Option(
+            names = "--stdio",
+            order = 2,
+            description = "Open one connection and use stdin and stdout for it, as SSH's ProxyCommand does.")
+    private boolean stdio;
+
+    @Option(
+            names = "--keep-open",
+            order = 3,
+            description = "With --stdio, do not pass on the end of stdin, and exit when the peer's data ends. Kubo needs"
+                    + " this, because it has no half-close.")
+    private boolean keepOpen;
+
+    @Mixin
+    private final TunnelHostOptions network = new TunnelHostOptions();
+
+    @Mixin
+    private final HostSettings settings = HostSettings.forBulk().as(IdentityUse.AUTHENTICATED_CLIENT);
+
+    public ForwardCommand(Shell shell) {
+        super(shell);
+    }
+
+    @Override
+    public int run(Console console) {
+        settings.check(this);
+        List<Route> routes = peer == null ? declared() : List.of(fromArguments(peer));
+        for (Route route : routes) {
+            NamedPeer to = route.peer();
+            if (to.needsLookup()
+                    && !to.hasHints()
+                    && network.bootstrap().isEmpty()
+                    && !network.usesMdns()
+                    && settings.state() == null) {
+                throw usage("cannot locate " + to.label() + ": specify its ticket or address, add --bootstrap with the"
+                        + " seed that it uses, or run 'starling init'");
+            }
+        }
+        try (ForwardRun run = new ForwardRun(this, console, settings, network, routes)) {
+            return stdio ? run.pipe(keepOpen) : run.listen();
+        }
+    }
+
+    private Route fromArguments(NamedPeer to) {
+        String service = name;
+        if (service == null) {
+            throw usage("missing argument NAME: specify the name under which " + to.label() + " exposes the service");
+        }
+        if (stdio == (local != null)) {
+            throw usage(
+                    stdio
+                            ? "--local and --stdio cannot be combined; leave out one"
+                            : "missing option: add --local HOST:PORT for a local port, or --stdio for stdin and stdout");
+        }
+        if (keepOpen && !stdio) {
+            throw usage("--keep-open requires --stdio");
+        }
+        try {
+            return new Route(to, serviceName(service), Optional.ofNullable(local).map(TunnelAddress::parse));
+        } catch (PeerException e) {
+            throw usage(String.valueOf(e.getMessage()));
+        }
+    }
+
+    /** Accepts the protocol id too, which Kubo's users know. */
+    private static String serviceName(String text) {
+        String bare = text.replaceFirst("^/x/", "");
+        Tunnels.protocol(bare);
+        return bare;
+    }
+
+    private List<Route> declared() {
+        List<DeclaredTunnels.Table> tables = DeclaredTunnels.of(configuration(), "forward");
+        if (tables.isEmpty() || stdio || local != null) {
+            throw usage("missing arguments PEER and NAME: specify the peer and its service, such as desktop ssh");
+        }
+        return tables.stream().map(this::fromTable).toList();
+    }
+
+    private Route fromTable(DeclaredTunnels.Table table) {
+        NamedPeer.Converter converter = new NamedPeer.Converter();
+        converter.environment(shell().environment());
+        try {
+            return new Route(
+                    table.required("peer", converter::convert),
+                    serviceName(table.text("name").orElse(table.name())),
+                    Optional.of(table.address("local")));
+        } catch (TypeConversionException e) {
+            throw table.invalid("peer", String.valueOf(e.getMessage()));
+        } catch (PeerException e) {
+            throw table.invalid("name", String.valueOf(e.getMessage()));
+        }
+    }
+}

@@ -1,0 +1,93 @@
+package dev.starling.cli.tunnel;
+
+import dev.starling.cli.address.JoinAddresses.Scope;
+import dev.starling.cli.address.StreamAddressConverter;
+import dev.starling.cli.frame.Console;
+import dev.starling.cli.session.RouterOptions;
+import dev.starling.encoding.Multiaddr;
+import dev.starling.net.tunnel.Tunnels;
+import dev.starling.peer.PeerOptions;
+import java.util.ArrayList;
+import java.util.List;
+import picocli.CommandLine.Mixin;
+import picocli.CommandLine.Option;
+
+/** The network options of {@code expose} and {@code forward}. */
+final class TunnelHostOptions {
+    @Option(
+            names = "--bootstrap",
+            paramLabel = "MULTIADDR",
+            converter = StreamAddressConverter.class,
+            order = 10,
+            description = "Seed or DHT node through which the two sides find each other, as HOST:PORT or multiaddr; may"
+                    + " be repeated. Default: that of 'starling init'.")
+    private List<Multiaddr> bootstrap = new ArrayList<>();
+
+    @Option(
+            names = "--listen",
+            paramLabel = "MULTIADDR",
+            converter = StreamAddressConverter.class,
+            order = 11,
+            description = "Address to listen on for other peers; may be repeated. Default: free ports, on loopback only"
+                    + " unless another option involves other machines.")
+    private List<Multiaddr> listen = new ArrayList<>();
+
+    @Option(
+            names = "--mdns",
+            order = 12,
+            description = "Discover peers on the local network by multicast DNS, and let them discover this one.")
+    private boolean mdns;
+
+    @Option(
+            names = "--private",
+            order = 13,
+            description = "Use a DHT whose nodes have private addresses, such as 10.0.0.7.")
+    private boolean privateAddresses;
+
+    @Mixin
+    private final RouterOptions router = new RouterOptions();
+
+    TunnelHostOptions() {}
+
+    List<Multiaddr> bootstrap() {
+        return bootstrap;
+    }
+
+    boolean usesMdns() {
+        return mdns;
+    }
+
+    boolean hasListenAddress() {
+        return !listen.isEmpty();
+    }
+
+    boolean isPrivate(List<Multiaddr> nodes) {
+        return privateAddresses || isLocal(nodes);
+    }
+
+    private static boolean isLocal(List<Multiaddr> nodes) {
+        return nodes.stream().allMatch(address -> Scope.of(address) == Scope.THIS_MACHINE);
+    }
+
+    /** Listens only at the addresses of {@code --listen}, and contacts nobody. */
+    void applyListeners(PeerOptions options) {
+        Tunnels.allowManyConnections(options);
+        listen.forEach(address -> options.listen(address.toString()));
+    }
+
+    /** Listens at free ports, which hole punching needs. Traversal of symmetric NATs needs QUIC. */
+    void applyFreePorts(PeerOptions options, List<Multiaddr> nodes) {
+        if (!mdns && router.mapPorts.isZero() && isLocal(nodes)) {
+            options.listen("/ip4/127.0.0.1/tcp/0");
+        } else {
+            options.listen("/ip4/0.0.0.0/tcp/0").listen("/ip4/0.0.0.0/udp/0/quic-v1");
+        }
+    }
+
+    /** Connects to the bootstrap peers, and starts the discovery and the port mapping that the options ask for. */
+    void applyNetwork(PeerOptions options, List<Multiaddr> nodes, Console console) {
+        Tunnels.allowManyConnections(options);
+        nodes.forEach(address -> options.bootstrap(address.toString()));
+        options.mdns(mdns).mdnsDials(mdns).mapPorts(router.mapPorts).onPortMapping(console::note);
+    }
+}
