@@ -68,15 +68,16 @@ public final class TunnelAddress {
         if (bare.startsWith("unix:") || (!multiaddr && bare.contains("/"))) {
             return parsePath(bare.replaceFirst("^unix:(//)?|^/unix(?=/)", ""), bare);
         }
+        List<Multiaddr.Component> parts;
         try {
-            List<Multiaddr.Component> parts = Addresses.stream(bare).components();
-            if (parts.size() == 2 && parts.getLast().protocol() == MultiaddrProtocol.TCP) {
-                return tcp(parts.getFirst().text(), Integer.parseInt(parts.getLast().text()));
-            }
-            throw invalid(bare, "it is not a plain TCP address");
+            parts = Addresses.stream(bare).components();
         } catch (PeerException e) {
             throw invalid(bare, bare.contains(":") || multiaddr ? "the host or the port is invalid" : "it has no port");
         }
+        if (parts.size() != 2 || parts.getLast().protocol() != MultiaddrProtocol.TCP) {
+            throw invalid(bare, "it is not a plain TCP address");
+        }
+        return tcp(parts.getFirst().text(), Integer.parseInt(parts.getLast().text()));
     }
 
     private static TunnelAddress parsePath(String path, String text) {
