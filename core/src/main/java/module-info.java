@@ -7,6 +7,7 @@ module dev.starling.core {
     requires static transitive org.jspecify;
     requires org.bouncycastle.provider;
 
+    exports dev.starling.admission;
     exports dev.starling.core;
     exports dev.starling.encoding;
     exports dev.starling.identity;

@@ -15,6 +15,9 @@ module dev.starling.host {
     exports dev.starling.peer.concurrent to
             dev.starling.programs,
             dev.starling.transfer;
+    exports dev.starling.peer.counters to
+            dev.starling.apps,
+            dev.starling.micrometer;
     exports dev.starling.peer.host;
     exports dev.starling.peer.http to
             dev.starling.apps,
@@ -30,6 +33,8 @@ module dev.starling.host {
     exports dev.starling.peer.protocol;
     exports dev.starling.peer.proxy to
             dev.starling.net,
+            dev.starling.transfer;
+    exports dev.starling.peer.serving to
             dev.starling.transfer;
     exports dev.starling.reach;
     exports dev.starling.topics;

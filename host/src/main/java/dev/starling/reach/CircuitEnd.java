@@ -28,18 +28,23 @@ abstract class CircuitEnd implements StreamUse.Result<RelayMessage> {
 
     /** Whether reading is suspended because the other end is slow. */
     private boolean backPressured;
-    /** Whether reading is suspended because this client has exceeded its rate. */
+    /** Whether reading is suspended because this client or the whole relay has exceeded its rate. */
     private boolean throttled;
 
     private long resumeAtNs;
 
-    private final @Nullable BandwidthLimiter rateLimiter;
+    private final Meter meter;
     private volatile boolean over;
 
-    /** @param rateLimiter the rate limiter of the client at this end, or null for no limit */
-    CircuitEnd(HostConnection connection, @Nullable BandwidthLimiter rateLimiter) {
+    /** The accounting of the data that one end receives. */
+    interface Meter {
+        /** Accounts for received bytes and returns the time at which reading may continue. */
+        long charge(int bytes, long nowNs);
+    }
+
+    CircuitEnd(HostConnection connection, Meter meter) {
         this.connection = connection;
-        this.rateLimiter = rateLimiter;
+        this.meter = meter;
     }
 
     /**
@@ -164,12 +169,9 @@ abstract class CircuitEnd implements StreamUse.Result<RelayMessage> {
     }
 
     private void chargeRate(int bytes) {
-        BandwidthLimiter rate = rateLimiter;
-        if (rate != null) {
-            resumeAtNs = rate.charge(bytes, connection.loop().nowNs());
-            if (!throttled) {
-                throttle();
-            }
+        resumeAtNs = meter.charge(bytes, connection.loop().nowNs());
+        if (!throttled) {
+            throttle();
         }
     }
 

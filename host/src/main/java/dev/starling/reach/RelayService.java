@@ -1,5 +1,7 @@
 package dev.starling.reach;
 
+import dev.starling.admission.Refusal;
+import dev.starling.admission.ServicePolicy;
 import dev.starling.core.Endpoint;
 import dev.starling.core.Env;
 import dev.starling.core.IpAddress;
@@ -15,6 +17,8 @@ import dev.starling.peer.protocol.OpenedStream;
 import dev.starling.peer.protocol.ProtocolHost;
 import dev.starling.peer.protocol.StreamService;
 import dev.starling.peer.protocol.StreamUse;
+import dev.starling.peer.serving.BandwidthLimiter;
+import dev.starling.peer.serving.ServiceMonitor;
 import dev.starling.relay.CircuitLimit;
 import dev.starling.relay.RelayBook;
 import dev.starling.relay.RelayCodec;
@@ -23,15 +27,20 @@ import dev.starling.relay.RelayMessage;
 import dev.starling.relay.RelayStatus;
 import dev.starling.relay.RelayTalk;
 import dev.starling.relay.Reservation;
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.HashMap;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
+import java.util.SortedMap;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.atomic.AtomicBoolean;
+import java.util.concurrent.atomic.AtomicLong;
+import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -46,8 +55,8 @@ import org.jspecify.annotations.Nullable;
  * <p>Relayed connections are encrypted end to end. The relay also answers STUN on two UDP ports and reports observed
  * addresses, which helps its clients to connect directly.
  *
- * <p>An instance belongs to one peer and is safe for the host's threads. Applications only construct it, and the host
- * calls its methods.
+ * <p>An instance belongs to one peer and is thread-safe. The host calls the methods of {@link HostProtocol}. Events are
+ * logged to the {@link System.Logger} {@code dev.starling.relay} at the level DEBUG.
  */
 public final class RelayService implements HostProtocol {
     private static final long SECOND = 1_000_000_000L;
@@ -65,8 +74,14 @@ public final class RelayService implements HostProtocol {
     private static final long LASTING_NS = 5 * SECOND;
 
     private static final String TAG = "reserved";
+    private static final String RESERVATION = "reservation";
+    private static final String CIRCUIT = "circuit";
 
-    private final RelayLimits limits;
+    private volatile RelayLimits limits;
+    private volatile ServicePolicy policy = ServicePolicy.OPEN;
+    private volatile Consumer<? super Duration> circuitListener = duration -> {};
+    private final ServiceMonitor monitor = new ServiceMonitor("relay");
+    private final BandwidthLimiter totalRate = new BandwidthLimiter(() -> policy.totalBytesPerSecond());
     /** Accessed on the host's event loop. */
     private final RelayBook book;
 
@@ -103,6 +118,70 @@ public final class RelayService implements HostProtocol {
         book = new RelayBook(limits);
         reflector = new RelayAddressReflector(
                 (one, other) -> carried.stream().anyMatch(circuit -> circuit.joins(one, other)), stunPorts);
+    }
+
+    /**
+     * Replaces the limits and the policy, before or while the relay runs. Does not block.
+     *
+     * <p>The allow-list decides which peers get a reservation. Every peer may connect to a peer that has one. A peer
+     * that the new list excludes loses its reservation and the circuits that lead to it. Reservations and circuits
+     * beyond the new limits remain until they end.
+     */
+    public void configure(RelayLimits limits, ServicePolicy policy) {
+        this.limits = limits;
+        this.policy = policy;
+        ProtocolHost present = host;
+        if (present != null) {
+            present.home().execute(this::revokeExcluded);
+        }
+    }
+
+    /** Passes each refusal to a listener instead of logging it. The listener runs on an event loop and must not block. */
+    public void onRefusal(Consumer<? super Refusal> listener) {
+        monitor.onRefusal(listener);
+    }
+
+    /** Sets the listener for the duration of each circuit that has ended. It runs on an event loop and must not block. */
+    public void onCircuitClosed(Consumer<? super Duration> listener) {
+        circuitListener = listener;
+    }
+
+    /**
+     * Returns the counters {@code reservations.opened} and {@code .renewed}, {@code circuits.opened} and
+     * {@code .closed}, {@code responses.reservation.STATUS}, {@code responses.circuit.STATUS}, {@code refused.REASON}
+     * and {@code bytes}, and the gauges {@code reservations} and {@code circuits}. A missing name is zero. Call this on
+     * the host's event loop.
+     */
+    public SortedMap<String, Long> counters() {
+        SortedMap<String, Long> all = monitor.counters();
+        all.put("reservations", (long) book.reservations(host().home().nowNs()));
+        all.put("circuits", (long) book.circuits());
+        return all;
+    }
+
+    /** Ends the reservations and circuits of the peers that the allow-list excludes. Runs on the host's event loop. */
+    private void revokeExcluded() {
+        long nowNs = host().home().nowNs();
+        Set<PeerId> allowed = new HashSet<>();
+        List<HostConnection> direct =
+                host().connections().stream().filter(one -> !one.relayed()).toList();
+        direct.stream().filter(this::isAllowed).forEach(one -> allowed.add(one.remote()));
+        for (HostConnection connection : direct) {
+            PeerId peer = connection.remote();
+            if (allowed.contains(peer)) {
+                continue;
+            }
+            if (book.reserved(peer, nowNs)) {
+                book.gone(peer, nowNs);
+                host().prefer(peer, TAG, 0);
+                monitor.refused(RESERVATION, Refusal.REVOKED, ip(connection), Optional.of(peer));
+            }
+            circuitsByDestination.getOrDefault(peer, List.of()).forEach(circuit -> circuit.hop.reset());
+        }
+    }
+
+    private boolean isAllowed(HostConnection connection) {
+        return policy.allowed().allows(connection.remote(), ip(connection));
     }
 
     private ProtocolHost host() {
@@ -172,13 +251,13 @@ public final class RelayService implements HostProtocol {
         book.gone(peer, host().home().nowNs());
     }
 
-    private @Nullable BandwidthLimiter rateLimiter(HostConnection connection) {
-        return limits.bytesPerSecond() == 0
-                ? null
-                : rateLimiters.computeIfAbsent(
-                        connection.remote(),
-                        peer -> new BandwidthLimiter(
-                                limits.bytesPerSecond(), connection.loop().nowNs()));
+    private CircuitEnd.Meter meter(HostConnection connection) {
+        BandwidthLimiter ownRate = rateLimiters.computeIfAbsent(
+                connection.remote(), peer -> new BandwidthLimiter(() -> limits.bytesPerSecond()));
+        return (bytes, nowNs) -> {
+            monitor.add("bytes", bytes);
+            return Math.max(ownRate.charge(bytes, nowNs), totalRate.charge(bytes, nowNs));
+        };
     }
 
     private static Optional<IpAddress> ip(HostConnection connection) {
@@ -192,12 +271,15 @@ public final class RelayService implements HostProtocol {
         /** Guarded by this. */
         private boolean answered;
 
+        private volatile String request = CIRCUIT;
+
         HopStream(HostConnection connection) {
-            super(connection, rateLimiter(connection));
+            super(connection, meter(connection));
         }
 
         @Override
         void onMessage(OpenedStream open, RelayMessage message) {
+            request = message.kind() == RelayMessage.Kind.RESERVE ? RESERVATION : CIRCUIT;
             if (connection.relayed()) {
                 // Relaying over a relayed connection would let an attacker chain a circuit through all relays.
                 refuse(open, RelayStatus.PERMISSION_DENIED);
@@ -212,6 +294,13 @@ public final class RelayService implements HostProtocol {
 
         private void refuse(OpenedStream open, RelayStatus status) {
             host().count("relay-" + status.code());
+            monitor.add("responses." + request + "." + status.code(), 1);
+            boolean unlisted = status == RelayStatus.PERMISSION_DENIED && !connection.relayed();
+            monitor.refused(
+                    request,
+                    unlisted ? Refusal.NOT_ALLOWED : status.code(),
+                    ip(connection),
+                    Optional.of(connection.remote()));
             writeControl(open, RelayTalk.framed(RelayCodec.HOP, RelayMessage.answer(status, CircuitLimit.NONE)));
             answered(open);
         }
@@ -230,12 +319,19 @@ public final class RelayService implements HostProtocol {
         /** Handles a reservation request. Runs on the host's event loop. */
         private void reserve() {
             LinkLoop home = host().home();
-            RelayStatus status = book.reserve(connection.remote(), ip(connection), home.nowNs());
+            book.limits(limits);
+            boolean renews = book.reserved(connection.remote(), home.nowNs());
+            RelayStatus status = isAllowed(connection)
+                    ? book.reserve(connection.remote(), ip(connection), home.nowNs())
+                    : RelayStatus.PERMISSION_DENIED;
             if (status != RelayStatus.OK) {
                 refuse(status);
                 return;
             }
             host().count("relay-reserved");
+            monitor.add("responses.reservation.ok", 1);
+            monitor.add(renews ? "reservations.renewed" : "reservations.opened", 1);
+            monitor.debug(() -> (renews ? "renewed the" : "granted a") + " reservation for " + connection.remote());
             markLasting(connection);
             circuitsByDestination
                     .getOrDefault(connection.remote(), List.of())
@@ -265,6 +361,7 @@ public final class RelayService implements HostProtocol {
         /** Handles a circuit request. Runs on the host's event loop. */
         private void connect(PeerId wanted) {
             LinkLoop home = host().home();
+            book.limits(limits);
             RelayStatus status = book.open(connection.remote(), ip(connection), wanted, home.nowNs());
             if (status != RelayStatus.OK) {
                 refuse(status);
@@ -351,7 +448,7 @@ public final class RelayService implements HostProtocol {
         private boolean agreed;
 
         StopStream(HostConnection connection, HopStream hop, Circuit circuit) {
-            super(connection, rateLimiter(connection));
+            super(connection, meter(connection));
             this.hop = hop;
             this.circuit = circuit;
         }
@@ -364,6 +461,7 @@ public final class RelayService implements HostProtocol {
                 return;
             }
             host().count("relay-connected");
+            circuit.connected(connection.loop().nowNs());
             long bytes = limits.circuit().bytes();
             hop.run(to -> {
                 hop.writeControl(
@@ -386,17 +484,40 @@ public final class RelayService implements HostProtocol {
 
     /** The accounting state of one circuit. */
     private final class Circuit {
+        private static final long RELEASED = Long.MIN_VALUE;
+
         private final HopStream hop;
         private final PeerId from;
         private final PeerId to;
         private final AtomicBoolean over = new AtomicBoolean();
         private volatile LinkLoop.@Nullable Timer limit;
+        /** The time at which the destination accepted. {@link #release} sets it to {@code RELEASED}. */
+        private final AtomicLong connectedNs = new AtomicLong(Env.NEVER);
 
         Circuit(HopStream hop, PeerId to) {
             this.hop = hop;
             from = hop.connection.remote();
             this.to = to;
             carried.add(this);
+        }
+
+        void connected(long nowNs) {
+            if (connectedNs.compareAndSet(Env.NEVER, nowNs)) {
+                monitor.add("responses.circuit.ok", 1);
+                monitor.add("circuits.opened", 1);
+                monitor.debug(() -> "opened a circuit from " + from + " to " + to);
+            }
+        }
+
+        private void reportClosed() {
+            long sinceNs = connectedNs.getAndSet(RELEASED);
+            if (sinceNs != Env.NEVER) {
+                Duration duration = Duration.ofNanos(host().home().nowNs() - sinceNs);
+                monitor.add("circuits.closed", 1);
+                monitor.debug(() ->
+                        "closed the circuit from " + from + " to " + to + " after " + duration.toMillis() + " ms");
+                circuitListener.accept(duration);
+            }
         }
 
         boolean joins(PeerId one, PeerId other) {
@@ -424,6 +545,7 @@ public final class RelayService implements HostProtocol {
         void release() {
             if (over.compareAndSet(false, true)) {
                 carried.remove(this);
+                reportClosed();
                 host().home().execute(() -> {
                     LinkLoop.Timer timer = limit;
                     if (timer != null) {

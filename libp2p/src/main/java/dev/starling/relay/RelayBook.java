@@ -37,28 +37,45 @@ public final class RelayBook {
     /** A relayed connection, with the {@link #site} of its initiator. */
     private record Circuit(PeerId from, Optional<IpAddress> site, PeerId to) {}
 
-    private final RelayLimits limits;
-    private final ExpiringMap<PeerId, Optional<IpAddress>> reservations;
-    private final RateTable<PeerId> ratesOfPeers;
-    private final RateTable<IpAddress> ratesOfIps;
-    private final RateTable<PeerId> connectRatesOfPeers;
-    private final RateTable<IpAddress> connectRatesOfIps;
+    /** The request rates of clients. */
+    private record Rates(
+            RateTable<PeerId> ofPeers,
+            RateTable<IpAddress> ofIps,
+            RateTable<PeerId> connectsOfPeers,
+            RateTable<IpAddress> connectsOfIps) {}
+
+    private RelayLimits limits;
+    private Rates rates;
+    /** {@link #reserve} enforces the limit on its size, which can change. */
+    private final ExpiringMap<PeerId, Optional<IpAddress>> reservations = new ExpiringMap<>(Integer.MAX_VALUE);
+
     private final List<Circuit> circuits = new ArrayList<>();
 
     /** Creates a table without reservations or circuits. */
     public RelayBook(RelayLimits limits) {
         this.limits = limits;
+        rates = rates(limits);
+    }
+
+    /** Replaces the limits. Reservations and circuits beyond the new limits remain until they end. */
+    public void limits(RelayLimits value) {
+        if (!value.equals(limits)) {
+            limits = value;
+            rates = rates(value);
+        }
+    }
+
+    private static Rates rates(RelayLimits limits) {
         int capacity = Math.max(1, limits.reservations());
-        reservations = new ExpiringMap<>(capacity);
         // The rates must allow everything that the limits permit: short reservations, and a full office that reconnects
         // at once.
         long requestNs = Math.min(REQUEST_OF_PEER_NS, limits.reservationSeconds() * SECOND / 4);
         long burst = Math.max(REQUESTS_OF_IP, 2L * Math.min(limits.reservationsOfIp(), capacity));
-        ratesOfPeers = new RateTable<>(1, requestNs, REQUESTS_OF_PEER, 4 * capacity);
-        ratesOfIps = new RateTable<>(1, REQUEST_OF_IP_NS, burst, 4 * capacity);
-        connectRatesOfPeers = RateTable.perSecond(1, CONNECT_BURST, 4 * capacity);
-        connectRatesOfIps =
-                RateTable.perSecond(PEERS_PER_NETWORK, (long) PEERS_PER_NETWORK * CONNECT_BURST, 4 * capacity);
+        return new Rates(
+                new RateTable<>(1, requestNs, REQUESTS_OF_PEER, 4 * capacity),
+                new RateTable<>(1, REQUEST_OF_IP_NS, burst, 4 * capacity),
+                RateTable.perSecond(1, CONNECT_BURST, 4 * capacity),
+                RateTable.perSecond(PEERS_PER_NETWORK, (long) PEERS_PER_NETWORK * CONNECT_BURST, 4 * capacity));
     }
 
     private static boolean exceedsRate(RateTable<IpAddress> rates, Optional<IpAddress> from, long nowNs) {
@@ -85,8 +102,8 @@ public final class RelayBook {
         boolean sameSite = site.equals(reservations.get(peer, nowNs));
         if ((!renews && reservations.size() >= limits.reservations())
                 || (!sameSite && isAtReservationLimit(site, nowNs))
-                || !ratesOfPeers.take(peer, 1, nowNs)
-                || (!sameSite && exceedsRate(ratesOfIps, from, nowNs))) {
+                || !rates.ofPeers.take(peer, 1, nowNs)
+                || (!sameSite && exceedsRate(rates.ofIps, from, nowNs))) {
             return RelayStatus.RESERVATION_REFUSED;
         }
         reservations.put(peer, site, nowNs + limits.reservationSeconds() * SECOND);
@@ -121,8 +138,8 @@ public final class RelayBook {
             return RelayStatus.NO_RESERVATION;
         }
         Circuit circuit = new Circuit(from, site(ip), to);
-        if (!connectRatesOfPeers.take(from, 1, nowNs)
-                || exceedsRate(connectRatesOfIps, ip, nowNs)
+        if (!rates.connectsOfPeers.take(from, 1, nowNs)
+                || exceedsRate(rates.connectsOfIps, ip, nowNs)
                 || circuits.size() >= limits.circuits()
                 || isBusy(from)
                 || isBusy(to)

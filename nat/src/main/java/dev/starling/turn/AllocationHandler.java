@@ -1,5 +1,7 @@
 package dev.starling.turn;
 
+import dev.starling.admission.AllowList;
+import dev.starling.admission.Refusal;
 import dev.starling.core.Bytes;
 import dev.starling.core.DatagramOutput;
 import dev.starling.core.Endpoint;
@@ -42,7 +44,8 @@ final class AllocationHandler {
             StunAttribute.REQUESTED_TRANSPORT,
             StunAttribute.RESERVATION_TOKEN);
 
-    private final TurnLimits limits;
+    private TurnLimits limits;
+    private final Refusals refusals;
     private final PeerAddressFilter peerFilter;
     private final RelaySockets sockets = new RelaySockets();
     private final ExpiringMap<FiveTuple, Allocation> byClient;
@@ -61,11 +64,29 @@ final class AllocationHandler {
      */
     private record Reserved(RelaySockets.RelayPort relayPort, Authenticator.User user) {}
 
-    AllocationHandler(TurnLimits limits, PeerAddressFilter peerFilter) {
+    AllocationHandler(TurnLimits limits, PeerAddressFilter peerFilter, Refusals refusals) {
         this.limits = limits;
+        this.refusals = refusals;
         this.peerFilter = peerFilter;
-        byClient = new ExpiringMap<>(limits.allocations());
-        reserved = new ExpiringMap<>(limits.allocations());
+        // allocate() enforces the limit on their sizes, which can change.
+        byClient = new ExpiringMap<>(Integer.MAX_VALUE);
+        reserved = new ExpiringMap<>(Integer.MAX_VALUE);
+    }
+
+    void limits(TurnLimits value) {
+        limits = value;
+    }
+
+    /** Deletes the allocations of the clients that an allow-list excludes. */
+    void revoke(AllowList allowed, Env<? super DatagramOutput<Void>> env) {
+        for (Allocation allocation : List.copyOf(bySocket.values())) {
+            IpAddress client = allocation.client.endpoint().ip();
+            if (!allowed.allows(client)) {
+                refusals.add("allocation", Refusal.REVOKED, client);
+                byClient.remove(allocation.client, env.nowNs());
+                delete(allocation, env);
+            }
+        }
     }
 
     @Nullable
@@ -146,6 +167,7 @@ final class AllocationHandler {
                 token.map(value -> reserved.get(value, env.nowNs())).orElse(null);
         int more = reservation != null && reservation.user().equals(user) ? 0 : count(port(even));
         if (socketsByUser.getOrDefault(user, 0) + more > limits.ofUser()) {
+            refusals.add("allocation", Refusal.QUOTA, user.from());
             return reject(reply, env, 486, "Allocation Quota Reached");
         }
         if (token.isPresent()) {
@@ -156,8 +178,8 @@ final class AllocationHandler {
             releaseQuota(reservation.user(), 1);
             return createAllocation(reply, user, reservation.relayPort(), env);
         }
-        // Each pending request, including this one, may need two sockets.
-        if (bySocket.size() + reserved.size() + 2 * opening.size() + 2 > limits.allocations()) {
+        // Each pending request may need two sockets.
+        if (bySocket.size() + reserved.size() + 2 * opening.size() + more > limits.allocations()) {
             return rejectAsFull(reply, env);
         }
         opening.put(reply.client(), request.transaction());
@@ -343,7 +365,9 @@ final class AllocationHandler {
         return false;
     }
 
-    private static boolean rejectAsFull(ResponseWriter reply, Env<? super DatagramOutput<Void>> env) {
+    private boolean rejectAsFull(ResponseWriter reply, Env<? super DatagramOutput<Void>> env) {
+        String request = reply.request().method() == TurnCodec.ALLOCATE ? "allocation" : "permission";
+        refusals.add(request, Refusal.FULL, reply.client().endpoint().ip());
         return reject(reply, env, 508, "Insufficient Capacity");
     }
 

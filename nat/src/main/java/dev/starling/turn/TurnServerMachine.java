@@ -1,5 +1,7 @@
 package dev.starling.turn;
 
+import dev.starling.admission.Refusal;
+import dev.starling.admission.ServicePolicy;
 import dev.starling.core.Bytes;
 import dev.starling.core.DatagramInput;
 import dev.starling.core.DatagramOutput;
@@ -12,6 +14,7 @@ import dev.starling.stun.StunCodec;
 import dev.starling.stun.StunMessage;
 import dev.starling.stun.StunServerMachine;
 import dev.starling.tables.RateTable;
+import dev.starling.tables.TokenBucket;
 import java.util.Collection;
 import java.util.EnumMap;
 import java.util.List;
@@ -20,6 +23,7 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.SortedMap;
 import java.util.TreeMap;
+import org.jspecify.annotations.Nullable;
 
 /**
  * A TURN server (RFC 8656). It creates allocations for authenticated clients, and relays datagrams between them and
@@ -39,6 +43,8 @@ public final class TurnServerMachine implements Machine<DatagramInput<Void>, Dat
         NO_PERMISSION,
         /** The user exceeded the data rate limit. */
         USER_RATE,
+        /** All users together exceeded the total data rate. */
+        TOTAL_RATE,
         /** The data would not fit into a datagram together with the TURN header. */
         TOO_LONG,
         /** The error response would have been more than three times as large as the request. */
@@ -62,13 +68,22 @@ public final class TurnServerMachine implements Machine<DatagramInput<Void>, Dat
     private final Authenticator authenticator;
     private final AllocationHandler allocations;
     private final PeerAddressFilter peerFilter;
-    private final RateTable<IpAddress> requestRates;
-    private final RateTable<Authenticator.User> dataRates;
+    private final Refusals refusals = new Refusals();
+    private TurnLimits limits;
+    private ServicePolicy policy = ServicePolicy.OPEN;
+    /** Whether the allocations have yet to be checked against a new allow-list. */
+    private boolean revocationDue;
+
+    private RateTable<IpAddress> requestRates;
+    private RateTable<Authenticator.User> dataRates;
+    private @Nullable TokenBucket totalRate;
     private final Map<DropReason, Long> dropped = new EnumMap<>(DropReason.class);
     private long answered;
     private long refused;
     private long toPeers;
     private long toClients;
+    private long bytesToPeers;
+    private long bytesToClients;
 
     /**
      * Creates a server without allocations.
@@ -89,15 +104,56 @@ public final class TurnServerMachine implements Machine<DatagramInput<Void>, Dat
     public TurnServerMachine(TurnUsers users, TurnLimits limits, IpAddress own, Collection<IpAddress> local) {
         authenticator = new Authenticator(users);
         peerFilter = new PeerAddressFilter(own, local);
-        allocations = new AllocationHandler(limits, peerFilter);
-        requestRates = RateTable.perSecond(limits.requestsPerSecond(), 4L * limits.requestsPerSecond(), USERS);
-        long burstBytes = Math.max(limits.bytesPerSecond(), DATAGRAM_BYTES_MAX);
-        dataRates = RateTable.perSecond(limits.bytesPerSecond(), burstBytes, USERS);
+        allocations = new AllocationHandler(limits, peerFilter, refusals);
+        this.limits = limits;
+        requestRates = requestRates(limits);
+        dataRates = dataRates(limits);
+    }
+
+    private static RateTable<IpAddress> requestRates(TurnLimits limits) {
+        return RateTable.perSecond(limits.requestsPerSecond(), 4L * limits.requestsPerSecond(), USERS);
+    }
+
+    private static RateTable<Authenticator.User> dataRates(TurnLimits limits) {
+        return RateTable.perSecond(limits.bytesPerSecond(), burstBytes(limits.bytesPerSecond()), USERS);
+    }
+
+    private static long burstBytes(long bytesPerSecond) {
+        return Math.max(bytesPerSecond, DATAGRAM_BYTES_MAX);
+    }
+
+    /**
+     * Replaces the limits and the policy. Call this between two inputs. An authenticated client whose address the
+     * allow-list excludes gets error 403 and loses its allocations. Binding requests are not restricted. Allocations
+     * beyond the new limits remain until they end.
+     */
+    public void configure(TurnLimits limits, ServicePolicy policy) {
+        if (!limits.equals(this.limits)) {
+            this.limits = limits;
+            allocations.limits(limits);
+            requestRates = requestRates(limits);
+            dataRates = dataRates(limits);
+        }
+        long total = policy.totalBytesPerSecond();
+        if (total != this.policy.totalBytesPerSecond()) {
+            totalRate = total == 0 ? null : TokenBucket.perSecond(total, burstBytes(total));
+        }
+        this.policy = policy;
+        revocationDue = allocations.size() > 0;
+    }
+
+    /** Returns the refusals since the last call, for the driver to log. At most 64 are held; the counters have all. */
+    public List<Refusal> takeRefusals() {
+        return refusals.take();
     }
 
     @Override
     public void handle(DatagramInput<Void> input, Env<? super DatagramOutput<Void>> env) {
         allocations.expire(env);
+        if (revocationDue) {
+            revocationDue = false;
+            allocations.revoke(policy.allowed(), env);
+        }
         switch (input) {
             case DatagramInput.Received<Void>(int socket, Endpoint from, byte[] data) -> {
                 if (socket >= RelaySockets.FIRST) {
@@ -160,13 +216,23 @@ public final class TurnServerMachine implements Machine<DatagramInput<Void>, Dat
     private void request(FiveTuple client, StunMessage request, byte[] data, Env<? super DatagramOutput<Void>> env) {
         switch (authenticator.check(request, data, client.endpoint(), allocations.of(client, env.nowNs()), env)) {
             case Authenticator.Authenticated(Authenticator.User user, Bytes key) -> {
-                if (allocations.handle(new ResponseWriter(client, request, data, key), user, env)) {
+                ResponseWriter reply = new ResponseWriter(client, request, data, key);
+                if (!policy.allowed().allows(user.from())) {
+                    refusals.add("request", Refusal.NOT_ALLOWED, user.from());
+                    reply.refuse(env, 403, "Forbidden");
+                    refused++;
+                } else if (allocations.handle(reply, user, env)) {
                     answered++;
                 } else {
                     refused++;
                 }
             }
             case Authenticator.Rejected(int code, String reason, boolean challenge) -> {
+                // A first request has no user name. Its error is the usual challenge, and not a refusal.
+                if (code == TurnCodec.UNAUTHORIZED
+                        && request.value(StunAttribute.USERNAME).isPresent()) {
+                    refusals.add("request", Refusal.CREDENTIALS, client.endpoint().ip());
+                }
                 StunAttribute[] more =
                         challenge ? authenticator.challenge(client.endpoint(), env) : new StunAttribute[0];
                 if (new ResponseWriter(client, request, data, null).refuse(env, code, reason, more)) {
@@ -196,6 +262,7 @@ public final class TurnServerMachine implements Machine<DatagramInput<Void>, Dat
             drop(DropReason.NO_PERMISSION);
         } else if (takeQuota(allocation, content, env)) {
             toPeers++;
+            bytesToPeers += content.length;
             env.out(new DatagramOutput.Send<>(allocation.socket, peer, content));
         }
     }
@@ -210,6 +277,7 @@ public final class TurnServerMachine implements Machine<DatagramInput<Void>, Dat
             drop(DropReason.TOO_LONG);
         } else if (takeQuota(allocation, data, env)) {
             toClients++;
+            bytesToClients += data.length;
             FiveTuple client = allocation.client;
             env.out(new DatagramOutput.Send<>(client.socket(), client.endpoint(), framed(allocation, from, data, env)));
         }
@@ -231,11 +299,17 @@ public final class TurnServerMachine implements Machine<DatagramInput<Void>, Dat
     }
 
     private boolean takeQuota(Allocation allocation, byte[] content, Env<?> env) {
-        boolean fits = dataRates.take(allocation.user, Math.max(1, content.length), env.nowNs());
-        if (!fits) {
+        int bytes = Math.max(1, content.length);
+        if (!dataRates.take(allocation.user, bytes, env.nowNs())) {
             drop(DropReason.USER_RATE);
+            return false;
         }
-        return fits;
+        if (totalRate != null && !totalRate.take(bytes, env.nowNs())) {
+            drop(DropReason.TOTAL_RATE);
+            refusals.add("datagram", Refusal.BANDWIDTH, allocation.user.from());
+            return false;
+        }
+        return true;
     }
 
     private void drop(DropReason reason) {
@@ -244,12 +318,12 @@ public final class TurnServerMachine implements Machine<DatagramInput<Void>, Dat
 
     @Override
     public long deadlineNs() {
-        return allocations.nextNs();
+        return revocationDue ? 0 : allocations.nextNs();
     }
 
     /**
-     * Returns the counters: current allocations, responses, datagrams relayed in each direction, drops by reason, and
-     * those of the STUN server.
+     * Returns the counters: current allocations, responses, datagrams and bytes relayed in each direction, drops and
+     * refusals by reason, and those of the STUN server.
      */
     public SortedMap<String, Long> counters() {
         SortedMap<String, Long> counters = new TreeMap<>(stun.counters());
@@ -258,6 +332,9 @@ public final class TurnServerMachine implements Machine<DatagramInput<Void>, Dat
         counters.put("turn.refused", refused);
         counters.put("turn.to-peers", toPeers);
         counters.put("turn.to-clients", toClients);
+        counters.put("turn.bytes-to-peers", bytesToPeers);
+        counters.put("turn.bytes-to-clients", bytesToClients);
+        refusals.putInto(counters);
         dropped.forEach((reason, count) -> counters.put("turn.dropped." + reason.code(), count));
         return counters;
     }

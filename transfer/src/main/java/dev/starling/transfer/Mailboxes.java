@@ -1,23 +1,35 @@
 package dev.starling.transfer;
 
+import dev.starling.admission.AllowList;
+import dev.starling.admission.Refusal;
+import dev.starling.admission.ServicePolicy;
 import dev.starling.core.Env;
+import dev.starling.core.IpAddress;
 import dev.starling.peer.Peer;
 import dev.starling.peer.Shelf;
 import dev.starling.peer.link.LinkLoop;
 import dev.starling.peer.link.LoopEnv;
 import dev.starling.peer.link.TextServer;
 import dev.starling.peer.protocol.ProtocolHost;
+import dev.starling.peer.serving.BandwidthLimiter;
+import dev.starling.peer.serving.ServiceMonitor;
 import dev.starling.wormhole.mailbox.MailboxInput;
 import dev.starling.wormhole.mailbox.MailboxLimits;
 import dev.starling.wormhole.mailbox.MailboxOutput;
 import dev.starling.wormhole.mailbox.MailboxServer;
-import java.util.HashMap;
+import java.time.Duration;
+import java.util.Comparator;
 import java.util.Map;
+import java.util.Optional;
+import java.util.SortedMap;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.function.Consumer;
 
 /**
  * A magic-wormhole mailbox server that runs on a peer. A server such as {@code dev.starling.net.web.MailboxDoor} owns
  * the connections and passes their messages in. Waiting messages are persisted in the peer's store. This class is
- * thread-safe, and its methods do not block.
+ * thread-safe, and its methods do not block. Refusals are logged to the {@link System.Logger}
+ * {@code dev.starling.mailbox} at the level DEBUG.
  */
 public final class Mailboxes implements TextServer {
     /**
@@ -34,7 +46,11 @@ public final class Mailboxes implements TextServer {
     private final LoopEnv<MailboxOutput> env;
     private final LinkLoop.Timer tickTimer;
     private final LinkLoop.Timer persistTimer;
-    private final Map<Long, Visitor> visitors = new HashMap<>();
+    private final Map<Long, ClientSession> sessions = new ConcurrentHashMap<>();
+    private final ServiceMonitor monitor = new ServiceMonitor("mailbox");
+    private volatile ServicePolicy policy = ServicePolicy.OPEN;
+    private volatile int connectionsMax = Integer.MAX_VALUE;
+    private final BandwidthLimiter totalRate = new BandwidthLimiter(() -> policy.totalBytesPerSecond());
     private long numbers;
     private boolean changed;
 
@@ -63,38 +79,142 @@ public final class Mailboxes implements TextServer {
         return new Mailboxes(ProtocolHost.of(peer), limits, notice);
     }
 
+    /**
+     * Replaces the limits and the policy. Clients that the new allow-list excludes are disconnected. Connections and
+     * mailboxes beyond the new limits remain until they end.
+     *
+     * @param connections the maximum number of connected clients
+     * @param policy the networks that may connect, and the rate limit for the messages of all clients together
+     */
+    public void configure(MailboxLimits limits, int connections, ServicePolicy policy) {
+        this.policy = policy;
+        connectionsMax = connections;
+        host.home().execute(() -> {
+            server.limits(limits);
+            sessions.values().stream()
+                    .filter(session -> !isAllowed(session.address))
+                    .sorted(Comparator.comparingLong(session -> session.number))
+                    .forEach(ClientSession::revoke);
+        });
+    }
+
+    /** Passes each refusal to a listener instead of logging it. The listener runs on any thread and must not block. */
+    public void onRefusal(Consumer<? super Refusal> listener) {
+        monitor.onRefusal(listener);
+    }
+
+    /**
+     * Returns the counters {@code accepted}, {@code bytes} and {@code refused.REASON}, and the gauges
+     * {@code connections}, {@code mailboxes} and {@code stored-bytes}. A missing name is zero. Call this on the host's
+     * event loop.
+     */
+    public SortedMap<String, Long> counters() {
+        SortedMap<String, Long> all = monitor.counters();
+        all.put("connections", (long) sessions.size());
+        all.put("mailboxes", (long) server.mailboxes());
+        all.put("stored-bytes", server.bytes());
+        return all;
+    }
+
+    /**
+     * Lets a transport refuse a client before its handshake. A refusal is counted and reported.
+     *
+     * @return {@link Refusal#NOT_ALLOWED}, {@link Refusal#FULL}, or empty if the client may enter
+     */
+    public Optional<String> screen(IpAddress address) {
+        return screen(Optional.of(address));
+    }
+
+    private Optional<String> screen(Optional<IpAddress> address) {
+        if (isAllowed(address) && sessions.size() < connectionsMax) {
+            return Optional.empty();
+        }
+        String reason = isAllowed(address) ? Refusal.FULL : Refusal.NOT_ALLOWED;
+        monitor.refused("connection", reason, address, Optional.empty());
+        return Optional.of(reason);
+    }
+
+    private boolean isAllowed(Optional<IpAddress> address) {
+        AllowList allowed = policy.allowed();
+        return address.map(allowed::allows).orElse(allowed.isOpen());
+    }
+
+    /** Counts and reports a connection that the transport has closed because of its own connection limit. */
+    public void reportOverload() {
+        monitor.refused("connection", Refusal.FULL, Optional.empty(), Optional.empty());
+    }
+
+    /** Accounts for a received message, and returns how long the transport must wait before it reads the next one. */
+    public Duration charge(int bytes) {
+        monitor.add("bytes", bytes);
+        long nowNs = host.home().nowNs();
+        return Duration.ofNanos(Math.max(0, totalRate.charge(bytes, nowNs) - nowNs));
+    }
+
+    /** Adds a client whose address is unknown. It is dismissed if the server has an allow-list. */
     @Override
     public Visit enter(Visitor visitor) {
-        ClientSession entered = new ClientSession(visitor);
+        return enter(visitor, Optional.empty());
+    }
+
+    /** Adds a client. It is dismissed if the allow-list excludes its address or the server is full. */
+    public Visit enter(Visitor visitor, IpAddress address) {
+        return enter(visitor, Optional.of(address));
+    }
+
+    private Visit enter(Visitor visitor, Optional<IpAddress> address) {
+        ClientSession entered = new ClientSession(visitor, address);
         host.home().execute(entered::begin);
         return entered;
     }
 
     private final class ClientSession implements Visit {
         private final Visitor visitor;
+        private final Optional<IpAddress> address;
         private long number;
 
-        ClientSession(Visitor visitor) {
+        ClientSession(Visitor visitor, Optional<IpAddress> address) {
             this.visitor = visitor;
+            this.address = address;
         }
 
         void begin() {
             number = numbers++;
-            visitors.put(number, visitor);
+            Optional<String> refusal = screen(address);
+            if (refusal.isPresent()) {
+                visitor.dismiss("this server refuses the connection: " + refusal.get());
+                return;
+            }
+            sessions.put(number, this);
+            monitor.add("accepted", 1);
             handle(new MailboxInput.Joined(number));
+        }
+
+        void revoke() {
+            monitor.refused("connection", Refusal.REVOKED, address, Optional.empty());
+            visitor.dismiss("this server no longer allows your address");
+            end();
+        }
+
+        private void end() {
+            sessions.remove(number);
+            handle(new MailboxInput.Left(number));
         }
 
         @Override
         public void said(String text) {
-            host.home().execute(() -> handle(new MailboxInput.Said(number, text)));
+            host.home().execute(() -> {
+                long before = server.refusals();
+                handle(new MailboxInput.Said(number, text));
+                if (server.refusals() > before) {
+                    monitor.refused("message", Refusal.FULL, address, Optional.empty());
+                }
+            });
         }
 
         @Override
         public void left() {
-            host.home().execute(() -> {
-                visitors.remove(number);
-                handle(new MailboxInput.Left(number));
-            });
+            host.home().execute(this::end);
         }
     }
 
@@ -108,15 +228,15 @@ public final class Mailboxes implements TextServer {
     private void perform(MailboxOutput output) {
         switch (output) {
             case MailboxOutput.Send(long number, String text) -> {
-                Visitor visitor = visitors.get(number);
-                if (visitor != null) {
-                    visitor.send(text);
+                ClientSession session = sessions.get(number);
+                if (session != null) {
+                    session.visitor.send(text);
                 }
             }
             case MailboxOutput.Dismiss(long number, String reason) -> {
-                Visitor visitor = visitors.get(number);
-                if (visitor != null) {
-                    visitor.dismiss(reason);
+                ClientSession session = sessions.get(number);
+                if (session != null) {
+                    session.visitor.dismiss(reason);
                 }
             }
             case MailboxOutput.Changed change -> {

@@ -1,6 +1,11 @@
 package dev.starling.transfer;
 
+import dev.starling.admission.AllowList;
+import dev.starling.admission.Refusal;
+import dev.starling.admission.ServicePolicy;
+import dev.starling.core.Endpoint;
 import dev.starling.core.Env;
+import dev.starling.core.IpAddress;
 import dev.starling.encoding.Multiaddr;
 import dev.starling.peer.Peer;
 import dev.starling.peer.link.Link;
@@ -8,37 +13,57 @@ import dev.starling.peer.link.LinkHandler;
 import dev.starling.peer.link.LinkLoop;
 import dev.starling.peer.link.Listening;
 import dev.starling.peer.protocol.ProtocolHost;
+import dev.starling.peer.serving.BandwidthLimiter;
+import dev.starling.peer.serving.ServiceMonitor;
 import dev.starling.wormhole.transit.RelayDesk;
 import dev.starling.wormhole.transit.TransitKeys;
 import java.nio.ByteBuffer;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
+import java.util.Optional;
+import java.util.SortedMap;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.atomic.AtomicLong;
+import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
 /**
  * A transit relay for magic-wormhole transfers that have no direct connection. It forwards encrypted bytes between two
- * clients that present the same token, and never dials. This class is thread-safe.
+ * clients that present the same token, and never dials. This class is thread-safe. Events are logged to the
+ * {@link System.Logger} {@code dev.starling.transit} at the level DEBUG.
  */
 public final class TransitRelay implements AutoCloseable {
-    private static final int CONNECTIONS_MAX = 2_000;
+    /**
+     * The limits of a relay.
+     *
+     * @param connections the maximum number of connections; a transfer needs two
+     * @param bytesPerSecond the rate limit for each side of a pair
+     * @param policy the networks that may connect, and the rate limit for all pairs together
+     */
+    public record Settings(int connections, long bytesPerSecond, ServicePolicy policy) {
+        /** The default for the maximum number of connections. */
+        public static final int CONNECTIONS_DEFAULT = 2_000;
+    }
+
     private static final long WAITING_NS_MAX = 900_000_000_000L;
     private static final int UNSENT_MAX = 1 << 20;
     private static final long SECOND_NS = 1_000_000_000L;
 
     private final ProtocolHost host;
-    private final long bytesPerSecond;
+    private volatile Settings settings;
+    private final ServiceMonitor monitor = new ServiceMonitor("transit");
+    private final BandwidthLimiter totalRate;
     private final Listening listening;
     private final Map<Long, Client> ends = new ConcurrentHashMap<>();
     private final AtomicLong numbers = new AtomicLong();
     /** Guarded by its own monitor. */
     private final RelayDesk matcher = new RelayDesk();
 
-    private TransitRelay(ProtocolHost host, Multiaddr address, long bytesPerSecond) {
+    private TransitRelay(ProtocolHost host, Multiaddr address, Settings initial) {
         this.host = host;
-        this.bytesPerSecond = bytesPerSecond;
+        settings = initial;
+        totalRate = new BandwidthLimiter(() -> settings.policy().totalBytesPerSecond());
         listening = host.listenPlainly(address, this::accepted);
     }
 
@@ -51,7 +76,40 @@ public final class TransitRelay implements AutoCloseable {
      * @throws dev.starling.peer.PeerException with {@code CANNOT_BIND} if the address cannot be bound
      */
     public static TransitRelay on(Peer peer, Multiaddr address, long bytesPerSecond) {
-        return new TransitRelay(ProtocolHost.of(peer), address, bytesPerSecond);
+        return on(peer, address, new Settings(Settings.CONNECTIONS_DEFAULT, bytesPerSecond, ServicePolicy.OPEN));
+    }
+
+    /** Starts a relay like {@link #on(Peer, Multiaddr, long)}, with an allow-list and total limits. */
+    public static TransitRelay on(Peer peer, Multiaddr address, Settings settings) {
+        return new TransitRelay(ProtocolHost.of(peer), address, settings);
+    }
+
+    /**
+     * Replaces the settings, without blocking. Clients that the new allow-list excludes are disconnected. Connections
+     * beyond the new limit remain until they end.
+     */
+    public void configure(Settings settings) {
+        this.settings = settings;
+        for (Client end : ends.values()) {
+            if (!isAllowed(end)) {
+                refuse(end, Refusal.REVOKED);
+            }
+        }
+    }
+
+    /** Passes each refusal to a listener instead of logging it. The listener runs on any thread and must not block. */
+    public void onRefusal(Consumer<? super Refusal> listener) {
+        monitor.onRefusal(listener);
+    }
+
+    /**
+     * Returns the counters {@code pairs}, {@code bytes} and {@code refused.REASON}, and the gauge {@code connections}.
+     * A missing name is zero.
+     */
+    public SortedMap<String, Long> counters() {
+        SortedMap<String, Long> all = monitor.counters();
+        all.put("connections", (long) ends.size());
+        return all;
     }
 
     /** Returns the addresses on which the relay listens. */
@@ -61,20 +119,39 @@ public final class TransitRelay implements AutoCloseable {
 
     private LinkHandler accepted(Link link) {
         Client end = new Client(numbers.incrementAndGet(), link);
-        if (ends.size() >= CONNECTIONS_MAX) {
+        // The client is registered before the checks, so that neither another event loop nor configure() can miss it.
+        ends.put(end.number, end);
+        if (!isAllowed(end)) {
+            refuse(end, Refusal.NOT_ALLOWED);
+        } else if (ends.size() > settings.connections()) {
             host.count("transit-relay-full");
-            link.loop().execute(link::abort);
+            refuse(end, Refusal.FULL);
         } else {
-            ends.put(end.number, end);
             end.begin();
         }
         return end;
+    }
+
+    private boolean isAllowed(Client end) {
+        AllowList allowed = settings.policy().allowed();
+        return end.address.map(allowed::allows).orElse(allowed.isOpen());
+    }
+
+    private void refuse(Client end, String reason) {
+        if (ends.remove(end.number) != null) {
+            end.refused = true;
+            monitor.refused("connection", reason, end.address, Optional.empty());
+            end.link.loop().execute(end.link::abort);
+        }
     }
 
     private void perform(RelayDesk.Answer answer) {
         switch (answer) {
             case RelayDesk.Answer.Refuse(long connection, String line) -> {
                 host.count("transit-relay-refused");
+                Optional<IpAddress> address =
+                        Optional.ofNullable(ends.get(connection)).flatMap(end -> end.address);
+                monitor.refused("handshake", Refusal.MALFORMED, address, Optional.empty());
                 sendLine(connection, line, true);
             }
             case RelayDesk.Answer.Spare(long connection) -> sendLine(connection, "", true);
@@ -83,6 +160,8 @@ public final class TransitRelay implements AutoCloseable {
                 Client other = ends.get(second);
                 if (one != null && other != null) {
                     host.count("transit-relay-pairs");
+                    monitor.add("pairs", 1);
+                    monitor.debug(() -> "joined " + one.link.remoteAddress() + " and " + other.link.remoteAddress());
                     one.other = other;
                     other.other = one;
                     sendLine(first, TransitKeys.RELAYED, false);
@@ -106,6 +185,8 @@ public final class TransitRelay implements AutoCloseable {
     private final class Client implements LinkHandler {
         final long number;
         private final Link link;
+        private final Optional<IpAddress> address;
+        private volatile boolean refused;
         private final LinkLoop.Timer timer;
         /** The paired connection. Both event loops read it. */
         private volatile @Nullable Client other;
@@ -122,6 +203,7 @@ public final class TransitRelay implements AutoCloseable {
         Client(long number, Link link) {
             this.number = number;
             this.link = link;
+            address = link.remoteAddress().endpoint().map(Endpoint::ip);
             timer = link.loop().timer(this::due);
         }
 
@@ -154,6 +236,10 @@ public final class TransitRelay implements AutoCloseable {
 
         @Override
         public void received(ByteBuffer data) {
+            if (refused) {
+                data.position(data.limit());
+                return;
+            }
             if (!joined) {
                 // The pairing thread queues "ok" for both clients before it releases the lock, so no data can overtake
                 // it.
@@ -182,10 +268,13 @@ public final class TransitRelay implements AutoCloseable {
                 bytes = 0;
             }
             bytes += count;
-            if (bytes >= bytesPerSecond) {
+            monitor.add("bytes", count);
+            long ownNs = bytes >= settings.bytesPerSecond() ? secondNs + SECOND_NS : now;
+            long resumeNs = Math.max(ownNs, totalRate.charge(count, now));
+            if (resumeNs > now) {
                 throttled = true;
                 link.reading(false);
-                timer.at(secondNs + SECOND_NS);
+                timer.at(resumeNs);
             }
         }
 

@@ -1,5 +1,7 @@
 package dev.starling.net.web;
 
+import dev.starling.admission.Refusal;
+import dev.starling.core.IpAddress;
 import dev.starling.net.http.HttpException;
 import dev.starling.net.http.HttpExchange;
 import dev.starling.net.http.HttpServer;
@@ -11,8 +13,10 @@ import dev.starling.transfer.Mailboxes;
 import java.io.IOException;
 import java.net.ServerSocket;
 import java.nio.charset.StandardCharsets;
+import java.time.Duration;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
 
@@ -45,7 +49,17 @@ public final class MailboxDoor implements AutoCloseable {
     public static MailboxDoor open(Mailboxes mailboxes, String host, int port) throws IOException {
         ServerSocket socket = ListeningSocket.open(host, port);
         MailboxDoor opened = new MailboxDoor(socket, mailboxes);
-        opened.server.start("mailbox server", opened::handle);
+        opened.server.start("mailbox server", new HttpServer.Handler() {
+            @Override
+            public void handle(HttpExchange exchange) throws IOException, HttpException {
+                opened.handle(exchange);
+            }
+
+            @Override
+            public void overloaded() {
+                mailboxes.reportOverload();
+            }
+        });
         return opened;
     }
 
@@ -55,6 +69,13 @@ public final class MailboxDoor implements AutoCloseable {
 
     private void handle(HttpExchange exchange) throws IOException, HttpException {
         exchange.requireNoBody();
+        IpAddress address = IpAddress.of(exchange.remote().getAddress().getAddress());
+        Optional<String> refusal = mailboxes.screen(address);
+        if (refusal.isPresent()) {
+            throw refusal.get().equals(Refusal.FULL)
+                    ? new HttpException(503, "this mailbox server has too many connections; try again later")
+                    : new HttpException(403, "this mailbox server does not allow " + address + "; ask its operator");
+        }
         if (!exchange.hasHeader("upgrade")) {
             byte[] text = "a mailbox server of Starling: starling get CODE --relay-url ws://THIS-HOST:PORT/v1\n"
                     .getBytes(StandardCharsets.UTF_8);
@@ -67,13 +88,13 @@ public final class MailboxDoor implements AutoCloseable {
             if (!server.isListening()) {
                 connection.dismiss(GOING_AWAY, "this server is leaving");
             }
-            visit(connection);
+            visit(connection, address);
         } finally {
             connections.remove(connection);
         }
     }
 
-    private void visit(WebSocketConnection connection) throws IOException {
+    private void visit(WebSocketConnection connection, IpAddress address) throws IOException {
         connection.start();
         TextServer.Visit visit = mailboxes.enter(new TextServer.Visitor() {
             @Override
@@ -85,23 +106,36 @@ public final class MailboxDoor implements AutoCloseable {
             public void dismiss(String reason) {
                 connection.dismiss(POLICY_VIOLATION, reason);
             }
-        });
+        }, address);
         try {
             connection.read(
                     new WebSocketConnection.Listener() {
                         @Override
                         public void binary(byte[] message) {
                             visit.said(new String(message, StandardCharsets.UTF_8));
+                            pause(mailboxes.charge(message.length));
                         }
 
                         @Override
                         public void text(String message) {
                             visit.said(message);
+                            pause(mailboxes.charge(message.getBytes(StandardCharsets.UTF_8).length));
                         }
                     },
                     PING_INTERVAL_MS);
         } finally {
             visit.left();
+        }
+    }
+
+    /** Delays the next read on this connection's virtual thread, so that TCP slows the client down. */
+    private static void pause(Duration time) {
+        try {
+            if (time.isPositive()) {
+                Thread.sleep(time);
+            }
+        } catch (InterruptedException e) {
+            Thread.currentThread().interrupt();
         }
     }
 

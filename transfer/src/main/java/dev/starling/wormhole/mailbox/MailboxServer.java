@@ -41,13 +41,14 @@ public final class MailboxServer implements Machine<MailboxInput, MailboxOutput>
         boolean closed;
     }
 
-    private final MailboxLimits limits;
+    private MailboxLimits limits;
     private final String notice;
     private final Map<Long, Client> visitors = new HashMap<>();
     /** The mailboxes, by application id and then by mailbox id. */
     private final Map<String, Map<String, Mailbox>> spaces = new LinkedHashMap<>();
 
     private long bytes;
+    private long refusals;
     private long pruneNs = Env.NEVER;
 
     /**
@@ -64,6 +65,21 @@ public final class MailboxServer implements Machine<MailboxInput, MailboxOutput>
     /** Returns the number of mailboxes. */
     public int mailboxes() {
         return spaces.values().stream().mapToInt(Map::size).sum();
+    }
+
+    /** Replaces the limits. Mailboxes and messages beyond the new limits remain until they are closed or expire. */
+    public void limits(MailboxLimits value) {
+        limits = value;
+    }
+
+    /** Returns the size of all stored messages. */
+    public long bytes() {
+        return bytes;
+    }
+
+    /** Returns the number of requests that were refused because of a storage limit. */
+    public long refusals() {
+        return refusals;
     }
 
     @Override
@@ -279,6 +295,7 @@ public final class MailboxServer implements Machine<MailboxInput, MailboxOutput>
 
     private Mailbox make(String space, String id, String nameplate, Env<?> env) throws RequestException {
         if (mailboxes() >= limits.mailboxes() || bytes >= limits.bytes()) {
+            refusals++;
             throw new RequestException("this server is full; try again in some minutes");
         }
         Mailbox made = new Mailbox(id, nameplate, env.nowNs());
@@ -368,6 +385,7 @@ public final class MailboxServer implements Machine<MailboxInput, MailboxOutput>
         stored.put("id", message.get("id"));
         int length = JsonValues.write(stored).length();
         if (box.bytes + length > limits.mailboxBytes() || bytes + length > limits.bytes()) {
+            refusals++;
             throw new RequestException("the message is too large for this server; shorten it, or send it as a file");
         }
         stored.put("server_rx", env.epochMs() / MS);

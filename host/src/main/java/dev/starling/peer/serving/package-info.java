@@ -1,0 +1,7 @@
+/**
+ * The bandwidth limiter, counters and log that the drivers of the relay, mailbox and transit servers share.
+ */
+@NullMarked
+package dev.starling.peer.serving;
+
+import org.jspecify.annotations.NullMarked;
