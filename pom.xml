@@ -32,6 +32,7 @@
     <module>overlays</module>
     <module>net</module>
     <module>library</module>
+    <module>micrometer</module>
     <module>bom</module>
     <module>trace</module>
     <module>programs</module>
@@ -56,6 +57,7 @@
     <jackson.version>3.2.4</jackson.version>
     <jedis.version>8.0.2</jedis.version>
     <jspecify.version>1.0.1</jspecify.version>
+    <micrometer.version>1.18.0</micrometer.version>
     <!-- 4.2.19 and 4.2.20 lack their linux-x86_64 jars. -->
     <netty.version>4.2.18.Final</netty.version>
     <opentelemetry.version>1.67.0</opentelemetry.version>
@@ -63,6 +65,7 @@
     <picocli.version>4.7.7</picocli.version>
     <conscrypt.version>2.9.0</conscrypt.version>
     <jline.version>4.6.0</jline.version>
+    <prometheus.version>1.10.0</prometheus.version>
     <qrcodegen.version>1.8.0</qrcodegen.version>
     <xchart.version>3.8.8</xchart.version>
 

@@ -11,6 +11,12 @@
   <dependencies>
     <dependency>
       <groupId>dev.starling</groupId>
+      <artifactId>starling-micrometer</artifactId>
+      <version>${project.version}</version>
+      <scope>test</scope>
+    </dependency>
+    <dependency>
+      <groupId>dev.starling</groupId>
       <artifactId>starling-apps</artifactId>
     </dependency>
     <dependency>

@@ -50,6 +50,10 @@ record Exemption(String name, Forbidden forbidden, String reason) {
                     Forbidden.EXECUTORS,
                     "writes to stdout, which may block, for loops that may not"),
             new Exemption(
+                    "cli.operations.NodeLog",
+                    Forbidden.EXECUTORS,
+                    "writes to stderr, which may block, for event loops that must not"),
+            new Exemption(
                     "testbed.lab.Crew",
                     Forbidden.EXECUTORS,
                     "waits for other machines' answers, which virtual threads would hear only when a run here ends"),

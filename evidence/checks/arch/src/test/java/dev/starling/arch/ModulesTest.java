@@ -34,6 +34,7 @@ final class ModulesTest {
             Map.entry("snapshot", Set.of("core")),
             Map.entry("host", Set.of("core", "nat", "srp", "libp2p")),
             Map.entry("simulator", Set.of("host")),
+            Map.entry("micrometer", Set.of("host", "micrometer.core")),
             Map.entry("documents", Set.of("host")),
             Map.entry("transfer", Set.of("host", "tools.jackson.core")),
             Map.entry(

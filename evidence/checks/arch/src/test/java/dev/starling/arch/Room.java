@@ -20,6 +20,7 @@ enum Room {
     NET("*"),
     SIM,
     TRACE("*"),
+    MICROMETER("io.micrometer"),
     PROGRAMS,
     /** Other people's programs, in a process of their own. */
     COMPUTE("com.dylibso.chicory"),
@@ -66,7 +67,7 @@ enum Room {
             case CORE, COMPUTE -> EnumSet.noneOf(Room.class);
             case PROTOCOLS, TRACE -> EnumSet.of(CORE);
             case OVERLAYS, PEER -> EnumSet.of(PROTOCOLS, CORE);
-            case NET, SIM -> EnumSet.of(PEER, PROTOCOLS, CORE);
+            case NET, SIM, MICROMETER -> EnumSet.of(PEER, PROTOCOLS, CORE);
             case PROGRAMS -> EnumSet.of(PEER, OVERLAYS, COMPUTE, PROTOCOLS, CORE);
             case LAB -> EnumSet.of(SIM, OVERLAYS, PROTOCOLS, CORE);
             case CLUSTER -> EnumSet.of(LAB, CORE);
