@@ -2,6 +2,9 @@ package dev.starling.turn;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import dev.starling.admission.AllowList;
+import dev.starling.admission.Refusal;
+import dev.starling.admission.ServicePolicy;
 import dev.starling.core.Bytes;
 import dev.starling.core.DatagramInput;
 import dev.starling.core.DatagramOutput;
@@ -363,5 +366,46 @@ class TurnServerMachineTest {
         server.handle(new DatagramInput.SocketFailed<>(RelaySockets.FIRST, "gone"), bench);
         assertThat(code(ask(ANN, TurnCodec.CREATE_PERMISSION, peer(PEER)))).isEqualTo(437);
         assertThat(server.counters()).containsEntry("turn.allocations", 0L);
+    }
+
+    @Test
+    void a_new_allow_list_revokes_and_refuses_the_clients_that_it_excludes() {
+        ask(ANN, TurnCodec.ALLOCATE, UDP);
+        server.configure(LIMITS, new ServicePolicy(AllowList.parse(List.of("203.0.113.0/24")), 0));
+        assertThat(server.deadlineNs()).isZero();
+
+        assertThat(code(ask(ANN, TurnCodec.ALLOCATE, UDP))).isEqualTo(403);
+        assertThat(code(ask(PEER, TurnCodec.ALLOCATE, UDP))).isZero();
+        assertThat(server.counters()).containsEntry("turn.allocations", 1L);
+        assertThat(server.takeRefusals())
+                .extracting(Refusal::reason)
+                .containsExactly(Refusal.REVOKED, Refusal.NOT_ALLOWED);
+    }
+
+    @Test
+    void a_limit_admits_exactly_that_many_allocations_and_can_be_raised() {
+        server.configure(new TurnLimits(1, 3, 2, 2000, 3600, 1000), ServicePolicy.OPEN);
+        assertThat(code(ask(ANN, TurnCodec.ALLOCATE, UDP))).isZero();
+        assertThat(code(ask(PEER, TurnCodec.ALLOCATE, UDP))).isEqualTo(508);
+        assertThat(server.counters()).containsEntry("turn.refusals.full", 1L);
+
+        server.configure(LIMITS, ServicePolicy.OPEN);
+        assertThat(code(ask(PEER, TurnCodec.ALLOCATE, UDP))).isZero();
+    }
+
+    @Test
+    void all_users_share_the_total_rate() {
+        server.configure(LIMITS, new ServicePolicy(AllowList.OPEN, 1000));
+        List<Endpoint> clients = List.of(ANN, Endpoint.parse("198.51.100.8:40000"));
+        for (Endpoint client : clients) {
+            ask(client, TurnCodec.ALLOCATE, UDP);
+            ask(client, TurnCodec.CHANNEL_BIND, StunAttribute.number(StunAttribute.CHANNEL_NUMBER, 0x4000 << 16), peer(PEER));
+        }
+        byte[] data = TurnCodec.channelData(0x4000, new byte[40_000]);
+        assertThat(give(clients.getFirst(), data)).hasSize(1);
+        assertThat(give(clients.getLast(), data)).isEmpty();
+        assertThat(server.counters())
+                .containsEntry("turn.dropped.total-rate", 1L)
+                .containsEntry("turn.bytes-to-peers", 40_000L);
     }
 }

@@ -7,7 +7,7 @@ import java.util.Optional;
 
 /**
  * The definitions of a peer's counters. The first definition that matches a name applies. CounterCatalogTest compares
- * them with docs/reference/counters.md and with the counters of running peers.
+ * them with docs/reference/counters.md.
  */
 public final class CounterCatalog {
     /** The definitions of one part of a peer. */

@@ -1,0 +1,183 @@
+package dev.starling.transfer;
+
+import static java.nio.charset.StandardCharsets.US_ASCII;
+import static org.assertj.core.api.Assertions.assertThat;
+
+import dev.starling.admission.AllowList;
+import dev.starling.admission.Refusal;
+import dev.starling.admission.ServicePolicy;
+import dev.starling.core.IpAddress;
+import dev.starling.encoding.Multiaddr;
+import dev.starling.peer.Peer;
+import dev.starling.peer.link.Link;
+import dev.starling.peer.link.LinkHandler;
+import dev.starling.peer.link.TextServer;
+import dev.starling.peer.protocol.ProtocolHost;
+import dev.starling.sim.SimulatedWorld;
+import dev.starling.wormhole.mailbox.MailboxLimits;
+import java.nio.ByteBuffer;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Test;
+
+/** The allow-lists and total limits of the transit relay and the mailbox server. */
+class ServerAdmissionTest {
+    private static final IpAddress INSIDE = IpAddress.parse("192.0.2.7");
+    private static final IpAddress OUTSIDE = IpAddress.parse("198.51.100.7");
+    private static final ServicePolicy RESTRICTED = new ServicePolicy(AllowList.parse(List.of("192.0.2.0/24")), 0);
+
+    private final SimulatedWorld world = SimulatedWorld.seeded(5);
+    private final Peer server = world.peer(options -> options.srp(false));
+    private final List<String> refusals = new ArrayList<>();
+
+    @AfterEach
+    void close() {
+        world.close();
+    }
+
+    private void settle() {
+        world.run(Duration.ofSeconds(1));
+    }
+
+    private final class TransitClient implements LinkHandler {
+        Link link;
+        long received;
+        boolean closed;
+
+        TransitClient(TransitRelay relay, String token) {
+            ProtocolHost.of(world.peer(options -> options.srp(false)))
+                    .dialPlainly(
+                            relay.addresses().getFirst(),
+                            connected -> {
+                                link = connected;
+                                send(("please relay " + token.repeat(64) + "\n").getBytes(US_ASCII));
+                                return this;
+                            },
+                            (code, reason) -> closed = true);
+            settle();
+        }
+
+        void send(byte[] data) {
+            link.loop().execute(() -> {
+                link.write(ByteBuffer.wrap(data));
+                link.flush();
+            });
+        }
+
+        @Override
+        public void received(ByteBuffer data) {
+            received += data.remaining();
+            data.position(data.limit());
+        }
+
+        @Override
+        public void pause() {}
+
+        @Override
+        public void sent(int count) {}
+
+        @Override
+        public void ended() {
+            closed = true;
+        }
+
+        @Override
+        public void closed(String code, String reason) {
+            closed = true;
+        }
+    }
+
+    private TransitRelay transit(int connections, ServicePolicy policy) {
+        TransitRelay relay = TransitRelay.on(
+                server, Multiaddr.parse("/ip4/0.0.0.0/tcp/4001"), new TransitRelay.Settings(connections, 1 << 20, policy));
+        relay.onRefusal(refusal -> refusals.add(refusal.reason()));
+        return relay;
+    }
+
+    @Test
+    void the_transit_relay_refuses_clients_beyond_its_limit_and_outside_a_new_allow_list() {
+        TransitRelay relay = transit(2, ServicePolicy.OPEN);
+        List<TransitClient> pair = List.of(new TransitClient(relay, "a"), new TransitClient(relay, "a"));
+        assertThat(new TransitClient(relay, "b").closed).isTrue();
+        assertThat(pair).noneMatch(client -> client.closed);
+
+        relay.configure(new TransitRelay.Settings(10, 1 << 20, RESTRICTED));
+        assertThat(new TransitClient(relay, "b").closed).isTrue();
+
+        assertThat(pair).allMatch(client -> client.closed);
+        assertThat(refusals).containsExactly(Refusal.FULL, Refusal.REVOKED, Refusal.REVOKED, Refusal.NOT_ALLOWED);
+        assertThat(relay.counters()).containsEntry("connections", 0L).containsEntry("pairs", 1L);
+    }
+
+    @Test
+    void all_transit_pairs_share_the_total_rate() {
+        TransitRelay relay = transit(10, new ServicePolicy(AllowList.OPEN, 50_000));
+        List<TransitClient> receivers = List.of(new TransitClient(relay, "a"), new TransitClient(relay, "b"));
+        List.of(new TransitClient(relay, "a"), new TransitClient(relay, "b"))
+                .forEach(sender -> sender.send(new byte[500_000]));
+
+        world.run(Duration.ofSeconds(10));
+        assertThat(receivers.stream().mapToLong(client -> client.received).sum()).isBetween(450_000L, 700_000L);
+        world.run(Duration.ofSeconds(12));
+        assertThat(receivers).allMatch(client -> client.received == 500_000 + "ok\n".length());
+    }
+
+    private final class MailboxClient implements TextServer.Visitor {
+        final List<String> messages = new ArrayList<>();
+        final TextServer.Visit visit;
+        boolean dismissed;
+
+        MailboxClient(Mailboxes mailboxes, IpAddress address) {
+            visit = mailboxes.enter(this, address);
+            visit.said("{\"type\":\"bind\",\"appid\":\"test\",\"side\":\"a\"}");
+            visit.said("{\"type\":\"allocate\"}");
+            settle();
+        }
+
+        @Override
+        public void send(String text) {
+            messages.add(text);
+        }
+
+        @Override
+        public void dismiss(String reason) {
+            dismissed = true;
+        }
+    }
+
+    private Mailboxes mailboxes() {
+        Mailboxes mailboxes = Mailboxes.on(server, MailboxLimits.DEFAULT, "");
+        mailboxes.onRefusal(refusal -> refusals.add(refusal.request() + " " + refusal.reason()));
+        return mailboxes;
+    }
+
+    @Test
+    void the_mailbox_server_applies_a_new_allow_list_and_new_limits() {
+        Mailboxes mailboxes = mailboxes();
+        MailboxClient inside = new MailboxClient(mailboxes, INSIDE);
+        MailboxClient outside = new MailboxClient(mailboxes, OUTSIDE);
+
+        mailboxes.configure(new MailboxLimits(2, 1000, 1000, Duration.ofMinutes(1)), 2, RESTRICTED);
+        assertThat(new MailboxClient(mailboxes, OUTSIDE).messages).isEmpty();
+        assertThat(new MailboxClient(mailboxes, INSIDE).messages.getLast()).contains("this server is full");
+        assertThat(new MailboxClient(mailboxes, INSIDE).dismissed).isTrue();
+
+        assertThat(outside.dismissed).isTrue();
+        assertThat(inside.dismissed).isFalse();
+        assertThat(refusals)
+                .containsExactly("connection revoked", "connection not-allowed", "message full", "connection full");
+    }
+
+    @Test
+    void mailbox_messages_beyond_the_total_rate_delay_the_next_read() {
+        Mailboxes mailboxes = mailboxes();
+        mailboxes.configure(MailboxLimits.DEFAULT, 10, new ServicePolicy(AllowList.OPEN, 1000));
+        assertThat(mailboxes.charge(1000)).isZero();
+        assertThat(mailboxes.charge(3000)).isEqualTo(Duration.ofSeconds(3));
+
+        mailboxes.configure(MailboxLimits.DEFAULT, 10, new ServicePolicy(AllowList.OPEN, 1_000_000));
+        assertThat(mailboxes.charge(1000)).isEqualTo(Duration.ofMillis(1));
+    }
+}
