@@ -46,7 +46,7 @@
                 </copy>
                 <copy todir="${starling.home}" preservelastmodified="true">
                   <fileset dir="${project.basedir}/.." includes="launcher/**" excludes="launcher/build.sh,launcher/prelink"/>
-                  <fileset dir="${project.basedir}" includes="starling.cmd"/>
+                  <fileset dir="${project.basedir}" includes="starling.cmd,systemd/*"/>
                 </copy>
                 <copy todir="${starling.home}/lib" preservelastmodified="true">
                   <fileset dir="${project.basedir}/../apps/target/starling/lib"/>
@@ -185,6 +185,23 @@
                   <mapper>
                     <type>perm</type>
                     <prefix>/usr/share/doc/starling</prefix>
+                  </mapper>
+                </data>
+                <data>
+                  <type>file</type>
+                  <src>${project.basedir}/systemd/starling-seed.service</src>
+                  <mapper>
+                    <type>perm</type>
+                    <prefix>/usr/lib/systemd/system</prefix>
+                  </mapper>
+                </data>
+                <data>
+                  <type>file</type>
+                  <src>${project.basedir}/systemd/seed.toml</src>
+                  <conffile>true</conffile>
+                  <mapper>
+                    <type>perm</type>
+                    <prefix>/etc/starling</prefix>
                   </mapper>
                 </data>
               </dataSet>
