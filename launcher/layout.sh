@@ -52,14 +52,15 @@ locate_caches() {
 
 # Sets `class_path`. Each search for a service or a native library reads the index of every jar, so commands get only the
 # jars that they need. Each set extends the one before, because an AOT cache fits any class path that starts with its own.
-select_jars() { # select_jars host|standard|cluster
+select_jars() { # select_jars host|standard|cluster|metrics
   # The order of the jars must not depend on the locale. Restoring a locale that is not installed makes bash warn.
-  local jar first='' host='' others='' cluster='' LC_ALL=C
+  local jar first='' host='' others='' cluster='' metrics='' LC_ALL=C
   for jar in "${prelinked:-$lib}"/*.jar; do
     case ${jar##*/} in
       starling-apps-*) first=$jar ;; # --version opens no other jar.
       starling-* | picocli-* | netty-* | bcprov-* | jackson-core-* | qrcodegen-*) host+=:$jar ;;
       hazelcast-*) cluster=:$jar ;;
+      prometheus-*) metrics+=:$jar ;;
       *) others+=:$jar ;;
     esac
   done
@@ -67,6 +68,7 @@ select_jars() { # select_jars host|standard|cluster
     host) class_path=$first$host ;;
     standard) class_path=$first$host$others ;;
     cluster) class_path=$first$host$others$cluster ;;
+    metrics) class_path=$first$host$others$metrics ;;
   esac
   class_path=${class_path#:}
 }

@@ -46,7 +46,8 @@ select_profile() { # select_profile ARGUMENT…
     'torrent '*) use files host streams ciphers late-optimization torrent ;;
     'testbed '*) use general standard testbed native-curves ;;
     'simulate '* | 'lab '*) use general cluster simulation native-curves ;;
-    'seed '* | 'subscribe '* | 'tracker '*) use general standard server native-curves ;;
+    'seed '*) use general metrics server native-curves ;;
+    'subscribe '* | 'tracker '*) use general standard server native-curves ;;
     'chat '*) use general standard server chat ciphers native-curves ;;
     'topic '* | 'provide '*) use general standard server ciphers native-curves ;;
     'cursors '*) use general standard short server cursors native-curves ;;

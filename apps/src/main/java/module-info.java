@@ -1,5 +1,5 @@
 /** The {@code starling} command line. */
-@SuppressWarnings("requires-automatic") // Jedis and Conscrypt have no module descriptor yet.
+@SuppressWarnings("requires-automatic") // Jedis, Conscrypt and Prometheus have no module descriptor yet.
 module dev.starling.apps {
     requires static transitive org.jspecify;
     requires dev.starling.cluster;
@@ -9,6 +9,9 @@ module dev.starling.apps {
     requires dev.starling.trace;
     requires info.picocli;
     requires io.nayuki.qrcodegen;
+    requires io.prometheus.metrics.model;
+    requires io.prometheus.writer.text;
+    requires java.logging;
     requires jdk.management;
     requires jdk.unsupported;
     requires org.conscrypt;

@@ -14,6 +14,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.function.Consumer;
+import java.util.function.Function;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
@@ -71,6 +72,25 @@ public interface CommandEnvironment {
 
     /** Forwards the first termination signal to {@code stop}. A second one ends the process. */
     void signalsTo(StopSignal stop);
+
+    /**
+     * Makes SIGHUP run {@code reload} on a thread of its own. Call this after {@link #signalsTo}.
+     *
+     * @return false if this process cannot receive SIGHUP
+     */
+    default boolean hangupTo(Runnable reload) {
+        return false;
+    }
+
+    /**
+     * Starts the HTTP server for metrics and health checks.
+     *
+     * @param responses maps a path to its response
+     * @throws CommandFailed if the address cannot be bound
+     */
+    default WebServer startMonitoring(String host, int port, Function<String, WebServer.Response> responses) {
+        throw new CommandFailed("there are no HTTP servers in this world");
+    }
 
     /** Returns the identity from the key file, or else from the state folder, or else a new one. */
     default Identity identity(@Nullable Path key, @Nullable State state, World world) {

@@ -15,6 +15,7 @@ public final class Console {
     private final TextStyle paint;
     private final Output output;
     private volatile @Nullable Consumer<String> editor;
+    private volatile @Nullable Consumer<String> log;
 
     /**
      * Creates a console.
@@ -60,6 +61,11 @@ public final class Console {
         editor = above;
     }
 
+    /** Passes all further notes to a log instead of printing them. */
+    public void notesTo(Consumer<String> log) {
+        this.log = log;
+    }
+
     /** Prints one line on stderr. A line break in it is escaped, because the sentence may quote a remote peer. */
     public void note(String sentence) {
         note(List.of(sentence));
@@ -67,6 +73,11 @@ public final class Console {
 
     /** Prints several lines on stderr. */
     public void note(List<String> lines) {
+        Consumer<String> logged = log;
+        if (logged != null) {
+            lines.forEach(logged);
+            return;
+        }
         String line = commandName + ": " + TerminalText.lines(lines) + "\n";
         Consumer<String> above = editor;
         if (above != null && shell.errIsTerminal()) {

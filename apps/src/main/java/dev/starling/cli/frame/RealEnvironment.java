@@ -14,6 +14,7 @@ import dev.starling.net.files.DownloadFolder;
 import dev.starling.net.files.FolderContents;
 import dev.starling.net.files.GivenPart;
 import dev.starling.net.page.FilePage;
+import dev.starling.net.page.MonitoringServer;
 import dev.starling.net.web.MailboxDoor;
 import dev.starling.net.web.RoomPage;
 import dev.starling.net.web.WebDoor;
@@ -31,6 +32,7 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.Consumer;
+import java.util.function.Function;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
@@ -103,6 +105,36 @@ public final class RealEnvironment implements CommandEnvironment {
     @Override
     public void signalsTo(StopSignal stop) {
         Signals.install(stop);
+    }
+
+    @Override
+    public boolean hangupTo(Runnable reload) {
+        return Signals.onHangup(reload);
+    }
+
+    @Override
+    public WebServer startMonitoring(String host, int port, Function<String, WebServer.Response> responses) {
+        try {
+            return new OpenMonitoringServer(MonitoringServer.open(
+                    host,
+                    port,
+                    responses.andThen(one -> new MonitoringServer.Response(one.status(), one.contentType(), one.body()))));
+        } catch (IOException e) {
+            throw new CommandFailed("cannot serve metrics on " + host + ", port " + port + ": " + e.getMessage()
+                    + "; give --metrics an address of this machine and a free port");
+        }
+    }
+
+    private record OpenMonitoringServer(MonitoringServer server) implements WebServer {
+        @Override
+        public int port() {
+            return server.port();
+        }
+
+        @Override
+        public void close() {
+            server.close();
+        }
     }
 
     @Override
@@ -209,7 +241,8 @@ public final class RealEnvironment implements CommandEnvironment {
                 }
             };
         } catch (IOException e) {
-            throw new CommandFailed("cannot listen on " + host + ", port " + port + ": " + e.getMessage());
+            throw new CommandFailed("cannot listen on " + host + ", port " + port + ": " + e.getMessage()
+                    + "; choose another port for the mailbox server");
         }
     }
 

@@ -1,7 +1,5 @@
 package dev.starling.cli.frame;
 
-import java.lang.reflect.Constructor;
-import java.lang.reflect.InvocationTargetException;
 import java.lang.reflect.Method;
 import java.lang.reflect.Proxy;
 import java.util.OptionalLong;
@@ -9,7 +7,8 @@ import java.util.function.IntConsumer;
 
 /**
  * Handles SIGINT, SIGTERM and SIGHUP: the first signal shuts the command down in order, and the second halts the
- * process. A signal that was ignored at startup, as under {@code nohup} or a shell's {@code &}, stays ignored.
+ * process. A signal that was ignored at startup, as under {@code nohup} or a shell's {@code &}, stays ignored. A server
+ * with a configuration file uses SIGHUP to reload it instead.
  *
  * <p>Only {@code sun.misc.Signal} can detect the second signal, because a running shutdown hook blocks further ones. It
  * is called by reflection, because its compiler warning cannot be suppressed and the build treats warnings as errors.
@@ -40,33 +39,37 @@ final class Signals {
     /** Installs handlers that forward signals to {@code stop}. */
     static void install(StopSignal stop) {
         Signals signals = new Signals(stop, Runtime.getRuntime()::halt);
-        try {
-            Class<?> signal = Class.forName("sun.misc.Signal");
-            Class<?> handler = Class.forName("sun.misc.SignalHandler");
-            Constructor<?> named = signal.getConstructor(String.class);
-            Method number = signal.getMethod("getNumber");
-            Method handle = signal.getMethod("handle", signal, handler);
-            Object ending = Proxy.newProxyInstance(
-                    Signals.class.getClassLoader(), new Class<?>[] {handler}, (proxy, method, arguments) -> {
-                        if (method.getName().equals("handle")) {
-                            signals.received((int) number.invoke(arguments[0]), System.nanoTime());
-                        }
-                        return null;
-                    });
-            for (String name : ENDING) {
-                register(name, named, handle, ending);
-            }
-        } catch (ReflectiveOperationException noSuchJdk) {
-            // The JVM's default remains: signals end the process after its shutdown hooks.
+        IntConsumer ending = number -> signals.received(number, System.nanoTime());
+        for (String name : ENDING) {
+            register(name, ending);
         }
     }
 
-    private static void register(String name, Constructor<?> named, Method handle, Object ending)
-            throws ReflectiveOperationException {
+    /** Makes SIGHUP run {@code reload} instead of ending the process. Returns false if the signal cannot be handled. */
+    static boolean onHangup(Runnable reload) {
+        return register("HUP", _ -> reload.run());
+    }
+
+    /** Passes the number of each such signal to {@code action}, and returns whether the signal will arrive. */
+    private static boolean register(String name, IntConsumer action) {
         try {
-            handle.invoke(null, named.newInstance(name), ending);
-        } catch (InvocationTargetException unknownHere) {
-            // Windows has no SIGHUP, and -Xrs leaves all signals to the operating system.
+            Class<?> signal = Class.forName("sun.misc.Signal");
+            Class<?> handler = Class.forName("sun.misc.SignalHandler");
+            Method number = signal.getMethod("getNumber");
+            Object forwarding = Proxy.newProxyInstance(
+                    Signals.class.getClassLoader(), new Class<?>[] {handler}, (proxy, method, arguments) -> {
+                        if (method.getName().equals("handle")) {
+                            action.accept((int) number.invoke(arguments[0]));
+                        }
+                        return null;
+                    });
+            Object before = signal.getMethod("handle", signal, handler)
+                    .invoke(null, signal.getConstructor(String.class).newInstance(name), forwarding);
+            return !handler.getField("SIG_IGN").get(null).equals(before);
+        } catch (ReflectiveOperationException unavailable) {
+            // Windows has no SIGHUP, -Xrs leaves all signals to the operating system, and a JDK may lack the class. The
+            // default remains: the signal ends the process.
+            return false;
         }
     }
 

@@ -6,8 +6,6 @@ import dev.starling.core.Endpoint;
 import dev.starling.encoding.Multiaddr;
 import dev.starling.peer.PeerOptions;
 import dev.starling.reach.RelayService;
-import dev.starling.relay.CircuitLimit;
-import dev.starling.relay.RelayLimits;
 import dev.starling.rendezvous.RendezvousLimits;
 import dev.starling.swarm.SwarmConfig;
 import dev.starling.topics.RendezvousPoint;
@@ -18,13 +16,8 @@ import picocli.CommandLine.Option;
 /** The options of a seed's libp2p circuit relay. */
 final class RelayOptions {
     /** The maximum number of connected peers. Each takes about 50 KiB. */
-    private static final int PEERS = 4096;
-    /** The limit per IP address, which allows for an office or a school. */
-    private static final int PEERS_OF_IP = 512;
+    static final int PEERS = 4096;
 
-    private static final int CIRCUITS = 4096;
-    private static final int CIRCUITS_OF_PEER = 64;
-    private static final long HOUR_SECONDS = 3600;
     private static final long RATE = 1 << 20;
 
     @Option(
@@ -49,10 +42,10 @@ final class RelayOptions {
     /** Validates the options' ranges and combinations. */
     void check(CliCommand command, boolean turn) {
         if (rate != null && !relay && !turn) {
-            throw command.usage("--relay-rate requires --relay, --turn or --transit");
+            throw command.usage("--relay-rate requires --relay, --turn or --transit; add one of them, or remove --relay-rate");
         }
         if (rate != null && (rate < 1024 || rate > 1L << 32)) {
-            throw command.usage("--relay-rate must be from 1KiB to 4GiB per second, not " + rate);
+            throw command.usage("--relay-rate must be from 1KiB to 4GiB per second, not " + rate + " bytes");
         }
     }
 
@@ -69,26 +62,22 @@ final class RelayOptions {
     }
 
     /**
-     * Configures the relay.
+     * Creates the relay.
      *
      * @param stun the STUN endpoints to advertise; may be empty
      */
-    void apply(PeerOptions options, Endpoint listen, List<Endpoint> stun) {
-        if (relay) {
-            options.listen(Multiaddr.of(listen, "tcp").toString())
-                    .swarm(before -> SwarmConfig.ofMany(PEERS))
-                    .protocol(new RelayService(
-                            new RelayLimits(
-                                    HOUR_SECONDS,
-                                    PEERS,
-                                    PEERS_OF_IP,
-                                    CIRCUITS,
-                                    CIRCUITS_OF_PEER,
-                                    CircuitLimit.NONE,
-                                    bytesPerSecond()),
-                            ports(stun)))
-                    .protocol(new RendezvousPoint(RendezvousLimits.DEFAULT));
-        }
+    static RelayService create(ServiceSettings.Relay settings, List<Endpoint> stun) {
+        RelayService service = new RelayService(settings.limits(), ports(stun));
+        service.configure(settings.limits(), settings.policy());
+        return service;
+    }
+
+    /** Adds the relay and the rendezvous point to a peer. */
+    static void apply(PeerOptions options, Endpoint listen, RelayService service) {
+        options.listen(Multiaddr.of(listen, "tcp").toString())
+                .swarm(before -> SwarmConfig.ofMany(PEERS))
+                .protocol(service)
+                .protocol(new RendezvousPoint(RendezvousLimits.DEFAULT));
     }
 
     /** Returns the STUN ports of the first address, or an empty list if the system chooses them. */

@@ -8,6 +8,7 @@ import dev.starling.core.Endpoint;
 import dev.starling.core.IpAddress;
 import dev.starling.encoding.Multiaddr;
 import dev.starling.peer.Peer;
+import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.List;
 import java.util.Optional;
@@ -20,6 +21,7 @@ import java.util.Optional;
  * @param files the mailbox server and the transit relay
  * @param announced the address of {@code --announce}
  * @param reachable the seed's addresses for other peers, best first
+ * @param monitoring the address of the monitoring server, if enabled
  */
 record SeedBanner(
         Peer peer,
@@ -28,7 +30,8 @@ record SeedBanner(
         Optional<TurnOptions.PreparedServer> turnServer,
         WormholeOptions.RunningServers files,
         Optional<IpAddress> announced,
-        List<Endpoint> reachable) {
+        List<Endpoint> reachable,
+        Optional<Endpoint> monitoring) {
     JsonLine json() {
         Endpoint bound = peer.localEndpoint();
         JsonLine line = JsonLine.event("listening")
@@ -49,7 +52,29 @@ record SeedBanner(
         }
         files.json(line);
         turnServer.ifPresent(ready -> ready.json(line, reflectors.getFirst().port()));
+        metricsUrl().ifPresent(url -> line.with("metrics", url));
         return line;
+    }
+
+    /** Returns the addresses as names and values in turn. Unlike the other forms, they never include a password. */
+    String[] logFields() {
+        List<String> fields = new ArrayList<>(
+                List.of("peer", peer.peerId().toString(), "bootstrap", String.join(",", texts(reachable))));
+        if (relays) {
+            fields.addAll(List.of("relay", String.join(",", addresses())));
+        }
+        if (!reflectors.isEmpty()) {
+            fields.addAll(List.of("stun", String.join(",", texts(announcedReflectors()))));
+        }
+        turnServer.ifPresent(ready -> fields.addAll(List.of("turn", ready.url(reflectors.getFirst().port()))));
+        files.mailbox().ifPresent(at -> fields.addAll(List.of("mailbox", "ws://" + at + "/v1")));
+        files.transit().ifPresent(at -> fields.addAll(List.of("transit", "tcp:" + at)));
+        metricsUrl().ifPresent(url -> fields.addAll(List.of("metrics", url)));
+        return fields.toArray(String[]::new);
+    }
+
+    private Optional<String> metricsUrl() {
+        return monitoring.map(at -> "http://" + at + "/metrics");
     }
 
     String text(TextStyle paint) {
@@ -66,7 +91,9 @@ record SeedBanner(
         }
         turnServer.ifPresent(
                 ready -> text.append(ready.text(reflectors.getFirst().port())));
-        return text.append(files.text()).toString();
+        text.append(files.text());
+        metricsUrl().ifPresent(url -> text.append("\nmetrics at ").append(url));
+        return text.toString();
     }
 
     private List<String> addresses() {

@@ -7,21 +7,36 @@ import dev.starling.cli.frame.CommandEnvironment;
 import dev.starling.cli.frame.CommandFailed;
 import dev.starling.cli.frame.Console;
 import dev.starling.cli.frame.ExitCode;
+import dev.starling.cli.frame.JsonLine;
 import dev.starling.cli.frame.Shell;
-import dev.starling.cli.session.DhtMode;
+import dev.starling.cli.operations.LogLevel;
+import dev.starling.cli.operations.NodeLog;
 import dev.starling.cli.session.PeerSession;
 import dev.starling.cli.session.PeerStatusLine;
 import dev.starling.cli.session.SrpNetworkOptions;
 import dev.starling.core.Endpoint;
 import dev.starling.core.IpAddress;
+import dev.starling.dht.Dht;
+import dev.starling.dht.DhtOptions;
+import dev.starling.peer.Peer;
 import dev.starling.peer.PeerException;
+import dev.starling.peer.PeerOptions;
 import dev.starling.peer.protocol.ProtocolHost;
-import dev.starling.stun.StunServerMachine;
+import dev.starling.reach.RelayService;
 import java.util.List;
+import java.util.Map;
+import java.util.Objects;
 import java.util.Optional;
+import java.util.Set;
+import java.util.TreeMap;
+import java.util.function.Consumer;
+import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
+import picocli.CommandLine.Model.CommandSpec;
+import picocli.CommandLine.Model.OptionSpec;
 import picocli.CommandLine.Option;
+import picocli.CommandLine.Spec;
 
 /** {@code starling seed}. */
 @Command(
@@ -34,16 +49,38 @@ import picocli.CommandLine.Option;
             "Runs until Ctrl-C or SIGTERM. With --json the first line is"
                     + " {\"event\":\"listening\",\"address\",\"port\",\"peerId\",\"libp2pPeerId\",\"addrs\"}, with --relay also"
                     + " \"relay\", with --stun \"stun\", with --mailbox \"mailbox\", with --transit \"transit\","
-                    + " with --turn \"turn\":{\"urls\",\"username\",\"credential\"}."
+                    + " with --turn \"turn\":{\"urls\",\"username\",\"credential\"}, with --metrics \"metrics\".",
+            "",
+            "If a configuration file is in use, SIGHUP reloads the allow-lists, the limits and the log settings from it."
+                    + " Otherwise SIGHUP ends the seed. Under systemd, the seed reports its state through NOTIFY_SOCKET."
         },
         footer = {
             "  starling seed --listen 127.0.0.1:9001",
             "  starling seed --listen 0.0.0.0:9001 --state /var/lib/starling/seed --bootstrap 192.0.2.7:9001",
             "  starling seed --listen 192.0.2.8:9001 --state /var/lib/starling/seed --all",
-            "  starling seed --listen 0.0.0.0:9001 --announce 192.0.2.8 --all"
+            "  starling seed --listen 0.0.0.0:9001 --announce 192.0.2.8 --all",
+            "  starling seed --listen 192.0.2.8:9001 --relay --relay-allow 198.51.100.0/24 --metrics 127.0.0.1:9464"
         })
 public final class SeedCommand extends CliCommand {
     private static final String LISTEN = "127.0.0.1:9001";
+    /** The options that a reload applies, beside the allow-lists and total limits. */
+    private static final Set<String> RELOADABLE = Set.of("--log-level", "--log-format", "--relay-rate");
+
+    /**
+     * The resolved options.
+     *
+     * @param stun the endpoints of the STUN server; empty if it is disabled
+     * @param fixedOptions the values with which a reload compares the file
+     */
+    private record Plan(
+            Endpoint listen,
+            List<Endpoint> stun,
+            Optional<IpAddress> announced,
+            ServiceSettings settings,
+            Map<String, Optional<Object>> fixedOptions) {}
+
+    @Spec
+    private @Nullable CommandSpec model;
 
     @Mixin
     private final SrpNetworkOptions network = new SrpNetworkOptions();
@@ -63,6 +100,12 @@ public final class SeedCommand extends CliCommand {
     @Mixin
     private final WormholeOptions wormhole = new WormholeOptions();
 
+    @Mixin
+    private final OperationsOptions operations = new OperationsOptions();
+
+    @Mixin
+    private final AdmissionOptions admission = new AdmissionOptions();
+
     @Option(
             names = "--all",
             order = 26,
@@ -76,6 +119,34 @@ public final class SeedCommand extends CliCommand {
 
     @Override
     public int run(Console console) {
+        Map<String, Optional<Object>> fixed = fixedOptions();
+        ServiceSettings settings = settings();
+        Endpoint listen =
+                (network.listen == null ? UdpAddress.parse(LISTEN) : network.listen).endpoint(shell().worlds());
+        Plan plan = new Plan(
+                listen, stun.sockets(this, listen, turn.wanted(all)), announce.address(this), settings, fixed);
+        Optional<Endpoint> metrics = operations.metrics(this);
+        try (NodeLog log = openLog(console, settings)) {
+            try (SeedSupervisor supervisor = new SeedSupervisor(shell(), log, metrics)) {
+                serve(console, plan, log, supervisor);
+                return ExitCode.DONE;
+            } catch (CommandFailed | PeerException e) {
+                if (!log.isEnabled()) {
+                    throw e;
+                }
+                // The dispatcher would print the failure in a form that a reader of the log cannot parse.
+                String error = String.valueOf(e.getMessage());
+                log.log(LogLevel.ERROR, "seed", error);
+                if (console.json()) {
+                    console.out().lineNow(JsonLine.event("failed").with("error", error).end());
+                }
+                return ExitCode.FAILED;
+            }
+        }
+    }
+
+    /** Validates the options, applies {@code --all}, and returns the settings that a reload can change. */
+    private ServiceSettings settings() {
         network.check(this);
         relay.check(this, turn.wanted(all) || wormhole.relays());
         wormhole.check(this);
@@ -84,60 +155,128 @@ public final class SeedCommand extends CliCommand {
             relay.enable();
             wormhole.enable();
         }
-        Endpoint listen =
-                (network.listen == null ? UdpAddress.parse(LISTEN) : network.listen).endpoint(shell().worlds());
-        List<Endpoint> reflecting = stun.sockets(this, listen, turn.wanted(all));
-        Optional<IpAddress> announced = announce.address(this);
-        try (PeerSession session = open(console, listen, reflecting)) {
-            if (announced.isPresent() && relay.enabled()) {
-                ProtocolHost.of(session.peer())
-                        .reachedAt("announced", AnnounceOption.listeners(session.peer(), announced.get()));
+        long userRate = relay.bytesPerSecond();
+        return new ServiceSettings(
+                operations.level(),
+                operations.format(),
+                admission.relay(this, relay.enabled(), userRate),
+                admission.mailbox(this, wormhole.hasMailbox()),
+                admission.transit(this, wormhole.relays(), userRate),
+                admission.turn(this, turn.wanted(all), userRate));
+    }
+
+    /** Returns the values of the options that only a restart can change, by key. Call it before {@link #settings}. */
+    private Map<String, Optional<Object>> fixedOptions() {
+        Map<String, Optional<Object>> values = new TreeMap<>();
+        for (OptionSpec option : Objects.requireNonNull(model).options()) {
+            String name = option.longestName();
+            if (!RELOADABLE.contains(name) && !AdmissionOptions.NAMES.contains(name)) {
+                values.put(name.substring("--".length()), Optional.ofNullable(option.getValue()));
             }
-            if (all) {
-                IpAddress ip = announced.orElse(listen.ip());
-                DhtMode.SERVER.join(session.peer(), ip.isLoopback() || ip.isPrivate());
+        }
+        return values;
+    }
+
+    private SeedSupervisor.Reloaded reload(Map<String, Optional<Object>> fixed) {
+        SeedCommand next = (SeedCommand) reread();
+        List<String> needRestart = next.fixedOptions().entrySet().stream()
+                .filter(option -> !option.getValue().equals(fixed.get(option.getKey())))
+                .map(Map.Entry::getKey)
+                .toList();
+        return new SeedSupervisor.Reloaded(next.settings(), needRestart);
+    }
+
+    private NodeLog openLog(Console console, ServiceSettings settings) {
+        if (!operations.isAnyGiven() && !admission.isAnyGiven() && configurationFile().isEmpty()) {
+            return NodeLog.disabled(console::note);
+        }
+        NodeLog log =
+                NodeLog.start(line -> Console.write(shell(), line + "\n"), settings.logLevel(), settings.logFormat());
+        console.notesTo(note -> log.log(LogLevel.WARN, "seed", note));
+        return log;
+    }
+
+    private void serve(Console console, Plan plan, NodeLog log, SeedSupervisor supervisor) {
+        Optional<RelayService> relayService = plan.settings.relay().map(wanted -> RelayOptions.create(wanted, plan.stun));
+        relayService.ifPresent(service -> {
+            service.onRefusal(supervisor.refusals);
+            service.onCircuitClosed(supervisor.metrics.circuitDurations::add);
+        });
+        try (PeerSession session = open(console, plan.listen, options -> {
+            options.indexed(true);
+            if (log.isEnabled()) {
+                options.onConnection(supervisor.metrics.connections);
             }
-            Optional<TurnOptions.PreparedServer> turnServer = turn.wanted(all)
-                    ? Optional.of(turn.prepare(
-                            this,
-                            reflecting.getFirst(),
-                            announced,
-                            ProtocolHost.of(session.peer()).identity(),
-                            relay.bytesPerSecond()))
-                    : Optional.empty();
-            List<Endpoint> reflectors = turnServer.isPresent()
-                    ? StunOptions.serve(session, reflecting, turnServer.get().machine())
-                    : StunOptions.serve(session, reflecting, new StunServerMachine(StunServerMachine.Config.DEFAULT));
-            List<Endpoint> reachable = SeedBanner.reachable(session.peer(), announced, shell().worlds());
-            WormholeOptions.RunningServers files =
-                    wormhole.serve(this, session, listen, reachable.getFirst(), relay.bytesPerSecond());
-            SeedBanner lines = new SeedBanner(
-                    session.peer(), relay.enabled(), reflectors, turnServer, files, announced, reachable);
-            PeerStatusLine status = new PeerStatusLine("seed", session.world(), session.peer());
-            CommandEnvironment.StatusRegistration answering =
-                    shell().worlds().serveStatus(shell().environment(), network.state, status::text);
-            try {
-                console.result(lines::json, () -> lines.text(console.paint()));
-                if (announced.isEmpty() && Scope.of(reachable.getFirst().ip()) == Scope.LOCAL_NETWORK) {
-                    console.note(
-                            "these addresses are private, so only this network can use them; if a NAT maps a public address to this"
-                                    + " machine, as on a cloud server, add --announce PUBLIC-ADDRESS");
-                }
-                session.stop().await();
-            } finally {
-                answering.close();
-                files.close();
+            relayService.ifPresent(service -> RelayOptions.apply(options, plan.listen, service));
+        })) {
+            Peer peer = session.peer();
+            if (plan.announced.isPresent() && relayService.isPresent()) {
+                ProtocolHost.of(peer).reachedAt("announced", AnnounceOption.listeners(peer, plan.announced.get()));
             }
-            return ExitCode.DONE;
+            Optional<Dht> dht = all ? Optional.of(joinDht(peer, plan)) : Optional.empty();
+            Optional<TurnOptions.PreparedServer> turnServer = plan.settings.turn()
+                    .map(wanted -> turn.prepare(
+                            this, plan.stun.getFirst(), plan.announced, ProtocolHost.of(peer).identity(), wanted));
+            Optional<StunService> stunService = plan.stun.isEmpty()
+                    ? Optional.empty()
+                    : Optional.of(new StunService(
+                            session, plan.stun, turnServer.map(TurnOptions.PreparedServer::machine), supervisor.refusals));
+            List<Endpoint> reachable = SeedBanner.reachable(peer, plan.announced, shell().worlds());
+            try (WormholeOptions.RunningServers files =
+                    wormhole.serve(this, peer, plan.listen, reachable.getFirst(), plan.settings, supervisor.refusals)) {
+                SeedBanner banner = new SeedBanner(
+                        peer,
+                        relayService.isPresent(),
+                        stunService.map(StunService::bound).orElse(List.of()),
+                        turnServer,
+                        files,
+                        plan.announced,
+                        reachable,
+                        supervisor.monitoring());
+                SeedServices services =
+                        new SeedServices(peer, relayService, files.mailboxes(), files.relay(), stunService, dht);
+                configurationFile()
+                        .ifPresent(file -> supervisor.reloadOnHangup(file, () -> reload(plan.fixedOptions), services));
+                supervisor.monitor(services);
+                withStatus(session, () -> {
+                    announceStart(console, log, banner);
+                    supervisor.run(services, session.stop());
+                });
+            }
         }
     }
 
-    private PeerSession open(Console console, Endpoint listen, List<Endpoint> reflecting) {
+    private static Dht joinDht(Peer peer, Plan plan) {
+        IpAddress ip = plan.announced.orElse(plan.listen.ip());
+        DhtOptions options = ip.isLoopback() || ip.isPrivate() ? DhtOptions.nearby() : DhtOptions.open();
+        return Dht.on(peer, options.mode(DhtOptions.Mode.SERVER));
+    }
+
+    /** Responds to {@code starling status} for as long as {@code serving} runs. */
+    private void withStatus(PeerSession session, Runnable serving) {
+        PeerStatusLine status = new PeerStatusLine("seed", session.world(), session.peer());
+        try (CommandEnvironment.StatusRegistration _ =
+                shell().worlds().serveStatus(shell().environment(), network.state, status::text)) {
+            serving.run();
+        }
+    }
+
+    private void announceStart(Console console, NodeLog log, SeedBanner banner) {
+        console.result(banner::json, () -> banner.text(console.paint()));
+        log.log(LogLevel.INFO, "seed", "listening", banner.logFields());
+        if (all && network.listen == null) {
+            console.note("all services listen on 127.0.0.1, so only this machine can use them; to serve others, add"
+                    + " --listen 0.0.0.0:9001");
+        } else if (banner.announced().isEmpty() && Scope.of(banner.reachable().getFirst().ip()) == Scope.LOCAL_NETWORK) {
+            console.note(
+                    "these addresses are private, so only this network can use them; if a NAT maps a public address to this"
+                            + " machine, as on a cloud server, add --announce PUBLIC-ADDRESS");
+        }
+    }
+
+    private PeerSession open(Console console, Endpoint listen, Consumer<PeerOptions> more) {
         try {
-            return PeerSession.serving(shell(), console, network, listen, options -> {
-                options.indexed(true);
-                relay.apply(options, listen, reflecting);
-            });
+            return PeerSession.serving(shell(), console, network, listen, more);
         } catch (PeerException e) {
             if (e.code() == PeerException.Code.CANNOT_BIND
                     && Scope.of(listen.ip()) == Scope.INTERNET

@@ -3,14 +3,7 @@ package dev.starling.cli.seed;
 import dev.starling.cli.address.UdpAddress;
 import dev.starling.cli.frame.CliCommand;
 import dev.starling.cli.frame.CommandEnvironment;
-import dev.starling.cli.frame.CommandFailed;
-import dev.starling.cli.session.PeerSession;
-import dev.starling.core.DatagramInput;
-import dev.starling.core.DatagramOutput;
 import dev.starling.core.Endpoint;
-import dev.starling.core.Machine;
-import dev.starling.peer.link.DatagramJob;
-import dev.starling.peer.link.DatagramRun;
 import java.util.ArrayList;
 import java.util.List;
 import picocli.CommandLine.Option;
@@ -19,7 +12,6 @@ import picocli.CommandLine.Option;
 public final class StunOptions {
     public static final int PORT = 3478;
     private static final int PORT_MAX = 65_535;
-    private static final int DATAGRAM_BYTES_MAX = 2048;
 
     @Option(
             names = "--stun",
@@ -55,12 +47,12 @@ public final class StunOptions {
                 : listen.stream().map(address -> address.endpoint(worlds)).toList();
         Endpoint first = all.getFirst();
         if (first.port() == PORT_MAX) {
-            throw command.usage("--stun-listen also needs the next port, so its port cannot be 65535");
+            throw command.usage("--stun-listen also needs the next port, so its port cannot be 65535; choose a lower one, such as " + PORT);
         }
         if (all.size() > 2 || (all.size() == 2 && !isValidPair(first, all.getLast()))) {
             throw command.usage(
                     "--stun-listen must be given once, or twice with two addresses of one family and the same port,"
-                            + " such as 192.0.2.1:3478 and 192.0.2.2:3478");
+                            + " such as 192.0.2.1:3478 and 192.0.2.2:3478, but it was given as " + all);
         }
         List<Endpoint> sockets = new ArrayList<>();
         for (Endpoint each : all) {
@@ -81,28 +73,5 @@ public final class StunOptions {
                 && !one.ip().equals(other.ip())
                 && !one.ip().isAny()
                 && !other.ip().isAny();
-    }
-
-    /** Starts the server for the rest of the session, and returns the bound endpoints. */
-    static List<Endpoint> serve(
-            PeerSession session, List<Endpoint> sockets, Machine<DatagramInput<Void>, DatagramOutput<Void>> server) {
-        if (sockets.isEmpty()) {
-            return List.of();
-        }
-        DatagramRun<Void> run = session.world()
-                .datagrams()
-                .open(new DatagramJob<>(
-                        "stun",
-                        server,
-                        sockets,
-                        DATAGRAM_BYTES_MAX,
-                        nothing -> {},
-                        broken -> session.stop().because(new CommandFailed("the STUN server has ended: " + broken))));
-        run.begin();
-        List<Endpoint> bound = new ArrayList<>();
-        for (int socket = 0; socket < sockets.size(); socket++) {
-            bound.add(run.local(socket));
-        }
-        return bound;
     }
 }

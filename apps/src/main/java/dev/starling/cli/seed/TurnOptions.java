@@ -2,17 +2,22 @@ package dev.starling.cli.seed;
 
 import dev.starling.cli.frame.CliCommand;
 import dev.starling.cli.frame.CommandEnvironment;
+import dev.starling.cli.frame.CommandFailed;
+import dev.starling.cli.frame.FileErrors;
 import dev.starling.cli.frame.JsonLine;
 import dev.starling.cli.frame.SecretFile;
+import dev.starling.cli.frame.TerminalText;
 import dev.starling.core.Bytes;
 import dev.starling.core.Endpoint;
 import dev.starling.core.IpAddress;
 import dev.starling.identity.Hashes;
 import dev.starling.identity.Identity;
-import dev.starling.turn.TurnLimits;
 import dev.starling.turn.TurnServerMachine;
 import dev.starling.turn.TurnUsers;
+import java.io.IOException;
+import java.nio.file.Files;
 import java.nio.file.Path;
+import java.nio.file.StandardCopyOption;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.Base64;
@@ -59,6 +64,15 @@ final class TurnOptions {
             description = "The public IP address of the TURN server. Default: that of --announce or --listen.")
     private @Nullable String address;
 
+    @Option(
+            names = "--turn-credentials-file",
+            paramLabel = "FILE",
+            order = 33,
+            description =
+                    "Write the generated TURN user to FILE as NAME:PASSWORD, readable only by its owner, and do not print"
+                            + " the password.")
+    private @Nullable Path credentialsFile;
+
     TurnOptions() {}
 
     boolean wanted(boolean all) {
@@ -68,19 +82,26 @@ final class TurnOptions {
     /** Validates the options' syntax and combinations. */
     void check(CliCommand command, boolean all) {
         if (!wanted(all) && (!users.isEmpty() || secret != null || address != null)) {
-            throw command.usage("--turn-user, --turn-secret-file and --turn-address require --turn");
+            throw command.usage("--turn-user, --turn-secret-file and --turn-address require --turn; add --turn or --all, or remove these options");
         }
         for (String user : users) {
             int colon = user.indexOf(':');
             if (colon < 1 || colon == user.length() - 1) {
-                throw command.usage(
-                        "--turn-user takes a name and a password, such as ann:7fQe2x, not \"" + user + "\"");
+                // The value is not quoted, because it may be a password.
+                String missing = colon < 0 ? "colon" : colon == 0 ? "name" : "password";
+                throw command.usage("--turn-user takes a name and a password, such as ann:7fQe2x, but value number "
+                        + (users.indexOf(user) + 1) + " has no " + missing);
             }
         }
     }
 
-    /** A configured server that has not started yet, with the generated credentials to print. */
-    record PreparedServer(TurnServerMachine machine, Endpoint at, Map<String, String> passwords) {
+    /**
+     * A configured server that has not started yet.
+     *
+     * @param passwords the generated credentials, if they are to be printed
+     * @param file the file that has the generated credentials instead
+     */
+    record PreparedServer(TurnServerMachine machine, Endpoint at, Map<String, String> passwords, Optional<Path> file) {
         /** Adds the fields of a WebRTC {@code iceServers} entry. */
         void json(JsonLine line, int port) {
             line.within("turn", turn -> {
@@ -92,13 +113,14 @@ final class TurnOptions {
 
         String text(int port) {
             return "\nTURN server at " + url(port)
+                    + file.map(path -> ", user and password in " + TerminalText.inline(path.toString())).orElse("")
                     + (passwords.isEmpty()
                             ? ""
                             : ", user " + String.join("", passwords.keySet()) + ", password "
                                     + String.join("", passwords.values()));
         }
 
-        private String url(int port) {
+        String url(int port) {
             return "turn:" + new Endpoint(at.ip(), port);
         }
     }
@@ -113,7 +135,7 @@ final class TurnOptions {
             Endpoint listen,
             Optional<IpAddress> announced,
             Identity identity,
-            long bytesPerSecond) {
+            ServiceSettings.Turn settings) {
         IpAddress own = address == null && announced.isPresent() ? announced.get() : own(command, listen);
         Map<String, String> passwords = new LinkedHashMap<>();
         for (String user : users) {
@@ -130,10 +152,36 @@ final class TurnOptions {
         }
         TurnServerMachine machine = new TurnServerMachine(
                 new TurnUsers(REALM, passwords, shared),
-                TurnLimits.DEFAULT.bytesPerSecond(bytesPerSecond),
+                settings.limits(),
                 own,
                 command.shell().worlds().ownAddresses());
-        return new PreparedServer(machine, new Endpoint(own, listen.port()), generated);
+        machine.configure(settings.limits(), settings.policy());
+        Endpoint at = new Endpoint(own, listen.port());
+        if (credentialsFile == null || generated.isEmpty()) {
+            return new PreparedServer(machine, at, generated, Optional.empty());
+        }
+        writePrivately(credentialsFile, REALM + ":" + generated.get(REALM) + "\n");
+        return new PreparedServer(machine, at, Map.of(), Optional.of(credentialsFile));
+    }
+
+    /** Replaces a file atomically. A temporary file is created with access for its owner only. */
+    private static void writePrivately(Path file, String text) {
+        try {
+            Path target = file.toAbsolutePath();
+            if (Files.exists(target) && !Files.isRegularFile(target)) {
+                throw new IOException("it is not a regular file");
+            }
+            Path temporary = Files.createTempFile(target.getParent(), ".turn-", ".tmp");
+            try {
+                Files.writeString(temporary, text);
+                Files.move(temporary, target, StandardCopyOption.ATOMIC_MOVE);
+            } finally {
+                Files.deleteIfExists(temporary);
+            }
+        } catch (IOException e) {
+            throw new CommandFailed("cannot write the TURN credentials to " + file + ": " + FileErrors.text(e)
+                    + "; give --turn-credentials-file a file in a writable folder");
+        }
     }
 
     private IpAddress own(CliCommand command, Endpoint listen) {
@@ -153,7 +201,7 @@ final class TurnOptions {
                 .toList();
         if (outer.size() != 1) {
             throw command.usage("--turn needs exactly one address, but this machine has " + outer.size()
-                    + "; choose one with --turn-address IP");
+                    + (outer.isEmpty() ? "" : " " + outer) + "; choose one with --turn-address IP");
         }
         return outer.getFirst();
     }

@@ -1,15 +1,18 @@
 package dev.starling.cli.seed;
 
+import dev.starling.admission.Refusal;
 import dev.starling.cli.frame.CliCommand;
+import dev.starling.cli.frame.CommandFailed;
 import dev.starling.cli.frame.JsonLine;
 import dev.starling.cli.frame.WebServer;
-import dev.starling.cli.session.PeerSession;
 import dev.starling.core.Endpoint;
 import dev.starling.encoding.Multiaddr;
+import dev.starling.peer.Peer;
+import dev.starling.peer.PeerException;
 import dev.starling.transfer.Mailboxes;
 import dev.starling.transfer.TransitRelay;
-import dev.starling.wormhole.mailbox.MailboxLimits;
 import java.util.Optional;
+import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Option;
 
@@ -47,12 +50,19 @@ final class WormholeOptions {
 
     /** Validates the port numbers. */
     void check(CliCommand command) {
-        for (Integer port : new Integer[] {mailbox, transit}) {
-            if (port != null && (port < 0 || port > PORT_MAX)) {
-                throw command.usage(
-                        "the port of --mailbox and --transit must be from 0 to " + PORT_MAX + ", not " + port);
-            }
+        checkPort(command, "--mailbox", mailbox);
+        checkPort(command, "--transit", transit);
+    }
+
+    private static void checkPort(CliCommand command, String option, @Nullable Integer port) {
+        if (port != null && (port < 0 || port > PORT_MAX)) {
+            throw command.usage("the port of " + option + " must be from 0 to " + PORT_MAX + ", not " + port
+                    + "; 0 picks a free port");
         }
+    }
+
+    boolean hasMailbox() {
+        return mailbox != null;
     }
 
     boolean relays() {
@@ -69,6 +79,7 @@ final class WormholeOptions {
             Optional<Endpoint> mailbox,
             Optional<Endpoint> transit,
             Optional<WebServer> server,
+            Optional<Mailboxes> mailboxes,
             Optional<TransitRelay> relay)
             implements AutoCloseable {
         void json(JsonLine line) {
@@ -96,22 +107,40 @@ final class WormholeOptions {
      * @param shown the address to print, because {@code listen} may be a wildcard
      */
     RunningServers serve(
-            CliCommand command, PeerSession session, Endpoint listen, Endpoint shown, long bytesPerSecond) {
+            CliCommand command,
+            Peer peer,
+            Endpoint listen,
+            Endpoint shown,
+            ServiceSettings settings,
+            Consumer<Refusal> refusals) {
+        Optional<TransitRelay> relay = Optional.ofNullable(transit)
+                .map(port -> startTransit(peer, new Endpoint(listen.ip(), port), settings.transit().orElseThrow()));
+        relay.ifPresent(started -> started.onRefusal(refusals));
+        Optional<Mailboxes> mailboxes = settings.mailbox().map(wanted -> {
+            Mailboxes created = Mailboxes.on(peer, wanted.limits(), "");
+            created.configure(wanted.limits(), wanted.connections(), wanted.policy());
+            created.onRefusal(refusals);
+            return created;
+        });
         Optional<WebServer> server = Optional.ofNullable(mailbox)
                 .map(port -> command.shell()
                         .worlds()
-                        .startServer(
-                                Mailboxes.on(session.peer(), MailboxLimits.DEFAULT, ""),
-                                listen.ip().toString(),
-                                port));
-        Optional<TransitRelay> relay = Optional.ofNullable(transit)
-                .map(port -> TransitRelay.on(
-                        session.peer(), Multiaddr.of(new Endpoint(listen.ip(), port), "tcp"), bytesPerSecond));
+                        .startServer(mailboxes.orElseThrow(), listen.ip().toString(), port));
         return new RunningServers(
                 server.map(open -> new Endpoint(shown.ip(), open.port())),
                 relay.flatMap(open -> open.addresses().getFirst().endpoint())
                         .map(at -> new Endpoint(shown.ip(), at.port())),
                 server,
+                mailboxes,
                 relay);
+    }
+
+    private static TransitRelay startTransit(Peer peer, Endpoint at, TransitRelay.Settings settings) {
+        try {
+            return TransitRelay.on(peer, Multiaddr.of(at, "tcp"), settings);
+        } catch (PeerException e) {
+            throw new CommandFailed("cannot start the transit relay on " + at + ": " + e.getMessage()
+                    + "; choose another port with --transit PORT");
+        }
     }
 }

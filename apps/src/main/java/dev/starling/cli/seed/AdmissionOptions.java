@@ -1,0 +1,293 @@
+package dev.starling.cli.seed;
+
+import dev.starling.admission.AllowList;
+import dev.starling.admission.ServicePolicy;
+import dev.starling.cli.frame.ByteSize;
+import dev.starling.cli.frame.CliCommand;
+import dev.starling.relay.CircuitLimit;
+import dev.starling.relay.RelayLimits;
+import dev.starling.transfer.TransitRelay;
+import dev.starling.turn.TurnLimits;
+import dev.starling.wormhole.mailbox.MailboxLimits;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Optional;
+import java.util.Set;
+import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
+import picocli.CommandLine.Option;
+
+/** The allow-lists and total limits of a seed's services. A reload can change all of them. */
+final class AdmissionOptions {
+    static final Set<String> NAMES = Set.of("--relay-allow", "--relay-max-reservations", "--relay-max-circuits", "--relay-total-rate", "--mailbox-allow", "--mailbox-max-connections", "--mailbox-max-mailboxes", "--mailbox-max-storage", "--mailbox-total-rate", "--transit-allow", "--transit-max-connections", "--transit-total-rate", "--turn-allow", "--turn-max-allocations", "--turn-total-rate");
+
+    private static final long RESERVATION_SECONDS = 3600;
+    /** The limit per IP address, which allows for an office or a school. */
+    private static final int RESERVATIONS_OF_IP = 512;
+
+    private static final int CIRCUITS = 4096;
+    private static final int CIRCUITS_OF_PEER = 64;
+    /** The capacity of the mailbox's WebSocket server. */
+    private static final int MAILBOX_CONNECTIONS = 2000;
+    /** The limit for transit connections and TURN allocations, each of which has a socket. */
+    private static final int SOCKETS_MAX = 20_000;
+
+    private static final long BYTES_MIN = 1024;
+
+    @Option(
+            names = "--relay-allow",
+            paramLabel = "CLIENT",
+            split = ",",
+            order = 40,
+            description = "Relay only for this peer id, IP address or network (CIDR); may be repeated. Any peer may connect to" + " these hosts. Default: all.")
+    private List<String> relayAllow = new ArrayList<>();
+
+    @Option(
+            names = "--relay-max-reservations",
+            paramLabel = "N",
+            order = 41,
+            description = "The most hosts that the relay serves at once. Default and maximum: 4096.")
+    private @Nullable Integer relayReservations;
+
+    @Option(
+            names = "--relay-max-circuits",
+            paramLabel = "N",
+            order = 42,
+            description = "The most relayed connections at once. Default and maximum: 4096.")
+    private @Nullable Integer relayCircuits;
+
+    @Option(
+            names = "--relay-total-rate",
+            paramLabel = "BYTES",
+            converter = ByteSize.class,
+            order = 43,
+            description = "Bandwidth limit for all relayed connections together, in bytes per second. Default: none.")
+    private @Nullable Long relayRate;
+
+    @Option(
+            names = "--mailbox-allow",
+            paramLabel = "NETWORK",
+            split = ",",
+            order = 44,
+            description = "Accept mailbox clients only from this IP address or network (CIDR); may be repeated. Default: all.")
+    private List<String> mailboxAllow = new ArrayList<>();
+
+    @Option(
+            names = "--mailbox-max-connections",
+            paramLabel = "N",
+            order = 45,
+            description = "The most mailbox clients at once. Default and maximum: 2000.")
+    private @Nullable Integer mailboxConnections;
+
+    @Option(
+            names = "--mailbox-max-mailboxes",
+            paramLabel = "N",
+            order = 46,
+            description = "The most open mailboxes. Default and maximum: 2000.")
+    private @Nullable Integer mailboxes;
+
+    @Option(
+            names = "--mailbox-max-storage",
+            paramLabel = "BYTES",
+            converter = ByteSize.class,
+            order = 47,
+            description = "The size of all stored mailbox messages. Default and maximum: 12MiB.")
+    private @Nullable Long mailboxStorage;
+
+    @Option(
+            names = "--mailbox-total-rate",
+            paramLabel = "BYTES",
+            converter = ByteSize.class,
+            order = 48,
+            description = "Bandwidth limit for the messages of all mailbox clients together, in bytes per second. Default: none.")
+    private @Nullable Long mailboxRate;
+
+    @Option(
+            names = "--transit-allow",
+            paramLabel = "NETWORK",
+            split = ",",
+            order = 49,
+            description = "Accept transit clients only from this IP address or network (CIDR); may be repeated. Default: all.")
+    private List<String> transitAllow = new ArrayList<>();
+
+    @Option(
+            names = "--transit-max-connections",
+            paramLabel = "N",
+            order = 50,
+            description = "The most transit connections at once; a transfer needs two. Default: 2000.")
+    private @Nullable Integer transitConnections;
+
+    @Option(
+            names = "--transit-total-rate",
+            paramLabel = "BYTES",
+            converter = ByteSize.class,
+            order = 51,
+            description = "Bandwidth limit for all transit connections together, in bytes per second. Default: none.")
+    private @Nullable Long transitRate;
+
+    @Option(
+            names = "--turn-allow",
+            paramLabel = "NETWORK",
+            split = ",",
+            order = 52,
+            description = "Accept TURN clients only from this IP address or network (CIDR); may be repeated. Default: all.")
+    private List<String> turnAllow = new ArrayList<>();
+
+    @Option(
+            names = "--turn-max-allocations",
+            paramLabel = "N",
+            order = 53,
+            description = "The most TURN allocations at once. Default: 1000.")
+    private @Nullable Integer turnAllocations;
+
+    @Option(
+            names = "--turn-total-rate",
+            paramLabel = "BYTES",
+            converter = ByteSize.class,
+            order = 54,
+            description = "Bandwidth limit for all TURN allocations together, in bytes per second. Default: none.")
+    private @Nullable Long turnRate;
+
+    AdmissionOptions() {}
+
+    boolean isAnyGiven() {
+        return hasRelayOption() || hasMailboxOption() || hasTransitOption() || hasTurnOption();
+    }
+
+    private boolean hasRelayOption() {
+        return anyGiven(relayAllow, relayReservations, relayCircuits, relayRate);
+    }
+
+    private boolean hasMailboxOption() {
+        return anyGiven(mailboxAllow, mailboxConnections, mailboxes, mailboxStorage, mailboxRate);
+    }
+
+    private boolean hasTransitOption() {
+        return anyGiven(transitAllow, transitConnections, transitRate);
+    }
+
+    private boolean hasTurnOption() {
+        return anyGiven(turnAllow, turnAllocations, turnRate);
+    }
+
+    private static boolean anyGiven(List<String> allowed, @Nullable Number... limits) {
+        return !allowed.isEmpty() || Stream.of(limits).anyMatch(limit -> limit != null);
+    }
+
+    /** Validates the relay's options, and returns its settings if it is enabled. */
+    Optional<ServiceSettings.Relay> relay(CliCommand command, boolean enabled, long userRate) {
+        Checker check = new Checker(command, "--relay");
+        if (!check.isEnabled(enabled, hasRelayOption())) {
+            return Optional.empty();
+        }
+        RelayLimits limits = new RelayLimits(
+                RESERVATION_SECONDS,
+                check.count("-max-reservations", relayReservations, RelayOptions.PEERS, RelayOptions.PEERS),
+                RESERVATIONS_OF_IP,
+                check.count("-max-circuits", relayCircuits, CIRCUITS, CIRCUITS),
+                CIRCUITS_OF_PEER,
+                CircuitLimit.NONE,
+                userRate);
+        return Optional.of(new ServiceSettings.Relay(limits, check.policy(check.peers(relayAllow), relayRate)));
+    }
+
+    /** Validates the mailbox server's options, and returns its settings if it is enabled. */
+    Optional<ServiceSettings.Mailbox> mailbox(CliCommand command, boolean enabled) {
+        Checker check = new Checker(command, "--mailbox");
+        if (!check.isEnabled(enabled, hasMailboxOption())) {
+            return Optional.empty();
+        }
+        MailboxLimits most = MailboxLimits.DEFAULT;
+        MailboxLimits limits = new MailboxLimits(
+                check.count("-max-mailboxes", mailboxes, most.mailboxes(), most.mailboxes()),
+                most.mailboxBytes(),
+                check.bytes("-max-storage", mailboxStorage, most.bytes(), most.bytes()),
+                most.idle());
+        return Optional.of(new ServiceSettings.Mailbox(
+                limits,
+                check.count("-max-connections", mailboxConnections, MAILBOX_CONNECTIONS, MAILBOX_CONNECTIONS),
+                check.policy(check.networks(mailboxAllow), mailboxRate)));
+    }
+
+    /** Validates the transit relay's options, and returns its settings if it is enabled. */
+    Optional<TransitRelay.Settings> transit(CliCommand command, boolean enabled, long userRate) {
+        Checker check = new Checker(command, "--transit");
+        if (!check.isEnabled(enabled, hasTransitOption())) {
+            return Optional.empty();
+        }
+        return Optional.of(new TransitRelay.Settings(
+                check.count(
+                        "-max-connections", transitConnections, TransitRelay.Settings.CONNECTIONS_DEFAULT, SOCKETS_MAX),
+                userRate,
+                check.policy(check.networks(transitAllow), transitRate)));
+    }
+
+    /** Validates the TURN server's options, and returns its settings if it is enabled. */
+    Optional<ServiceSettings.Turn> turn(CliCommand command, boolean enabled, long userRate) {
+        Checker check = new Checker(command, "--turn");
+        if (!check.isEnabled(enabled, hasTurnOption())) {
+            return Optional.empty();
+        }
+        TurnLimits usual = TurnLimits.DEFAULT;
+        TurnLimits limits = new TurnLimits(
+                check.count("-max-allocations", turnAllocations, usual.allocations(), SOCKETS_MAX),
+                usual.ofUser(),
+                usual.peers(),
+                userRate,
+                usual.secondsMax(),
+                usual.requestsPerSecond());
+        return Optional.of(new ServiceSettings.Turn(limits, check.policy(check.networks(turnAllow), turnRate)));
+    }
+
+    /** Validates the options whose names begin with that of one service. */
+    private record Checker(CliCommand command, String service) {
+        boolean isEnabled(boolean enabled, boolean hasOption) {
+            if (hasOption && !enabled) {
+                List<String> names = NAMES.stream()
+                        .filter(name -> name.startsWith(service + "-"))
+                        .sorted()
+                        .toList();
+                throw command.usage(String.join(", ", names) + " require " + service + "; add " + service
+                        + " or --all, or remove these options");
+            }
+            return enabled;
+        }
+
+        int count(String suffix, @Nullable Integer value, int fallback, int max) {
+            if (value != null && (value < 1 || value > max)) {
+                throw command.usage(service + suffix + " must be from 1 to " + max + ", not " + value);
+            }
+            return value == null ? fallback : value;
+        }
+
+        long bytes(String suffix, @Nullable Long value, long fallback, long max) {
+            if (value != null && (value < BYTES_MIN || value > max)) {
+                throw command.usage(service + suffix + " must be from " + ByteSize.text((double) BYTES_MIN) + " to "
+                        + ByteSize.text((double) max) + ", not " + value + " bytes");
+            }
+            return value == null ? fallback : value;
+        }
+
+        ServicePolicy policy(AllowList allowed, @Nullable Long rate) {
+            return new ServicePolicy(allowed, bytes("-total-rate", rate, 0, ServicePolicy.TOTAL_BYTES_PER_SECOND_MAX));
+        }
+
+        AllowList peers(List<String> entries) {
+            try {
+                return AllowList.parse(entries);
+            } catch (IllegalArgumentException invalid) {
+                throw command.usage(service + "-allow: " + invalid.getMessage()
+                        + "; write an address like 192.0.2.7, or a network like 192.0.2.0/24 or 2001:db8::/32");
+            }
+        }
+
+        AllowList networks(List<String> entries) {
+            AllowList list = peers(entries);
+            if (!list.peers().isEmpty()) {
+                throw command.usage(service + "-allow cannot take the peer id " + list.peers().iterator().next()
+                        + ", because this protocol has no peer ids; give an IP address or a network");
+            }
+            return list;
+        }
+    }
+}

@@ -1,0 +1,66 @@
+package dev.starling.cli.seed;
+
+import dev.starling.cli.address.UdpAddress;
+import dev.starling.cli.frame.CliCommand;
+import dev.starling.cli.operations.LogFormat;
+import dev.starling.cli.operations.LogLevel;
+import dev.starling.core.Endpoint;
+import dev.starling.peer.PeerException;
+import java.util.Optional;
+import org.jspecify.annotations.Nullable;
+import picocli.CommandLine.Option;
+
+/** The options of a seed's metrics and log. */
+final class OperationsOptions {
+    @Option(
+            names = "--metrics",
+            paramLabel = "HOST:PORT",
+            order = 30,
+            description =
+                    "Serve /metrics for Prometheus, /healthz and /readyz over HTTP, such as on 127.0.0.1:9464. There is no"
+                            + " authentication.")
+    private @Nullable String metrics;
+
+    @Option(
+            names = "--log-level",
+            paramLabel = "LEVEL",
+            order = 31,
+            description =
+                    "Log to stderr at this level: error, warn, info or debug. Default: info with a configuration file,"
+                            + " --log-format, --metrics, an allow-list or a total limit; otherwise only warnings are printed.")
+    private @Nullable LogLevel level;
+
+    @Option(
+            names = "--log-format",
+            paramLabel = "FORMAT",
+            order = 32,
+            description = "Write each log record as a line of text or json. Default: text.")
+    private @Nullable LogFormat format;
+
+    OperationsOptions() {}
+
+    boolean isAnyGiven() {
+        return metrics != null || level != null || format != null;
+    }
+
+    LogLevel level() {
+        return level == null ? LogLevel.INFO : level;
+    }
+
+    LogFormat format() {
+        return format == null ? LogFormat.TEXT : format;
+    }
+
+    /** Returns the address of the monitoring server, resolving a name. */
+    Optional<Endpoint> metrics(CliCommand command) {
+        if (metrics == null) {
+            return Optional.empty();
+        }
+        try {
+            return Optional.of(UdpAddress.parse(metrics).endpoint(command.shell().worlds()));
+        } catch (PeerException invalid) {
+            throw command.usage(
+                    "--metrics takes a host and a port, such as 127.0.0.1:9464, not \"" + metrics + "\"");
+        }
+    }
+}

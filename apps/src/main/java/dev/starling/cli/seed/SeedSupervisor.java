@@ -1,0 +1,152 @@
+package dev.starling.cli.seed;
+
+import dev.starling.cli.frame.CommandFailed;
+import dev.starling.cli.frame.Shell;
+import dev.starling.cli.frame.StopSignal;
+import dev.starling.cli.frame.WebServer;
+import dev.starling.cli.operations.LogLevel;
+import dev.starling.cli.operations.MonitoringEndpoints;
+import dev.starling.cli.operations.NodeLog;
+import dev.starling.cli.operations.RefusalLog;
+import dev.starling.cli.operations.Scrape;
+import dev.starling.cli.operations.ServiceNotifier;
+import dev.starling.core.Endpoint;
+import dev.starling.peer.PeerException;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.List;
+import java.util.Optional;
+import java.util.function.Supplier;
+import picocli.CommandLine.ParameterException;
+
+/** Runs a seed as a service: it serves metrics and health checks, notifies systemd, and applies reloads. */
+final class SeedSupervisor implements AutoCloseable {
+    private static final Duration REFUSAL_INTERVAL = Duration.ofSeconds(10);
+    private static final String LOGGER = "seed";
+
+    /**
+     * The current content of the configuration file.
+     *
+     * @param needRestart the keys that differ from those at the start, and that a reload cannot apply
+     */
+    record Reloaded(ServiceSettings settings, List<String> needRestart) {}
+
+    final RefusalLog refusals;
+    final SeedMetrics metrics;
+    private final Shell shell;
+    private final NodeLog log;
+    private final ServiceNotifier notifier;
+    private final MonitoringEndpoints endpoints;
+    private final Optional<WebServer> server;
+    private final Optional<Endpoint> monitoring;
+
+    /** Starts the monitoring server if there is an address for it, so that it also answers while the seed starts. */
+    SeedSupervisor(Shell shell, NodeLog log, Optional<Endpoint> address) {
+        this.shell = shell;
+        this.log = log;
+        refusals = new RefusalLog(log);
+        metrics = new SeedMetrics(log);
+        notifier = new ServiceNotifier(shell.environment(), log);
+        endpoints = new MonitoringEndpoints(log);
+        server = address.map(at -> shell.worlds().startMonitoring(at.ip().toString(), at.port(), endpoints));
+        monitoring = server.map(open -> new Endpoint(address.orElseThrow().ip(), open.port()));
+        monitoring
+                .filter(at -> !at.ip().isLoopback() && (at.ip().isAny() || !at.ip().isPrivate()))
+                .ifPresent(at -> log.log(
+                        LogLevel.WARN,
+                        LOGGER,
+                        "the metrics on " + at + " have no authentication; restrict that port with a firewall, or use"
+                                + " --metrics 127.0.0.1:" + at.port()));
+    }
+
+    /** Returns the bound address of the monitoring server. */
+    Optional<Endpoint> monitoring() {
+        return monitoring;
+    }
+
+    /** Makes SIGHUP reload a configuration file. */
+    void reloadOnHangup(Path file, Supplier<Reloaded> reader, SeedServices services) {
+        if (!shell.worlds().hangupTo(() -> reload(file, reader, services))) {
+            log.log(
+                    LogLevel.WARN,
+                    LOGGER,
+                    "this process cannot receive SIGHUP, as under nohup or on Windows; restart it to apply changes to " + file);
+        }
+    }
+
+    /** Each signal arrives on its own thread. */
+    private synchronized void reload(Path file, Supplier<Reloaded> reader, SeedServices services) {
+        notifier.reloading();
+        try {
+            Reloaded next = reader.get();
+            services.configure(next.settings());
+            log.configure(next.settings().logLevel(), next.settings().logFormat());
+            if (!next.needRestart().isEmpty()) {
+                String keys = String.join(",", next.needRestart());
+                log.log(LogLevel.WARN, LOGGER, "restart the seed to apply these settings", "settings", keys);
+            }
+            metrics.reloads.incrementAndGet();
+            log.log(LogLevel.INFO, LOGGER, "reloaded the configuration", "file", file.toString());
+        } catch (CommandFailed | ParameterException | PeerException invalid) {
+            metrics.failedReloads.incrementAndGet();
+            log.log(
+                    LogLevel.ERROR,
+                    LOGGER,
+                    "cannot reload the configuration, so the previous settings remain; correct the file and reload again",
+                    "file",
+                    file.toString(),
+                    "error",
+                    String.valueOf(invalid.getMessage()));
+        } finally {
+            notifier.ready();
+        }
+    }
+
+    /** Lets the monitoring server report the seed as ready. */
+    void monitor(SeedServices services) {
+        endpoints.ready(new MonitoringEndpoints.Source() {
+            @Override
+            public List<String> stalledLoops() {
+                return services.stalledLoops();
+            }
+
+            @Override
+            public List<String> collect(Scrape scrape) {
+                return metrics.collect(services, scrape);
+            }
+        });
+    }
+
+    /** Reports the seed as ready to systemd, and blocks until a stop is requested. It then throws like {@link StopSignal#check}. */
+    void run(SeedServices services, StopSignal stop) {
+        notifier.ready();
+        notifier.watchdogInterval()
+                .ifPresent(interval ->
+                        Thread.ofVirtual().name("watchdog").start(() -> feedWatchdog(services, stop, interval)));
+        while (!stop.within(REFUSAL_INTERVAL)) {
+            refusals.endInterval();
+        }
+        endpoints.stopping();
+        notifier.stopping();
+        refusals.endInterval();
+        log.log(LogLevel.INFO, LOGGER, "stopping");
+        stop.check();
+    }
+
+    /** Only a healthy seed resets the watchdog, so that systemd restarts one whose event loop has stalled. */
+    private void feedWatchdog(SeedServices services, StopSignal stop, Duration interval) {
+        do {
+            List<String> stalled = services.stalledLoops();
+            if (stalled.isEmpty()) {
+                notifier.alive();
+            } else if (!stop.within(Duration.ZERO)) {
+                log.log(LogLevel.ERROR, LOGGER, MonitoringEndpoints.describe(stalled));
+            }
+        } while (!stop.within(interval));
+    }
+
+    @Override
+    public void close() {
+        server.ifPresent(WebServer::close);
+    }
+}
