@@ -231,9 +231,14 @@ public final class RelayService implements HostProtocol {
     private Optional<HostConnection> connectionTo(PeerId peer) {
         return host().connections().stream()
                 .filter(one -> one.remote().equals(peer) && !one.relayed() && one.isOpen())
-                .max(Comparator.comparing((HostConnection one) ->
-                                one.outbound() || one.number() <= lastingConnections.getOrDefault(peer, -1L))
+                .max(Comparator.comparing(RelayService::mayAcceptCircuits)
+                        .thenComparing(one -> one.outbound() || one.number() <= lastingConnections.getOrDefault(peer, -1L))
                         .thenComparingLong(HostConnection::number));
+    }
+
+    /** A second process with the same identity may only dial. It then does not announce the stop protocol. */
+    private static boolean mayAcceptCircuits(HostConnection connection) {
+        return !connection.identified().isDone() || connection.speaks(RelayCodec.STOP.protocol());
     }
 
     @Override

@@ -37,7 +37,8 @@ class TicketTest {
 
     @Test
     void the_text_of_format_1_is_fixed() {
-        String text = "TICKETTEXT";
+        String text = "starlingaefcmabebaareia62hupvyweufclrpup2s2hx46twnfyohb4vt3acdyoilkhj7hcpyjaqbgaaabaobqpuenbkniqon"
+                + "swkzbomv4gc3lqnrss433sm4dcgkibizxxa";
         assertThat(TICKET).hasToString(text);
         assertThat(Ticket.parse(text).addresses()).containsExactly(Multiaddr.parse("/ip4/192.0.2.7/tcp/4001"));
     }

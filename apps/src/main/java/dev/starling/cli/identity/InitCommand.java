@@ -10,7 +10,7 @@ import dev.starling.cli.frame.JsonLine;
 import dev.starling.cli.frame.Shell;
 import dev.starling.cli.frame.TerminalText;
 import dev.starling.cli.profile.Configuration;
-import dev.starling.cli.profile.SeedServices;
+import dev.starling.cli.profile.ServiceDirectory;
 import dev.starling.cli.profile.Setting;
 import dev.starling.cli.profile.SharedKey;
 import dev.starling.cli.profile.TomlFile;
@@ -121,7 +121,7 @@ public final class InitCommand extends CliCommand {
     /** Replaces the keys that describe the seed. */
     private void useSeed(TomlFile config, Multiaddr node, Console console) {
         boolean list = node.has(MultiaddrProtocol.DNSADDR);
-        SeedServices services = list ? new SeedServices(0, 0, 0, "", "") : ask(node, console);
+        ServiceDirectory services = list ? new ServiceDirectory(0, 0, 0, "", "") : ask(node, console);
         String name = node.components().getFirst().text();
         String host = name.contains(":") ? "[" + name + "]" : name;
         String stun = host + ":" + services.stunPort();
@@ -150,13 +150,13 @@ public final class InitCommand extends CliCommand {
         }
     }
 
-    private SeedServices ask(Multiaddr node, Console console) {
+    private ServiceDirectory ask(Multiaddr node, Console console) {
         HostSettings settings = new HostSettings().as(IdentityUse.NONE);
         try (HostSession session = HostSession.open(shell(), console, settings, options -> {})) {
-            Optional<SeedServices> services = session.await("the seed", () -> {
+            Optional<ServiceDirectory> services = session.await("the seed", () -> {
                 Connection connection = session.peer().connect(node, timeout);
                 try {
-                    return Optional.of(SeedServices.query(connection, timeout));
+                    return Optional.of(ServiceDirectory.query(connection, timeout));
                 } catch (PeerException notAStarlingSeed) {
                     return Optional.empty();
                 }
@@ -165,11 +165,11 @@ public final class InitCommand extends CliCommand {
                 console.note("the peer at " + node + " does not list its services; the default ports of a seed are"
                         + " assumed. If it is not a Starling seed, remove relay-url and transit-helper from the file");
             }
-            return services.orElse(SeedServices.ASSUMED);
+            return services.orElse(ServiceDirectory.ASSUMED);
         } catch (PeerException e) {
             console.note("the seed does not respond (" + e.getMessage() + "); its default ports are assumed. Check the"
                     + " address and that it runs with --all, and then run this command again");
-            return SeedServices.ASSUMED;
+            return ServiceDirectory.ASSUMED;
         }
     }
 

@@ -4,6 +4,7 @@ import dev.starling.cli.address.JoinAddresses.Scope;
 import dev.starling.cli.frame.CommandEnvironment;
 import dev.starling.cli.frame.JsonLine;
 import dev.starling.cli.frame.TextStyle;
+import dev.starling.cli.profile.ServiceDirectory;
 import dev.starling.core.Endpoint;
 import dev.starling.core.IpAddress;
 import dev.starling.encoding.Multiaddr;
@@ -11,6 +12,7 @@ import dev.starling.peer.Peer;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 
 /**
@@ -54,6 +56,24 @@ record SeedBanner(
         turnServer.ifPresent(ready -> ready.json(line, reflectors.getFirst().port()));
         metricsUrl().ifPresent(url -> line.with("metrics", url));
         return line;
+    }
+
+    /**
+     * Returns what the seed tells {@code starling init}.
+     *
+     * @param withTurnUser whether every peer may have the generated TURN user
+     */
+    ServiceDirectory directory(boolean withTurnUser) {
+        Map<String, String> users = turnServer
+                .filter(any -> withTurnUser)
+                .map(TurnOptions.PreparedServer::generated)
+                .orElse(Map.of());
+        return new ServiceDirectory(
+                files.mailbox().map(Endpoint::port).orElse(0),
+                files.transit().map(Endpoint::port).orElse(0),
+                reflectors.isEmpty() ? 0 : reflectors.getFirst().port(),
+                String.join("", users.keySet()),
+                String.join("", users.values()));
     }
 
     /** Returns the addresses as names and values in turn. Unlike the other forms, they never include a password. */

@@ -110,7 +110,7 @@ public final class SeedCommand extends CliCommand {
             names = "--all",
             order = 26,
             description =
-                    "Enable all services: --relay, --stun, --turn, --mailbox, --transit and a Kademlia DHT server.")
+                    "Enable all services: --relay, --stun, --turn, --mailbox, --transit and a Kademlia DHT server. Peers that run 'starling init' get the generated TURN user.")
     private boolean all;
 
     public SeedCommand(Shell shell) {
@@ -233,6 +233,7 @@ public final class SeedCommand extends CliCommand {
                         plan.announced,
                         reachable,
                         supervisor.monitoring());
+                relayService.ifPresent(any -> banner.directory(all).serve(peer));
                 SeedServices services =
                         new SeedServices(peer, relayService, files.mailboxes(), files.relay(), stunService, dht);
                 configurationFile()

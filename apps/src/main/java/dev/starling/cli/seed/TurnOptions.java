@@ -101,12 +101,17 @@ final class TurnOptions {
      * @param passwords the generated credentials, if they are to be printed
      * @param file the file that has the generated credentials instead
      */
-    record PreparedServer(TurnServerMachine machine, Endpoint at, Map<String, String> passwords, Optional<Path> file) {
+    record PreparedServer(TurnServerMachine machine, Endpoint at, Map<String, String> generated, Optional<Path> file) {
+        /** Returns the credentials to print. */
+        private Map<String, String> printed() {
+            return file.isPresent() ? Map.of() : generated;
+        }
+
         /** Adds the fields of a WebRTC {@code iceServers} entry. */
         void json(JsonLine line, int port) {
             line.within("turn", turn -> {
                 turn.with("urls", List.of(url(port)));
-                passwords.forEach(
+                printed().forEach(
                         (name, password) -> turn.with("username", name).with("credential", password));
             });
         }
@@ -114,10 +119,10 @@ final class TurnOptions {
         String text(int port) {
             return "\nTURN server at " + url(port)
                     + file.map(path -> ", user and password in " + TerminalText.inline(path.toString())).orElse("")
-                    + (passwords.isEmpty()
+                    + (printed().isEmpty()
                             ? ""
-                            : ", user " + String.join("", passwords.keySet()) + ", password "
-                                    + String.join("", passwords.values()));
+                            : ", user " + String.join("", printed().keySet()) + ", password "
+                                    + String.join("", printed().values()));
         }
 
         String url(int port) {
@@ -161,7 +166,7 @@ final class TurnOptions {
             return new PreparedServer(machine, at, generated, Optional.empty());
         }
         writePrivately(credentialsFile, REALM + ":" + generated.get(REALM) + "\n");
-        return new PreparedServer(machine, at, Map.of(), Optional.of(credentialsFile));
+        return new PreparedServer(machine, at, generated, Optional.of(credentialsFile));
     }
 
     /** Replaces a file atomically. A temporary file is created with access for its owner only. */

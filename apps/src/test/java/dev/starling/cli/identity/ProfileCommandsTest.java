@@ -118,8 +118,8 @@ class ProfileCommandsTest {
 
     @Test
     void a_relative_path_in_the_file_refers_to_the_file_and_a_state_flag_hides_a_configured_key() throws IOException {
-        run("key", "generate", home.resolve("work.key").toString());
-        run("key", "generate", home.resolve("other.key").toString());
+        run("key", "generate", "--out", home.resolve("work.key").toString());
+        run("key", "generate", "--out", home.resolve("other.key").toString());
         configure("key = \"work.key\"\n");
         assertThat(ticket()).isEqualTo(ticket("--key", home.resolve("work.key").toString()));
         assertThat(ticket("--state", home.resolve("other.key").toString())).isNotEqualTo(ticket());

@@ -1,11 +1,14 @@
 package dev.starling.net.tunnel;
 
 import dev.starling.core.Bytes;
+import dev.starling.encoding.Multiaddr;
 import dev.starling.encoding.PeerId;
 import dev.starling.encoding.ProtoReader;
 import dev.starling.encoding.ProtoWriter;
 import dev.starling.identity.Identity;
 import dev.starling.identity.SignedEnvelope;
+import java.util.ArrayList;
+import java.util.List;
 import java.util.Optional;
 
 /**
@@ -14,16 +17,11 @@ import java.util.Optional;
  *
  * @param name the name of the service
  * @param delegation another identity's signed statement that the caller acts for it
+ * @param local the caller's private addresses, if the connection is relayed
  */
-record AccessRequest(String name, Optional<SignedEnvelope> delegation) {
+record AccessRequest(String name, Optional<SignedEnvelope> delegation, List<Multiaddr> local) {
     static final String PROTOCOL = "/starling/tunnel-access/1.0.0";
     static final int BYTES_MAX = 4096;
-
-    /** The values of the one-byte response. */
-    static final byte GRANTED = 0;
-
-    static final byte DENIED = 1;
-    static final byte UNKNOWN_SERVICE = 2;
 
     private static final String DOMAIN = "starling-tunnel-delegation";
     private static final Bytes PAYLOAD_TYPE = Bytes.utf8("/starling/tunnel-delegation");
@@ -55,6 +53,7 @@ record AccessRequest(String name, Optional<SignedEnvelope> delegation) {
     byte[] encode() {
         ProtoWriter out = new ProtoWriter().text(1, name);
         delegation.ifPresent(envelope -> out.bytes(2, envelope.encoded()));
+        local.forEach(address -> out.bytes(3, address.bytes()));
         return out.toArray();
     }
 
@@ -63,13 +62,15 @@ record AccessRequest(String name, Optional<SignedEnvelope> delegation) {
         ProtoReader in = ProtoReader.of(encoded);
         String name = "";
         Optional<SignedEnvelope> delegation = Optional.empty();
+        List<Multiaddr> local = new ArrayList<>();
         while (in.next()) {
             switch (in.field()) {
                 case 1 -> name = in.text(BYTES_MAX);
                 case 2 -> delegation = Optional.of(SignedEnvelope.of(in.bytes(BYTES_MAX)));
+                case 3 -> local.add(Multiaddr.of(in.bytes(Multiaddr.BYTES_MAX)));
                 default -> in.skip();
             }
         }
-        return new AccessRequest(name, delegation);
+        return new AccessRequest(name, delegation, List.copyOf(local));
     }
 }

@@ -1,5 +1,6 @@
 package dev.starling.net.tunnel;
 
+import dev.starling.encoding.Multiaddr;
 import dev.starling.encoding.PeerId;
 import dev.starling.peer.Peer;
 import dev.starling.peer.PeerException;
@@ -7,6 +8,7 @@ import dev.starling.peer.Stream;
 import dev.starling.peer.protocol.HostProtocol;
 import dev.starling.peer.protocol.ProtocolHost;
 import java.time.Duration;
+import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.ConcurrentHashMap;
@@ -63,28 +65,32 @@ final class AccessServer implements HostProtocol {
         } catch (IllegalArgumentException e) {
             throw new PeerException(PeerException.Code.PROTOCOL, "malformed tunnel access request", e);
         }
-        stream.write(new byte[] {decide(request, stream)});
+        long status = decide(request, stream);
+        List<Multiaddr> nearby = status == AccessResponse.GRANTED
+                ? LocalPath.near(LocalPath.candidates(ProtocolHost.of(peer).bound(), stream.connection()), request.local())
+                : List.of();
+        stream.write(new AccessResponse(status, nearby).encode());
     }
 
-    private byte decide(AccessRequest request, Stream stream) {
+    private long decide(AccessRequest request, Stream stream) {
         Exposure service = services.get(request.name());
         if (service == null) {
-            return AccessRequest.UNKNOWN_SERVICE;
+            return AccessResponse.UNKNOWN_SERVICE;
         }
         PeerId caller = stream.connection().remote();
         Optional<PeerId> principal = request.principal(caller, peer.peerId());
         if (principal.isEmpty()) {
             service.reportRefusal(caller, "its delegation is invalid");
-            return AccessRequest.DENIED;
+            return AccessResponse.DENIED;
         }
         if (!service.admits(principal.get())) {
-            return AccessRequest.DENIED;
+            return AccessResponse.DENIED;
         }
         principals.put(caller, principal.get());
         // The caller may already have disconnected.
         if (peer.connections().stream().noneMatch(connection -> connection.remote().equals(caller))) {
             principals.remove(caller);
         }
-        return AccessRequest.GRANTED;
+        return AccessResponse.GRANTED;
     }
 }

@@ -155,14 +155,15 @@ public final class RemoteService {
     private Connection establish() {
         Connection first = dial.apply(dialer, timeout);
         remote = first.remote();
-        Connection connection = preferDirect(first);
         Delegation acting = delegation;
-        if (!requestAccess(connection, acting) && acting != null) {
-            connection.close();
+        Optional<Identity> principal = Optional.ofNullable(acting).map(Delegation::principal);
+        if (!AccessClient.request(dialer, first, name, principal, timeout) && acting != null) {
+            first.close();
             dialer = acting.fallback().get();
             delegation = null;
             return establish();
         }
+        Connection connection = preferDirect(first);
         ProtocolHost.of(dialer).protect(peerId(), Tunnels.protocol(name), true);
         if (connection.relayed()) {
             events.accept(new TunnelEvent(TunnelEvent.Kind.RELAYED, name, peerId(), describeRelay(connection)));
@@ -211,43 +212,6 @@ public final class RemoteService {
                         .orElse("");
     }
 
-    /** Returns true if access is granted, and false if the peer does not know the protocol. */
-    private boolean requestAccess(Connection connection, @Nullable Delegation acting) {
-        AccessRequest request = new AccessRequest(
-                name,
-                Optional.ofNullable(acting)
-                        .map(one -> AccessRequest.delegate(one.principal(), peer.peerId(), peerId())));
-        byte status;
-        try (Stream stream = connection.open(timeout, AccessRequest.PROTOCOL)) {
-            stream.timeout(timeout);
-            stream.write(request.encode());
-            stream.closeWrite();
-            status = stream.readExactly(1)[0];
-        } catch (PeerException e) {
-            // go-libp2p resets the stream when data follows a proposal that it has rejected.
-            if (e.code() == PeerException.Code.PROTOCOL || e.code() == PeerException.Code.RESET) {
-                return false;
-            }
-            throw e;
-        }
-        if (status == AccessRequest.UNKNOWN_SERVICE) {
-            throw unknownService();
-        }
-        if (status != AccessRequest.GRANTED) {
-            PeerId self = acting == null ? dialer.peerId() : acting.principal().peerId();
-            throw new PeerException(
-                    PeerException.Code.RESET,
-                    "the peer refuses access to its service " + name + "; its owner must allow the peer id " + self);
-        }
-        return true;
-    }
-
-    private PeerException unknownService() {
-        return new PeerException(
-                PeerException.Code.NOT_FOUND,
-                "the peer " + peerId() + " has no service named " + name + "; check the name, and that it is exposed");
-    }
-
     /**
      * Opens one connection to the service as a stream, blocking like {@link #connect}. If the other side cannot reach
      * its target, it resets the stream.
@@ -261,7 +225,7 @@ public final class RemoteService {
                 return connection.open(timeout, Tunnels.protocol(name));
             } catch (PeerException e) {
                 if (e.code() != PeerException.Code.CLOSED || attempt > 1) {
-                    throw e.code() == PeerException.Code.PROTOCOL ? unknownService() : e;
+                    throw e.code() == PeerException.Code.PROTOCOL ? AccessClient.unknownService(name) : e;
                 }
             }
         }

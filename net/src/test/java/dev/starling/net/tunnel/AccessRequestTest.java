@@ -6,6 +6,7 @@ import dev.starling.encoding.PeerId;
 import dev.starling.identity.Identity;
 import dev.starling.identity.SignedEnvelope;
 import java.security.SecureRandom;
+import java.util.List;
 import java.util.Optional;
 import org.jspecify.annotations.NullMarked;
 import org.junit.jupiter.api.Test;
@@ -20,7 +21,7 @@ class AccessRequestTest {
     private final SignedEnvelope delegation = AccessRequest.delegate(user, caller, server);
 
     private static AccessRequest received(Optional<SignedEnvelope> envelope) {
-        return AccessRequest.decode(new AccessRequest("ssh", envelope).encode());
+        return AccessRequest.decode(new AccessRequest("ssh", envelope, List.of()).encode());
     }
 
     @Test

@@ -14,9 +14,9 @@ import java.time.Duration;
  *
  * @param turnUser empty unless the seed lets every peer use its TURN server, which has the STUN port
  */
-public record SeedServices(int mailboxPort, int transitPort, int stunPort, String turnUser, String turnPassword) {
+public record ServiceDirectory(int mailboxPort, int transitPort, int stunPort, String turnUser, String turnPassword) {
     /** What {@code seed --all} runs, for a seed that cannot be asked. */
-    public static final SeedServices ASSUMED = new SeedServices(4000, 4001, 3478, "", "");
+    public static final ServiceDirectory ASSUMED = new ServiceDirectory(4000, 4001, 3478, "", "");
 
     private static final String PROTOCOL = "/starling/services/1.0.0";
     private static final int BYTES_MAX = 4096;
@@ -35,7 +35,7 @@ public record SeedServices(int mailboxPort, int transitPort, int stunPort, Strin
     }
 
     /** Asks a seed, or throws with {@code PROTOCOL} if the peer is not a seed or is one of an earlier release. */
-    public static SeedServices query(Connection seed, Duration timeout) {
+    public static ServiceDirectory query(Connection seed, Duration timeout) {
         try (Stream stream = seed.open(timeout, PROTOCOL)) {
             stream.timeout(timeout);
             return decode(ProtoReader.of(stream.readAll(BYTES_MAX)));
@@ -44,7 +44,7 @@ public record SeedServices(int mailboxPort, int transitPort, int stunPort, Strin
         }
     }
 
-    private static SeedServices decode(ProtoReader in) {
+    private static ServiceDirectory decode(ProtoReader in) {
         int mailbox = 0;
         int transit = 0;
         int stun = 0;
@@ -60,7 +60,7 @@ public record SeedServices(int mailboxPort, int transitPort, int stunPort, Strin
                 default -> in.skip();
             }
         }
-        return new SeedServices(mailbox, transit, stun, user, password);
+        return new ServiceDirectory(mailbox, transit, stun, user, password);
     }
 
     private static int port(ProtoReader in) {

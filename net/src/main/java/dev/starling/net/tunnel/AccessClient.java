@@ -1,0 +1,83 @@
+package dev.starling.net.tunnel;
+
+import dev.starling.encoding.Multiaddr;
+import dev.starling.identity.Identity;
+import dev.starling.peer.Connection;
+import dev.starling.peer.Peer;
+import dev.starling.peer.PeerException;
+import dev.starling.peer.Stream;
+import dev.starling.peer.protocol.ProtocolHost;
+import java.time.Duration;
+import java.util.List;
+import java.util.Optional;
+
+/** Sends an {@link AccessRequest}, and dials the local addresses in its response. */
+final class AccessClient {
+    private static final Duration LOCAL_DIAL_TIMEOUT = Duration.ofSeconds(3);
+
+    private AccessClient() {}
+
+    /**
+     * Returns true if access is granted, and false if the other peer does not know the protocol.
+     *
+     * @throws PeerException with {@code NOT_FOUND} if it has no such service, or {@code RESET} if it refuses
+     */
+    static boolean request(Peer peer, Connection connection, String name, Optional<Identity> principal, Duration timeout) {
+        ProtocolHost host = ProtocolHost.of(peer);
+        List<Multiaddr> own = LocalPath.candidates(host.bound(), connection);
+        AccessRequest request = new AccessRequest(
+                name, principal.map(identity -> AccessRequest.delegate(identity, peer.peerId(), connection.remote())), own);
+        AccessResponse response = exchange(connection, request, timeout).orElse(null);
+        if (response == null) {
+            return false;
+        }
+        if (response.status() == AccessResponse.UNKNOWN_SERVICE) {
+            throw unknownService(name);
+        }
+        if (response.status() != AccessResponse.GRANTED) {
+            throw new PeerException(
+                    PeerException.Code.RESET,
+                    "the peer refuses access to its service " + name + "; its owner must allow the peer id "
+                            + principal.orElse(peer.identity()).peerId());
+        }
+        // The addresses come from the other peer, so they pass the same filters again.
+        List<Multiaddr> nearby = LocalPath.near(LocalPath.candidates(response.nearby(), connection), own).stream()
+                .map(address -> address.withPeerId(connection.remote()))
+                .toList();
+        if (!nearby.isEmpty()) {
+            host.apart("local path", () -> dial(peer, nearby));
+        }
+        return true;
+    }
+
+    private static Optional<AccessResponse> exchange(Connection connection, AccessRequest request, Duration timeout) {
+        try (Stream stream = connection.open(timeout, AccessRequest.PROTOCOL)) {
+            stream.timeout(timeout);
+            stream.write(request.encode());
+            stream.closeWrite();
+            return Optional.of(AccessResponse.decode(stream.readAll(AccessRequest.BYTES_MAX)));
+        } catch (IllegalArgumentException e) {
+            throw new PeerException(PeerException.Code.PROTOCOL, "the peer sent a malformed tunnel access response", e);
+        } catch (PeerException e) {
+            // go-libp2p resets the stream when data follows a proposal that it has rejected.
+            if (e.code() == PeerException.Code.PROTOCOL || e.code() == PeerException.Code.RESET) {
+                return Optional.empty();
+            }
+            throw e;
+        }
+    }
+
+    private static void dial(Peer peer, List<Multiaddr> nearby) {
+        try {
+            peer.connectAnew(nearby, LOCAL_DIAL_TIMEOUT);
+        } catch (PeerException anotherNetwork) {
+            // Many homes use the same private range. Hole punching continues.
+        }
+    }
+
+    static PeerException unknownService(String name) {
+        return new PeerException(
+                PeerException.Code.NOT_FOUND,
+                "the peer has no service named " + name + "; check the name, and that it is exposed there");
+    }
+}
