@@ -28,6 +28,7 @@ step 600 evidence/interop/libp2p/official/run
 step 300 evidence/interop/rust-libp2p/run
 step 300 evidence/interop/mdns/run
 step 600 evidence/interop/kubo/run
+step 600 evidence/interop/kubo/tunnels
 step 600 evidence/interop/yjs/beside
 step 300 third-party/yjs/run
 step 600 evidence/interop/wormhole/run
@@ -41,6 +42,7 @@ step 300 evidence/interop/zipkin/run
 part system
 step 300 evidence/system/tutorial/run
 step 300 evidence/system/file-transfer/run
+step 600 evidence/system/tunnels/run
 step 400 evidence/system/compute/run
 step 300 evidence/system/cluster/run
 step 300 evidence/system/endurance/run --connects 10000 --dials 2000

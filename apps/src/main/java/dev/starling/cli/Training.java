@@ -78,6 +78,7 @@ final class Training {
         Training training = new Training(worlds);
         String part = System.getProperty("starling.train", "");
         try {
+            training.configuration();
             switch (part) {
                 case "texts" -> training.texts();
                 case "ping" -> training.ping();
@@ -90,6 +91,17 @@ final class Training {
             Thread.currentThread().interrupt();
         } catch (IOException noRoom) {
             // The rest of the workload stays untrained.
+        }
+    }
+
+    /** Reads a configuration file, as every command does after {@code init}. */
+    private void configuration() throws IOException {
+        Path folder = Files.createTempDirectory("starling");
+        try {
+            Path file = Files.writeString(folder.resolve("config.toml"), "# A comment\nbootstrap = [\"127.0.0.1:1\"]\nmdns = false\n");
+            command("", "id", "--config", file.toString());
+        } finally {
+            remove(folder);
         }
     }
 
@@ -171,7 +183,17 @@ final class Training {
         for (String security : addresses.isEmpty() ? List.<String>of() : List.of("noise", "tls")) {
             command("", "perf", addresses.getFirst(), "--upload", bulk, "--download", bulk, "--security", security);
         }
+        if (!addresses.isEmpty()) {
+            tunnel(threads, addresses.getFirst().replaceFirst("/p2p/.*", ""));
+        }
         end(threads);
+    }
+
+    /** Opens one connection through a tunnel. The target ends it when the input ends. */
+    private void tunnel(List<Thread> threads, String target) throws InterruptedException {
+        for (String address : awaitOutput(background(threads, "expose", target, "--name", "a", "--public", "--json"), MULTIADDR)) {
+            command("", "forward", address, "a", "--stdio");
+        }
     }
 
     /**

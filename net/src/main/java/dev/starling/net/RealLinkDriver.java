@@ -36,11 +36,13 @@ import org.jspecify.annotations.Nullable;
 final class RealLinkDriver implements LinkDriver, ProxyDialer {
     private final SocketLinkDriver sockets;
     private final Identity identity;
+    private final int inboundStreams;
     private @Nullable QuicTransport quic;
     private @Nullable PeerException quicFailure;
     private boolean closed;
 
-    RealLinkDriver(SocketLinkDriver sockets, Identity identity) {
+    RealLinkDriver(SocketLinkDriver sockets, Identity identity, int inboundStreams) {
+        this.inboundStreams = inboundStreams;
         this.sockets = sockets;
         this.identity = identity;
     }
@@ -60,7 +62,7 @@ final class RealLinkDriver implements LinkDriver, ProxyDialer {
         QuicTransport made = quic;
         if (made == null) {
             try {
-                made = QuicTransport.open(sockets, identity);
+                made = QuicTransport.open(sockets, identity, inboundStreams);
             } catch (PeerException missing) {
                 quicFailure = missing;
                 log().log(System.Logger.Level.INFO, "QUIC addresses are left out: " + missing.getMessage());

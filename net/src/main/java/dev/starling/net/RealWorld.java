@@ -151,7 +151,7 @@ public final class RealWorld implements World {
         AtomicReference<PeerHost> made = new AtomicReference<>();
         RealPeerDriver driver = new RealPeerDriver(
                 clock,
-                () -> new RealLinkDriver(ioLoops().driver(), identity),
+                () -> new RealLinkDriver(ioLoops().driver(), identity, set.yamux().streams().inboundMax()),
                 new RealPeerDriver.Listeners(
                         this::handlerFailed,
                         failures,

@@ -10,6 +10,7 @@ import dev.starling.cli.frame.Durations;
 import dev.starling.encoding.Multiaddr;
 import dev.starling.encoding.PeerId;
 import dev.starling.identity.Identity;
+import dev.starling.peer.PeerOptions;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
@@ -135,6 +136,13 @@ public final class HostSettings {
         HostSettings settings = new HostSettings();
         settings.security = KNOWN.reversed();
         return settings;
+    }
+
+    /** Listens on a free QUIC port, which traversal of symmetric NATs needs. The command line has QUIC only for Linux. */
+    public static void listenOnQuic(PeerOptions options) {
+        if (System.getProperty("os.name", "").equals("Linux")) {
+            options.listen("/ip4/0.0.0.0/udp/0/quic-v1");
+        }
     }
 
     /** Returns the state folder, or null. */

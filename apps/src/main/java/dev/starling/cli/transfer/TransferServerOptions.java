@@ -6,6 +6,7 @@ import dev.starling.cli.frame.CliCommand;
 import dev.starling.cli.frame.Console;
 import dev.starling.cli.frame.Progress;
 import dev.starling.cli.frame.Shell;
+import dev.starling.cli.session.HostSettings;
 import dev.starling.encoding.Multiaddr;
 import dev.starling.peer.PeerOptions;
 import dev.starling.text.Texts;
@@ -103,7 +104,7 @@ final class TransferServerOptions {
             options.listen("/ip4/0.0.0.0/tcp/0");
         }
         if (!bootstrap.isEmpty()) {
-            options.listen("/ip4/0.0.0.0/udp/0/quic-v1");
+            HostSettings.listenOnQuic(options);
         }
         bootstrap.forEach(address -> options.bootstrap(address.toString()));
     }

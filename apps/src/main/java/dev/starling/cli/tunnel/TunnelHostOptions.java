@@ -3,6 +3,7 @@ package dev.starling.cli.tunnel;
 import dev.starling.cli.address.JoinAddresses.Scope;
 import dev.starling.cli.address.StreamAddressConverter;
 import dev.starling.cli.frame.Console;
+import dev.starling.cli.session.HostSettings;
 import dev.starling.cli.session.RouterOptions;
 import dev.starling.encoding.Multiaddr;
 import dev.starling.net.tunnel.Tunnels;
@@ -75,12 +76,13 @@ final class TunnelHostOptions {
         listen.forEach(address -> options.listen(address.toString()));
     }
 
-    /** Listens at free ports, which hole punching needs. Traversal of symmetric NATs needs QUIC. */
+    /** Listens at free ports, which hole punching needs. */
     void applyFreePorts(PeerOptions options, List<Multiaddr> nodes) {
         if (!mdns && router.mapPorts.isZero() && isLocal(nodes)) {
             options.listen("/ip4/127.0.0.1/tcp/0");
         } else {
-            options.listen("/ip4/0.0.0.0/tcp/0").listen("/ip4/0.0.0.0/udp/0/quic-v1");
+            options.listen("/ip4/0.0.0.0/tcp/0");
+            HostSettings.listenOnQuic(options);
         }
     }
 

@@ -103,6 +103,7 @@ public final class CounterCatalog {
             counter("host.rooms-EVENT", "rooms.events", "events", "Browser clients that left or were refused"),
             counter("host.transfer-EVENT", "transfer.events", "events", "File pieces that failed their hash (wrong-piece) or did not arrive (piece-missed)"),
             counter("host.transit-relay-EVENT", "transit.events", "events", "Pairs that this wormhole transit relay joined, and connections that it refused (full, refused)"),
+            counter("host.tunnel-EVENT", "tunnel.events", "events", "Tunnel connections that opened, closed, failed or were refused, and paths that stayed relayed"),
             counter("host.work-EVENT", "compute.failures", "events", "Failures of volunteer computing: unreachable peers, malformed messages (nonsense) and old" + " announcements (stale-note)"),
             counter("host.EVENT", "host.events", "events", "All other events, including those that an application's protocol counts")));
 

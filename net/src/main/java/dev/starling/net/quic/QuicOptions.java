@@ -59,6 +59,11 @@ record QuicOptions(
                 retry);
     }
 
+    QuicOptions inboundStreams(int max) {
+        return new QuicOptions(
+                streamBytes, connectionBytes, unreadBytes, unsentBytes, max, abandonedMax, idle, handshake, handshakesMax, handshakesPerIp, retryFrom);
+    }
+
     QuicOptions abandoned(int max) {
         return new QuicOptions(
                 streamBytes,

@@ -68,10 +68,12 @@ public final class QuicTransport implements Transport, AutoCloseable {
      * Opens the transport of one peer.
      *
      * @param links provides the event loops and counters; it must be closed after this transport
+     * @param inboundStreams the peer's limit for the streams of one connection, which applies if it is above the default
      * @throws PeerException with UNSUPPORTED if the native library is missing or may not be loaded
      */
-    public static QuicTransport open(SocketLinkDriver links, Identity identity) {
-        return open(links, identity, QuicOptions.DEFAULT);
+    public static QuicTransport open(SocketLinkDriver links, Identity identity, int inboundStreams) {
+        QuicOptions usual = QuicOptions.DEFAULT;
+        return open(links, identity, usual.inboundStreams(Math.max(usual.inboundStreams(), inboundStreams)));
     }
 
     static QuicTransport open(SocketLinkDriver links, Identity identity, QuicOptions options) {

@@ -60,7 +60,7 @@ public final class Tunnels {
         }
     }
 
-    /** Raises a peer's limit of concurrent streams over one TCP connection from 256 to 4,096. Both sides need it. */
+    /** Raises a peer's limit of concurrent streams over one connection from 256 to 4,096. Both sides need it. */
     public static void allowManyConnections(PeerOptions options) {
         options.yamux(yamux -> yamux.streams(yamux.streams().inboundMax(STREAMS).outboundMax(STREAMS)));
     }

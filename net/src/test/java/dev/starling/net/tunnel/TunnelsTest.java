@@ -32,6 +32,8 @@ import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /** Tunnels between two peers on loopback. The test plays both the client program and the target server. */
 @NullMarked
@@ -261,12 +263,17 @@ class TunnelsTest {
         assertThat(written.get()).isLessThan(64 << 20);
     }
 
-    @Test
-    void more_connections_than_the_default_stream_limit_are_open_at_once() throws IOException {
+    @ParameterizedTest
+    @ValueSource(strings = {"/ip4/127.0.0.1/tcp/0", "/ip4/127.0.0.1/udp/0/quic-v1"})
+    void more_connections_than_the_default_stream_limit_are_open_at_once(String transport) throws IOException {
+        Peer other = listening(world.newIdentity(), transport);
+        Exposure many = Tunnels.on(other).expose("app", targetAddress, any -> true);
+        Forwarding local = Tunnels.on(client).forward(Ticket.of(other), "app", ANY_PORT);
         for (int count = 0; count < 300; count++) {
-            passOneByte(dial(forwarding), accept());
+            Socket near = dial(local);
+            passOneByte(accept(), near);
         }
-        assertThat(exposure.connections()).isEqualTo(300);
+        assertThat(many.connections()).isEqualTo(300);
     }
 
     @Test

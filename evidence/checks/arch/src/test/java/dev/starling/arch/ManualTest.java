@@ -58,7 +58,7 @@ class ManualTest {
             }
             """;
     private static final String IMPORTS = Stream.of(
-                    "document", "documents", "net", "net.files", "net.web", "peer", "sim", "topics", "transfer")
+                    "document", "documents", "net", "net.files", "net.tunnel", "net.web", "peer", "sim", "topics", "transfer")
             .map(name -> "import dev.starling." + name + ".*;")
             .collect(Collectors.joining());
     private static final List<Example> EXAMPLES = new ArrayList<>();
