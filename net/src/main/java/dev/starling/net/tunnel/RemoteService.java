@@ -157,13 +157,14 @@ public final class RemoteService {
         remote = first.remote();
         Delegation acting = delegation;
         Optional<Identity> principal = Optional.ofNullable(acting).map(Delegation::principal);
-        if (!AccessClient.request(dialer, first, name, principal, timeout) && acting != null) {
+        boolean starling = AccessClient.request(dialer, first, name, principal, timeout);
+        if (!starling && acting != null) {
             first.close();
             dialer = acting.fallback().get();
             delegation = null;
             return establish();
         }
-        Connection connection = preferDirect(first);
+        Connection connection = starling ? preferDirect(first) : TcpPreference.apply(dialer, preferDirect(first));
         ProtocolHost.of(dialer).protect(peerId(), Tunnels.protocol(name), true);
         if (connection.relayed()) {
             events.accept(new TunnelEvent(TunnelEvent.Kind.RELAYED, name, peerId(), describeRelay(connection)));

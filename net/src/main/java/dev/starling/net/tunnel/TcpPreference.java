@@ -1,0 +1,42 @@
+package dev.starling.net.tunnel;
+
+import dev.starling.core.Endpoint;
+import dev.starling.encoding.Multiaddr;
+import dev.starling.encoding.MultiaddrProtocol;
+import dev.starling.peer.Connection;
+import dev.starling.peer.Peer;
+import dev.starling.peer.PeerException;
+import java.time.Duration;
+import java.util.List;
+
+/**
+ * Moves a tunnel to Kubo from QUIC to TCP. Kubo resets a stream right after it has closed it. Over QUIC, that cancels
+ * the data that is still in flight, so the end of a response is lost.
+ */
+final class TcpPreference {
+    private static final Duration TIMEOUT = Duration.ofSeconds(3);
+
+    private TcpPreference() {}
+
+    /** Returns a TCP connection to the same peer and IP address, or else the given connection. */
+    static Connection apply(Peer peer, Connection connection) {
+        if (connection.relayed() || !connection.remoteAddress().has(MultiaddrProtocol.QUIC_V1)) {
+            return connection;
+        }
+        try {
+            List<Multiaddr> tcp = connection.identified().await(TIMEOUT).stream()
+                    .flatMap(identified -> identified.message().listenAddresses().stream())
+                    .filter(address -> address.has(MultiaddrProtocol.TCP)
+                            && address.components().size() == 2
+                            && address.endpoint()
+                                    .map(Endpoint::ip)
+                                    .equals(connection.remoteAddress().endpoint().map(Endpoint::ip)))
+                    .map(address -> address.withPeerId(connection.remote()))
+                    .limit(1)
+                    .toList();
+            return tcp.isEmpty() ? connection : peer.connectAnew(tcp, TIMEOUT);
+        } catch (PeerException behindNat) {
+            return connection;
+        }
+    }
+}
