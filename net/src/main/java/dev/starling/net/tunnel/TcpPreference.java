@@ -31,10 +31,18 @@ final class TcpPreference {
                             && address.endpoint()
                                     .map(Endpoint::ip)
                                     .equals(connection.remoteAddress().endpoint().map(Endpoint::ip)))
-                    .map(address -> address.withPeerId(connection.remote()))
                     .limit(1)
                     .toList();
-            return tcp.isEmpty() ? connection : peer.connectAnew(tcp, TIMEOUT);
+            if (tcp.isEmpty()) {
+                return connection;
+            }
+            // With a peer id, the host would also dial the QUIC addresses in its peer store.
+            Connection other = peer.connectAnew(tcp, TIMEOUT);
+            if (other.remote().equals(connection.remote())) {
+                return other;
+            }
+            other.close();
+            return connection;
         } catch (PeerException behindNat) {
             return connection;
         }
