@@ -41,6 +41,7 @@ step 300 evidence/interop/zipkin/run
 part system
 step 300 evidence/system/tutorial/run
 step 300 evidence/system/file-transfer/run
+step 300 evidence/system/operations/run
 step 400 evidence/system/compute/run
 step 300 evidence/system/cluster/run
 step 300 evidence/system/endurance/run --connects 10000 --dials 2000
