@@ -79,6 +79,8 @@ public final class SeedCommand extends CliCommand {
             ServiceSettings settings,
             Map<String, Optional<Object>> fixedOptions) {}
 
+    private record Started(RunningServices services, SeedBanner banner) {}
+
     @Spec
     private @Nullable CommandSpec model;
 
@@ -123,8 +125,8 @@ public final class SeedCommand extends CliCommand {
         ServiceSettings settings = settings();
         Endpoint listen =
                 (network.listen == null ? UdpAddress.parse(LISTEN) : network.listen).endpoint(shell().worlds());
-        Plan plan = new Plan(
-                listen, stun.sockets(this, listen, turn.wanted(all)), announce.address(this), settings, fixed);
+        Plan plan =
+                new Plan(listen, stun.sockets(this, listen, turn.wanted(all)), announce.address(this), settings, fixed);
         Optional<Endpoint> metrics = operations.metrics(this);
         try (NodeLog log = openLog(console, settings)) {
             try (SeedSupervisor supervisor = new SeedSupervisor(shell(), log, metrics)) {
@@ -138,7 +140,10 @@ public final class SeedCommand extends CliCommand {
                 String error = String.valueOf(e.getMessage());
                 log.log(LogLevel.ERROR, "seed", error);
                 if (console.json()) {
-                    console.out().lineNow(JsonLine.event("failed").with("error", error).end());
+                    console.out()
+                            .lineNow(JsonLine.event("failed")
+                                    .with("error", error)
+                                    .end());
                 }
                 return ExitCode.FAILED;
             }
@@ -187,7 +192,9 @@ public final class SeedCommand extends CliCommand {
     }
 
     private NodeLog openLog(Console console, ServiceSettings settings) {
-        if (!operations.isAnyGiven() && !admission.isAnyGiven() && configurationFile().isEmpty()) {
+        if (!operations.isAnyGiven()
+                && !admission.isAnyGiven()
+                && configurationFile().isEmpty()) {
             return NodeLog.disabled(console::note);
         }
         NodeLog log =
@@ -197,7 +204,8 @@ public final class SeedCommand extends CliCommand {
     }
 
     private void serve(Console console, Plan plan, NodeLog log, SeedSupervisor supervisor) {
-        Optional<RelayService> relayService = plan.settings.relay().map(wanted -> RelayOptions.create(wanted, plan.stun));
+        Optional<RelayService> relayService =
+                plan.settings.relay().map(wanted -> RelayOptions.create(wanted, plan.stun));
         relayService.ifPresent(service -> {
             service.onRefusal(supervisor.refusals);
             service.onCircuitClosed(supervisor.metrics.circuitDurations::add);
@@ -209,41 +217,55 @@ public final class SeedCommand extends CliCommand {
             }
             relayService.ifPresent(service -> RelayOptions.apply(options, plan.listen, service));
         })) {
-            Peer peer = session.peer();
-            if (plan.announced.isPresent() && relayService.isPresent()) {
-                ProtocolHost.of(peer).reachedAt("announced", AnnounceOption.listeners(peer, plan.announced.get()));
-            }
-            Optional<Dht> dht = all ? Optional.of(joinDht(peer, plan)) : Optional.empty();
-            Optional<TurnOptions.PreparedServer> turnServer = plan.settings.turn()
-                    .map(wanted -> turn.prepare(
-                            this, plan.stun.getFirst(), plan.announced, ProtocolHost.of(peer).identity(), wanted));
-            Optional<StunService> stunService = plan.stun.isEmpty()
-                    ? Optional.empty()
-                    : Optional.of(new StunService(
-                            session, plan.stun, turnServer.map(TurnOptions.PreparedServer::machine), supervisor.refusals));
-            List<Endpoint> reachable = SeedBanner.reachable(peer, plan.announced, shell().worlds());
-            try (WormholeOptions.RunningServers files =
-                    wormhole.serve(this, peer, plan.listen, reachable.getFirst(), plan.settings, supervisor.refusals)) {
-                SeedBanner banner = new SeedBanner(
-                        peer,
-                        relayService.isPresent(),
-                        stunService.map(StunService::bound).orElse(List.of()),
-                        turnServer,
-                        files,
-                        plan.announced,
-                        reachable,
-                        supervisor.monitoring());
-                SeedServices services =
-                        new SeedServices(peer, relayService, files.mailboxes(), files.relay(), stunService, dht);
+            Started started = start(session, plan, relayService, supervisor);
+            PeerStatusLine status = new PeerStatusLine("seed", session.world(), session.peer());
+            try (WormholeOptions.RunningServers _ = started.banner.files();
+                    CommandEnvironment.StatusRegistration _ =
+                            shell().worlds().serveStatus(shell().environment(), network.state, status::text)) {
                 configurationFile()
-                        .ifPresent(file -> supervisor.reloadOnHangup(file, () -> reload(plan.fixedOptions), services));
-                supervisor.monitor(services);
-                withStatus(session, () -> {
-                    announceStart(console, log, banner);
-                    supervisor.run(services, session.stop());
-                });
+                        .ifPresent(file ->
+                                supervisor.reloadOnHangup(file, () -> reload(plan.fixedOptions), started.services));
+                supervisor.monitor(started.services);
+                announceStart(console, log, started.banner);
+                supervisor.run(started.services, session.stop());
             }
         }
+    }
+
+    /** Starts the services that need a running peer. */
+    private Started start(
+            PeerSession session, Plan plan, Optional<RelayService> relayService, SeedSupervisor supervisor) {
+        Peer peer = session.peer();
+        if (plan.announced.isPresent() && relayService.isPresent()) {
+            ProtocolHost.of(peer).reachedAt("announced", AnnounceOption.listeners(peer, plan.announced.get()));
+        }
+        Optional<Dht> dht = all ? Optional.of(joinDht(peer, plan)) : Optional.empty();
+        Optional<TurnOptions.PreparedServer> turnServer = plan.settings
+                .turn()
+                .map(wanted -> turn.prepare(
+                        this,
+                        plan.stun.getFirst(),
+                        plan.announced,
+                        ProtocolHost.of(peer).identity(),
+                        wanted));
+        Optional<StunService> stunService = plan.stun.isEmpty()
+                ? Optional.empty()
+                : Optional.of(new StunService(
+                        session, plan.stun, turnServer.map(TurnOptions.PreparedServer::machine), supervisor.refusals));
+        List<Endpoint> reachable = SeedBanner.reachable(peer, plan.announced, shell().worlds());
+        WormholeOptions.RunningServers files =
+                wormhole.serve(this, peer, plan.listen, reachable.getFirst(), plan.settings, supervisor.refusals);
+        SeedBanner banner = new SeedBanner(
+                peer,
+                relayService.isPresent(),
+                stunService.map(StunService::bound).orElse(List.of()),
+                turnServer,
+                files,
+                plan.announced,
+                reachable,
+                supervisor.monitoring());
+        return new Started(
+                new RunningServices(peer, relayService, files.mailboxes(), files.relay(), stunService, dht), banner);
     }
 
     private static Dht joinDht(Peer peer, Plan plan) {
@@ -252,22 +274,14 @@ public final class SeedCommand extends CliCommand {
         return Dht.on(peer, options.mode(DhtOptions.Mode.SERVER));
     }
 
-    /** Responds to {@code starling status} for as long as {@code serving} runs. */
-    private void withStatus(PeerSession session, Runnable serving) {
-        PeerStatusLine status = new PeerStatusLine("seed", session.world(), session.peer());
-        try (CommandEnvironment.StatusRegistration _ =
-                shell().worlds().serveStatus(shell().environment(), network.state, status::text)) {
-            serving.run();
-        }
-    }
-
     private void announceStart(Console console, NodeLog log, SeedBanner banner) {
         console.result(banner::json, () -> banner.text(console.paint()));
         log.log(LogLevel.INFO, "seed", "listening", banner.logFields());
         if (all && network.listen == null) {
             console.note("all services listen on 127.0.0.1, so only this machine can use them; to serve others, add"
                     + " --listen 0.0.0.0:9001");
-        } else if (banner.announced().isEmpty() && Scope.of(banner.reachable().getFirst().ip()) == Scope.LOCAL_NETWORK) {
+        } else if (banner.announced().isEmpty()
+                && Scope.of(banner.reachable().getFirst().ip()) == Scope.LOCAL_NETWORK) {
             console.note(
                     "these addresses are private, so only this network can use them; if a NAT maps a public address to this"
                             + " machine, as on a cloud server, add --announce PUBLIC-ADDRESS");

@@ -32,7 +32,7 @@ final class SeedMetrics {
     }
 
     /** Adds the current metrics, and returns the names of the event loops that did not answer. */
-    List<String> collect(SeedServices services, Scrape scrape) {
+    List<String> collect(RunningServices services, Scrape scrape) {
         LoopQuery<PeerStatus> status = services.status();
         Optional<LoopQuery<SortedMap<String, Long>>> relay =
                 services.relay().map(server -> LoopQuery.on(services.hostLoop()::execute, server::counters));
@@ -86,7 +86,8 @@ final class SeedMetrics {
             SeedMetric.RCMGR_MEMORY.add(scrape, value(counters, prefix + ".memory"), scope);
             for (String side : List.of("in", "out")) {
                 String direction = side + "bound";
-                SeedMetric.RCMGR_CONNECTIONS.add(scrape, value(counters, prefix + ".connections." + side), direction, scope);
+                SeedMetric.RCMGR_CONNECTIONS.add(
+                        scrape, value(counters, prefix + ".connections." + side), direction, scope);
                 SeedMetric.RCMGR_STREAMS.add(scrape, value(counters, prefix + ".streams." + side), direction, scope);
             }
         }

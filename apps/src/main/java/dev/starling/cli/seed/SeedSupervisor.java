@@ -51,7 +51,8 @@ final class SeedSupervisor implements AutoCloseable {
         server = address.map(at -> shell.worlds().startMonitoring(at.ip().toString(), at.port(), endpoints));
         monitoring = server.map(open -> new Endpoint(address.orElseThrow().ip(), open.port()));
         monitoring
-                .filter(at -> !at.ip().isLoopback() && (at.ip().isAny() || !at.ip().isPrivate()))
+                .filter(at ->
+                        !at.ip().isLoopback() && (at.ip().isAny() || !at.ip().isPrivate()))
                 .ifPresent(at -> log.log(
                         LogLevel.WARN,
                         LOGGER,
@@ -65,17 +66,18 @@ final class SeedSupervisor implements AutoCloseable {
     }
 
     /** Makes SIGHUP reload a configuration file. */
-    void reloadOnHangup(Path file, Supplier<Reloaded> reader, SeedServices services) {
+    void reloadOnHangup(Path file, Supplier<Reloaded> reader, RunningServices services) {
         if (!shell.worlds().hangupTo(() -> reload(file, reader, services))) {
             log.log(
                     LogLevel.WARN,
                     LOGGER,
-                    "this process cannot receive SIGHUP, as under nohup or on Windows; restart it to apply changes to " + file);
+                    "this process cannot receive SIGHUP, as under nohup or on Windows; restart it to apply changes to "
+                            + file);
         }
     }
 
     /** Each signal arrives on its own thread. */
-    private synchronized void reload(Path file, Supplier<Reloaded> reader, SeedServices services) {
+    private synchronized void reload(Path file, Supplier<Reloaded> reader, RunningServices services) {
         notifier.reloading();
         try {
             Reloaded next = reader.get();
@@ -103,7 +105,7 @@ final class SeedSupervisor implements AutoCloseable {
     }
 
     /** Lets the monitoring server report the seed as ready. */
-    void monitor(SeedServices services) {
+    void monitor(RunningServices services) {
         endpoints.ready(new MonitoringEndpoints.Source() {
             @Override
             public List<String> stalledLoops() {
@@ -118,7 +120,7 @@ final class SeedSupervisor implements AutoCloseable {
     }
 
     /** Reports the seed as ready to systemd, and blocks until a stop is requested. It then throws like {@link StopSignal#check}. */
-    void run(SeedServices services, StopSignal stop) {
+    void run(RunningServices services, StopSignal stop) {
         notifier.ready();
         notifier.watchdogInterval()
                 .ifPresent(interval ->
@@ -134,9 +136,15 @@ final class SeedSupervisor implements AutoCloseable {
     }
 
     /** Only a healthy seed resets the watchdog, so that systemd restarts one whose event loop has stalled. */
-    private void feedWatchdog(SeedServices services, StopSignal stop, Duration interval) {
+    private void feedWatchdog(RunningServices services, StopSignal stop, Duration interval) {
         do {
-            List<String> stalled = services.stalledLoops();
+            List<String> stalled;
+            try {
+                stalled = services.stalledLoops();
+            } catch (PeerException closed) {
+                // The peer has closed during this check, so the seed is about to exit.
+                return;
+            }
             if (stalled.isEmpty()) {
                 notifier.alive();
             } else if (!stop.within(Duration.ZERO)) {

@@ -16,105 +16,335 @@ public final class CounterCatalog {
     /** The value of one counter, with the codes in its name as labels. */
     public record Sample(CounterDefinition definition, Map<String, String> labels, long value) {}
 
-    private static final Section CONNECTIONS = new Section("Connections", List.of(
-            gauge("swarm.now.peers", "swarm.peers", "peers", "Peers with an open connection"),
-            gauge("swarm.now.connections.DIRECTION", "swarm.connections", "connections", "Open connections, by direction (in or out)"),
-            gauge("swarm.now.pending.in", "swarm.handshakes", "connections", "Inbound connections whose handshake is in progress"),
-            gauge("swarm.now.dials", "swarm.active.dials", "dials", "Addresses that are being dialed"),
-            gauge("swarm.now.connects", "swarm.active.connects", "requests", "Connect requests that wait for a dial"),
-            gauge("swarm.now.failures", "swarm.backoff.entries", "entries", "Entries of the dial backoff"),
-            gauge("swarm.now.bans", "swarm.bans", "entries", "Current bans"),
-            gauge("swarm.now.tagged", "swarm.tagged.peers", "peers", "Peers with a connection manager tag"),
-            counter("swarm.dials", "swarm.dials", "dials", "Dials of single addresses"),
-            counter("swarm.dials.OUTCOME", "swarm.dial.outcomes", "dials", "Outcomes of those dials"),
-            counter("swarm.connects.OUTCOME", "swarm.connects", "requests", "Outcomes of requests to connect to a peer, such as reached and given-up"),
-            counter("swarm.in.admitted", "swarm.inbound.admitted", "connections", "Inbound connections that were admitted to a handshake"),
-            counter("swarm.in.refused.REASON", "swarm.inbound.refused", "connections", "Inbound connections that were refused before the handshake"),
-            counter("swarm.in.dropped.REASON", "swarm.inbound.dropped", "connections", "Inbound connections that were closed during the handshake"),
-            counter("swarm.kept.DIRECTION", "swarm.established", "connections", "Connections that were established"),
-            counter("swarm.dropped.REASON", "swarm.dropped", "connections", "Connections that the connection manager closed"),
-            counter("host.dropped-REASON", "host.dropped", "connections", "Connections that this peer closed"),
-            counter("host.over-REASON", "host.ended", "connections", "Connections that ended"),
-            counter("host.undelivered-bytes", "host.undelivered", "bytes", "Data that was written to a connection which ended before delivering it"),
-            counter("host.untrusted-address-rejected", "host.rejected.addresses", "addresses", "Addresses from other peers that were not dialed because they resolve to a forbidden range"),
-            counter("host.protocol-failed", "host.protocol.failures", "exceptions", "Exceptions from a protocol"),
-            counter("host.listener-failed", "host.listener.failures", "exceptions", "Exceptions from a listener"),
-            counter("host.gate-failed", "host.gate.failures", "exceptions", "Exceptions from the connection gate"),
-            counter("resources.refused.LIMIT", "resources.refused", "requests", "Connections, streams and memory that a resource limit refused"),
-            gauge("resources.SCOPE.connections.DIRECTION", "resources.connections", "connections", "Connections that a resource scope holds"),
-            gauge("resources.SCOPE.streams.DIRECTION", "resources.streams", "streams", "Streams that a resource scope holds"),
-            gauge("resources.SCOPE.memory", "resources.memory", "bytes", "Memory that a resource scope has reserved"),
-            gauge("resources.KIND", "resources.scopes", "scopes", "Resource scopes of peers, of protocols, and of protocols per peer")));
+    private static final Section CONNECTIONS = new Section(
+            "Connections",
+            List.of(
+                    gauge("swarm.now.peers", "swarm.peers", "peers", "Peers with an open connection"),
+                    gauge(
+                            "swarm.now.connections.DIRECTION",
+                            "swarm.connections",
+                            "connections",
+                            "Open connections, by direction (in or out)"),
+                    gauge(
+                            "swarm.now.pending.in",
+                            "swarm.handshakes",
+                            "connections",
+                            "Inbound connections whose handshake is in progress"),
+                    gauge("swarm.now.dials", "swarm.active.dials", "dials", "Addresses that are being dialed"),
+                    gauge(
+                            "swarm.now.connects",
+                            "swarm.active.connects",
+                            "requests",
+                            "Connect requests that wait for a dial"),
+                    gauge("swarm.now.failures", "swarm.backoff.entries", "entries", "Entries of the dial backoff"),
+                    gauge("swarm.now.bans", "swarm.bans", "entries", "Current bans"),
+                    gauge("swarm.now.tagged", "swarm.tagged.peers", "peers", "Peers with a connection manager tag"),
+                    counter("swarm.dials", "swarm.dials", "dials", "Dials of single addresses"),
+                    counter("swarm.dials.OUTCOME", "swarm.dial.outcomes", "dials", "Outcomes of those dials"),
+                    counter(
+                            "swarm.connects.OUTCOME",
+                            "swarm.connects",
+                            "requests",
+                            "Outcomes of requests to connect to a peer, such as reached and given-up"),
+                    counter(
+                            "swarm.in.admitted",
+                            "swarm.inbound.admitted",
+                            "connections",
+                            "Inbound connections that were admitted to a handshake"),
+                    counter(
+                            "swarm.in.refused.REASON",
+                            "swarm.inbound.refused",
+                            "connections",
+                            "Inbound connections that were refused before the handshake"),
+                    counter(
+                            "swarm.in.dropped.REASON",
+                            "swarm.inbound.dropped",
+                            "connections",
+                            "Inbound connections that were closed during the handshake"),
+                    counter(
+                            "swarm.kept.DIRECTION",
+                            "swarm.established",
+                            "connections",
+                            "Connections that were established"),
+                    counter(
+                            "swarm.dropped.REASON",
+                            "swarm.dropped",
+                            "connections",
+                            "Connections that the connection manager closed"),
+                    counter("host.dropped-REASON", "host.dropped", "connections", "Connections that this peer closed"),
+                    counter("host.over-REASON", "host.ended", "connections", "Connections that ended"),
+                    counter(
+                            "host.undelivered-bytes",
+                            "host.undelivered",
+                            "bytes",
+                            "Data that was written to a connection which ended before delivering it"),
+                    counter(
+                            "host.untrusted-address-rejected",
+                            "host.rejected.addresses",
+                            "addresses",
+                            "Addresses from other peers that were not dialed because they resolve to a forbidden range"),
+                    counter(
+                            "host.protocol-failed",
+                            "host.protocol.failures",
+                            "exceptions",
+                            "Exceptions from a protocol"),
+                    counter(
+                            "host.listener-failed",
+                            "host.listener.failures",
+                            "exceptions",
+                            "Exceptions from a listener"),
+                    counter(
+                            "host.gate-failed",
+                            "host.gate.failures",
+                            "exceptions",
+                            "Exceptions from the connection gate"),
+                    counter(
+                            "resources.refused.LIMIT",
+                            "resources.refused",
+                            "requests",
+                            "Connections, streams and memory that a resource limit refused"),
+                    gauge(
+                            "resources.SCOPE.connections.DIRECTION",
+                            "resources.connections",
+                            "connections",
+                            "Connections that a resource scope holds"),
+                    gauge(
+                            "resources.SCOPE.streams.DIRECTION",
+                            "resources.streams",
+                            "streams",
+                            "Streams that a resource scope holds"),
+                    gauge(
+                            "resources.SCOPE.memory",
+                            "resources.memory",
+                            "bytes",
+                            "Memory that a resource scope has reserved"),
+                    gauge(
+                            "resources.KIND",
+                            "resources.scopes",
+                            "scopes",
+                            "Resource scopes of peers, of protocols, and of protocols per peer")));
 
-    private static final Section TRANSPORTS = new Section("Transports", List.of(
-            gauge("links.links-open", "links.open", "connections", "Open transport connections"),
-            gauge("links.links-listening", "links.listeners", "listeners", "Listeners of a simulated peer"),
-            gauge("links.links-dialing", "links.active.dials", "dials", "Dials in progress of a simulated peer"),
-            gauge("links.link-sockets-open", "links.sockets", "sockets", "Open TCP sockets"),
-            counter("links.links-dialed", "links.dialed", "connections", "Outbound transport connections"),
-            counter("links.links-accepted", "links.accepted", "connections", "Inbound transport connections"),
-            counter("links.dials-failed-REASON", "links.failed.dials", "dials", "Transport dials that failed"),
-            counter("links.links-closed-REASON", "links.closed", "connections", "Transport connections that were closed"),
-            counter("links.link-bytes-DIRECTION", "links.traffic", "bytes", "Traffic on transport connections"),
-            counter("links.link-accepts-failed", "links.accept.failures", "errors", "Failures to accept a socket, for example for lack of file descriptors"),
-            counter("links.ws-EVENT", "links.websocket.events", "events", "WebSocket upgrades that were refused or dropped, and pings that were ignored"),
-            counter("links.quic-handshakes-refused", "links.quic.refused", "handshakes", "Inbound QUIC handshakes that were refused"),
-            counter("net.socket.sent", "udp.sent.datagrams", "datagrams", "Datagrams sent on the peer's UDP sockets"),
-            counter("net.socket.received", "udp.received.datagrams", "datagrams", "Datagrams received on the peer's UDP sockets"),
-            counter("net.socket.sentBytes", "udp.sent", "bytes", "The payload of the sent datagrams"),
-            counter("net.socket.receivedBytes", "udp.received", "bytes", "The payload of the received datagrams"),
-            counter("net.socket.drop.REASON", "udp.dropped.datagrams", "datagrams", "Datagrams that the peer dropped"),
-            counter("net.socket.EVENT", "udp.events", "events", "Datagrams sent in batches, batches that the kernel refused, and sockets that could not be opened"),
-            counter("net.commands.refused", "udp.refused.commands", "commands", "Commands that did not fit into the queue of a datagram protocol"),
-            counter("net.warnings", "simulation.warnings", "warnings", "Warnings of a simulated peer, which a real peer would log"),
-            counter("net.path.drop.REASON", "simulation.dropped.datagrams", "datagrams", "Datagrams that the simulated network dropped")));
+    private static final Section TRANSPORTS = new Section(
+            "Transports",
+            List.of(
+                    gauge("links.links-open", "links.open", "connections", "Open transport connections"),
+                    gauge("links.links-listening", "links.listeners", "listeners", "Listeners of a simulated peer"),
+                    gauge(
+                            "links.links-dialing",
+                            "links.active.dials",
+                            "dials",
+                            "Dials in progress of a simulated peer"),
+                    gauge("links.link-sockets-open", "links.sockets", "sockets", "Open TCP sockets"),
+                    counter("links.links-dialed", "links.dialed", "connections", "Outbound transport connections"),
+                    counter("links.links-accepted", "links.accepted", "connections", "Inbound transport connections"),
+                    counter("links.dials-failed-REASON", "links.failed.dials", "dials", "Transport dials that failed"),
+                    counter(
+                            "links.links-closed-REASON",
+                            "links.closed",
+                            "connections",
+                            "Transport connections that were closed"),
+                    counter("links.link-bytes-DIRECTION", "links.traffic", "bytes", "Traffic on transport connections"),
+                    counter(
+                            "links.link-accepts-failed",
+                            "links.accept.failures",
+                            "errors",
+                            "Failures to accept a socket, for example for lack of file descriptors"),
+                    counter(
+                            "links.ws-EVENT",
+                            "links.websocket.events",
+                            "events",
+                            "WebSocket upgrades that were refused or dropped, and pings that were ignored"),
+                    counter(
+                            "links.quic-handshakes-refused",
+                            "links.quic.refused",
+                            "handshakes",
+                            "Inbound QUIC handshakes that were refused"),
+                    counter(
+                            "net.socket.sent",
+                            "udp.sent.datagrams",
+                            "datagrams",
+                            "Datagrams sent on the peer's UDP sockets"),
+                    counter(
+                            "net.socket.received",
+                            "udp.received.datagrams",
+                            "datagrams",
+                            "Datagrams received on the peer's UDP sockets"),
+                    counter("net.socket.sentBytes", "udp.sent", "bytes", "The payload of the sent datagrams"),
+                    counter(
+                            "net.socket.receivedBytes",
+                            "udp.received",
+                            "bytes",
+                            "The payload of the received datagrams"),
+                    counter(
+                            "net.socket.drop.REASON",
+                            "udp.dropped.datagrams",
+                            "datagrams",
+                            "Datagrams that the peer dropped"),
+                    counter(
+                            "net.socket.EVENT",
+                            "udp.events",
+                            "events",
+                            "Datagrams sent in batches, batches that the kernel refused, and sockets that could not be opened"),
+                    counter(
+                            "net.loop.drop.REASON",
+                            "udp.dropped.commands",
+                            "commands",
+                            "Commands that a real peer's datagram event loop dropped"),
+                    counter(
+                            "net.commands.refused",
+                            "udp.refused.commands",
+                            "commands",
+                            "Commands that a simulated peer's datagram protocol refused"),
+                    counter(
+                            "net.warnings",
+                            "simulation.warnings",
+                            "warnings",
+                            "Warnings of a simulated peer, which a real peer would log"),
+                    counter(
+                            "net.path.drop.REASON",
+                            "simulation.dropped.datagrams",
+                            "datagrams",
+                            "Datagrams that the simulated network dropped")));
 
-    private static final Section DISCOVERY = new Section("Discovery", List.of(
-            gauge("book.peers", "peerstore.peers", "peers", "Peers in the peer store"),
-            gauge("book.bytes", "peerstore.size", "bytes", "The size of the peer store"),
-            counter("book.writes", "peerstore.writes", "writes", "Times that the peer store was saved"),
-            counter("bootstrap.rounds", "bootstrap.rounds", "rounds", "Rounds of dialing the bootstrap peers"),
-            counter("bootstrap.wrong-peer", "bootstrap.wrong.peers", "addresses", "Bootstrap addresses at which a different peer answered"),
-            counter("bootstrap.OUTCOME", "bootstrap.dials", "dials", "Dials of bootstrap peers, as reached or failed"),
-            gauge("mdns.now.peers", "mdns.peers", "peers", "Peers that are present on the local network"),
-            gauge("mdns.peers", "mdns.cached.peers", "peers", "Peers in the multicast DNS cache"),
-            counter("mdns.lost", "mdns.lost.peers", "peers", "Peers that left the local network"),
-            counter("mdns.out.TYPE", "mdns.sent.packets", "packets", "Multicast DNS queries and answers that were sent"),
-            counter("mdns.rejected.REASON", "mdns.rejected.packets", "packets", "Multicast DNS packets that were rejected"),
-            counter("mdns.EVENT", "mdns.events", "events", "The counters of the multicast DNS sockets, which are named like those below net"),
-            gauge("names.running", "dns.active.lookups", "lookups", "DNS lookups in progress"),
-            counter("host.kad-EVENT", "dht.failures", "events", "DHT failures, such as unreachable nodes, malformed requests and records that were not republished"),
-            counter("host.rendezvous-OUTCOME", "rendezvous.requests", "requests", "Rendezvous requests")));
+    private static final Section DISCOVERY = new Section(
+            "Discovery",
+            List.of(
+                    gauge("book.peers", "peerstore.peers", "peers", "Peers in the peer store"),
+                    gauge("book.bytes", "peerstore.size", "bytes", "The size of the peer store"),
+                    counter("book.writes", "peerstore.writes", "writes", "Times that the peer store was saved"),
+                    counter("bootstrap.rounds", "bootstrap.rounds", "rounds", "Rounds of dialing the bootstrap peers"),
+                    counter(
+                            "bootstrap.wrong-peer",
+                            "bootstrap.wrong.peers",
+                            "addresses",
+                            "Bootstrap addresses at which a different peer answered"),
+                    counter(
+                            "bootstrap.OUTCOME",
+                            "bootstrap.dials",
+                            "dials",
+                            "Dials of bootstrap peers, as reached or failed"),
+                    gauge("mdns.now.peers", "mdns.peers", "peers", "Peers that are present on the local network"),
+                    gauge("mdns.peers", "mdns.cached.peers", "peers", "Peers in the multicast DNS cache"),
+                    counter("mdns.lost", "mdns.lost.peers", "peers", "Peers that left the local network"),
+                    counter(
+                            "mdns.out.TYPE",
+                            "mdns.sent.packets",
+                            "packets",
+                            "Multicast DNS queries and answers that were sent"),
+                    counter(
+                            "mdns.rejected.REASON",
+                            "mdns.rejected.packets",
+                            "packets",
+                            "Multicast DNS packets that were rejected"),
+                    counter(
+                            "mdns.EVENT",
+                            "mdns.events",
+                            "events",
+                            "The counters of the multicast DNS sockets, which are named like those below net"),
+                    gauge("names.running", "dns.active.lookups", "lookups", "DNS lookups in progress"),
+                    counter(
+                            "host.kad-EVENT",
+                            "dht.failures",
+                            "events",
+                            "DHT failures, such as unreachable nodes, malformed requests and records that were not republished"),
+                    counter("host.rendezvous-OUTCOME", "rendezvous.requests", "requests", "Rendezvous requests")));
 
-    private static final Section NAT_TRAVERSAL = new Section("NAT traversal", List.of(
-            counter("host.reach-OUTCOME", "autonat.probes", "probes", "Results of this peer's AutoNAT probes"),
-            counter("host.autonat-refused", "autonat.refused", "requests", "AutoNAT requests of other peers that this peer refused"),
-            counter("host.punch-OUTCOME", "holepunch.attempts", "attempts", "Hole punching attempts"),
-            counter("host.introduced", "introductions.succeeded", "dials", "Direct dials arranged by a relay that succeeded"),
-            counter("host.introduced-in-vain", "introductions.failed", "dials", "Direct dials arranged by a relay that failed"),
-            counter("host.way-EVENT", "path.events", "events", "A direct UDP path stopped answering (silent), was restored (found-again) or not" + " (not-found-again), or was given up (lost)"),
-            counter("host.mapped-by-PROTOCOL", "portmapping.created", "mappings", "Port mappings that were created"),
-            counter("host.mapping-EVENT", "portmapping.events", "mappings", "Port mappings that were renewed or failed, and ignored responses"),
-            counter("host.relay-EVENT", "relay.events", "events", "Reservations (reserved) and circuits (connected) that this relay granted, circuits that" + " reached their time limit (time-over), and refusals by status")));
+    private static final Section NAT_TRAVERSAL = new Section(
+            "NAT traversal",
+            List.of(
+                    counter("host.reach-OUTCOME", "autonat.probes", "probes", "Results of this peer's AutoNAT probes"),
+                    counter(
+                            "host.autonat-refused",
+                            "autonat.refused",
+                            "requests",
+                            "AutoNAT requests of other peers that this peer refused"),
+                    counter("host.punch-OUTCOME", "holepunch.attempts", "attempts", "Hole punching attempts"),
+                    counter(
+                            "host.introduced",
+                            "introductions.succeeded",
+                            "dials",
+                            "Direct dials arranged by a relay that succeeded"),
+                    counter(
+                            "host.introduced-in-vain",
+                            "introductions.failed",
+                            "dials",
+                            "Direct dials arranged by a relay that failed"),
+                    counter(
+                            "host.way-EVENT",
+                            "path.events",
+                            "events",
+                            "A direct UDP path stopped answering (silent), was restored (found-again) or not"
+                                    + " (not-found-again), or was given up (lost)"),
+                    counter(
+                            "host.mapped-by-PROTOCOL",
+                            "portmapping.created",
+                            "mappings",
+                            "Port mappings that were created"),
+                    counter(
+                            "host.mapping-EVENT",
+                            "portmapping.events",
+                            "mappings",
+                            "Port mappings that were renewed or failed, and ignored responses"),
+                    counter(
+                            "host.relay-EVENT",
+                            "relay.events",
+                            "events",
+                            "Reservations (reserved) and circuits (connected) that this relay granted, circuits that"
+                                    + " reached their time limit (time-over), and refusals by status")));
 
-    private static final Section APPLICATIONS = new Section("Applications", List.of(
-            counter("host.gossip-EVENT", "gossipsub.events", "events", "GossipSub messages and requests that were rejected"),
-            counter("host.documents-EVENT", "documents.events", "events", "Document messages that were malformed or unreadable, synchronizations that failed" + " (not-compared), dropped waiting updates, and expired rooms of guests (forsaken)"),
-            counter("host.rooms-EVENT", "rooms.events", "events", "Browser clients that left or were refused"),
-            counter("host.transfer-EVENT", "transfer.events", "events", "File pieces that failed their hash (wrong-piece) or did not arrive (piece-missed)"),
-            counter("host.transit-relay-EVENT", "transit.events", "events", "Pairs that this wormhole transit relay joined, and connections that it refused (full, refused)"),
-            counter("host.work-EVENT", "compute.failures", "events", "Failures of volunteer computing: unreachable peers, malformed messages (nonsense) and old" + " announcements (stale-note)"),
-            counter("host.EVENT", "host.events", "events", "All other events, including those that an application's protocol counts")));
+    private static final Section APPLICATIONS = new Section(
+            "Applications",
+            List.of(
+                    counter(
+                            "host.gossip-EVENT",
+                            "gossipsub.events",
+                            "events",
+                            "GossipSub messages and requests that were rejected"),
+                    counter(
+                            "host.documents-EVENT",
+                            "documents.events",
+                            "events",
+                            "Document messages that were malformed or unreadable, synchronizations that failed"
+                                    + " (not-compared), dropped waiting updates, and expired rooms of guests (forsaken)"),
+                    counter("host.rooms-EVENT", "rooms.events", "events", "Browser clients that left or were refused"),
+                    counter(
+                            "host.transfer-EVENT",
+                            "transfer.events",
+                            "events",
+                            "File pieces that failed their hash (wrong-piece) or did not arrive (piece-missed)"),
+                    counter(
+                            "host.transit-relay-EVENT",
+                            "transit.events",
+                            "events",
+                            "Pairs that this wormhole transit relay joined, and connections that it refused (full, refused)"),
+                    counter(
+                            "host.work-EVENT",
+                            "compute.failures",
+                            "events",
+                            "Failures of volunteer computing: unreachable peers, malformed messages (nonsense) and old"
+                                    + " announcements (stale-note)"),
+                    counter(
+                            "host.EVENT",
+                            "host.events",
+                            "events",
+                            "All other events, including those that an application's protocol counts")));
 
-    private static final Section SRP = new Section("The Stream Relay Protocol", List.of(
-            counter("srp.bytes.DIRECTION", "srp.traffic", "bytes", "The size of the packets received and sent"),
-            counter("srp.in.TYPE", "srp.received.packets", "packets", "Packets received"),
-            counter("srp.out.TYPE", "srp.sent.packets", "packets", "Packets sent"),
-            counter("srp.rejected.REASON", "srp.rejected.packets", "packets", "Packets that were rejected"),
-            counter("srp.relayed", "srp.relayed.packets", "packets", "Packets forwarded to other peers"),
-            counter("srp.delivered", "srp.delivered.packets", "packets", "Packets delivered to this application")));
+    private static final Section SRP = new Section(
+            "The Stream Relay Protocol",
+            List.of(
+                    counter("srp.bytes.DIRECTION", "srp.traffic", "bytes", "The size of the packets received and sent"),
+                    counter("srp.in.TYPE", "srp.received.packets", "packets", "Packets received"),
+                    counter("srp.out.TYPE", "srp.sent.packets", "packets", "Packets sent"),
+                    counter("srp.rejected.REASON", "srp.rejected.packets", "packets", "Packets that were rejected"),
+                    counter("srp.relayed", "srp.relayed.packets", "packets", "Packets forwarded to other peers"),
+                    counter(
+                            "srp.delivered",
+                            "srp.delivered.packets",
+                            "packets",
+                            "Packets delivered to this application")));
 
-    public static final List<Section> SECTIONS = List.of(CONNECTIONS, TRANSPORTS, DISCOVERY, NAT_TRAVERSAL, APPLICATIONS, SRP);
+    public static final List<Section> SECTIONS =
+            List.of(CONNECTIONS, TRANSPORTS, DISCOVERY, NAT_TRAVERSAL, APPLICATIONS, SRP);
 
     /** Applies to a name that no other definition matches, such as the counter of a custom transport. */
     public static final CounterDefinition OTHER = gauge("NAME", "other", "values", "Counters without a definition");

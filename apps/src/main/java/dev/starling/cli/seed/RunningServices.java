@@ -1,12 +1,12 @@
 package dev.starling.cli.seed;
 
 import dev.starling.cli.operations.LoopQuery;
+import dev.starling.dht.Dht;
 import dev.starling.peer.Peer;
 import dev.starling.peer.PeerStatus;
 import dev.starling.peer.link.LinkLoop;
 import dev.starling.peer.protocol.HostConnection;
 import dev.starling.peer.protocol.ProtocolHost;
-import dev.starling.dht.Dht;
 import dev.starling.reach.RelayService;
 import dev.starling.transfer.Mailboxes;
 import dev.starling.transfer.TransitRelay;
@@ -17,7 +17,7 @@ import java.util.Optional;
 import java.util.stream.Stream;
 
 /** The running services of a seed. A disabled service is empty. */
-record SeedServices(
+record RunningServices(
         Peer peer,
         Optional<RelayService> relay,
         Optional<Mailboxes> mailboxes,
@@ -30,8 +30,8 @@ record SeedServices(
      */
     void configure(ServiceSettings settings) {
         relay.ifPresent(server -> settings.relay().ifPresent(next -> server.configure(next.limits(), next.policy())));
-        mailboxes.ifPresent(server ->
-                settings.mailbox().ifPresent(next -> server.configure(next.limits(), next.connections(), next.policy())));
+        mailboxes.ifPresent(server -> settings.mailbox()
+                .ifPresent(next -> server.configure(next.limits(), next.connections(), next.policy())));
         transit.ifPresent(server -> settings.transit().ifPresent(server::configure));
         stun.ifPresent(server -> settings.turn().ifPresent(server::configure));
     }
