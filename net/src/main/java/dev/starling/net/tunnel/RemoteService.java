@@ -1,12 +1,12 @@
 package dev.starling.net.tunnel;
 
+import java.util.function.BiFunction;
 import dev.starling.encoding.PeerId;
 import dev.starling.identity.Identity;
 import dev.starling.peer.Connection;
 import dev.starling.peer.Peer;
 import dev.starling.peer.PeerException;
 import dev.starling.peer.Stream;
-import dev.starling.peer.Ticket;
 import dev.starling.peer.protocol.ProtocolHost;
 import dev.starling.reach.Paths;
 import java.time.Duration;
@@ -36,9 +36,10 @@ public final class RemoteService {
     private static final Duration IDLE_TEST_TIMEOUT = Duration.ofSeconds(5);
 
     private final Peer peer;
-    private final Ticket ticket;
+    private final BiFunction<Peer, Duration, Connection> dial;
     private final String name;
     private final Consumer<TunnelEvent> events;
+    private volatile @Nullable PeerId remote;
     private volatile Duration timeout = TIMEOUT;
     private volatile @Nullable Delegation delegation;
 
@@ -53,17 +54,19 @@ public final class RemoteService {
 
     private record Delegation(Identity principal, Supplier<Peer> fallback) {}
 
-    RemoteService(Peer peer, Ticket ticket, String name, Consumer<TunnelEvent> events) {
+    RemoteService(Peer peer, BiFunction<Peer, Duration, Connection> dial, Optional<PeerId> remote, String name, Consumer<TunnelEvent> events) {
         this.peer = peer;
-        this.ticket = ticket;
+        this.dial = dial;
+        this.remote = remote.orElse(null);
         this.name = name;
         this.events = events;
         dialer = peer;
     }
 
-    /** Returns the id of the peer that exposes the service. */
-    public PeerId peerId() {
-        return ticket.peerId();
+    /** Returns the id of the peer that exposes the service, or the local peer's id while it is unknown. */
+    PeerId peerId() {
+        PeerId known = remote;
+        return known == null ? peer.peerId() : known;
     }
 
     /** Returns the name of the service. */
@@ -96,7 +99,7 @@ public final class RemoteService {
      * for hole punching before it settles for a relay.
      *
      * @throws PeerException with {@code NOT_FOUND} if the peer has no such service, {@code RESET} if it refuses access,
-     *     or the codes of {@link Ticket#connect}
+     *     or the codes of {@link Peer#connect(java.util.List, Duration)}
      */
     public Connection connect() {
         long askedNs = System.nanoTime();
@@ -150,14 +153,17 @@ public final class RemoteService {
     }
 
     private Connection establish() {
-        Connection connection = preferDirect(ticket.connect(dialer, timeout));
+        Connection first = dial.apply(dialer, timeout);
+        remote = first.remote();
         Delegation acting = delegation;
-        if (!requestAccess(connection, acting) && acting != null) {
-            connection.close();
+        Optional<Identity> principal = Optional.ofNullable(acting).map(Delegation::principal);
+        if (!AccessClient.request(dialer, first, name, principal, timeout) && acting != null) {
+            first.close();
             dialer = acting.fallback().get();
             delegation = null;
             return establish();
         }
+        Connection connection = preferDirect(first);
         ProtocolHost.of(dialer).protect(peerId(), Tunnels.protocol(name), true);
         if (connection.relayed()) {
             events.accept(new TunnelEvent(TunnelEvent.Kind.RELAYED, name, peerId(), describeRelay(connection)));
@@ -206,43 +212,6 @@ public final class RemoteService {
                         .orElse("");
     }
 
-    /** Returns true if access is granted, and false if the peer does not know the protocol. */
-    private boolean requestAccess(Connection connection, @Nullable Delegation acting) {
-        AccessRequest request = new AccessRequest(
-                name,
-                Optional.ofNullable(acting)
-                        .map(one -> AccessRequest.delegate(one.principal(), peer.peerId(), peerId())));
-        byte status;
-        try (Stream stream = connection.open(timeout, AccessRequest.PROTOCOL)) {
-            stream.timeout(timeout);
-            stream.write(request.encode());
-            stream.closeWrite();
-            status = stream.readExactly(1)[0];
-        } catch (PeerException e) {
-            // go-libp2p resets the stream when data follows a proposal that it has rejected.
-            if (e.code() == PeerException.Code.PROTOCOL || e.code() == PeerException.Code.RESET) {
-                return false;
-            }
-            throw e;
-        }
-        if (status == AccessRequest.UNKNOWN_SERVICE) {
-            throw unknownService();
-        }
-        if (status != AccessRequest.GRANTED) {
-            PeerId self = acting == null ? dialer.peerId() : acting.principal().peerId();
-            throw new PeerException(
-                    PeerException.Code.RESET,
-                    "the peer refuses access to its service " + name + "; its owner must allow the peer id " + self);
-        }
-        return true;
-    }
-
-    private PeerException unknownService() {
-        return new PeerException(
-                PeerException.Code.NOT_FOUND,
-                "the peer " + peerId() + " has no service named " + name + "; check the name, and that it is exposed");
-    }
-
     /**
      * Opens one connection to the service as a stream, blocking like {@link #connect}. If the other side cannot reach
      * its target, it resets the stream.
@@ -256,7 +225,7 @@ public final class RemoteService {
                 return connection.open(timeout, Tunnels.protocol(name));
             } catch (PeerException e) {
                 if (e.code() != PeerException.Code.CLOSED || attempt > 1) {
-                    throw e.code() == PeerException.Code.PROTOCOL ? unknownService() : e;
+                    throw e.code() == PeerException.Code.PROTOCOL ? AccessClient.unknownService(name) : e;
                 }
             }
         }
