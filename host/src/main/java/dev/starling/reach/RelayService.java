@@ -232,7 +232,8 @@ public final class RelayService implements HostProtocol {
         return host().connections().stream()
                 .filter(one -> one.remote().equals(peer) && !one.relayed() && one.isOpen())
                 .max(Comparator.comparing(RelayService::mayAcceptCircuits)
-                        .thenComparing(one -> one.outbound() || one.number() <= lastingConnections.getOrDefault(peer, -1L))
+                        .thenComparing(
+                                one -> one.outbound() || one.number() <= lastingConnections.getOrDefault(peer, -1L))
                         .thenComparingLong(HostConnection::number));
     }
 

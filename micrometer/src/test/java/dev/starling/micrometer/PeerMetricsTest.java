@@ -29,7 +29,10 @@ class PeerMetricsTest {
 
             Connection connection = client.connect(server.addresses(), Duration.ofSeconds(20));
             Eventually.holds(() -> registry.find("starling.swarm.established").meter() != null
-                    && registry.find("starling.resources.connections").tag("scope", "system").meter() != null);
+                    && registry.find("starling.resources.connections")
+                                    .tag("scope", "system")
+                                    .meter()
+                            != null);
             assertThat(registry.get("starling.swarm.established")
                             .tags("direction", "in", "role", "server")
                             .functionCounter()

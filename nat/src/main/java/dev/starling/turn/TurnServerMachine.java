@@ -231,7 +231,8 @@ public final class TurnServerMachine implements Machine<DatagramInput<Void>, Dat
                 // A first request has no user name. Its error is the usual challenge, and not a refusal.
                 if (code == TurnCodec.UNAUTHORIZED
                         && request.value(StunAttribute.USERNAME).isPresent()) {
-                    refusals.add("request", Refusal.CREDENTIALS, client.endpoint().ip());
+                    refusals.add(
+                            "request", Refusal.CREDENTIALS, client.endpoint().ip());
                 }
                 StunAttribute[] more =
                         challenge ? authenticator.challenge(client.endpoint(), env) : new StunAttribute[0];

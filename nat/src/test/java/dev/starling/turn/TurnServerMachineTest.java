@@ -399,7 +399,11 @@ class TurnServerMachineTest {
         List<Endpoint> clients = List.of(ANN, Endpoint.parse("198.51.100.8:40000"));
         for (Endpoint client : clients) {
             ask(client, TurnCodec.ALLOCATE, UDP);
-            ask(client, TurnCodec.CHANNEL_BIND, StunAttribute.number(StunAttribute.CHANNEL_NUMBER, 0x4000 << 16), peer(PEER));
+            ask(
+                    client,
+                    TurnCodec.CHANNEL_BIND,
+                    StunAttribute.number(StunAttribute.CHANNEL_NUMBER, 0x4000 << 16),
+                    peer(PEER));
         }
         byte[] data = TurnCodec.channelData(0x4000, new byte[40_000]);
         assertThat(give(clients.getFirst(), data)).hasSize(1);

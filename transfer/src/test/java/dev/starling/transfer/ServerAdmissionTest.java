@@ -91,7 +91,9 @@ class ServerAdmissionTest {
 
     private TransitRelay transit(int connections, ServicePolicy policy) {
         TransitRelay relay = TransitRelay.on(
-                server, Multiaddr.parse("/ip4/0.0.0.0/tcp/4001"), new TransitRelay.Settings(connections, 1 << 20, policy));
+                server,
+                Multiaddr.parse("/ip4/0.0.0.0/tcp/4001"),
+                new TransitRelay.Settings(connections, 1 << 20, policy));
         relay.onRefusal(refusal -> refusals.add(refusal.reason()));
         return relay;
     }
@@ -119,7 +121,8 @@ class ServerAdmissionTest {
                 .forEach(sender -> sender.send(new byte[500_000]));
 
         world.run(Duration.ofSeconds(10));
-        assertThat(receivers.stream().mapToLong(client -> client.received).sum()).isBetween(450_000L, 700_000L);
+        assertThat(receivers.stream().mapToLong(client -> client.received).sum())
+                .isBetween(450_000L, 700_000L);
         world.run(Duration.ofSeconds(12));
         assertThat(receivers).allMatch(client -> client.received == 500_000 + "ok\n".length());
     }

@@ -118,7 +118,8 @@ public final class RealEnvironment implements CommandEnvironment {
             return new OpenMonitoringServer(MonitoringServer.open(
                     host,
                     port,
-                    responses.andThen(one -> new MonitoringServer.Response(one.status(), one.contentType(), one.body()))));
+                    responses.andThen(
+                            one -> new MonitoringServer.Response(one.status(), one.contentType(), one.body()))));
         } catch (IOException e) {
             throw new CommandFailed("cannot serve metrics on " + host + ", port " + port + ": " + e.getMessage()
                     + "; give --metrics an address of this machine and a free port");

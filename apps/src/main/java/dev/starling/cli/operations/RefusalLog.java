@@ -41,7 +41,14 @@ public final class RefusalLog implements Consumer<Refusal> {
         counts.forEach((kind, count) -> {
             if (count > LINES_PER_INTERVAL) {
                 String omitted = String.valueOf(count - LINES_PER_INTERVAL);
-                log.log(LogLevel.INFO, kind.service, "omitted further refusals", "reason", kind.reason, "count", omitted);
+                log.log(
+                        LogLevel.INFO,
+                        kind.service,
+                        "omitted further refusals",
+                        "reason",
+                        kind.reason,
+                        "count",
+                        omitted);
             }
         });
         counts.clear();

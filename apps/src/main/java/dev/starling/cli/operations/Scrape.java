@@ -34,13 +34,16 @@ public final class Scrape {
         if (family.type() == MetricFamily.Type.COUNTER) {
             // The library appends the suffix itself.
             String name = family.name().replaceFirst("_total$", "");
-            counters.computeIfAbsent(family, _ -> CounterSnapshot.builder().name(name).help(family.help()))
+            counters.computeIfAbsent(
+                            family, _ -> CounterSnapshot.builder().name(name).help(family.help()))
                     .dataPoint(CounterDataPointSnapshot.builder()
                             .labels(labels(labels))
                             .value(value)
                             .build());
         } else {
-            gauges.computeIfAbsent(family, _ -> GaugeSnapshot.builder().name(family.name()).help(family.help()))
+            gauges.computeIfAbsent(
+                            family,
+                            _ -> GaugeSnapshot.builder().name(family.name()).help(family.help()))
                     .dataPoint(GaugeDataPointSnapshot.builder()
                             .labels(labels(labels))
                             .value(value)
@@ -52,7 +55,9 @@ public final class Scrape {
     public void add(MetricFamily family, Map<String, String> labels, Histogram histogram) {
         Histogram.Snapshot content = histogram.snapshot();
         histograms
-                .computeIfAbsent(family, _ -> HistogramSnapshot.builder().name(family.name()).help(family.help()))
+                .computeIfAbsent(
+                        family,
+                        _ -> HistogramSnapshot.builder().name(family.name()).help(family.help()))
                 .dataPoint(HistogramDataPointSnapshot.builder()
                         .labels(labels(labels))
                         .classicHistogramBuckets(ClassicHistogramBuckets.of(content.upperBounds(), content.counts()))

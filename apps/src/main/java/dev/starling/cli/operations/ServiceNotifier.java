@@ -50,7 +50,8 @@ public final class ServiceNotifier {
         String pid = environment.getOrDefault("WATCHDOG_PID", "");
         if (socket.isEmpty()
                 || micros.isEmpty()
-                || (!pid.isEmpty() && !pid.equals(String.valueOf(ProcessHandle.current().pid())))) {
+                || (!pid.isEmpty()
+                        && !pid.equals(String.valueOf(ProcessHandle.current().pid())))) {
             return Optional.empty();
         }
         if (!micros.matches("[1-9][0-9]{0,14}")) {
@@ -61,7 +62,8 @@ public final class ServiceNotifier {
                             + micros + "\"");
             return Optional.empty();
         }
-        return Optional.of(Duration.of(Long.parseLong(micros), ChronoUnit.MICROS).dividedBy(2));
+        return Optional.of(
+                Duration.of(Long.parseLong(micros), ChronoUnit.MICROS).dividedBy(2));
     }
 
     private synchronized void send(String message) {

@@ -19,7 +19,22 @@ import picocli.CommandLine.Option;
 
 /** The allow-lists and total limits of a seed's services. A reload can change all of them. */
 final class AdmissionOptions {
-    static final Set<String> NAMES = Set.of("--relay-allow", "--relay-max-reservations", "--relay-max-circuits", "--relay-total-rate", "--mailbox-allow", "--mailbox-max-connections", "--mailbox-max-mailboxes", "--mailbox-max-storage", "--mailbox-total-rate", "--transit-allow", "--transit-max-connections", "--transit-total-rate", "--turn-allow", "--turn-max-allocations", "--turn-total-rate");
+    static final Set<String> NAMES = Set.of(
+            "--relay-allow",
+            "--relay-max-reservations",
+            "--relay-max-circuits",
+            "--relay-total-rate",
+            "--mailbox-allow",
+            "--mailbox-max-connections",
+            "--mailbox-max-mailboxes",
+            "--mailbox-max-storage",
+            "--mailbox-total-rate",
+            "--transit-allow",
+            "--transit-max-connections",
+            "--transit-total-rate",
+            "--turn-allow",
+            "--turn-max-allocations",
+            "--turn-total-rate");
 
     private static final long RESERVATION_SECONDS = 3600;
     /** The limit per IP address, which allows for an office or a school. */
@@ -39,7 +54,9 @@ final class AdmissionOptions {
             paramLabel = "CLIENT",
             split = ",",
             order = 40,
-            description = "Relay only for this peer id, IP address or network (CIDR); may be repeated. Any peer may connect to" + " these hosts. Default: all.")
+            description =
+                    "Relay only for this peer id, IP address or network (CIDR); may be repeated. Any peer may connect to"
+                            + " these hosts. Default: all.")
     private List<String> relayAllow = new ArrayList<>();
 
     @Option(
@@ -69,7 +86,8 @@ final class AdmissionOptions {
             paramLabel = "NETWORK",
             split = ",",
             order = 44,
-            description = "Accept mailbox clients only from this IP address or network (CIDR); may be repeated. Default: all.")
+            description =
+                    "Accept mailbox clients only from this IP address or network (CIDR); may be repeated. Default: all.")
     private List<String> mailboxAllow = new ArrayList<>();
 
     @Option(
@@ -99,7 +117,8 @@ final class AdmissionOptions {
             paramLabel = "BYTES",
             converter = ByteSize.class,
             order = 48,
-            description = "Bandwidth limit for the messages of all mailbox clients together, in bytes per second. Default: none.")
+            description =
+                    "Bandwidth limit for the messages of all mailbox clients together, in bytes per second. Default: none.")
     private @Nullable Long mailboxRate;
 
     @Option(
@@ -107,7 +126,8 @@ final class AdmissionOptions {
             paramLabel = "NETWORK",
             split = ",",
             order = 49,
-            description = "Accept transit clients only from this IP address or network (CIDR); may be repeated. Default: all.")
+            description =
+                    "Accept transit clients only from this IP address or network (CIDR); may be repeated. Default: all.")
     private List<String> transitAllow = new ArrayList<>();
 
     @Option(
@@ -130,7 +150,8 @@ final class AdmissionOptions {
             paramLabel = "NETWORK",
             split = ",",
             order = 52,
-            description = "Accept TURN clients only from this IP address or network (CIDR); may be repeated. Default: all.")
+            description =
+                    "Accept TURN clients only from this IP address or network (CIDR); may be repeated. Default: all.")
     private List<String> turnAllow = new ArrayList<>();
 
     @Option(
@@ -284,7 +305,8 @@ final class AdmissionOptions {
         AllowList networks(List<String> entries) {
             AllowList list = peers(entries);
             if (!list.peers().isEmpty()) {
-                throw command.usage(service + "-allow cannot take the peer id " + list.peers().iterator().next()
+                throw command.usage(service + "-allow cannot take the peer id "
+                        + list.peers().iterator().next()
                         + ", because this protocol has no peer ids; give an IP address or a network");
             }
             return list;

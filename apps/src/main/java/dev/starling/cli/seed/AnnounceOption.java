@@ -37,16 +37,20 @@ final class AnnounceOption {
             return Optional.of(command.shell()
                     .worlds()
                     .lookUp(text)
-                    .orElseThrow(() -> new CommandFailed("--announce: cannot resolve the name \"" + text + "\"; check its spelling and the network, or give an IP address")));
+                    .orElseThrow(() -> new CommandFailed("--announce: cannot resolve the name \"" + text
+                            + "\"; check its spelling and the network, or give an IP address")));
         }
         IpAddress ip;
         try {
             ip = IpAddress.parse(text.replaceFirst("^\\[(.*)]$", "$1"));
         } catch (IllegalArgumentException invalid) {
-            throw command.usage("--announce takes an IP address or a name without a port, such as 192.0.2.7, not \"" + host + "\"");
+            throw command.usage(
+                    "--announce takes an IP address or a name without a port, such as 192.0.2.7, not \"" + host + "\"");
         }
         if (ip.isAny() || ip.isMulticastOrReserved()) {
-            throw command.usage("--announce cannot advertise \"" + host + "\", which is a wildcard, multicast or reserved address;" + " give the public address that others use");
+            throw command.usage(
+                    "--announce cannot advertise \"" + host + "\", which is a wildcard, multicast or reserved address;"
+                            + " give the public address that others use");
         }
         return Optional.of(ip);
     }

@@ -48,7 +48,14 @@ final class ConnectionMetrics implements Consumer<ConnectionEvent> {
             debug("connection closed", closed.connection(), "reason", closed.code());
         } else if (event instanceof ConnectionEvent.Refused refused && log.accepts(LogLevel.DEBUG)) {
             String address = refused.remote().toString();
-            log.log(LogLevel.DEBUG, "swarm", "connection not established", "address", address, "reason", refused.code());
+            log.log(
+                    LogLevel.DEBUG,
+                    "swarm",
+                    "connection not established",
+                    "address",
+                    address,
+                    "reason",
+                    refused.code());
         }
     }
 

@@ -57,10 +57,10 @@ final class OperationsOptions {
             return Optional.empty();
         }
         try {
-            return Optional.of(UdpAddress.parse(metrics).endpoint(command.shell().worlds()));
+            return Optional.of(
+                    UdpAddress.parse(metrics).endpoint(command.shell().worlds()));
         } catch (PeerException invalid) {
-            throw command.usage(
-                    "--metrics takes a host and a port, such as 127.0.0.1:9464, not \"" + metrics + "\"");
+            throw command.usage("--metrics takes a host and a port, such as 127.0.0.1:9464, not \"" + metrics + "\"");
         }
     }
 }

@@ -42,7 +42,8 @@ final class RelayOptions {
     /** Validates the options' ranges and combinations. */
     void check(CliCommand command, boolean turn) {
         if (rate != null && !relay && !turn) {
-            throw command.usage("--relay-rate requires --relay, --turn or --transit; add one of them, or remove --relay-rate");
+            throw command.usage(
+                    "--relay-rate requires --relay, --turn or --transit; add one of them, or remove --relay-rate");
         }
         if (rate != null && (rate < 1024 || rate > 1L << 32)) {
             throw command.usage("--relay-rate must be from 1KiB to 4GiB per second, not " + rate + " bytes");

@@ -86,7 +86,8 @@ record SeedBanner(
         if (!reflectors.isEmpty()) {
             fields.addAll(List.of("stun", String.join(",", texts(announcedReflectors()))));
         }
-        turnServer.ifPresent(ready -> fields.addAll(List.of("turn", ready.url(reflectors.getFirst().port()))));
+        turnServer.ifPresent(ready ->
+                fields.addAll(List.of("turn", ready.url(reflectors.getFirst().port()))));
         files.mailbox().ifPresent(at -> fields.addAll(List.of("mailbox", "ws://" + at + "/v1")));
         files.transit().ifPresent(at -> fields.addAll(List.of("transit", "tcp:" + at)));
         metricsUrl().ifPresent(url -> fields.addAll(List.of("metrics", url)));

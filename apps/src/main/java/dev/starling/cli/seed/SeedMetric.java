@@ -15,23 +15,73 @@ import java.util.Map;
 @SuppressWarnings("ImmutableEnumChecker") // The record and the list are immutable.
 enum SeedMetric {
     RELAY_STATUS("libp2p_relaysvc_status", GAUGE, "1 if the relay is enabled"),
-    RELAY_RESERVATIONS("libp2p_relaysvc_reservations_total", COUNTER, "Reservations that were opened, renewed or closed", "type"),
-    RELAY_RESERVATION_RESPONSES("libp2p_relaysvc_reservation_request_response_status_total", COUNTER, "Responses to reservation requests: ok, rejected or error", "status"),
-    RELAY_RESERVATION_REJECTIONS("libp2p_relaysvc_reservation_rejections_total", COUNTER, "Reservation requests that were rejected", "reason"),
-    RELAY_CIRCUITS("libp2p_relaysvc_connections_total", COUNTER, "Relayed connections that were opened or closed", "type"),
-    RELAY_CIRCUIT_RESPONSES("libp2p_relaysvc_connection_request_response_status_total", COUNTER, "Responses to connection requests: ok, rejected or error", "status"),
-    RELAY_CIRCUIT_REJECTIONS("libp2p_relaysvc_connection_rejections_total", COUNTER, "Connection requests that were rejected", "reason"),
-    RELAY_CIRCUIT_DURATION("libp2p_relaysvc_connection_duration_seconds", HISTOGRAM, "The duration of relayed connections"),
+    RELAY_RESERVATIONS(
+            "libp2p_relaysvc_reservations_total", COUNTER, "Reservations that were opened, renewed or closed", "type"),
+    RELAY_RESERVATION_RESPONSES(
+            "libp2p_relaysvc_reservation_request_response_status_total",
+            COUNTER,
+            "Responses to reservation requests: ok, rejected or error",
+            "status"),
+    RELAY_RESERVATION_REJECTIONS(
+            "libp2p_relaysvc_reservation_rejections_total",
+            COUNTER,
+            "Reservation requests that were rejected",
+            "reason"),
+    RELAY_CIRCUITS(
+            "libp2p_relaysvc_connections_total", COUNTER, "Relayed connections that were opened or closed", "type"),
+    RELAY_CIRCUIT_RESPONSES(
+            "libp2p_relaysvc_connection_request_response_status_total",
+            COUNTER,
+            "Responses to connection requests: ok, rejected or error",
+            "status"),
+    RELAY_CIRCUIT_REJECTIONS(
+            "libp2p_relaysvc_connection_rejections_total", COUNTER, "Connection requests that were rejected", "reason"),
+    RELAY_CIRCUIT_DURATION(
+            "libp2p_relaysvc_connection_duration_seconds", HISTOGRAM, "The duration of relayed connections"),
     RELAY_BYTES("libp2p_relaysvc_data_transferred_bytes_total", COUNTER, "Relayed data in both directions"),
-    SWARM_OPENED("libp2p_swarm_connections_opened_total", COUNTER, "Connections that were established", "dir", "transport", "security", "muxer", "early_muxer", "ip_version"),
-    SWARM_CLOSED("libp2p_swarm_connections_closed_total", COUNTER, "Established connections that were closed", "dir", "transport", "security", "muxer", "early_muxer", "ip_version"),
-    SWARM_DURATION("libp2p_swarm_connection_duration_seconds", HISTOGRAM, "The duration of connections", "dir", "transport", "security", "muxer", "early_muxer", "ip_version"),
-    RCMGR_CONNECTIONS("libp2p_rcmgr_connections", GAUGE, "Connections in the system and transient scopes", "dir", "scope"),
+    SWARM_OPENED(
+            "libp2p_swarm_connections_opened_total",
+            COUNTER,
+            "Connections that were established",
+            "dir",
+            "transport",
+            "security",
+            "muxer",
+            "early_muxer",
+            "ip_version"),
+    SWARM_CLOSED(
+            "libp2p_swarm_connections_closed_total",
+            COUNTER,
+            "Established connections that were closed",
+            "dir",
+            "transport",
+            "security",
+            "muxer",
+            "early_muxer",
+            "ip_version"),
+    SWARM_DURATION(
+            "libp2p_swarm_connection_duration_seconds",
+            HISTOGRAM,
+            "The duration of connections",
+            "dir",
+            "transport",
+            "security",
+            "muxer",
+            "early_muxer",
+            "ip_version"),
+    RCMGR_CONNECTIONS(
+            "libp2p_rcmgr_connections", GAUGE, "Connections in the system and transient scopes", "dir", "scope"),
     RCMGR_STREAMS("libp2p_rcmgr_streams", GAUGE, "Streams in the system and transient scopes", "dir", "scope"),
     RCMGR_MEMORY("libp2p_rcmgr_memory", GAUGE, "Bytes reserved in the system and transient scopes", "scope"),
-    REFUSALS("starling_refusals_total", COUNTER, "Requests that a service refused, and clients whose access it revoked", "service", "reason"),
+    REFUSALS(
+            "starling_refusals_total",
+            COUNTER,
+            "Requests that a service refused, and clients whose access it revoked",
+            "service",
+            "reason"),
     RELAY_ACTIVE_RESERVATIONS("starling_relay_reservations", GAUGE, "Current reservations"),
-    RELAY_ACTIVE_CIRCUITS("starling_relay_circuits", GAUGE, "Current relayed connections, including those that are being opened"),
+    RELAY_ACTIVE_CIRCUITS(
+            "starling_relay_circuits", GAUGE, "Current relayed connections, including those that are being opened"),
     MAILBOX_CONNECTIONS("starling_mailbox_connections", GAUGE, "Connected mailbox clients"),
     MAILBOX_ACCEPTED("starling_mailbox_accepted_connections_total", COUNTER, "Mailbox clients that were admitted"),
     MAILBOX_MAILBOXES("starling_mailbox_mailboxes", GAUGE, "Open mailboxes"),
@@ -41,11 +91,24 @@ enum SeedMetric {
     TRANSIT_PAIRS("starling_transit_pairs_total", COUNTER, "Pairs of connections that were joined"),
     TRANSIT_BYTES("starling_transit_relayed_bytes_total", COUNTER, "Relayed data in both directions"),
     TURN_ALLOCATIONS("starling_turn_allocations", GAUGE, "Current TURN allocations"),
-    TURN_RESPONSES("starling_turn_responses_total", COUNTER, "Responses to TURN requests: success or error, which includes authentication challenges", "status"),
+    TURN_RESPONSES(
+            "starling_turn_responses_total",
+            COUNTER,
+            "Responses to TURN requests: success or error, which includes authentication challenges",
+            "status"),
     TURN_DATAGRAMS("starling_turn_relayed_datagrams_total", COUNTER, "Datagrams relayed to peers or clients", "to"),
-    TURN_BYTES("starling_turn_relayed_bytes_total", COUNTER, "The payload of the datagrams relayed to peers or clients", "to"),
-    TURN_DROPPED("starling_turn_dropped_datagrams_total", COUNTER, "Datagrams that were neither relayed nor answered", "reason"),
-    STUN_RESPONSES("starling_stun_responses_total", COUNTER, "Responses to STUN Binding requests: success or error", "status"),
+    TURN_BYTES(
+            "starling_turn_relayed_bytes_total",
+            COUNTER,
+            "The payload of the datagrams relayed to peers or clients",
+            "to"),
+    TURN_DROPPED(
+            "starling_turn_dropped_datagrams_total",
+            COUNTER,
+            "Datagrams that were neither relayed nor answered",
+            "reason"),
+    STUN_RESPONSES(
+            "starling_stun_responses_total", COUNTER, "Responses to STUN Binding requests: success or error", "status"),
     STUN_DROPPED("starling_stun_dropped_datagrams_total", COUNTER, "STUN datagrams that were not answered", "reason"),
     SRP_LINKS("starling_srp_links", GAUGE, "Peers that are linked by the Stream Relay Protocol"),
     SRP_CACHE_PACKETS("starling_srp_cache_packets", GAUGE, "Packets in the cache"),
@@ -65,7 +128,10 @@ enum SeedMetric {
     OPEN_FDS("starling_process_open_fds", GAUGE, "Open file descriptors, on Unix"),
     MAX_FDS("starling_process_max_fds", GAUGE, "The limit for file descriptors, on Unix"),
     RELOADS("starling_config_reloads_total", COUNTER, "Reloads of the configuration file: success or error", "status"),
-    LOG_DROPPED("starling_log_dropped_records_total", COUNTER, "Log records that were dropped because stderr was not read in time");
+    LOG_DROPPED(
+            "starling_log_dropped_records_total",
+            COUNTER,
+            "Log records that were dropped because stderr was not read in time");
 
     final MetricFamily family;
     final List<String> labels;

@@ -47,7 +47,9 @@ public final class StunOptions {
                 : listen.stream().map(address -> address.endpoint(worlds)).toList();
         Endpoint first = all.getFirst();
         if (first.port() == PORT_MAX) {
-            throw command.usage("--stun-listen also needs the next port, so its port cannot be 65535; choose a lower one, such as " + PORT);
+            throw command.usage(
+                    "--stun-listen also needs the next port, so its port cannot be 65535; choose a lower one, such as "
+                            + PORT);
         }
         if (all.size() > 2 || (all.size() == 2 && !isValidPair(first, all.getLast()))) {
             throw command.usage(

@@ -82,7 +82,8 @@ final class TurnOptions {
     /** Validates the options' syntax and combinations. */
     void check(CliCommand command, boolean all) {
         if (!wanted(all) && (!users.isEmpty() || secret != null || address != null)) {
-            throw command.usage("--turn-user, --turn-secret-file and --turn-address require --turn; add --turn or --all, or remove these options");
+            throw command.usage(
+                    "--turn-user, --turn-secret-file and --turn-address require --turn; add --turn or --all, or remove these options");
         }
         for (String user : users) {
             int colon = user.indexOf(':');
@@ -111,14 +112,15 @@ final class TurnOptions {
         void json(JsonLine line, int port) {
             line.within("turn", turn -> {
                 turn.with("urls", List.of(url(port)));
-                printed().forEach(
-                        (name, password) -> turn.with("username", name).with("credential", password));
+                printed()
+                        .forEach((name, password) -> turn.with("username", name).with("credential", password));
             });
         }
 
         String text(int port) {
             return "\nTURN server at " + url(port)
-                    + file.map(path -> ", user and password in " + TerminalText.inline(path.toString())).orElse("")
+                    + file.map(path -> ", user and password in " + TerminalText.inline(path.toString()))
+                            .orElse("")
                     + (printed().isEmpty()
                             ? ""
                             : ", user " + String.join("", printed().keySet()) + ", password "

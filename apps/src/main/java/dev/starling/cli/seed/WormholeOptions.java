@@ -114,7 +114,10 @@ final class WormholeOptions {
             ServiceSettings settings,
             Consumer<Refusal> refusals) {
         Optional<TransitRelay> relay = Optional.ofNullable(transit)
-                .map(port -> startTransit(peer, new Endpoint(listen.ip(), port), settings.transit().orElseThrow()));
+                .map(port -> startTransit(
+                        peer,
+                        new Endpoint(listen.ip(), port),
+                        settings.transit().orElseThrow()));
         relay.ifPresent(started -> started.onRefusal(refusals));
         Optional<Mailboxes> mailboxes = settings.mailbox().map(wanted -> {
             Mailboxes created = Mailboxes.on(peer, wanted.limits(), "");

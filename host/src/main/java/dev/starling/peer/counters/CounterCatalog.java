@@ -317,7 +317,11 @@ public final class CounterCatalog {
                             "transit.events",
                             "events",
                             "Pairs that this wormhole transit relay joined, and connections that it refused (full, refused)"),
-counter("host.tunnel-EVENT", "tunnel.events", "events", "Tunnel connections that opened, closed, failed or were refused, and paths that stayed relayed"),
+                    counter(
+                            "host.tunnel-EVENT",
+                            "tunnel.events",
+                            "events",
+                            "Tunnel connections that opened, closed, failed or were refused, and paths that stayed relayed"),
                     counter(
                             "host.work-EVENT",
                             "compute.failures",

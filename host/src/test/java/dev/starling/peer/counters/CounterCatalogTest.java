@@ -18,7 +18,8 @@ class CounterCatalogTest {
     void the_reference_page_has_exactly_the_tables_of_the_catalog() throws IOException {
         StringBuilder tables = new StringBuilder();
         for (CounterCatalog.Section section : CounterCatalog.SECTIONS) {
-            tables.append("\n## " + section.title() + "\n\n| Name | Type | Unit | Meaning | Metric |\n|---|---|---|---|---|\n");
+            tables.append("\n## " + section.title()
+                    + "\n\n| Name | Type | Unit | Meaning | Metric |\n|---|---|---|---|---|\n");
             for (CounterDefinition one : section.definitions()) {
                 String type = one.isGauge() ? "gauge" : "counter";
                 tables.append("| `%s` | %s | %s | %s | `%s` |\n"
@@ -33,7 +34,10 @@ class CounterCatalogTest {
     void no_definition_is_hidden_by_an_earlier_one_or_shares_its_metric() {
         for (CounterDefinition definition : ALL) {
             String name = definition.pattern().replaceAll("[A-Z]{2,}", "x");
-            assertThat(CounterCatalog.samples(Map.of(name, 1L)).getFirst().definition().pattern())
+            assertThat(CounterCatalog.samples(Map.of(name, 1L))
+                            .getFirst()
+                            .definition()
+                            .pattern())
                     .isEqualTo(definition.pattern());
         }
         assertThat(ALL).extracting(CounterDefinition::meterName).doesNotHaveDuplicates();
@@ -41,8 +45,8 @@ class CounterCatalogTest {
 
     @Test
     void the_codes_in_a_name_become_labels() {
-        CounterCatalog.Sample sample =
-                CounterCatalog.samples(Map.of("resources.system.streams.in", 3L)).getFirst();
+        CounterCatalog.Sample sample = CounterCatalog.samples(Map.of("resources.system.streams.in", 3L))
+                .getFirst();
         assertThat(sample.labels()).isEqualTo(Map.of("scope", "system", "direction", "in"));
         assertThat(sample.definition().isGauge()).isTrue();
     }

@@ -96,17 +96,19 @@ public final class MailboxDoor implements AutoCloseable {
 
     private void visit(WebSocketConnection connection, IpAddress address) throws IOException {
         connection.start();
-        TextServer.Visit visit = mailboxes.enter(new TextServer.Visitor() {
-            @Override
-            public void send(String text) {
-                connection.send(text);
-            }
+        TextServer.Visit visit = mailboxes.enter(
+                new TextServer.Visitor() {
+                    @Override
+                    public void send(String text) {
+                        connection.send(text);
+                    }
 
-            @Override
-            public void dismiss(String reason) {
-                connection.dismiss(POLICY_VIOLATION, reason);
-            }
-        }, address);
+                    @Override
+                    public void dismiss(String reason) {
+                        connection.dismiss(POLICY_VIOLATION, reason);
+                    }
+                },
+                address);
         try {
             connection.read(
                     new WebSocketConnection.Listener() {
