@@ -42,6 +42,7 @@ step 300 evidence/interop/zipkin/run
 part system
 step 300 evidence/system/tutorial/run
 step 300 evidence/system/file-transfer/run
+step 300 evidence/system/operations/run
 step 600 evidence/system/tunnels/run
 step 400 evidence/system/compute/run
 step 300 evidence/system/cluster/run

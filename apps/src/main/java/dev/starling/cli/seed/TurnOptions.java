@@ -82,7 +82,8 @@ final class TurnOptions {
     /** Validates the options' syntax and combinations. */
     void check(CliCommand command, boolean all) {
         if (!wanted(all) && (!users.isEmpty() || secret != null || address != null)) {
-            throw command.usage("--turn-user, --turn-secret-file and --turn-address require --turn; add --turn or --all, or remove these options");
+            throw command.usage(
+                    "--turn-user, --turn-secret-file and --turn-address require --turn; add --turn or --all, or remove these options");
         }
         for (String user : users) {
             int colon = user.indexOf(':');
@@ -98,8 +99,8 @@ final class TurnOptions {
     /**
      * A configured server that has not started yet.
      *
-     * @param passwords the generated credentials, if they are to be printed
-     * @param file the file that has the generated credentials instead
+     * @param generated the generated credentials; empty if the operator has given some
+     * @param file the file that has the generated credentials, which are then not printed
      */
     record PreparedServer(TurnServerMachine machine, Endpoint at, Map<String, String> generated, Optional<Path> file) {
         /** Returns the credentials to print. */
@@ -111,14 +112,15 @@ final class TurnOptions {
         void json(JsonLine line, int port) {
             line.within("turn", turn -> {
                 turn.with("urls", List.of(url(port)));
-                printed().forEach(
-                        (name, password) -> turn.with("username", name).with("credential", password));
+                printed()
+                        .forEach((name, password) -> turn.with("username", name).with("credential", password));
             });
         }
 
         String text(int port) {
             return "\nTURN server at " + url(port)
-                    + file.map(path -> ", user and password in " + TerminalText.inline(path.toString())).orElse("")
+                    + file.map(path -> ", user and password in " + TerminalText.inline(path.toString()))
+                            .orElse("")
                     + (printed().isEmpty()
                             ? ""
                             : ", user " + String.join("", printed().keySet()) + ", password "
