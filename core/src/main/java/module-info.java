@@ -9,6 +9,7 @@ module dev.starling.core {
 
     exports dev.starling.core;
     exports dev.starling.encoding;
+    exports dev.starling.gnutella.head;
     exports dev.starling.identity;
     exports dev.starling.retry to
             dev.starling.documents,

@@ -20,7 +20,6 @@ module dev.starling.overlays {
     exports dev.starling.membership.swim;
     exports dev.starling.gnutella;
     exports dev.starling.gnutella.handshake;
-    exports dev.starling.gnutella.head;
     exports dev.starling.gnutella.transfer;
     exports dev.starling.gnutella.walk;
     exports dev.starling.napster;
