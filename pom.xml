@@ -26,6 +26,7 @@
     <module>simulator</module>
     <module>documents</module>
     <module>transfer</module>
+    <module>services</module>
     <module>aggregates/protocols</module>
     <module>aggregates/peer</module>
     <module>aggregates/sim</module>
@@ -160,6 +161,11 @@
       <dependency>
         <groupId>dev.starling</groupId>
         <artifactId>starling-transfer</artifactId>
+        <version>${project.version}</version>
+      </dependency>
+      <dependency>
+        <groupId>dev.starling</groupId>
+        <artifactId>starling-services</artifactId>
         <version>${project.version}</version>
       </dependency>
       <dependency>

@@ -66,6 +66,11 @@
       </dependency>
       <dependency>
         <groupId>dev.starling</groupId>
+        <artifactId>starling-services</artifactId>
+        <version>${project.version}</version>
+      </dependency>
+      <dependency>
+        <groupId>dev.starling</groupId>
         <artifactId>starling-protocols</artifactId>
         <version>${project.version}</version>
       </dependency>

@@ -22,5 +22,9 @@
       <groupId>dev.starling</groupId>
       <artifactId>starling-sim</artifactId>
     </dependency>
+    <dependency>
+      <groupId>dev.starling</groupId>
+      <artifactId>starling-services</artifactId>
+    </dependency>
   </dependencies>
 </project>

@@ -14,6 +14,10 @@
       <artifactId>starling-apps</artifactId>
     </dependency>
     <dependency>
+      <groupId>dev.starling</groupId>
+      <artifactId>starling-services</artifactId>
+    </dependency>
+    <dependency>
       <groupId>com.tngtech.archunit</groupId>
       <artifactId>archunit</artifactId>
       <scope>test</scope>

@@ -19,7 +19,8 @@ module dev.starling.host {
     exports dev.starling.peer.http to
             dev.starling.apps,
             dev.starling.net,
-            dev.starling.programs;
+            dev.starling.programs,
+            dev.starling.services;
     exports dev.starling.peer.journal to
             dev.starling.documents,
             dev.starling.net;

@@ -12,5 +12,6 @@
  */
 module dev.starling {
     requires transitive dev.starling.net;
+    requires transitive dev.starling.services;
     requires transitive dev.starling.sim;
 }

@@ -65,12 +65,28 @@ record Exemption(String name, Forbidden forbidden, String reason) {
                     "trace.CollectorClient",
                     Forbidden.SOCKETS,
                     "posts spans that are over to the server that a user names; no peer speaks or waits there"),
+            socketTypes("sockets.ConfigurableSocket"),
+            socketTypes("sockets.PeerServerSocketFactory"),
+            socketTypes("sockets.PeerSocketAddress"),
+            socketTypes("sockets.PeerSocketFactory"),
+            socketTypes("sockets.SocketExceptions"),
+            socketTypes("sockets.SocketSettings"),
+            socketTypes("sockets.SocketTransport"),
+            socketTypes("sockets.StreamServerSocket"),
+            socketTypes("sockets.StreamSocket"),
+            socketTypes("http.JdkExchange"),
             counts("Resources"),
             counts("ConnectionScope"),
             counts("StreamScope"),
             counts("Reservation"),
             counts("ResourceScope"),
             counts("ScopeTable"));
+
+    /** These classes present streams through the types of {@code java.net}. */
+    private static Exemption socketTypes(String name) {
+        return new Exemption(
+                name, Forbidden.SOCKETS, "uses the JDK's socket types, but opens no socket and resolves no name");
+    }
 
     /** Connections live on several loops and share one account; that is no machine, and blocks nobody. */
     private static Exemption counts(String name) {

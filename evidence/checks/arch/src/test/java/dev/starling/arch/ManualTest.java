@@ -58,7 +58,18 @@ class ManualTest {
             }
             """;
     private static final String IMPORTS = Stream.of(
-                    "document", "documents", "net", "net.files", "net.web", "peer", "sim", "topics", "transfer")
+                    "document",
+                    "documents",
+                    "http",
+                    "net",
+                    "net.files",
+                    "net.web",
+                    "peer",
+                    "rpc",
+                    "sim",
+                    "sockets",
+                    "topics",
+                    "transfer")
             .map(name -> "import dev.starling." + name + ".*;")
             .collect(Collectors.joining());
     private static final List<Example> EXAMPLES = new ArrayList<>();

@@ -17,6 +17,8 @@ enum Room {
     PROTOCOLS("tools.jackson.core", "javax.xml.stream", "java.xml"),
     OVERLAYS,
     PEER,
+    /** Request and response, HTTP and sockets over streams. */
+    SERVICES("tools.jackson.core", "javax.net", "com.sun.net.httpserver"),
     NET("*"),
     SIM,
     TRACE("*"),
@@ -66,7 +68,7 @@ enum Room {
             case CORE, COMPUTE -> EnumSet.noneOf(Room.class);
             case PROTOCOLS, TRACE -> EnumSet.of(CORE);
             case OVERLAYS, PEER -> EnumSet.of(PROTOCOLS, CORE);
-            case NET, SIM -> EnumSet.of(PEER, PROTOCOLS, CORE);
+            case NET, SIM, SERVICES -> EnumSet.of(PEER, PROTOCOLS, CORE);
             case PROGRAMS -> EnumSet.of(PEER, OVERLAYS, COMPUTE, PROTOCOLS, CORE);
             case LAB -> EnumSet.of(SIM, OVERLAYS, PROTOCOLS, CORE);
             case CLUSTER -> EnumSet.of(LAB, CORE);

@@ -1,0 +1,111 @@
+package dev.starling.http;
+
+import dev.starling.gnutella.head.Head;
+import dev.starling.peer.PeerException;
+import dev.starling.peer.Stream;
+import dev.starling.peer.protocol.ProtocolHost;
+import dev.starling.services.Deadline;
+import dev.starling.services.Failures;
+import java.io.IOException;
+import java.nio.charset.StandardCharsets;
+import java.util.List;
+import java.util.Optional;
+
+/** The server's side of one stream: it reads the request, runs a handler, and turns failures into responses or a reset. */
+final class ServerExchange {
+    private final ProtocolHost host;
+    private final Stream stream;
+    private final HttpLimits limits;
+
+    ServerExchange(ProtocolHost host, Stream stream, HttpLimits limits) {
+        this.host = host;
+        this.stream = stream;
+        this.limits = limits;
+        stream.timeout(limits.idleTimeout());
+    }
+
+    /** Responds with an error before there is a valid request. */
+    void refuse(int status, String reason) {
+        host.count("http-" + status);
+        byte[] text = (reason + "\n").getBytes(StandardCharsets.UTF_8);
+        Framing framing = Framing.ofLength(text.length);
+        stream.write(ResponseHead.encode(
+                status, List.of(ResponseHead.PLAIN_TEXT), framing, host.home().epochMs()));
+        stream.write(text);
+    }
+
+    /** @throws PeerException if the stream fails, which the host counts */
+    void serve(PeerHttpHandler handler) {
+        MessageReader reader = new MessageReader(stream::read, limits.headBytesMax());
+        Head head = null;
+        PeerHttpExchange exchange;
+        try {
+            head = readHead(reader);
+            exchange = new PeerHttpExchange(host, stream, limits, head, reader);
+        } catch (PeerException e) {
+            switch (e.code()) {
+                case PROTOCOL -> refuse(400, String.valueOf(e.getMessage()));
+                case TOO_LARGE -> refuse(head == null ? 431 : 413, String.valueOf(e.getMessage()));
+                case UNSUPPORTED -> refuse(501, String.valueOf(e.getMessage()));
+                default -> throw e;
+            }
+            return;
+        }
+        try {
+            handler.handle(exchange);
+            exchange.response()
+                    .orElseThrow(() -> new IllegalStateException("the handler returned without a response"))
+                    .finish();
+        } catch (Exception e) {
+            recover(exchange, e);
+        }
+    }
+
+    private Head readHead(MessageReader reader) {
+        Deadline deadline = new Deadline(host, limits.idleTimeout());
+        Runnable cancelReset = deadline.resetOnExpiry(stream);
+        try {
+            return reader.readHead();
+        } catch (PeerException e) {
+            throw deadline.explain(e, "the head of an HTTP request");
+        } finally {
+            cancelReset.run();
+        }
+    }
+
+    private void recover(PeerHttpExchange exchange, Exception failure) {
+        Optional<PeerException> ofRequest = exchange.requestFailure();
+        Optional<BodyOutput> response = exchange.response();
+        boolean streamFailed =
+                ofRequest.isPresent() || response.flatMap(BodyOutput::failure).isPresent();
+        // A remote peer can cause failures of streams at will, including those of a handler's own requests.
+        if (!streamFailed && !(failure instanceof PeerException) && !(failure.getCause() instanceof PeerException)) {
+            Failures.report(host, "the HTTP handler of " + exchange.routePath() + "/", failure);
+        }
+        if (response.isEmpty()) {
+            int status = ofRequest.map(ServerExchange::statusFor).orElse(500);
+            host.count("http-" + status);
+            try {
+                exchange.respondWithError(
+                        status, ofRequest.map(PeerException::getMessage).orElse("the handler failed") + "\n");
+            } catch (IOException e) {
+                abort();
+            }
+        } else if (!response.get().isComplete()) {
+            abort();
+        }
+    }
+
+    private void abort() {
+        host.count("http-aborted");
+        stream.reset();
+    }
+
+    private static int statusFor(PeerException ofRequest) {
+        return switch (ofRequest.code()) {
+            case TOO_LARGE -> 413;
+            case TIMEOUT -> 408;
+            default -> 400;
+        };
+    }
+}

@@ -1,0 +1,188 @@
+package dev.starling.rpc;
+
+import dev.starling.encoding.Multiaddr;
+import dev.starling.encoding.PeerId;
+import dev.starling.peer.Peer;
+import dev.starling.peer.PeerException;
+import dev.starling.peer.Stream;
+import dev.starling.peer.Subscription;
+import dev.starling.peer.protocol.ProtocolHost;
+import dev.starling.services.Deadline;
+import java.time.Duration;
+import java.util.Objects;
+import java.util.function.Predicate;
+
+/**
+ * A remote procedure: a protocol id, two codecs and limits. The server calls {@link #serve}, and clients call
+ * {@link #call}. Each call uses a stream of its own, so a slow call does not delay others. Calls are never retried.
+ *
+ * <p>Instances are immutable and thread-safe, and one instance can be used with any number of peers.
+ *
+ * @param <Q> the type of the request
+ * @param <R> the type of the response
+ */
+public final class RpcMethod<Q, R> {
+    private static final int DEFAULT_BYTES_MAX = 1 << 20;
+    private static final int DEFAULT_CALLS_MAX = 256;
+
+    final String protocol;
+    final RpcCodec<Q> requests;
+    final RpcCodec<R> responses;
+    final int requestBytesMax;
+    final int responseBytesMax;
+    final int callsMax;
+
+    private RpcMethod(
+            String protocol,
+            RpcCodec<Q> requests,
+            RpcCodec<R> responses,
+            int requestBytesMax,
+            int responseBytesMax,
+            int callsMax) {
+        this.protocol = Objects.requireNonNull(protocol, "protocol");
+        this.requests = Objects.requireNonNull(requests, "requests");
+        this.responses = Objects.requireNonNull(responses, "responses");
+        this.requestBytesMax = atLeast(0, requestBytesMax, "requestBytesMax");
+        this.responseBytesMax = atLeast(0, responseBytesMax, "responseBytesMax");
+        this.callsMax = atLeast(1, callsMax, "callsMax");
+    }
+
+    private static int atLeast(int min, int value, String name) {
+        if (value < min) {
+            throw new IllegalArgumentException(name + " must be at least " + min + ", but is " + value);
+        }
+        return value;
+    }
+
+    /**
+     * Defines a method with the default limits.
+     *
+     * @param protocol the protocol id, such as {@code /add/1.0.0}; change it when the codecs change incompatibly
+     */
+    public static <Q, R> RpcMethod<Q, R> of(String protocol, RpcCodec<Q> requests, RpcCodec<R> responses) {
+        return new RpcMethod<>(protocol, requests, responses, DEFAULT_BYTES_MAX, DEFAULT_BYTES_MAX, DEFAULT_CALLS_MAX);
+    }
+
+    /** Returns the protocol id. */
+    public String protocol() {
+        return protocol;
+    }
+
+    /**
+     * Returns a copy with this limit for an encoded request, which both sides enforce. The default is 1 MiB.
+     *
+     * @throws IllegalArgumentException if the limit is negative
+     */
+    public RpcMethod<Q, R> requestBytesMax(int bytes) {
+        return new RpcMethod<>(protocol, requests, responses, bytes, responseBytesMax, callsMax);
+    }
+
+    /**
+     * Returns a copy with this limit for an encoded response, which both sides enforce. The default is 1 MiB.
+     *
+     * @throws IllegalArgumentException if the limit is negative
+     */
+    public RpcMethod<Q, R> responseBytesMax(int bytes) {
+        return new RpcMethod<>(protocol, requests, responses, requestBytesMax, bytes, callsMax);
+    }
+
+    /**
+     * Returns a copy whose server runs at most this many calls at a time, and refuses more with
+     * {@link RpcException#BUSY}. The default is 256.
+     *
+     * @throws IllegalArgumentException if the limit is less than 1
+     */
+    public RpcMethod<Q, R> callsMax(int calls) {
+        return new RpcMethod<>(protocol, requests, responses, requestBytesMax, responseBytesMax, calls);
+    }
+
+    /**
+     * Serves this method until the subscription or the peer is closed. This method does not block.
+     *
+     * @param allowed decides for each call whether the caller may use the method, before the request is read. It must
+     *     be thread-safe. Pass {@code friends::contains} for a set of peers, or {@code caller -> true} for all peers
+     * @throws PeerException with the codes of {@link Peer#handle}
+     */
+    public Subscription serve(Peer peer, Predicate<? super PeerId> allowed, RpcHandler<Q, R> handler) {
+        Objects.requireNonNull(allowed, "allowed");
+        Objects.requireNonNull(handler, "handler");
+        return peer.handle(protocol, new RpcServer<>(ProtocolHost.of(peer), this, allowed, handler));
+    }
+
+    /**
+     * Calls a server that is looked up as in {@link Peer#connect(PeerId, Duration)}. Otherwise it blocks and fails like
+     * {@link #call(Peer, Multiaddr, Object, Duration)}.
+     */
+    public R call(Peer peer, PeerId server, Q request, Duration timeout) {
+        return call(peer, Multiaddr.parse("/p2p/" + server), request, timeout);
+    }
+
+    /**
+     * Sends a request and blocks until the response has arrived. After a {@code TIMEOUT}, {@code RESET} or
+     * {@code CLOSED}, the handler may or may not have run.
+     *
+     * @param peer the local peer
+     * @param timeout the limit for the whole call, including the connection attempt. The handler learns what is left of
+     *     it. If it is not positive, the call fails without being sent
+     * @throws RpcException if the server responds with an error
+     * @throws PeerException with {@code TIMEOUT}; {@code TOO_LARGE} if the request or the response exceeds this
+     *     method's limit; {@code PROTOCOL} if the server does not serve this method or its response cannot be decoded;
+     *     or another code of {@link Peer#open(Multiaddr, String...)} or {@link Stream}
+     * @throws IllegalArgumentException if the request cannot be encoded
+     */
+    public R call(Peer peer, Multiaddr server, Q request, Duration timeout) {
+        Deadline deadline = new Deadline(ProtocolHost.of(peer), timeout);
+        byte[] payload = encodeRequest(request);
+        Stream stream = deadline.open(peer, server, protocol);
+        Runnable cancelReset = deadline.resetOnExpiry(stream);
+        try {
+            return decodeResponse(exchange(stream, deadline, payload), server);
+        } catch (PeerException e) {
+            stream.reset();
+            throw deadline.explain(e, "the call of " + protocol + " at " + server);
+        } finally {
+            cancelReset.run();
+            stream.close();
+        }
+    }
+
+    private byte[] exchange(Stream stream, Deadline deadline, byte[] payload) {
+        try {
+            RpcFrames.writeRequest(stream, deadline.remaining(), payload);
+            stream.closeWrite();
+        } catch (PeerException e) {
+            // A server that refuses the call may stop the upload. Its error response can still be read.
+            if (e.code() != PeerException.Code.RESET) {
+                throw e;
+            }
+        }
+        RpcFrames.readResponseHeader(stream);
+        return RpcFrames.readFrame(stream, "response", responseBytesMax);
+    }
+
+    private byte[] encodeRequest(Q request) {
+        byte[] payload;
+        try {
+            payload = requests.encode(request);
+        } catch (Exception e) {
+            throw new IllegalArgumentException("the request of " + protocol + " cannot be encoded: " + e, e);
+        }
+        if (payload.length > requestBytesMax) {
+            throw RpcFrames.tooLarge("request", protocol, payload.length, requestBytesMax);
+        }
+        return payload;
+    }
+
+    private R decodeResponse(byte[] payload, Multiaddr server) {
+        try {
+            return Objects.requireNonNull(responses.decode(payload), "the codec returned null");
+        } catch (Exception e) {
+            // The codec's message may quote the remote bytes, so it appears only in the cause.
+            throw new PeerException(
+                    PeerException.Code.PROTOCOL,
+                    "the response of " + protocol + " at " + server
+                            + " cannot be decoded; both sides must use the same codec",
+                    e);
+        }
+    }
+}

@@ -1,0 +1,137 @@
+package dev.starling.rpc;
+
+import dev.starling.encoding.PeerId;
+import dev.starling.peer.PeerException;
+import dev.starling.peer.Stream;
+import dev.starling.peer.StreamHandler;
+import dev.starling.peer.protocol.ProtocolHost;
+import dev.starling.services.Deadline;
+import dev.starling.services.Failures;
+import java.time.Duration;
+import java.util.Objects;
+import java.util.concurrent.atomic.AtomicInteger;
+import java.util.function.Predicate;
+
+/** Serves the calls of one method, each on the thread of its stream. */
+final class RpcServer<Q, R> implements StreamHandler {
+    /** The time that a caller may stall while it sends the request or receives the response. */
+    static final Duration IDLE_TIMEOUT = Duration.ofSeconds(30);
+
+    private final ProtocolHost host;
+    private final RpcMethod<Q, R> method;
+    private final Predicate<? super PeerId> allowed;
+    private final RpcHandler<Q, R> handler;
+    private final AtomicInteger calls = new AtomicInteger();
+
+    RpcServer(ProtocolHost host, RpcMethod<Q, R> method, Predicate<? super PeerId> allowed, RpcHandler<Q, R> handler) {
+        this.host = host;
+        this.method = method;
+        this.allowed = allowed;
+        this.handler = handler;
+    }
+
+    @Override
+    public void serve(Stream stream) {
+        stream.timeout(IDLE_TIMEOUT);
+        try {
+            PeerId caller = stream.connection().remote();
+            if (!allowed.test(caller)) {
+                throw error(RpcException.DENIED, caller + " is not allowed to call " + method.protocol);
+            }
+            serveWithinLimit(stream);
+        } catch (RpcException e) {
+            RpcFrames.writeError(stream, e);
+        }
+    }
+
+    private void serveWithinLimit(Stream stream) {
+        try {
+            if (calls.incrementAndGet() > method.callsMax) {
+                throw error(
+                        RpcException.BUSY,
+                        method.protocol + " is at its limit of " + method.callsMax + " calls; try again later");
+            }
+            serveUntilDeadline(stream, new Deadline(host, readTimeout(stream)));
+        } finally {
+            calls.decrementAndGet();
+        }
+    }
+
+    private void serveUntilDeadline(Stream stream, Deadline deadline) {
+        Runnable cancelReset = deadline.resetOnExpiry(stream);
+        try {
+            byte[] response = respond(readRequest(stream), new RpcCall(stream.connection(), deadline));
+            if (deadline.isExpired()) {
+                host.count("rpc-expired");
+                stream.reset();
+            } else {
+                RpcFrames.writeResponse(stream, response);
+            }
+        } finally {
+            cancelReset.run();
+        }
+    }
+
+    private Duration readTimeout(Stream stream) {
+        try {
+            return RpcFrames.readRequestHeader(stream);
+        } catch (PeerException e) {
+            throw asErrorResponse(e);
+        }
+    }
+
+    private Q readRequest(Stream stream) {
+        byte[] payload;
+        try {
+            payload = RpcFrames.readFrame(stream, "request", method.requestBytesMax);
+        } catch (PeerException e) {
+            throw asErrorResponse(e);
+        }
+        try {
+            return Objects.requireNonNull(method.requests.decode(payload));
+        } catch (Exception e) {
+            throw error(
+                    RpcException.BAD_REQUEST,
+                    "the request of " + method.protocol + " cannot be decoded; both sides must use the same codec");
+        }
+    }
+
+    /** Turns the caller's mistakes into error responses. A failure of the stream cannot be answered. */
+    private RuntimeException asErrorResponse(PeerException failure) {
+        return switch (failure.code()) {
+            case TOO_LARGE -> error(RpcException.TOO_LARGE, String.valueOf(failure.getMessage()));
+            case PROTOCOL -> error(RpcException.BAD_REQUEST, String.valueOf(failure.getMessage()));
+            default -> failure;
+        };
+    }
+
+    private byte[] respond(Q request, RpcCall call) {
+        try {
+            R response = Objects.requireNonNull(handler.handle(request, call), "the handler returned null");
+            byte[] payload = method.responses.encode(response);
+            if (payload.length > method.responseBytesMax) {
+                throw new IllegalStateException("the response has " + payload.length
+                        + " bytes, but RpcMethod.responseBytesMax is " + method.responseBytesMax);
+            }
+            return payload;
+        } catch (RpcException e) {
+            // The error of a nested call is about this server, so the caller would misread a code such as "denied".
+            throw e.isRemote() ? internalError() : e;
+        } catch (PeerException e) {
+            throw internalError();
+        } catch (Exception e) {
+            Failures.report(host, "the handler of " + method.protocol, e);
+            throw internalError();
+        }
+    }
+
+    private RpcException internalError() {
+        return error(RpcException.INTERNAL, "the handler of " + method.protocol + " failed");
+    }
+
+    /** Counts and returns one of the built-in errors. */
+    private RpcException error(String code, String message) {
+        host.count("rpc-" + code);
+        return new RpcException(code, message);
+    }
+}

@@ -1,0 +1,126 @@
+package dev.starling.services;
+
+import dev.starling.core.Env;
+import dev.starling.encoding.Multiaddr;
+import dev.starling.peer.Connection;
+import dev.starling.peer.Peer;
+import dev.starling.peer.PeerException;
+import dev.starling.peer.Stream;
+import dev.starling.peer.link.LinkLoop;
+import dev.starling.peer.protocol.ProtocolHost;
+import dev.starling.text.Times;
+import java.time.Duration;
+import java.util.concurrent.atomic.AtomicReference;
+
+/** A point in time on the clock of a peer's world. Instances are immutable and thread-safe. */
+public final class Deadline {
+    /** The longest timeout. Longer ones are shortened to it, so that sums of nanoseconds cannot overflow. */
+    public static final Duration FOREVER = Duration.ofDays(3650);
+
+    private final LinkLoop loop;
+    private final Duration timeout;
+    private final long atNs;
+
+    /** Creates the deadline that is {@code timeout} from now. A negative timeout counts as zero. */
+    public Deadline(ProtocolHost host, Duration timeout) {
+        this.loop = host.home();
+        this.timeout = timeout.isNegative() ? Duration.ZERO : shorter(timeout, FOREVER);
+        this.atNs = loop.nowNs() + this.timeout.toNanos();
+    }
+
+    /** Returns the shorter of two durations. */
+    public static Duration shorter(Duration one, Duration other) {
+        return one.compareTo(other) <= 0 ? one : other;
+    }
+
+    /** Returns the time until the deadline, or zero if it has passed. */
+    public Duration remaining() {
+        return Duration.ofNanos(Math.max(0, atNs - loop.nowNs()));
+    }
+
+    /** Returns whether the deadline has passed. */
+    public boolean isExpired() {
+        return remaining().isZero();
+    }
+
+    /**
+     * Connects to a peer if necessary and opens a stream. Both steps together end by this deadline.
+     *
+     * @throws PeerException with {@code TIMEOUT}, or with the codes of {@link Peer#open(Multiaddr, String...)}
+     */
+    public Stream open(Peer peer, Multiaddr address, String protocol) {
+        return connect(peer, address).open(remainingToOpen(address), protocol);
+    }
+
+    /** Opens a stream like {@link #open}, and waits one round trip for the remote peer to confirm the protocol. */
+    public Stream openConfirmed(Peer peer, Multiaddr address, String protocol) {
+        Connection connection = connect(peer, address);
+        try {
+            // A connection waits for the answer only if it has more than one proposal.
+            return connection.open(remainingToOpen(address), protocol, protocol);
+        } catch (PeerException e) {
+            throw e.code() == PeerException.Code.PROTOCOL
+                    ? new PeerException(e.code(), connection.remote() + " does not support " + protocol, e)
+                    : e;
+        }
+    }
+
+    private Connection connect(Peer peer, Multiaddr address) {
+        try {
+            return peer.connect(address, remainingToOpen(address));
+        } catch (PeerException e) {
+            throw e.code() == PeerException.Code.UNREACHABLE && isExpired()
+                    ? new PeerException(PeerException.Code.TIMEOUT, String.valueOf(e.getMessage()), e)
+                    : e;
+        }
+    }
+
+    private Duration remainingToOpen(Multiaddr address) {
+        Duration remaining = remaining();
+        if (remaining.isZero()) {
+            throw new PeerException(
+                    PeerException.Code.TIMEOUT, "no stream to " + address + " was opened within " + this);
+        }
+        return remaining;
+    }
+
+    /**
+     * Resets the stream at this deadline, which wakes its blocked calls. {@link Stream#timeout} cannot do this, because
+     * it starts again with every byte.
+     *
+     * @return an action that cancels the reset
+     */
+    public Runnable resetOnExpiry(Stream stream) {
+        AtomicReference<LinkLoop.Timer> timer = new AtomicReference<>();
+        loop.execute(() -> {
+            LinkLoop.Timer created = loop.timer(stream::reset);
+            created.at(atNs);
+            timer.set(created);
+        });
+        return () -> loop.execute(() -> {
+            LinkLoop.Timer created = timer.get();
+            if (created != null) {
+                created.at(Env.NEVER);
+            }
+        });
+    }
+
+    /**
+     * Returns a {@code TIMEOUT} in place of a failure that {@link #resetOnExpiry} may have caused, and any other
+     * failure unchanged.
+     *
+     * @param operation the subject of the message, such as "the call of /add/1.0.0"
+     */
+    public PeerException explain(PeerException failure, String operation) {
+        if (failure.code() != PeerException.Code.RESET || !isExpired()) {
+            return failure;
+        }
+        return new PeerException(PeerException.Code.TIMEOUT, operation + " did not complete within " + this, failure);
+    }
+
+    /** Returns the timeout from which this deadline was created, such as "2 s". */
+    @Override
+    public String toString() {
+        return Times.text(timeout);
+    }
+}
