@@ -21,6 +21,7 @@ step 300 evidence/interop/srp/run --quick
 step 600 evidence/interop/libp2p/run --quick
 step 300 evidence/interop/libp2p/relays/run --quick
 step 300 evidence/interop/libp2p/official/run --quick
+step 300 evidence/interop/libp2p/http/run
 step 300 evidence/interop/rust-libp2p/run
 step 600 evidence/interop/kubo/run
 step 300 evidence/interop/yjs/beside --quick

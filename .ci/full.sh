@@ -25,6 +25,7 @@ step 300 evidence/interop/libp2p/topics/run
 step 900 evidence/interop/libp2p/kad/run
 step 600 evidence/interop/libp2p/relays/run
 step 600 evidence/interop/libp2p/official/run
+step 300 evidence/interop/libp2p/http/run
 step 300 evidence/interop/rust-libp2p/run
 step 300 evidence/interop/mdns/run
 step 600 evidence/interop/kubo/run
