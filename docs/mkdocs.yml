@@ -18,6 +18,7 @@ nav:
       - docs/tutorials/simulated-test.md
       - docs/tutorials/write-a-protocol.md
   - Troubleshooting: docs/how-to/troubleshooting.md
+  - RPC and HTTP: docs/how-to/http-and-rpc.md
   - Commands: docs/reference/commands.md
   - Javadoc: javadoc/index.html
   - Changes: CHANGELOG.md
