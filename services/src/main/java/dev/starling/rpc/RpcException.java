@@ -63,6 +63,7 @@ public final class RpcException extends RuntimeException {
 
     /** Returns the class name, the code and the message. */
     @Override
+    @SuppressWarnings("OverrideThrowableToString") // The message stays as it was sent, and a stack trace needs the code.
     public String toString() {
         return getClass().getName() + ": " + code + ": " + getMessage();
     }
