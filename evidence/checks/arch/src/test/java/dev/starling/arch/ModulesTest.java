@@ -37,6 +37,7 @@ final class ModulesTest {
             Map.entry("micrometer", Set.of("host", "micrometer.core")),
             Map.entry("documents", Set.of("host")),
             Map.entry("transfer", Set.of("host", "tools.jackson.core")),
+            Map.entry("services", Set.of("host", "tools.jackson.core", "jdk.httpserver")),
             Map.entry(
                     "protocols",
                     Set.of("core", "nat", "srp", "libp2p", "bittorrent", "snapshot", "documents", "transfer")),
