@@ -27,10 +27,12 @@ public record Endpoint(IpAddress ip, int port) implements Comparable<Endpoint> {
         if (host.startsWith("[") && host.endsWith("]")) {
             host = host.substring(1, host.length() - 1);
             if (host.indexOf(':') < 0) {
-                throw new IllegalArgumentException("brackets are for IPv6 addresses: \"" + text + "\"");
+                throw new IllegalArgumentException("brackets are for IPv6 addresses: \"" + text
+                        + "\"; write an IPv4 address without them, as in 192.0.2.7:9001");
             }
         } else if (host.indexOf(':') >= 0) {
-            throw new IllegalArgumentException("an IPv6 address before a port needs brackets: \"" + text + "\"");
+            throw new IllegalArgumentException(
+                    "an IPv6 address before a port needs brackets: \"" + text + "\"; expected e.g. [2001:db8::7]:9001");
         }
         return new Endpoint(IpAddress.parse(host), parsePort(text.substring(colon + 1), text));
     }

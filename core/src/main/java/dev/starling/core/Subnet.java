@@ -9,7 +9,8 @@ public record Subnet(IpAddress own, int prefixBits) {
     public Subnet {
         int bits = own.v4() ? 32 : 128;
         if (prefixBits < 0 || prefixBits > bits) {
-            throw new IllegalArgumentException("a prefix of " + own + " has 0…" + bits + " bits, not " + prefixBits);
+            throw new IllegalArgumentException(
+                    "the prefix length for " + own + " must be from 0 to " + bits + " bits, not " + prefixBits);
         }
     }
 

@@ -186,7 +186,7 @@ public final class Multiaddr implements Comparable<Multiaddr> {
                 throw new IllegalArgumentException(
                         "it has " + text.length() + " characters, more than " + TEXT_CHARS_MAX);
             }
-            require(text.startsWith("/"), "it does not begin with a slash");
+            require(text.startsWith("/"), "it does not begin with a slash, as /ip4/192.0.2.7/tcp/4001 does");
             return new Multiaddr(components(text));
         } catch (IllegalArgumentException e) {
             throw new IllegalArgumentException("not a multiaddr: " + Multibase.quote(text) + ": " + e.getMessage(), e);
@@ -202,7 +202,8 @@ public final class Multiaddr implements Comparable<Multiaddr> {
             String name = text.substring(slash + 1, end);
             MultiaddrProtocol protocol = MultiaddrProtocol.ofName(name);
             if (protocol == null) {
-                throw new IllegalArgumentException("unknown protocol " + Multibase.quote(name));
+                throw new IllegalArgumentException("unknown protocol " + Multibase.quote(name)
+                        + "; common ones are ip4, ip6, dns4, tcp, udp, quic-v1, ws and p2p");
             }
             slash = end;
             String value = "";
@@ -310,7 +311,8 @@ public final class Multiaddr implements Comparable<Multiaddr> {
         Optional<PeerId> present = peerId();
         if (present.isPresent()) {
             if (!present.get().equals(id)) {
-                throw new IllegalArgumentException(this + " already ends with a peer id other than " + id);
+                throw new IllegalArgumentException(
+                        this + " already ends with a peer id other than " + id + "; remove its /p2p/… part first");
             }
             return this;
         }

@@ -58,7 +58,8 @@ public final class PeerId implements Comparable<PeerId> {
      */
     public static PeerId parse(String text) {
         if (text.length() > Cid.TEXT_CHARS_MAX) {
-            throw new IllegalArgumentException("not a peer id: it has " + text.length() + " characters");
+            throw new IllegalArgumentException(
+                    "not a peer id: it has " + text.length() + " characters; expected e.g. 12D3Koo…");
         }
         try {
             // peer-ids.md, "Decoding": these first characters mean a bare multihash.

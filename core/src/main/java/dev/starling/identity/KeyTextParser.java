@@ -44,7 +44,8 @@ final class KeyTextParser {
         if (BASE64.matcher(packed).matches()) {
             return PrivateKeyProtobuf.decode(base64(packed));
         }
-        throw new IllegalArgumentException("not a secret key in any known format");
+        throw new IllegalArgumentException("not a secret key in any known format; expected a Starling"
+                + " identity file, PEM (PKCS #8) or a libp2p protobuf key");
     }
 
     private static Identity json(String text) {

@@ -26,7 +26,8 @@ final class PrivateKeyProtobuf {
     static Identity decode(Bytes message) {
         byte[] in = message.shared();
         if (in.length < 4 || in[0] != TYPE_TAG || in[2] != DATA_TAG) {
-            throw new IllegalArgumentException("not a secret key in any known format");
+            throw new IllegalArgumentException("not a secret key in any known format; expected a Starling"
+                    + " identity file, PEM (PKCS #8) or a libp2p protobuf key");
         }
         KeyType type = in[1] >= 0 && in[1] < TYPES.length ? TYPES[in[1]] : null;
         if (type != KeyType.ED25519) {

@@ -47,7 +47,7 @@ public final class ExpiringMap<K, V> {
      */
     public ExpiringMap(int capacity) {
         if (capacity < 1) {
-            throw new IllegalArgumentException("a map holds at least one entry, not " + capacity);
+            throw new IllegalArgumentException("a map's capacity must be at least 1, not " + capacity);
         }
         this.capacity = capacity;
     }

@@ -45,7 +45,7 @@ public final class RateTable<K> {
     public RateTable(long tokens, long periodNs, long burst, int capacity) {
         TokenBucket.requireRate(tokens, periodNs, burst);
         if (capacity < 1) {
-            throw new IllegalArgumentException("a table holds at least one key, not " + capacity);
+            throw new IllegalArgumentException("a table's capacity must be at least 1, not " + capacity);
         }
         this.tokens = tokens;
         this.periodNs = periodNs;

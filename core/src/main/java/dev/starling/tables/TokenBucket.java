@@ -41,7 +41,8 @@ public final class TokenBucket {
     public static void requireRate(long tokens, long periodNs, long burst) {
         if (tokens < 1 || periodNs < 1 || burst < 1 || burst > Long.MAX_VALUE / periodNs) {
             throw new IllegalArgumentException(
-                    "not a rate: " + tokens + " in " + periodNs + " ns, at most " + burst + " at once");
+                    "invalid rate limit of " + tokens + " tokens in " + periodNs + " ns with a burst of " + burst
+                            + "; all three must be positive, and burst times period must fit a long");
         }
     }
 

@@ -145,7 +145,9 @@ public final class SimNode<C, E> implements Env<DatagramOutput<E>> {
         SimSocket open = host.bind(this, socket, ip, port);
         if (open == null) {
             throw new IllegalArgumentException(
-                    port == 0 ? "no port of " + ip + " is free" : "port " + port + " of " + ip + " is taken");
+                    port == 0
+                            ? "no port of " + ip + " is free; close unused sockets"
+                            : "port " + port + " of " + ip + " is taken; use another port, or 0 for any free port");
         }
         put(socket, open);
         return open.local;

@@ -399,7 +399,10 @@ public final class SimulatedWorld implements World {
     private OpenPeer requireOpen(Peer peer) {
         OpenPeer openPeer = peers.get(peer);
         if (openPeer == null) {
-            throw new PeerException(PeerException.Code.UNKNOWN_PEER, "not an open peer of this world: " + peer);
+            throw new PeerException(
+                    PeerException.Code.UNKNOWN_PEER,
+                    "not an open peer of this world: " + peer
+                            + "; pass a peer that this world has opened and that is not closed");
         }
         return openPeer;
     }

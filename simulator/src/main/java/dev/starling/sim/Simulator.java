@@ -371,7 +371,8 @@ public final class Simulator {
         Endpoint inner = node.local(socket);
         NatDevice nat = node.host.site.nat;
         if (inner == null || nat == null) {
-            throw new IllegalArgumentException("node " + node.number + " has no socket " + socket + " behind a NAT");
+            throw new IllegalArgumentException("node " + node.number + " has no socket " + socket
+                    + " behind a NAT; choose an open socket of a node that has a NAT");
         }
         return nat.mapPort(inner, externalPort, after(lease));
     }
@@ -385,7 +386,8 @@ public final class Simulator {
     public Endpoint mapTcpPort(SimNode<?, ?> node, int port, int externalPort, Duration lease) {
         NatDevice nat = routes.tcp(node.host.site);
         if (nat == null) {
-            throw new IllegalArgumentException("node " + node.number + " is not behind a NAT");
+            throw new IllegalArgumentException(
+                    "node " + node.number + " is not behind a NAT; this operation needs a node that has one");
         }
         return nat.mapPort(new Endpoint(node.host.ip, port), externalPort, after(lease));
     }

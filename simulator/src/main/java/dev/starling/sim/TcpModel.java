@@ -80,7 +80,9 @@ public record TcpModel(
                     + " and receiveBytesMax must not be less than receiveBytes");
         }
         if (rtoBeyondRtt.isNegative() || giveUp.isNegative() || synRetries < 0 || synRetries > 16) {
-            throw new IllegalArgumentException("durations must not be negative, and synRetries must be 0 to 16");
+            throw new IllegalArgumentException(
+                    "durations must not be negative, and synRetries must be 0 to 16: rtoBeyondRtt " + rtoBeyondRtt
+                            + ", giveUp " + giveUp + ", synRetries " + synRetries);
         }
     }
 

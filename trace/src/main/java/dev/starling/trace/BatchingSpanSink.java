@@ -60,7 +60,7 @@ final class BatchingSpanSink implements SpanSink {
     @Override
     public synchronized void accept(SpanRecord span) {
         if (closed || queue.size() >= QUEUE_MAX) {
-            lost(1, closed ? "they came after the end" : QUEUE_MAX + " spans were waiting already");
+            lost(1, closed ? "they arrived after the exporter was closed" : QUEUE_MAX + " spans were waiting already");
             return;
         }
         queue.add(span);

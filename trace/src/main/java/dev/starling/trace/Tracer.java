@@ -23,7 +23,7 @@ public final class Tracer implements Tracing, AutoCloseable {
      */
     public Tracer(LongSupplier clockNs, RandomGenerator random, double rate, List<? extends SpanSink> sinks) {
         if (!(rate >= 0 && rate <= 1)) {
-            throw new IllegalArgumentException("the rate of sampled traces is 0 to 1, not " + rate);
+            throw new IllegalArgumentException("the rate of sampled traces must be from 0 to 1, not " + rate);
         }
         this.clockNs = clockNs;
         this.random = random;

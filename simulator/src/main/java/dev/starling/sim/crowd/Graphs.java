@@ -34,8 +34,8 @@ public final class Graphs {
      */
     public static Graph random(int peers, double meanDegree, SplittableRandom random) {
         if (!(meanDegree > 0 && meanDegree <= (peers - 1) / 2.0)) {
-            throw new IllegalArgumentException("a random graph of " + peers
-                    + " peers has a mean degree above 0 and up to " + (peers - 1) / 2.0 + ", not " + meanDegree);
+            throw new IllegalArgumentException("the mean degree of a random graph of " + peers
+                    + " peers must be more than 0 and at most " + (peers - 1) / 2.0 + ", not " + meanDegree);
         }
         int[] ends = new int[stubs(2 * Math.round(peers * meanDegree / 2))];
         for (int i = 0; i < ends.length; i++) {
@@ -51,8 +51,9 @@ public final class Graphs {
      */
     public static Graph powerLaw(int peers, double exponent, SplittableRandom random) {
         if (!(exponent >= 1 && exponent <= 10) || peers < 16) {
-            throw new IllegalArgumentException("a power law takes an exponent from 1 to 10 and 16 peers or more, not "
-                    + exponent + " and " + peers);
+            throw new IllegalArgumentException(
+                    "a power-law graph needs an exponent from 1 to 10 and at least 16 peers, not the exponent "
+                            + exponent + " and " + peers + " peers");
         }
         int max = (int) Math.sqrt(peers);
         double[] share = new double[max + 1];
@@ -91,7 +92,8 @@ public final class Graphs {
 
     private static int stubs(long count) {
         if (count > Integer.MAX_VALUE - 8) {
-            throw new IllegalArgumentException(count / 2 + " links are more than one array holds");
+            throw new IllegalArgumentException(
+                    "a graph of " + count / 2 + " links is too large; use fewer peers or a lower degree");
         }
         return (int) count;
     }
@@ -176,7 +178,8 @@ public final class Graphs {
                 return;
             }
         }
-        throw new IllegalArgumentException("found no simple graph with these degrees: they are too dense");
+        throw new IllegalArgumentException(
+                "found no simple graph with these degrees: they are too dense; use more peers or a lower degree");
     }
 
     private static int ownerOf(Graph graph, int entry) {

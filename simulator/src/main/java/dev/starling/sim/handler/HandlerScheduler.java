@@ -112,7 +112,8 @@ public final class HandlerScheduler {
             return;
         }
         if (SimHandler.current(this) != null) {
-            throw new IllegalStateException("a handler cannot close the world that runs it");
+            throw new IllegalStateException(
+                    "a handler cannot close the world that runs it; close it from the thread that created it");
         }
         closed = true;
         try {

@@ -163,12 +163,13 @@ public final class SimLinkDriver implements LinkDriver {
         IpAddress ip = wanted.endpoint().ip();
         boolean all = ip.isAny() || ip.equals(IpAddress.parse("::"));
         if (!all && !ip.isLoopback() && !ip.equals(environment.ip())) {
-            throw cannotBind(address, "the host's address is " + environment.ip());
+            throw cannotBind(
+                    address, "the host's address is " + environment.ip() + "; listen on that address or on 0.0.0.0");
         }
         SimListener made = new SimListener(this, acceptor, host(wanted.kind()), wanted.kind());
         int port = host(wanted.kind()).listen(all ? null : ip, wanted.endpoint().port(), made);
         if (port < 0) {
-            throw cannotBind(address, "the port is taken");
+            throw cannotBind(address, "the port is taken; use another port, or 0 for any free port");
         }
         made.bound(new Endpoint(all ? environment.ip() : ip, port));
         listening.add(made);

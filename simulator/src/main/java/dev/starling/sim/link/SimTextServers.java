@@ -27,7 +27,8 @@ public final class SimTextServers {
 
     TextLink converse(LinkLoop loop, URI address, TextLink.Handler handler) {
         if (!String.valueOf(address.getScheme()).startsWith("ws")) {
-            throw new PeerException(PeerException.Code.BAD_ADDRESS, address + " is not a WebSocket URL");
+            throw new PeerException(
+                    PeerException.Code.BAD_ADDRESS, address + " is not a WebSocket URL such as ws://HOST:4000/v1");
         }
         ClientSide client = new ClientSide(loop, address, handler);
         client.later(client::begin);
