@@ -45,7 +45,7 @@ def killed():
     lines = [sweep.stdout.readline() for _ in range(10)]
     second.kill()
     rest, notes = sweep.communicate(timeout=TIMEOUT)
-    expect(f'the member at {second.address} has gone; its runs are done by others' in notes.decode(), notes.decode())
+    expect(f'the member at {second.address} has left the cluster; its runs are done by others' in notes.decode(), notes.decode())
     expect_same(alone.stdout, b''.join([*lines, rest]).decode())
     return 'after 10 of 60 runs'
 

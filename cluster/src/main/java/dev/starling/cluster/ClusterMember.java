@@ -30,7 +30,8 @@ public final class ClusterMember implements AutoCloseable {
         try {
             instance = Hazelcast.newHazelcastInstance(config);
         } catch (HazelcastException | IllegalStateException e) {
-            throw new Crew.Refused("cannot listen at " + listen + ": " + e.getMessage());
+            throw new Crew.Refused("cannot listen at " + listen + ": " + e.getMessage()
+                    + "; give a free port and an address of this machine with --listen");
         }
         ClusterMember member = new ClusterMember(instance);
         if (!others.isEmpty() && member.members() == 1) {

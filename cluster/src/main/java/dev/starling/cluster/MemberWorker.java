@@ -90,7 +90,7 @@ final class MemberWorker implements Crew.Hand {
             Thread.currentThread().interrupt();
             throw new Crew.Left("interrupted");
         } catch (ExecutionException | RuntimeException gone) {
-            throw new Crew.Left("the member at " + address + " has gone");
+            throw new Crew.Left("the member at " + address + " has left the cluster");
         } catch (Crew.Left e) {
             throw new Crew.Left("the member at " + address + " " + e.getMessage());
         }

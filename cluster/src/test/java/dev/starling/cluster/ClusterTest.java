@@ -127,7 +127,7 @@ class ClusterTest {
         doomed.close();
         assertThat(outcomes(batch)).isEqualTo(alone(sweep));
         assertThat(notes.poll(30, TimeUnit.SECONDS))
-                .isEqualTo("the member at " + address + " has gone; its runs are done by others");
+                .isEqualTo("the member at " + address + " has left the cluster; its runs are done by others");
         assertThat(notes).isEmpty();
     }
 

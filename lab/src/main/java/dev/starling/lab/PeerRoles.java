@@ -17,9 +17,7 @@ public final class PeerRoles {
      * @param deadShare the fraction of peers that fail, rounded down; at least one peer stays alive
      */
     public PeerRoles(RunSeeds seeds, int peers, double deadShare) {
-        if (!(deadShare >= 0 && deadShare < 1)) {
-            throw new IllegalArgumentException("dead must be a fraction from 0 to below 1, not " + deadShare);
-        }
+        OptionRange.fractionBelowOne("--dead", deadShare);
         random = seeds.roles();
         this.peers = peers;
         dead = new boolean[peers];

@@ -3,6 +3,7 @@ package dev.starling.lab.search;
 import dev.starling.core.Bytes;
 import dev.starling.gnutella.GnutellaMessage.Result;
 import dev.starling.gnutella.Library;
+import dev.starling.lab.OptionRange;
 import java.util.Arrays;
 import java.util.LinkedHashSet;
 import java.util.List;
@@ -45,11 +46,9 @@ public final class SharedFiles {
             double freeRiders,
             double filesMean,
             double skew) {
-        if (!(freeRiders >= 0 && freeRiders <= 1) || !(filesMean >= 1 && filesMean <= items)) {
-            throw new IllegalArgumentException(
-                    "free riders must be a fraction from 0 to 1, and a sharing peer must have from 1 to " + items
-                            + " files, not " + freeRiders + " and " + filesMean);
-        }
+        OptionRange.between("--free-riders", freeRiders, 0, 1);
+        OptionRange.atLeast("--items", items, 1);
+        OptionRange.between("--files (at most --items)", filesMean, 1, items);
         popularity = new Zipf(items, exponent);
         names = new Bytes[items];
         queries = new Bytes[items];

@@ -11,6 +11,7 @@ import dev.starling.gnutella.handshake.Agreed;
 import dev.starling.gnutella.handshake.Candidate;
 import dev.starling.gnutella.handshake.HandshakeMachine;
 import dev.starling.gnutella.handshake.Standing;
+import dev.starling.lab.OptionRange;
 import java.nio.ByteBuffer;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -46,11 +47,9 @@ public final class UltrapeerTopology {
      * @param leavesMax the maximum number of leaves per ultrapeer
      */
     public UltrapeerTopology(SplittableRandom random, int peers, double fit, int degree, int leavesMax) {
-        if (!(fit > 0 && fit <= 1) || degree < 2 || leavesMax < 1) {
-            throw new IllegalArgumentException(
-                    "fit must be above 0 and at most 1, degree at least 2 and leaves at least 1," + " not " + fit + ", "
-                            + degree + ", " + leavesMax);
-        }
+        OptionRange.fractionAboveZero("--fit", fit);
+        OptionRange.atLeast("--degree", degree, 2);
+        OptionRange.atLeast("--leaves", leavesMax, 1);
         this.random = random;
         this.degree = degree;
         this.leavesMax = leavesMax;

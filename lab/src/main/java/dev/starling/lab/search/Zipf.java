@@ -1,5 +1,6 @@
 package dev.starling.lab.search;
 
+import dev.starling.lab.OptionRange;
 import java.util.Arrays;
 import java.util.SplittableRandom;
 
@@ -10,10 +11,8 @@ public final class Zipf {
     private final double[] cumulative;
 
     public Zipf(int ranks, double exponent) {
-        if (ranks < 1 || !(exponent >= 0 && exponent <= 5)) {
-            throw new IllegalArgumentException(
-                    "Zipf's law takes 1 rank or more and an exponent from 0 to 5, not " + ranks + " and " + exponent);
-        }
+        OptionRange.atLeast("--items", ranks, 1);
+        OptionRange.between("--popularity", exponent, 0, 5);
         cumulative = new double[ranks];
         double sum = 0;
         for (int rank = 0; rank < ranks; rank++) {

@@ -2,6 +2,7 @@ package dev.starling.lab.topics;
 
 import dev.starling.core.Bytes;
 import dev.starling.gossipsub.GossipCount;
+import dev.starling.lab.OptionRange;
 import dev.starling.sim.crowd.Graph;
 import dev.starling.sim.crowd.Graphs;
 import java.nio.ByteBuffer;
@@ -37,20 +38,19 @@ public final class TopicsExperiment {
             Duration latencyMax) {
         /** Validates the settings. */
         public Settings {
-            if (peers < 3 || peers > 100_000 || links < 1 || links >= peers || peers * (long) links % 2 != 0) {
+            OptionRange.between("--peers", peers, 3, 100_000);
+            OptionRange.between("--links (fewer than --peers)", links, 1, peers - 1);
+            if (peers * (long) links % 2 != 0) {
                 throw new IllegalArgumentException(
-                        "--peers takes 3 to 100000, --links must be at least 1 and less than --peers, and their product must be even");
+                        "--peers or --links must be even, because each link has two ends, but they are " + peers
+                                + " and " + links);
             }
-            if (messages < 1 || messages > 100_000 || messageBytes < 8 || messageBytes > 512 << 10) {
-                throw new IllegalArgumentException(
-                        "--messages takes 1 to 100000, and --message 8 bytes to 512 KiB, not " + messageBytes);
-            }
-            if (bitsPerSecond < 8 * 1024) {
-                throw new IllegalArgumentException("--bandwidth is 1 KiB a second at least");
-            }
+            OptionRange.between("--messages", messages, 1, 100_000);
+            OptionRange.between("--message (in bytes)", messageBytes, 8, 512 << 10);
+            OptionRange.atLeast("--bandwidth (in bytes per second)", bitsPerSecond / 8.0, 1024);
             if (silent > 0.95) {
                 throw new IllegalArgumentException(
-                        "--silent takes up to 0.95, because some hosts must publish and receive");
+                        "--silent must be at most 0.95, because some hosts must publish and receive, not " + silent);
             }
         }
     }

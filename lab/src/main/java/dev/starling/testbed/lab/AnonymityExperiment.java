@@ -18,6 +18,7 @@ import dev.starling.epidemic.flood.FloodMessage;
 import dev.starling.epidemic.gossip.GossipConfig;
 import dev.starling.epidemic.gossip.GossipMachine;
 import dev.starling.epidemic.gossip.GossipMessage;
+import dev.starling.lab.OptionRange;
 import dev.starling.sim.crowd.Crowd;
 import dev.starling.sim.crowd.CrowdWatch;
 import dev.starling.sim.crowd.Graph;
@@ -66,10 +67,13 @@ public record AnonymityExperiment(
     }
 
     public AnonymityExperiment {
-        if (peers < 3 || items < 1 || fanout < 1 || !(spies >= 0 && spies < 1)) {
-            throw new IllegalArgumentException(
-                    "spies take 3 peers, an item, a fanout of 1 and a share from 0 to below 1, not " + peers + ", "
-                            + items + ", " + fanout + ", " + spies);
+        OptionRange.atLeast("--peers", peers, 3);
+        OptionRange.atLeast("--messages", items, 1);
+        OptionRange.atLeast("--fanout", fanout, 1);
+        OptionRange.fractionBelowOne("--spies", spies);
+        OptionRange.atLeast("--latency-ticks", latencyTicks, 1);
+        if (protocol == Protocol.DANDELION) {
+            OptionRange.fractionAboveZero("--fluff", fluff);
         }
     }
 

@@ -7,6 +7,7 @@ import dev.starling.epidemic.Publish;
 import dev.starling.epidemic.gossip.GossipConfig.Mode;
 import dev.starling.epidemic.unicast.UnicastMachine;
 import dev.starling.epidemic.unicast.UnicastMessage;
+import dev.starling.lab.OptionRange;
 import dev.starling.lab.PeerRoles;
 import dev.starling.sim.crowd.Crowd;
 import dev.starling.sim.crowd.CrowdWatch;
@@ -32,11 +33,8 @@ public final class Comparison {
      * @throws IllegalArgumentException if there are fewer than 8 peers, or {@code dead} is not in [0, 1)
      */
     public static Map<String, Experiment> ways(int peers, double dead) {
-        if (peers < 8 || !(dead >= 0 && dead < 1)) {
-            throw new IllegalArgumentException(
-                    "a comparison takes 8 peers or more and a share of dead from 0 to below 1, not " + peers + " and "
-                            + dead);
-        }
+        OptionRange.atLeast("--peers", peers, 8);
+        OptionRange.fractionBelowOne("--dead", dead);
         Map<String, Experiment> methods = new LinkedHashMap<>();
         methods.put("unicast to all", unicast(peers, dead));
         methods.put("flood", flood(peers, dead));

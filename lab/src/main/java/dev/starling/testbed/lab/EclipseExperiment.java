@@ -6,6 +6,7 @@ import dev.starling.kad.KadConfig;
 import dev.starling.kad.KadNews;
 import dev.starling.kad.KadWish;
 import dev.starling.kad.wire.KadKey;
+import dev.starling.lab.OptionRange;
 import dev.starling.lab.kad.KadNetwork;
 import java.util.ArrayList;
 import java.util.List;
@@ -28,10 +29,9 @@ public record EclipseExperiment(int peers, int hostile, boolean defended, int se
     private static final int CLOSER = 16;
 
     public EclipseExperiment {
-        if (peers < 2 || hostile < 0 || searches < 1) {
-            throw new IllegalArgumentException(
-                    "a network takes 2 peers and a search, not " + peers + ", " + hostile + ", " + searches);
-        }
+        OptionRange.atLeast("--peers", peers, 2);
+        OptionRange.atLeast("--hostile", hostile, 0);
+        OptionRange.atLeast("--searches", searches, 1);
     }
 
     @Override

@@ -7,6 +7,7 @@ import dev.starling.epidemic.Publish;
 import dev.starling.epidemic.flood.FloodConfig;
 import dev.starling.epidemic.flood.FloodMachine;
 import dev.starling.epidemic.flood.FloodMessage;
+import dev.starling.lab.OptionRange;
 import dev.starling.lab.PeerRoles;
 import dev.starling.sim.crowd.Crowd;
 import dev.starling.sim.crowd.CrowdWatch;
@@ -34,10 +35,9 @@ public record FloodExperiment(GraphKind graph, int peers, int ttl, double dead, 
     private static final int TICKS_MAX = 1 << 30;
 
     public FloodExperiment {
-        if (peers < 2 || floods < 1 || ttl < 1) {
-            throw new IllegalArgumentException("a flood takes 2 peers, 1 message and a TTL of 1 or more, not " + peers
-                    + ", " + floods + " and " + ttl);
-        }
+        OptionRange.atLeast("--peers", peers, 2);
+        OptionRange.atLeast("--messages", floods, 1);
+        OptionRange.atLeast("--ttl", ttl, 1);
     }
 
     /** Creates an experiment with one flood over unit latencies, without TTL, loss or failures. */

@@ -7,6 +7,7 @@ import dev.starling.gnutella.GnutellaEvent;
 import dev.starling.gnutella.GnutellaMachine;
 import dev.starling.gnutella.GnutellaMessage;
 import dev.starling.gnutella.Guid;
+import dev.starling.lab.OptionRange;
 import dev.starling.lab.PeerRoles;
 import dev.starling.lab.search.GnutellaStats;
 import dev.starling.lab.search.SharedFiles;
@@ -71,16 +72,12 @@ public record GnutellaExperiment(
     }
 
     public GnutellaExperiment {
-        if (peers < 2 || queries < 0 || pings < 0 || queries + pings < 1 || seconds < 1 || seconds > 36_000) {
-            throw new IllegalArgumentException("Gnutella takes 2 peers, a query or ping, and 1 to 36,000 seconds, not "
-                    + peers + ", " + queries + ", " + pings + " and " + seconds);
-        }
-        if (ttl < 1 || ttl > GnutellaConfig.SERVENT.hopsMax()) {
-            throw new IllegalArgumentException("Gnutella's TTL is from 1 to 7, not " + ttl);
-        }
-        if (peers > 1 << 24) {
-            throw new IllegalArgumentException("there are addresses for " + (1 << 24) + " peers, not " + peers);
-        }
+        OptionRange.between("--peers", peers, 2, 1 << 24);
+        OptionRange.atLeast("--queries", queries, 0);
+        OptionRange.atLeast("--pings", pings, 0);
+        OptionRange.atLeast("the sum of --queries and --pings", queries + pings, 1);
+        OptionRange.between("--seconds", seconds, 1, 36_000);
+        OptionRange.between("--ttl", ttl, 1, GnutellaConfig.SERVENT.hopsMax());
     }
 
     /** Creates a Gnutella 0.4 experiment with {@code count} queries and as many pings. */

@@ -10,6 +10,7 @@ import dev.starling.epidemic.View;
 import dev.starling.epidemic.gossip.GossipConfig;
 import dev.starling.epidemic.gossip.GossipMachine;
 import dev.starling.epidemic.gossip.GossipMessage;
+import dev.starling.lab.OptionRange;
 import dev.starling.lab.PeerRoles;
 import dev.starling.lab.Theory;
 import dev.starling.sim.crowd.Crowd;
@@ -43,12 +44,11 @@ public record GossipExperiment(GossipConfig.Mode mode, int fanout, boolean forev
     private static final double NEARLY_ALL = 0.999;
 
     public GossipExperiment {
-        if (peers < 2 || fanout < 1) {
-            throw new IllegalArgumentException(
-                    "gossip takes 2 peers and a fanout of 1 or more, not " + peers + " and " + fanout);
-        }
+        OptionRange.atLeast("--peers", peers, 2);
+        OptionRange.atLeast("--fanout", fanout, 1);
         if (links.latencyTicksMax() > 1) {
-            throw new IllegalArgumentException("rounds are synchronous: latencies are one tick");
+            throw new IllegalArgumentException(
+                    "gossip runs in synchronous rounds, so the latency must be 1 tick, not " + links.latencyTicksMax());
         }
     }
 

@@ -24,7 +24,8 @@ public record GraphKind(Kind kind, double parameter) {
 
     public GraphKind {
         if (kind == Kind.REGULAR && parameter != Math.rint(parameter)) {
-            throw new IllegalArgumentException("regular takes a whole degree, such as regular:6, not " + parameter);
+            throw new IllegalArgumentException(
+                    "the DEGREE in --graph regular:DEGREE must be a whole number, such as regular:6, not " + parameter);
         }
     }
 
@@ -41,8 +42,8 @@ public record GraphKind(Kind kind, double parameter) {
                     Double.parseDouble(text.substring(colon + 1)));
         }
         throw new IllegalArgumentException(
-                "a graph is regular:DEGREE, random:MEAN_DEGREE or powerlaw:EXPONENT, such as regular:6, not \"" + text
-                        + "\"");
+                "--graph must be regular:DEGREE, random:MEAN_DEGREE or powerlaw:EXPONENT, such as regular:6, not \""
+                        + text + "\"");
     }
 
     /** Draws a random graph of this family. */

@@ -7,6 +7,7 @@ import dev.starling.kad.KadNews;
 import dev.starling.kad.KadWish;
 import dev.starling.kad.wire.KadKey;
 import dev.starling.kad.wire.KadPeer;
+import dev.starling.lab.OptionRange;
 import dev.starling.lab.kad.KadNetwork;
 import java.util.ArrayList;
 import java.util.HashSet;
@@ -43,11 +44,10 @@ public record KademliaExperiment(int peers, double churn, int minutes, int searc
     private static final int LAST = 2 * MINUTE;
 
     public KademliaExperiment {
-        if (peers < 2 || !(churn >= 0 && churn <= 10) || minutes < 1 || searches < 1) {
-            throw new IllegalArgumentException(
-                    "a network takes at least 2 peers, a churn of 0 to 10 per hour, at least 1 minute and at least 1"
-                            + " search, not " + peers + ", " + churn + ", " + minutes + ", " + searches);
-        }
+        OptionRange.atLeast("--peers", peers, 2);
+        OptionRange.between("--churn", churn, 0, 10);
+        OptionRange.atLeast("--minutes", minutes, 1);
+        OptionRange.atLeast("--searches", searches, 1);
     }
 
     @Override

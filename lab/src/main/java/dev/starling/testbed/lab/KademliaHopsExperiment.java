@@ -3,6 +3,7 @@ package dev.starling.testbed.lab;
 import dev.starling.kad.KadConfig;
 import dev.starling.kad.lookup.Lookup;
 import dev.starling.kad.wire.KadKey;
+import dev.starling.lab.OptionRange;
 import dev.starling.lab.kad.KeySpace;
 import dev.starling.lab.kad.LookupNode;
 import dev.starling.sim.crowd.Crowd;
@@ -26,11 +27,9 @@ public record KademliaHopsExperiment(int peers, int atOnce, int paths, int looku
     private static final int ROUND_TICKS = 2;
 
     public KademliaHopsExperiment {
-        if (peers < 2 || lookups < 1 || paths < 1 || atOnce < paths) {
-            throw new IllegalArgumentException(
-                    "a lookup takes at least 2 peers, 1 path, and as many concurrent requests as paths, not " + peers
-                            + ", " + paths + ", " + atOnce);
-        }
+        OptionRange.atLeast("--peers", peers, 2);
+        OptionRange.atLeast("--searches", lookups, 1);
+        OptionRange.between("--paths (at most the concurrent requests of a lookup)", paths, 1, atOnce);
     }
 
     /** Returns the expected number of hops of a lookup, given that each hop gains 1 + Σ (1 − (1 − 2^−j)^k) bits. */

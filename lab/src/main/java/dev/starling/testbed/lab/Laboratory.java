@@ -58,7 +58,8 @@ public final class Laboratory {
                 return sweep.experiment();
             }
         }
-        throw new IllegalArgumentException("no claim here has the experiment " + String.join(" ", words));
+        throw new IllegalArgumentException("no claim of this version has the experiment \"" + String.join(" ", words)
+                + "\"; run the same version of Starling on all machines");
     }
 
     /** Computes the finding of a claim from the outcomes of each sweep. */

@@ -1,5 +1,6 @@
 package dev.starling.testbed.lab;
 
+import dev.starling.lab.OptionRange;
 import dev.starling.lab.PeerRoles;
 import dev.starling.lab.membership.CyclonNetwork;
 import dev.starling.lab.membership.FailureDetectionStats;
@@ -59,19 +60,11 @@ public record MembershipExperiment(
     private static final int ROUNDS_MAX = 100_000;
 
     public MembershipExperiment {
-        if (peers < 2) {
-            throw new IllegalArgumentException("a membership takes 2 peers or more, not " + peers);
-        }
-        if (!(fail >= 0 && fail < 1)) {
-            throw new IllegalArgumentException("fail must be a fraction from 0 to below 1, not " + fail);
-        }
-        if (rounds < 1 || healRounds < 1 || rounds > ROUNDS_MAX || healRounds > ROUNDS_MAX) {
-            throw new IllegalArgumentException(
-                    "rounds go from 1 to " + ROUNDS_MAX + ", not " + rounds + " and " + healRounds);
-        }
-        if (contacts < 0 || contacts > peers) {
-            throw new IllegalArgumentException("contacts are from 0 to all peers, not " + contacts);
-        }
+        OptionRange.atLeast("--peers", peers, 2);
+        OptionRange.fractionBelowOne("--fail", fail);
+        OptionRange.between("--rounds", rounds, 1, ROUNDS_MAX);
+        OptionRange.between("--heal-rounds", healRounds, 1, ROUNDS_MAX);
+        OptionRange.between("--contacts (at most --peers)", contacts, 0, peers);
     }
 
     /** Creates an experiment without failures or loss, with 20 rounds and 10 healing rounds, and random contacts. */

@@ -1,5 +1,6 @@
 package dev.starling.testbed.lab;
 
+import dev.starling.lab.OptionRange;
 import dev.starling.lab.membership.MembershipNetwork;
 import dev.starling.membership.cyclon.CyclonConfig;
 import dev.starling.membership.hyparview.HyParViewConfig;
@@ -99,7 +100,7 @@ public record MembershipKnobs(
             case "swim" -> swimKnobs(peers);
             default ->
                 throw new IllegalArgumentException(
-                        "the protocol is one of hyparview, cyclon, seeds, swim, not \"" + protocol + "\"");
+                        "--protocol must be hyparview, cyclon, seeds or swim, not \"" + protocol + "\"");
         };
         int before = or(rounds, protocol.equals("cyclon") ? 50 : 20);
         int after = or(healRounds, protocol.equals("cyclon") ? 50 : protocol.equals("swim") ? 60 : 10);
@@ -112,10 +113,12 @@ public record MembershipKnobs(
         rejectOtherOptions(
                 "hyparview", Set.of("--view", "--reserve", "--replace", "--refresh", "--silence", "--contacts"));
         HyParViewConfig config = hyParView();
-        long refreshNs = or(refresh, REFRESH_ROUNDS) == 0
-                ? HyParViewConfig.NEVER
-                : MembershipNetwork.ROUND_NS * positive("--refresh", or(refresh, REFRESH_ROUNDS));
-        int active = positive("--view", or(view, config.activeMax()));
+        int refreshRounds = or(refresh, REFRESH_ROUNDS);
+        OptionRange.between("--refresh", refreshRounds, 0, SIZE_MAX);
+        long refreshNs = refreshRounds == 0 ? HyParViewConfig.NEVER : MembershipNetwork.ROUND_NS * refreshRounds;
+        int active = or(view, config.activeMax());
+        OptionRange.between("--view", active, 2, SIZE_MAX);
+        OptionRange.atLeast("--silence", or(silence, 0), 0);
         return new MembershipProtocol.HyParView(config.views(active, positive("--reserve", or(reserve, 6 * active)))
                 .times(MembershipNetwork.ROUND_NS, ANSWER_NS, refreshNs)
                 .silentPeriodsMax(or(silence, 0))
@@ -126,20 +129,21 @@ public record MembershipKnobs(
         rejectOtherOptions("cyclon", Set.of("--view", "--shuffle", "--contacts"));
         CyclonConfig config = cyclon();
         int size = positive("--view", or(view, config.viewMax()));
-        return new MembershipProtocol.Cyclon(config.sizes(
-                size, positive("--shuffle", or(shuffle, Math.min(size, config.shuffleLength())))));
+        int exchanged = or(shuffle, Math.min(size, config.shuffleLength()));
+        OptionRange.between("--shuffle (at most --view)", exchanged, 1, size);
+        return new MembershipProtocol.Cyclon(config.sizes(size, exchanged));
     }
 
     private MembershipProtocol seedsKnobs(int peers) {
         rejectOtherOptions("seeds", Set.of("--view", "--contacts"));
         if (or(contacts, 1) > SeedsConfig.DEFAULT.seedsMax()) {
-            throw new IllegalArgumentException(
-                    "--contacts of seeds are up to " + SeedsConfig.DEFAULT.seedsMax() + ", not " + contacts);
+            throw new IllegalArgumentException("with --protocol seeds, --contacts must be at most "
+                    + SeedsConfig.DEFAULT.seedsMax() + ", not " + contacts);
         }
         int size = positive("--view", or(view, 20));
         if ((long) size * peers > SEEDS_ENTRIES_MAX) {
-            throw new IllegalArgumentException("all views of seeds together hold up to " + SEEDS_ENTRIES_MAX
-                    + " entries, not " + peers + " times --view " + size);
+            throw new IllegalArgumentException("with --protocol seeds, --peers times --view must be at most "
+                    + SEEDS_ENTRIES_MAX + ", not " + peers + " times " + size);
         }
         return new MembershipProtocol.Seeds(SeedsConfig.DEFAULT
                 .viewMax(size)
@@ -173,6 +177,8 @@ public record MembershipKnobs(
                     "--suspicion-factor and --lifeguard have no effect with --suspicion off");
         }
         SwimConfig config = swim();
+        OptionRange.atLeast("--helpers", or(helpers, config.helpers()), 0);
+        OptionRange.atLeast("--suspicion-factor", or(suspicionFactor, config.suspicionFactor()), 1);
         return new MembershipProtocol.Swim(
                 config.probes(or(helpers, config.helpers()), roundRobin == null || roundRobin)
                         .suspicion(
@@ -216,9 +222,7 @@ public record MembershipKnobs(
     }
 
     private static int positive(String knob, int value) {
-        if (value < 1 || value > SIZE_MAX) {
-            throw new IllegalArgumentException(knob + " is from 1 to " + SIZE_MAX + ", not " + value);
-        }
+        OptionRange.between(knob, value, 1, SIZE_MAX);
         return value;
     }
 }

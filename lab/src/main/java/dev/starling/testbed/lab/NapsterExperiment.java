@@ -1,6 +1,7 @@
 package dev.starling.testbed.lab;
 
 import dev.starling.core.Bytes;
+import dev.starling.lab.OptionRange;
 import dev.starling.lab.search.SharedFiles;
 import dev.starling.lab.search.UltrapeerTopology;
 import dev.starling.napster.NapsterClient;
@@ -51,20 +52,14 @@ public record NapsterExperiment(
     private static final int TICKS_MAX = 1 << 30;
 
     public NapsterExperiment {
-        if (peers < 2
-                || peers > 1 << 20
-                || !(perSecond > 0 && perSecond <= 100_000)
-                || seconds < 1
-                || seconds > 36_000) {
-            throw new IllegalArgumentException("Napster takes 2 to " + (1 << 20)
-                    + " peers, up to 100,000 searches a second and 1 to 36,000 seconds, not " + peers + ", " + perSecond
-                    + " and " + seconds);
+        OptionRange.between("--peers", peers, 2, 1 << 20);
+        if (!(perSecond > 0 && perSecond <= 100_000)) {
+            throw new IllegalArgumentException("--rate must be more than 0 and at most 100000, not " + perSecond);
         }
-        if (killAtSecond < 0 || !(serviceRate >= 0 && serviceRate <= 1e6) || queueMax < 1) {
-            throw new IllegalArgumentException(
-                    "the kill time must be 0 or later, the service rate from 0 to a million per second and"
-                            + " the queue size at least 1, not " + killAtSecond + ", " + serviceRate + ", " + queueMax);
-        }
+        OptionRange.between("--seconds", seconds, 1, 36_000);
+        OptionRange.atLeast("--kill-at", killAtSecond, 0);
+        OptionRange.between("--service-rate", serviceRate, 0, 1_000_000);
+        OptionRange.atLeast("--queue", queueMax, 1);
     }
 
     private NapsterConfig config() {

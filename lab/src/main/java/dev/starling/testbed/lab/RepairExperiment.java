@@ -11,6 +11,7 @@ import dev.starling.epidemic.antientropy.AntiEntropyConfig;
 import dev.starling.epidemic.antientropy.AntiEntropyConfig.Mode;
 import dev.starling.epidemic.antientropy.AntiEntropyMachine;
 import dev.starling.epidemic.antientropy.AntiEntropyMessage;
+import dev.starling.lab.OptionRange;
 import dev.starling.lab.PeerRoles;
 import dev.starling.lab.Theory;
 import dev.starling.sim.crowd.Crowd;
@@ -47,11 +48,9 @@ public record RepairExperiment(
     private static final int ROUNDS_MAX = 10_000;
 
     public RepairExperiment {
-        if (peers < 2 || !(informed >= 0 && informed <= 1) || offered < 1) {
-            throw new IllegalArgumentException(
-                    "a repair takes 2 peers, an informed share from 0 to 1 and 1 round or more," + " not " + peers
-                            + ", " + informed + " and " + offered);
-        }
+        OptionRange.atLeast("--peers", peers, 2);
+        OptionRange.between("--informed", informed, 0, 1);
+        OptionRange.atLeast("--offered", offered, 1);
     }
 
     /** Creates a lossless anti-entropy experiment in which a fraction of the peers starts with the item. */

@@ -4,6 +4,7 @@ import dev.starling.core.Machine;
 import dev.starling.core.OverlayInput;
 import dev.starling.core.OverlayOutput;
 import dev.starling.epidemic.View;
+import dev.starling.lab.OptionRange;
 import dev.starling.reputation.EigenTrustMachine;
 import dev.starling.reputation.GossipedScoreMachine;
 import dev.starling.reputation.TrustCommand;
@@ -49,15 +50,13 @@ public record ReputationExperiment(Method method, int peers, double polluters, i
     }
 
     public ReputationExperiment {
-        if (peers < 20 || peers > 5000 || !(polluters >= 0 && polluters < 1) || preTrusted < 0 || cycles < 3) {
-            throw new IllegalArgumentException(
-                    "reputation takes 20 to 5,000 peers, polluters from 0 to below 1, pre-trusted"
-                            + " ones from 0 on and 3 cycles, not " + peers + ", " + polluters + ", " + preTrusted + ", "
-                            + cycles);
-        }
+        OptionRange.between("--peers", peers, 20, 5000);
+        OptionRange.fractionBelowOne("--polluters", polluters);
+        OptionRange.atLeast("--pre-trusted", preTrusted, 0);
+        OptionRange.atLeast("--cycles", cycles, 3);
         if (preTrusted > peers * (1 - polluters)) {
-            throw new IllegalArgumentException(
-                    "pre-trusted peers must be honest, but there are fewer than " + preTrusted + " honest peers");
+            throw new IllegalArgumentException("pre-trusted peers must be honest, but there are fewer than "
+                    + preTrusted + " honest peers; lower --pre-trusted or --polluters");
         }
     }
 

@@ -10,6 +10,7 @@ import dev.starling.epidemic.View;
 import dev.starling.epidemic.rumor.RumorConfig;
 import dev.starling.epidemic.rumor.RumorMachine;
 import dev.starling.epidemic.rumor.RumorMessage;
+import dev.starling.lab.OptionRange;
 import dev.starling.lab.PeerRoles;
 import dev.starling.sim.crowd.Crowd;
 import dev.starling.sim.crowd.CrowdWatch;
@@ -32,10 +33,8 @@ public record RumorExperiment(
     private static final int CYCLES_MAX = 100_000;
 
     public RumorExperiment {
-        if (peers < 2 || k < 1) {
-            throw new IllegalArgumentException(
-                    "a rumour takes 2 peers and a k of 1 or more, not " + peers + " and " + k);
-        }
+        OptionRange.atLeast("--peers", peers, 2);
+        OptionRange.atLeast("--k", k, 1);
     }
 
     @Override

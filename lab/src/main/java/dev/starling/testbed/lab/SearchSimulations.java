@@ -1,5 +1,6 @@
 package dev.starling.testbed.lab;
 
+import dev.starling.lab.OptionRange;
 import dev.starling.swarming.SwarmingConfig;
 import java.util.Arrays;
 import java.util.Locale;
@@ -54,7 +55,7 @@ public final class SearchSimulations {
             @Nullable Double fit) {
         boolean modern = version.equals("0.6");
         if (!modern && !version.equals("0.4")) {
-            throw new IllegalArgumentException("the version is 0.4 or 0.6, not \"" + version + "\"");
+            throw new IllegalArgumentException("the Gnutella version must be 0.4 or 0.6, not \"" + version + "\"");
         }
         if (modern && (graph != null || asking.pings() != null)) {
             throw new IllegalArgumentException(
@@ -135,7 +136,7 @@ public final class SearchSimulations {
                 return one;
             }
         }
-        throw new IllegalArgumentException("the replication is one of "
+        throw new IllegalArgumentException("--replication must be one of "
                 + Arrays.toString(WalkExperiment.Replication.values())
                         .toLowerCase(Locale.ROOT)
                         .replace('_', '-')
@@ -166,11 +167,13 @@ public final class SearchSimulations {
             @Nullable Double arrivals) {
         SwarmingConfig usual = SwarmingConfig.DEFAULT;
         if (!choking.equals("tit-for-tat") && !choking.equals("none")) {
-            throw new IllegalArgumentException("the choking is tit-for-tat or none, not \"" + choking + "\"");
+            throw new IllegalArgumentException("--choking must be tit-for-tat or none, not \"" + choking + "\"");
         }
         if (!selection.equals("rarest") && !selection.equals("random")) {
-            throw new IllegalArgumentException("the selection is rarest or random, not \"" + selection + "\"");
+            throw new IllegalArgumentException("--selection must be rarest or random, not \"" + selection + "\"");
         }
+        OptionRange.between("--pieces", or(pieces, usual.pieces()), 1, 1 << 20);
+        OptionRange.between("--slots", or(slots, usual.slots()), 1, 100);
         SwarmExperiment swarm = SwarmExperiment.of(0.3);
         return new SwarmExperiment(
                 peers,
@@ -219,7 +222,7 @@ public final class SearchSimulations {
                         latencyTicks);
             }
         }
-        throw new IllegalArgumentException("the spreading is flood, gossip or dandelion, not \"" + protocol + "\"");
+        throw new IllegalArgumentException("--spread must be flood, gossip or dandelion, not \"" + protocol + "\"");
     }
 
     /**
@@ -238,6 +241,6 @@ public final class SearchSimulations {
                 return new ReputationExperiment(one, peers, or(polluters, 0.3), or(preTrusted, 5), or(cycles, 12));
             }
         }
-        throw new IllegalArgumentException("the method must be none, gossip or eigentrust, not \"" + method + "\"");
+        throw new IllegalArgumentException("--trust must be none, gossip or eigentrust, not \"" + method + "\"");
     }
 }

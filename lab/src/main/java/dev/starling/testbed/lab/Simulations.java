@@ -4,6 +4,7 @@ import dev.starling.epidemic.antientropy.AntiEntropyConfig;
 import dev.starling.epidemic.flood.FloodConfig;
 import dev.starling.epidemic.gossip.GossipConfig;
 import dev.starling.epidemic.rumor.RumorConfig;
+import dev.starling.lab.OptionRange;
 import dev.starling.sim.crowd.Links;
 import dev.starling.tree.plumtree.PlumtreeConfig;
 import java.util.Arrays;
@@ -30,9 +31,9 @@ public final class Simulations {
      */
     public static Experiment gossip(String mode, String policy, int fanout, int peers, double dead, double loss) {
         return new GossipExperiment(
-                word("the mode", mode, GossipConfig.Mode.values()),
+                word("--mode", mode, GossipConfig.Mode.values()),
                 fanout,
-                word("the policy", policy, Policy.values()) == Policy.FOREVER,
+                word("--policy", policy, Policy.values()) == Policy.FOREVER,
                 peers,
                 dead,
                 Links.UNIT.loss(loss));
@@ -45,7 +46,7 @@ public final class Simulations {
      */
     public static Experiment rumor(String variant, boolean feedback, boolean counter, int k, int peers, double loss) {
         return new RumorExperiment(
-                word("the variant", variant, RumorConfig.Variant.values()), feedback, counter, k, peers, loss);
+                word("--variant", variant, RumorConfig.Variant.values()), feedback, counter, k, peers, loss);
     }
 
     /**
@@ -58,6 +59,7 @@ public final class Simulations {
      */
     public static Experiment flood(
             String graph, int peers, @Nullable Integer ttl, double dead, double loss, int latencyTicks, int floods) {
+        OptionRange.atLeast("--latency-ticks", latencyTicks, 1);
         return new FloodExperiment(
                 GraphKind.parse(graph),
                 peers,
@@ -88,12 +90,13 @@ public final class Simulations {
             @Nullable Integer threshold,
             int between) {
         int hops = threshold == null ? PlumtreeConfig.DEFAULT.thresholdHops() : threshold;
+        OptionRange.atLeast("--threshold", hops, 0);
         return new TreeExperiment(
-                word("the protocol", protocol, TreeExperiment.Protocol.values()),
+                word("--protocol", protocol, TreeExperiment.Protocol.values()),
                 GraphKind.parse(graph),
                 peers,
                 dead,
-                word("the failure", failure, TreeExperiment.Failure.values()),
+                word("--failure", failure, TreeExperiment.Failure.values()),
                 notified,
                 hops == 0 ? PlumtreeConfig.NO_OPTIMIZATION : hops,
                 between);
@@ -115,7 +118,7 @@ public final class Simulations {
             @Nullable Integer offered,
             boolean bimodal) {
         return new RepairExperiment(
-                word("the mode", mode, AntiEntropyConfig.Mode.values()),
+                word("--mode", mode, AntiEntropyConfig.Mode.values()),
                 peers,
                 informed,
                 loss,
@@ -131,7 +134,7 @@ public final class Simulations {
                 return constant;
             }
         }
-        throw new IllegalArgumentException(what + " is one of "
+        throw new IllegalArgumentException(what + " must be one of "
                 + String.join(
                         ", ", Arrays.stream(constants).map(Simulations::word).toList()) + ", not \"" + text + "\"");
     }

@@ -1,5 +1,6 @@
 package dev.starling.testbed.lab;
 
+import dev.starling.lab.OptionRange;
 import dev.starling.lab.PeerRoles;
 import dev.starling.lab.membership.MembershipNetwork;
 import dev.starling.sim.crowd.Crowd;
@@ -18,10 +19,8 @@ public record Slowness(double share, int heldRounds) {
     private static final int ROUNDS_MAX = 1000;
 
     public Slowness {
-        if (!(share >= 0 && share <= 1) || heldRounds < 1 || heldRounds > ROUNDS_MAX) {
-            throw new IllegalArgumentException("slow is a share from 0 to 1, for 1 to " + ROUNDS_MAX + " rounds, not "
-                    + share + " and " + heldRounds);
-        }
+        OptionRange.between("--slow", share, 0, 1);
+        OptionRange.between("--slow-rounds", heldRounds, 1, ROUNDS_MAX);
     }
 
     /** Selects the slow peers. */

@@ -1,5 +1,6 @@
 package dev.starling.testbed.lab;
 
+import dev.starling.lab.OptionRange;
 import dev.starling.lab.bank.ChannelContentsChecker;
 import dev.starling.lab.bank.ConservationChecker;
 import dev.starling.lab.bank.ConsistentCutChecker;
@@ -41,19 +42,11 @@ public record SnapshotExperiment(
     private static final long MS = 1_000_000;
 
     public SnapshotExperiment {
-        within("peers", peers, 2, 1000);
-        within("degree", degree, 1, 1000);
-        within("snapshots", snapshots, 1, 1000);
-        within("payments' mean interval in ms", payEveryMs, 1, 60_000);
-        if (!(loss >= 0 && loss <= 0.9)) {
-            throw new IllegalArgumentException("the loss rate must be from 0 to 0.9, not " + loss);
-        }
-    }
-
-    private static void within(String what, int value, int min, int max) {
-        if (value < min || value > max) {
-            throw new IllegalArgumentException(what + ": " + min + " to " + max + ", not " + value);
-        }
+        OptionRange.between("--peers", peers, 2, 1000);
+        OptionRange.between("--neighbours", degree, 1, 1000);
+        OptionRange.between("--snapshots", snapshots, 1, 1000);
+        OptionRange.between("the mean interval between payments in ms", payEveryMs, 1, 60_000);
+        OptionRange.between("--loss", loss, 0, 0.9);
     }
 
     /** Creates a Chandy-Lamport experiment on a complete graph of FIFO channels that retransmit lost messages. */

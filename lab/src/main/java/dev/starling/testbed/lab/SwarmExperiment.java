@@ -1,5 +1,6 @@
 package dev.starling.testbed.lab;
 
+import dev.starling.lab.OptionRange;
 import dev.starling.sim.crowd.Crowd;
 import dev.starling.sim.crowd.CrowdWatch;
 import dev.starling.sim.crowd.Links;
@@ -53,23 +54,15 @@ public record SwarmExperiment(
     private static final int STEP_TICKS = 1000;
 
     public SwarmExperiment {
-        if (peers < 2 || peers > 100_000 || seeds < 0 || seeds >= peers || !(freeRiders >= 0 && freeRiders < 1)) {
-            throw new IllegalArgumentException(
-                    "a swarm has 2 to 100,000 peers, fewer seeds, and free riders from 0 to below" + " 1, not " + peers
-                            + ", " + seeds + " and " + freeRiders);
-        }
-        if (!(pieceSeconds >= 0.001 && pieceSeconds <= 3600) || !(headStart >= 0 && headStart < 1) || degree < 1) {
-            throw new IllegalArgumentException(
-                    "a piece takes 0.001 to 3,600 s, a head start is from 0 to below 1 and a degree" + " from 1, not "
-                            + pieceSeconds + ", " + headStart + ", " + degree);
-        }
-        if (stayingSeconds < 0 || limitSeconds < 1 || limitSeconds > 1_000_000) {
-            throw new IllegalArgumentException("times are from 0 to 1,000,000 s");
-        }
-        if (!(arrivals >= 0 && arrivals <= 1000)) {
-            throw new IllegalArgumentException(
-                    "the arrival rate must be from 0 to 1,000 peers per second, not " + arrivals);
-        }
+        OptionRange.between("--peers", peers, 2, 100_000);
+        OptionRange.between("--initial-seeds (fewer than --peers)", seeds, 0, peers - 1);
+        OptionRange.fractionBelowOne("--free-riders", freeRiders);
+        OptionRange.between("--piece-seconds", pieceSeconds, 0.001, 3600);
+        OptionRange.fractionBelowOne("--head-start", headStart);
+        OptionRange.atLeast("the number of neighbours", degree, 1);
+        OptionRange.atLeast("--linger", stayingSeconds, 0);
+        OptionRange.between("the time limit in seconds", limitSeconds, 1, 1_000_000);
+        OptionRange.between("--arrivals", arrivals, 0, 1000);
     }
 
     /** Creates a swarm of a hundred peers with one seeder and 200 pieces that take one second each. */

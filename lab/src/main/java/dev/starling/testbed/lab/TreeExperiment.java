@@ -1,5 +1,6 @@
 package dev.starling.testbed.lab;
 
+import dev.starling.lab.OptionRange;
 import dev.starling.lab.PeerRoles;
 import dev.starling.lab.Theory;
 import dev.starling.lab.tree.BreadthFirstTreeNetwork;
@@ -63,19 +64,15 @@ public record TreeExperiment(
     }
 
     public TreeExperiment {
-        if (peers < 2) {
-            throw new IllegalArgumentException("a tree takes 2 peers, not " + peers);
-        }
-        if (threshold < 1 || between < 0) {
-            throw new IllegalArgumentException(
-                    "the threshold must be at least 1 hop and the number of items in between at least 0, not "
-                            + threshold + " and " + between);
-        }
+        OptionRange.atLeast("--peers", peers, 2);
+        OptionRange.atLeast("--threshold", threshold, 1);
+        OptionRange.atLeast("--between", between, 0);
         if (failure != Failure.PEERS && dead > 0) {
-            throw new IllegalArgumentException("either a share of the peers dies, or the root or a link fails");
+            throw new IllegalArgumentException(
+                    "--dead requires --failure peers; it cannot be combined with the failure of the root or a link");
         }
         if (failure != Failure.PEERS && protocol != Protocol.STP && protocol != Protocol.RSTP) {
-            throw new IllegalArgumentException("a root or link failure requires the protocol stp or rstp");
+            throw new IllegalArgumentException("--failure root and --failure link require --protocol stp or rstp");
         }
     }
 

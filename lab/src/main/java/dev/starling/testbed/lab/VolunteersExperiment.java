@@ -4,6 +4,7 @@ import dev.starling.core.Bytes;
 import dev.starling.core.Machine;
 import dev.starling.core.OverlayInput;
 import dev.starling.core.OverlayOutput;
+import dev.starling.lab.OptionRange;
 import dev.starling.sim.crowd.Crowd;
 import dev.starling.sim.crowd.CrowdWatch;
 import dev.starling.sim.crowd.Links;
@@ -75,11 +76,8 @@ public record VolunteersExperiment(WorkRules rules, int workers, int units, doub
         public static final Liars NONE = new Liars(0, 1, Lies.ANY_TIME);
 
         public Liars {
-            if (!(share >= 0 && share < 1) || !(lying >= 0 && lying <= 1)) {
-                throw new IllegalArgumentException(
-                        "the fraction of liars must be from 0 to below 1, and the fraction of lies from 0 to 1, not "
-                                + share + ", " + lying);
-            }
+            OptionRange.fractionBelowOne("--liars", share);
+            OptionRange.between("--lying", lying, 0, 1);
         }
     }
 
@@ -106,8 +104,7 @@ public record VolunteersExperiment(WorkRules rules, int workers, int units, doub
     public static WorkRules rules(String name) {
         WorkRules found = RULES.get(name);
         if (found == null) {
-            throw new IllegalArgumentException(
-                    "results are checked by one, two, three, boinc or trust, not \"" + name + "\"");
+            throw new IllegalArgumentException("--check must be one, two, three, boinc or trust, not \"" + name + "\"");
         }
         return found;
     }
@@ -137,21 +134,14 @@ public record VolunteersExperiment(WorkRules rules, int workers, int units, doub
                         churn == null ? 0 : churn);
             }
         }
-        throw new IllegalArgumentException("liars lie any-time, when-trusted or together, not \"" + lies + "\"");
+        throw new IllegalArgumentException("--lies must be any-time, when-trusted or together, not \"" + lies + "\"");
     }
 
     public VolunteersExperiment {
-        if (workers < 1
-                || workers > 10_000
-                || units < 1
-                || units > 1_000_000
-                || !(seconds >= 0.1 && seconds <= 86_400)
-                || !(churn >= 0 && churn <= 10)) {
-            throw new IllegalArgumentException(
-                    "volunteers take 1 to 10,000 workers, 1 to 1,000,000 units of 0.1 s to a day,"
-                            + " and churn from 0 to 10 an hour, not " + workers + ", " + units + ", " + seconds + ", "
-                            + churn);
-        }
+        OptionRange.between("--peers", workers, 1, 10_000);
+        OptionRange.between("--units", units, 1, 1_000_000);
+        OptionRange.between("--seconds", seconds, 0.1, 86_400);
+        OptionRange.between("--churn", churn, 0, 10);
     }
 
     @Override

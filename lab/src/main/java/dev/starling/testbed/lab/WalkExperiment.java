@@ -6,6 +6,7 @@ import dev.starling.gnutella.walk.WalkConfig;
 import dev.starling.gnutella.walk.WalkEvent;
 import dev.starling.gnutella.walk.WalkMachine;
 import dev.starling.gnutella.walk.WalkMessage;
+import dev.starling.lab.OptionRange;
 import dev.starling.lab.search.Zipf;
 import dev.starling.sim.crowd.Crowd;
 import dev.starling.sim.crowd.CrowdWatch;
@@ -65,11 +66,14 @@ public record WalkExperiment(
     }
 
     public WalkExperiment {
-        if (peers < 2 || objects < 1 || searches < 1 || !(copies > 0 && copies <= 1)) {
-            throw new IllegalArgumentException(
-                    "searches take 2 peers, an object, a search and copies from above 0 to 1 of the peers, not " + peers
-                            + ", " + objects + ", " + searches + ", " + copies);
-        }
+        OptionRange.atLeast("--peers", peers, 2);
+        OptionRange.between("--walkers", walkers, 1, 65_536);
+        OptionRange.between("--walk-ttl", walkTtl, 1, 1 << 24);
+        OptionRange.atLeast("--check", check, 1);
+        OptionRange.atLeast("--ttl", ttl, 1);
+        OptionRange.atLeast("--items", objects, 1);
+        OptionRange.atLeast("--queries", searches, 1);
+        OptionRange.fractionAboveZero("--copies", copies);
     }
 
     /**

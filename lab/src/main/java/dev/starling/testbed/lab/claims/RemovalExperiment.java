@@ -1,5 +1,6 @@
 package dev.starling.testbed.lab.claims;
 
+import dev.starling.lab.OptionRange;
 import dev.starling.sim.crowd.Graph;
 import dev.starling.sim.crowd.RunSeeds;
 import dev.starling.testbed.lab.Experiment;
@@ -16,10 +17,8 @@ import java.util.SplittableRandom;
  */
 record RemovalExperiment(GraphKind graph, int peers, double share, boolean targeted) implements Experiment {
     RemovalExperiment {
-        if (peers < 2 || !(share >= 0 && share < 1)) {
-            throw new IllegalArgumentException(
-                    "a share from 0 to below 1 of 2 peers or more is removed, not " + share + " of " + peers);
-        }
+        OptionRange.atLeast("the number of peers", peers, 2);
+        OptionRange.fractionBelowOne("the fraction of removed peers", share);
     }
 
     @Override
