@@ -213,7 +213,9 @@ final class DhtService implements HostProtocol {
         });
         // The host reports its own timeout with the reason of each attempt; the margin is for a busy loop.
         return result.await(timeout.plusSeconds(2))
-                .orElseThrow(() -> new PeerException(PeerException.Code.TIMEOUT, "no connection with " + peer.id()));
+                .orElseThrow(() -> new PeerException(
+                        PeerException.Code.TIMEOUT,
+                        "no connection with " + peer.id() + "; the peer may be offline or unreachable"));
     }
 
     boolean awaitNodes(int count, Duration timeout) {

@@ -85,7 +85,9 @@ public final class Quest<T> {
         if (found == null) {
             cancel();
             throw new PeerException(
-                    PeerException.Code.TIMEOUT, "the DHT query did not finish within " + Times.text(timeout));
+                    PeerException.Code.TIMEOUT,
+                    "the DHT query did not finish within " + Times.text(timeout)
+                            + "; allow more time, or check the bootstrap peers");
         }
         return found;
     }

@@ -106,7 +106,7 @@ public final class Addresses {
                 return parsed;
             }
             throw new IllegalArgumentException(
-                    isHostOnly(parsed) ? "it has no port" : "not an address of a byte stream");
+                    isHostOnly(parsed) ? "it has no port" : "it is not a TCP, WebSocket or QUIC address");
         } catch (IllegalArgumentException e) {
             throw invalid(address, e, "/ip4/192.0.2.7/tcp/4001 or /ip4/192.0.2.7/tcp/4001/ws/p2p/12D3Koo…");
         }
@@ -177,8 +177,10 @@ public final class Addresses {
     private static Endpoint udp(Multiaddr address) {
         List<Component> components = address.withoutPeerId().orElse(address).components();
         if (components.size() != 2 || components.getLast().protocol() != MultiaddrProtocol.UDP) {
-            throw new IllegalArgumentException("not an address of a UDP socket");
+            throw new IllegalArgumentException("it is not a UDP address");
         }
-        return address.endpoint().orElseThrow(() -> new IllegalArgumentException("names are not resolved"));
+        return address.endpoint()
+                .orElseThrow(
+                        () -> new IllegalArgumentException("it has a host name, but an IP address is required here"));
     }
 }

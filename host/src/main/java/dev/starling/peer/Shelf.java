@@ -86,7 +86,7 @@ public interface Shelf {
     static Bytes checked(Bytes record) {
         if (record.isEmpty() || record.length() > RECORD_BYTES_MAX) {
             throw new IllegalArgumentException(
-                    "a record has 1 to " + RECORD_BYTES_MAX + " bytes, not " + record.length());
+                    "a record must have 1 to " + RECORD_BYTES_MAX + " bytes, not " + record.length());
         }
         return record;
     }
@@ -99,7 +99,7 @@ public interface Shelf {
     static Bytes checkedWhole(Bytes content) {
         if (content.length() > WHOLE_BYTES_MAX) {
             throw new IllegalArgumentException(
-                    "a stored blob has at most " + WHOLE_BYTES_MAX + " bytes, not " + content.length());
+                    "a stored blob may have at most " + WHOLE_BYTES_MAX + " bytes, not " + content.length());
         }
         return content;
     }

@@ -356,7 +356,9 @@ public final class RelayClient implements HostProtocol, Transport {
         @Override
         public void connected(HostConnection relay) {
             if (relay.relayed()) {
-                fail("relay-relayed", "the relay is itself reachable only through another relay");
+                fail(
+                        "relay-relayed",
+                        "the relay is itself reachable only through another relay; use a relay with a public address");
                 return;
             }
             relay.loop().execute(() -> {

@@ -173,7 +173,8 @@ final class GossipService implements HostProtocol, OutboundStream.Listener, Inbo
     }
 
     private static PeerException closed() {
-        return new PeerException(PeerException.Code.CLOSED, "gossipsub was stopped on this peer");
+        return new PeerException(
+                PeerException.Code.CLOSED, "gossipsub was stopped on this peer; open a new peer to use topics");
     }
 
     // ---- outbound streams

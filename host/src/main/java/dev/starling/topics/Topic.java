@@ -65,7 +65,7 @@ public final class Topic implements AutoCloseable {
     public Pending<Sent> publish(byte[] message) {
         synchronized (lock) {
             if (closed) {
-                throw new PeerException(PeerException.Code.CLOSED, "the topic " + name + " is closed");
+                throw new PeerException(PeerException.Code.CLOSED, "the topic " + name + " is closed; join it again");
             }
         }
         if (message.length > messageBytesMax) {

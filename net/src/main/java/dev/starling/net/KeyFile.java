@@ -54,7 +54,7 @@ public final class KeyFile {
     public static Identity decode(byte[] content, String name) {
         try {
             if (content.length > BYTES_MAX) {
-                throw new IllegalArgumentException("it has more than " + BYTES_MAX + " bytes");
+                throw new IllegalArgumentException("it has more than " + BYTES_MAX + " bytes, so it is not a key file");
             }
             return KeyFormat.decode(content);
         } catch (IllegalArgumentException e) {

@@ -95,7 +95,8 @@ public final class OutputFile {
         Path file = given;
         for (int links = 0; Files.isSymbolicLink(file); links++) {
             if (links == LINKS_MAX) {
-                throw new FileSystemException(given.toString(), null, "it is a link that leads to itself");
+                throw new FileSystemException(
+                        given.toString(), null, "it is a link that leads to itself; name another file");
             }
             file = file.resolveSibling(Files.readSymbolicLink(file));
         }

@@ -134,7 +134,10 @@ public final class RunningPeers {
         for (Path socket : sockets(problems)) {
             String process = "process " + String.valueOf(socket.getFileName()).replace(SUFFIX, "");
             try {
-                read(socket, timeout).ifPresentOrElse(answers::add, () -> problems.add(process + " does not answer"));
+                read(socket, timeout)
+                        .ifPresentOrElse(
+                                answers::add,
+                                () -> problems.add(process + " does not answer; it may be suspended or overloaded"));
             } catch (ConnectException dead) {
                 delete(socket);
             } catch (IOException e) {

@@ -54,7 +54,7 @@ final class WaitPoints {
      */
     private void failIfSpinning() {
         if (closed && Thread.currentThread().isInterrupted() && ++futileWaits.get()[0] > FUTILE_WAITS_MAX) {
-            throw new PeerException(PeerException.Code.CLOSED, "the world is closed");
+            throw new PeerException(PeerException.Code.CLOSED, "the world is closed; open another");
         }
     }
 

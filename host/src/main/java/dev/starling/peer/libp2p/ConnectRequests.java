@@ -132,7 +132,10 @@ final class ConnectRequests {
         if (connection == null) {
             request.spec
                     .callback()
-                    .failed(new PeerException(PeerException.Code.UNREACHABLE, "the connection ended at once"));
+                    .failed(new PeerException(
+                            PeerException.Code.UNREACHABLE,
+                            "the connection ended at once; the other peer may"
+                                    + " have rejected it or reached its connection limit"));
         } else {
             request.spec.callback().reached(connection);
         }

@@ -148,7 +148,9 @@ final class PingService implements HostProtocol {
             long rttNs = home.nowNs() - sentNs;
             if (!Arrays.equals(payload, echo)) {
                 throw new PeerException(
-                        PeerException.Code.PROTOCOL, connection.remote() + " answered a ping with other bytes");
+                        PeerException.Code.PROTOCOL,
+                        connection.remote()
+                                + " answered a ping with other bytes than were sent, which violates the ping protocol");
             }
             queue.stream = stream;
             return Duration.ofNanos(rttNs);

@@ -77,8 +77,8 @@ final class ProtocolRegistry {
         if (id.isEmpty() || id.length() > IdentifyMessage.TEXT_BYTES_MAX || id.contains("\n")) {
             throw new PeerException(
                     PeerException.Code.PROTOCOL,
-                    "a protocol id has 1 to " + IdentifyMessage.TEXT_BYTES_MAX
-                            + " characters on one line, such as /echo/1.0.0: " + id);
+                    "a protocol id must have 1 to " + IdentifyMessage.TEXT_BYTES_MAX
+                            + " characters on one line, such as /echo/1.0.0, not \"" + id + "\"");
         }
         if (services.putIfAbsent(id, service) != null) {
             throw new PeerException(

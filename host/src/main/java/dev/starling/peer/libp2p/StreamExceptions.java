@@ -67,6 +67,8 @@ final class StreamExceptions {
 
     static PeerException tooLarge(String protocol, int bytesMax) {
         return new PeerException(
-                PeerException.Code.TOO_LARGE, "more than " + bytesMax + " bytes came on the stream for " + protocol);
+                PeerException.Code.TOO_LARGE,
+                "more than " + bytesMax + " bytes came on the stream for " + protocol
+                        + "; send less, or read with a higher limit");
     }
 }

@@ -60,7 +60,10 @@ public final class TextStreams {
         try {
             peer = PeerId.parse(String.valueOf(server.getAuthority()));
         } catch (IllegalArgumentException e) {
-            throw new PeerException(PeerException.Code.BAD_ADDRESS, server + " does not contain a peer id", e);
+            throw new PeerException(
+                    PeerException.Code.BAD_ADDRESS,
+                    server + " does not contain a peer id; append /p2p/ and the id of the peer that runs the server",
+                    e);
         }
         Client client = new Client(host.home(), server.getPath(), handler);
         host.connect(peer, List.of(), CONNECT_TIMEOUT, client);

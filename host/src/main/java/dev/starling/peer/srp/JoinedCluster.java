@@ -165,7 +165,7 @@ final class JoinedCluster implements Cluster {
     @Override
     public Pending<Message> fetch(Bytes packetId) {
         if (packetId.length() != ID_BYTES) {
-            throw new IllegalArgumentException("a packet id has 32 bytes, not " + packetId.length());
+            throw new IllegalArgumentException("a packet id must have 32 bytes, not " + packetId.length());
         }
         Pending<Message> wanted;
         Pending<Message> evicted = null;
@@ -179,7 +179,8 @@ final class JoinedCluster implements Cluster {
         if (evicted != null) {
             evicted.fail(new PeerException(
                     PeerException.Code.BUSY,
-                    "the fetch was abandoned because " + FETCHES_MAX + " later fetches are pending"));
+                    "the fetch was abandoned because " + FETCHES_MAX
+                            + " later fetches are pending; run fewer at once"));
         }
         peer.command(new SrpCommand.Fetch(packetId));
         peer.withMachine(machine -> machine.read(packetId)
@@ -361,6 +362,7 @@ final class JoinedCluster implements Cluster {
             open = List.copyOf(fetches.values());
             fetches.clear();
         }
-        open.forEach(wanted -> wanted.fail(new PeerException(PeerException.Code.CLOSED, "the group has been left")));
+        open.forEach(wanted -> wanted.fail(new PeerException(
+                PeerException.Code.CLOSED, "the group has been left; join it again with cluster(keys)")));
     }
 }

@@ -54,7 +54,9 @@ final class ChangeDetector {
         try {
             FileStamp now = FileStamp.of(file);
             if (!now.hasSameContent(state.stamp)) {
-                throw new PeerException(PeerException.Code.STORAGE, file + " has changed meanwhile");
+                throw new PeerException(
+                        PeerException.Code.STORAGE,
+                        file + " has changed since it was first read; start again when it no longer changes");
             }
             state.stamp = now;
             state.checkedNs = nowNs;

@@ -58,7 +58,9 @@ public final class DownloadFolder implements Store {
         Path parent = whole.getParent();
         Path last = whole.getFileName();
         if (parent == null || last == null) {
-            throw new PeerException(PeerException.Code.STORAGE, target + " is not a valid path for a file");
+            throw new PeerException(
+                    PeerException.Code.STORAGE,
+                    target + " is not a valid path for a file; give a path that ends with a file name");
         }
         return new DownloadFolder(parent, last.toString(), last.toString(), Map.of());
     }
@@ -132,10 +134,13 @@ public final class DownloadFolder implements Store {
 
     private void refuseIfThere() {
         if (exists()) {
-            throw new PeerException(PeerException.Code.STORAGE, target() + " exists, and is not replaced");
+            throw new PeerException(
+                    PeerException.Code.STORAGE,
+                    target() + " exists, and is not replaced; move it, or save under another name");
         }
         if (!Files.exists(folder.toAbsolutePath())) {
-            throw new PeerException(PeerException.Code.STORAGE, "there is no folder " + folder);
+            throw new PeerException(
+                    PeerException.Code.STORAGE, "there is no folder " + folder + "; create it, or save somewhere else");
         }
     }
 

@@ -79,7 +79,9 @@ public final class FolderContents implements Contents {
                 return walk.inside(root).contents(name(root), FilePermissions.of(root));
             }
             if (!attributes.isRegularFile()) {
-                throw new PeerException(PeerException.Code.STORAGE, path + " is neither a file nor a folder");
+                throw new PeerException(
+                        PeerException.Code.STORAGE,
+                        path + " is neither a file nor a folder; give the path of a regular file or a folder");
             }
             checkReadable(root);
             long modifiedMs = attributes.lastModifiedTime().toMillis();
@@ -126,7 +128,8 @@ public final class FolderContents implements Contents {
 
     private static void checkReadable(Path file) {
         if (!Files.isReadable(file)) {
-            throw new PeerException(PeerException.Code.STORAGE, "cannot read " + file + ": permission denied");
+            throw new PeerException(
+                    PeerException.Code.STORAGE, "cannot read " + file + ": permission denied; check its permissions");
         }
     }
 

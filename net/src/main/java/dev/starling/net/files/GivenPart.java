@@ -58,7 +58,9 @@ public final class GivenPart implements Store.Part {
             }
             if (!entry.folder() && bytes != entry.bytes()) {
                 throw new PeerException(
-                        PeerException.Code.STORAGE, file + " has " + bytes + " bytes, not " + entry.bytes());
+                        PeerException.Code.STORAGE,
+                        file + " has " + bytes + " bytes, not " + entry.bytes()
+                                + " as the torrent says; use an unchanged copy");
             }
         }
         try {
@@ -108,7 +110,9 @@ public final class GivenPart implements Store.Part {
 
     @Override
     public void write(long position, byte[] from, int offset, int length) {
-        throw new PeerException(PeerException.Code.STORAGE, root + " differs from the torrent, and is not overwritten");
+        throw new PeerException(
+                PeerException.Code.STORAGE,
+                root + " differs from the torrent, and is not overwritten; move it, or save somewhere else");
     }
 
     @Override

@@ -98,7 +98,9 @@ final class WorkingFiles implements Closeable {
             return;
         }
         if (lock == null) {
-            throw new PeerException(PeerException.Code.STORAGE, part + " is being written by another program");
+            throw new PeerException(
+                    PeerException.Code.STORAGE,
+                    part + " is being written by another program; wait for it to finish, or save somewhere else");
         }
     }
 
@@ -204,7 +206,9 @@ final class WorkingFiles implements Closeable {
     static void checkVacant(Path target) {
         if (Files.exists(target, NOFOLLOW_LINKS)) {
             throw new PeerException(
-                    PeerException.Code.STORAGE, target + " was created during the download, and is not replaced");
+                    PeerException.Code.STORAGE,
+                    target + " was created during the download, and is not"
+                            + " replaced; move it, and run the command again");
         }
     }
 

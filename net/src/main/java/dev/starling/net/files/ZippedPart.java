@@ -137,7 +137,7 @@ final class ZippedPart implements Store.Part {
             all = walk.skip(1).limit(FILES_MAX + 1L).sorted().toList();
         }
         if (all.size() > FILES_MAX) {
-            throw new IOException("more than " + FILES_MAX + " files");
+            throw new IOException("it has more than " + FILES_MAX + " files");
         }
         List<Listing.Entry> entries = new ArrayList<>();
         for (Path one : all) {

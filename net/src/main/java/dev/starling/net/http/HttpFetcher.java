@@ -96,7 +96,8 @@ public final class HttpFetcher implements AutoCloseable {
             throw new PeerException(PeerException.Code.UNREACHABLE, "cannot reach " + url.host() + ": " + reason, e);
         }
         throw new PeerException(
-                PeerException.Code.PROTOCOL, original.host() + " redirects more than " + REDIRECTS_MAX + " times");
+                PeerException.Code.PROTOCOL,
+                original.host() + " redirects more than " + REDIRECTS_MAX + " times; check the URL");
     }
 
     private void remember(HttpUrl original, HttpUrl target, WebQuestion question) {

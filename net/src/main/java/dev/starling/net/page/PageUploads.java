@@ -128,7 +128,7 @@ final class PageUploads implements AutoCloseable {
             throw new PeerException(
                     PeerException.Code.STORAGE,
                     "there is no room for " + place.target().getFileName() + ": it has " + key.bytes + " bytes, and "
-                            + free.getAsLong() + " are free");
+                            + free.getAsLong() + " are free; free some space on the receiving machine");
         }
         Upload begun = new Upload(place.part(listing), listing, place.target());
         uploads.put(key, begun);
@@ -149,7 +149,9 @@ final class PageUploads implements AutoCloseable {
         Map.Entry<UploadKey, Upload> idle = uploads.entrySet().stream()
                 .filter(one -> one.getValue().exchange == null)
                 .findFirst()
-                .orElseThrow(() -> new PeerException(PeerException.Code.STORAGE, "too many uploads are in progress"));
+                .orElseThrow(() -> new PeerException(
+                        PeerException.Code.STORAGE,
+                        "too many uploads are in progress; try again when one has finished"));
         endUpload(idle.getKey(), idle.getValue());
     }
 

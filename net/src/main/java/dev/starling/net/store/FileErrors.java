@@ -15,10 +15,11 @@ public final class FileErrors {
     /** Returns the reason without the file's name, to be appended to it. */
     public static String text(IOException e) {
         return switch (e) {
-            case NoSuchFileException missing -> "there is no such file";
-            case AccessDeniedException denied -> "permission denied";
-            case CharacterCodingException encoding -> "it is not a text in UTF-8";
-            case FileAlreadyExistsException there -> "a file with that name already exists";
+            case NoSuchFileException missing -> "there is no such file or folder; check the path";
+            case AccessDeniedException denied -> "permission denied; check the permissions of the file and its folders";
+            case CharacterCodingException encoding -> "it is not UTF-8 text; save it as UTF-8";
+            case FileAlreadyExistsException there ->
+                "a file with that name already exists; move it, or choose another name";
             case NotDirectoryException file -> "a part of its path is a file, not a folder";
             case FileSystemException other when other.getReason() != null -> describe(other.getReason());
             default -> e.getMessage() == null ? e.getClass().getSimpleName() : describe(e.getMessage());
@@ -29,6 +30,10 @@ public final class FileErrors {
         return switch (reason) {
             case "Is a directory" -> "it is a folder; name a file in it";
             case "Not a directory" -> "a part of its path is a file, not a folder";
+            case "No space left on device", "Disk quota exceeded" ->
+                reason + "; free some space, or choose another folder";
+            case "Read-only file system" -> reason + "; choose a writable folder";
+            case "File name too long" -> reason + "; choose a shorter name";
             default -> reason;
         };
     }

@@ -38,8 +38,8 @@ public record LinkOptions(
     public LinkOptions {
         if (loops < 1 || backlog < 1 || receiveBytesMax < 1024 || upgradesMax < 1) {
             throw new IllegalArgumentException(
-                    "loops, backlog and upgradesMax are at least 1, receiveBytesMax is at least 1024: " + loops + ", "
-                            + backlog + ", " + upgradesMax + ", " + receiveBytesMax);
+                    "loops, backlog and upgradesMax must be at least 1, and receiveBytesMax at least 1024, not " + loops
+                            + ", " + backlog + ", " + upgradesMax + " and " + receiveBytesMax);
         }
     }
 

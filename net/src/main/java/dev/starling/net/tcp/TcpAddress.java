@@ -136,7 +136,7 @@ record TcpAddress(IpAddress ip, String zone, int port, Kind kind, String server,
                 address.components().stream().map(Component::protocol).toList();
         String why;
         if (kinds.getFirst().label().startsWith("dns")) {
-            why = "names have to be resolved first";
+            why = "it has a host name, which must be resolved to an IP address first";
         } else {
             why = "the address must be /ip4|ip6/ADDRESS/tcp/PORT, optionally followed by /ws or /tls/ws";
         }

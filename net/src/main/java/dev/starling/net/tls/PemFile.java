@@ -57,18 +57,18 @@ final class PemFile {
                 byte[] der = Base64.getMimeDecoder().decode(block.group(3));
                 file.blocks.add(new Block(block.group(1), block.group(2), der));
             } catch (IllegalArgumentException e) {
-                throw new IOException(path + ": its block " + block.group(1) + " is damaged", e);
+                throw new IOException(path + ": its block " + block.group(1) + " is damaged; copy the file again", e);
             }
         }
         if (file.blocks.isEmpty()) {
-            throw new IOException(path + " has no block -----BEGIN …-----; a PEM file is wanted");
+            throw new IOException(path + " has no block -----BEGIN …-----; give a file in PEM format");
         }
         return file;
     }
 
     private static String text(Path path) throws IOException {
         if (!Files.exists(path)) {
-            throw new IOException("there is no file " + path);
+            throw new IOException("there is no file " + path + "; check the path");
         }
         if (Files.isDirectory(path)) {
             throw new IOException(path + " is a folder; name the file in it");
@@ -78,7 +78,7 @@ final class PemFile {
         try (InputStream in = Files.newInputStream(path)) {
             content = in.readNBytes(BYTES_MAX + 1);
         } catch (IOException e) {
-            throw new IOException("cannot read " + path + "; look at its permissions", e);
+            throw new IOException("cannot read " + path + "; check its permissions", e);
         }
         if (content.length > BYTES_MAX) {
             throw new IOException(path + " is too large for a certificate file: it has more than 4 MiB");
@@ -100,12 +100,14 @@ final class PemFile {
                     all.add((X509Certificate) CertificateFactory.getInstance("X.509")
                             .generateCertificate(new ByteArrayInputStream(block.der)));
                 } catch (GeneralSecurityException e) {
-                    throw new IOException(path + ": its certificate " + (all.size() + 1) + " is damaged", e);
+                    throw new IOException(
+                            path + ": its certificate " + (all.size() + 1) + " is damaged; copy the file again", e);
                 }
             }
         }
         if (all.isEmpty()) {
-            throw new IOException(path + " holds no certificate, but " + labels());
+            throw new IOException(
+                    path + " holds no certificate, but " + labels() + "; give a file with a CERTIFICATE block");
         }
         return all;
     }
@@ -125,7 +127,8 @@ final class PemFile {
                 return key(block);
             }
         }
-        throw new IOException(path + " holds no private key, but " + labels());
+        throw new IOException(
+                path + " holds no private key, but " + labels() + "; give a file with a PRIVATE KEY block");
     }
 
     private PrivateKey key(Block block) throws IOException {

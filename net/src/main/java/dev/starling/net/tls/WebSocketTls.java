@@ -128,7 +128,8 @@ public final class WebSocketTls {
         if (chain == null) {
             throw new PeerException(
                     PeerException.Code.BAD_ADDRESS,
-                    "TLS takes a certificate; name its file, or listen on /ws behind a proxy that has one");
+                    "listening on /tls/ws requires a certificate; name its"
+                            + " file, or listen on /ws behind a proxy that has one");
         }
         Path key = options.key() == null ? chain : options.key();
         try {
@@ -144,7 +145,9 @@ public final class WebSocketTls {
             }
             // A renewal may be partly written. The next check reads it again.
             System.getLogger("dev.starling.net")
-                    .log(System.Logger.Level.WARNING, "the certificate stays as it was: " + e.getMessage());
+                    .log(
+                            System.Logger.Level.WARNING,
+                            "cannot reload the certificate, so the previous one stays in use: " + e.getMessage());
         }
         return made;
     }
@@ -162,7 +165,8 @@ public final class WebSocketTls {
         // A pipe can be read only once.
         PrivateKey key = (keyFile.equals(chain) ? certificates : PemFile.read(keyFile)).key();
         if (!fits(key, all[0].getPublicKey())) {
-            throw new IOException("the key in " + keyFile + " is not that of the first certificate in " + chain);
+            throw new IOException("the key in " + keyFile + " is not that of the first certificate in " + chain
+                    + "; give the key that belongs to this certificate");
         }
         return SslContextBuilder.forServer(key, all)
                 .sslProvider(SslProvider.JDK)

@@ -88,11 +88,11 @@ final class LocalAccessControl {
     private Optional<WebAnswer> lengths(Map<String, List<String>> headers, boolean reads) {
         List<String> lengths = headers.getOrDefault("content-length", List.of());
         if (lengths.isEmpty()) {
-            return reads ? Optional.empty() : refuse(411, "a length is needed");
+            return reads ? Optional.empty() : refuse(411, "the request needs a Content-Length header");
         }
         String length = lengths.getFirst();
         if (lengths.size() > 1 || !length.matches("[0-9]{1,9}")) {
-            return refuse(400, "one length is needed");
+            return refuse(400, "the request needs exactly one valid Content-Length header");
         }
         if (Integer.parseInt(length) > (reads ? 0 : bodyBytesMax)) {
             return refuse(413, "a body has at most " + (reads ? 0 : bodyBytesMax) + " bytes here");

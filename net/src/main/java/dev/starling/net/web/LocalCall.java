@@ -38,15 +38,18 @@ public record LocalCall(URI page, String token) {
         try {
             uri = URI.create(address.strip());
         } catch (IllegalArgumentException e) {
-            throw new IllegalArgumentException("not the address of a testbed's page", e);
+            throw new IllegalArgumentException(
+                    "not the address of a testbed's page; expected"
+                            + " http://localhost:PORT/#token=…, as the testbed printed it",
+                    e);
         }
         String fragment = uri.getFragment() == null ? "" : uri.getFragment();
         boolean here = "http".equals(uri.getScheme())
                 && ("localhost".equals(uri.getHost()) || "127.0.0.1".equals(uri.getHost()))
                 && uri.getPort() > 0;
         if (!here || !fragment.startsWith(FRAGMENT)) {
-            throw new IllegalArgumentException(
-                    "the address of a testbed's page is http://localhost:PORT/#token=…, as it has printed it");
+            throw new IllegalArgumentException("the address of a testbed's page must be"
+                    + " http://localhost:PORT/#token=…, as the testbed printed it");
         }
         return new LocalCall(
                 URI.create("http://" + uri.getHost() + ":" + uri.getPort()), fragment.substring(FRAGMENT.length()));
@@ -74,7 +77,7 @@ public record LocalCall(URI page, String token) {
     /** The server is always a {@link LocalServer}, so there are no proxies, redirects or transfer codings. */
     private Answer request(String path, Optional<String> json) throws IOException {
         if (token.chars().anyMatch(Character::isISOControl)) {
-            throw new IllegalArgumentException("the token has a control character");
+            throw new IllegalArgumentException("the token has a control character; copy the page's address again");
         }
         HttpUrl url = HttpUrl.parse(page.resolve(path).toString());
         byte[] body = json.orElse("").getBytes(StandardCharsets.UTF_8);

@@ -64,7 +64,7 @@ public final class LocalServer implements AutoCloseable {
                                 + host + "\"; forward the port (ssh -L) to look from elsewhere");
             }
             if (port < 0 || port > 65_535) {
-                throw new IllegalArgumentException("a port is 0 to 65535, not " + port);
+                throw new IllegalArgumentException("the port must be from 0 to 65535, not " + port);
             }
         }
     }

@@ -26,7 +26,8 @@ final class OriginPolicy {
     String refusal(HttpExchange request, RequestTarget target) {
         String host = request.header("host").orElse("");
         if (!guard.allowsHost(host)) {
-            return "a page asks for this machine by the name \"" + host + "\", which is not ours";
+            return "a page addresses this machine by the unknown host name \"" + host
+                    + "\"; use the printed address, or set the public URL";
         }
         boolean restricted = request.hasHeader("upgrade") || target.path().startsWith(ICE);
         if (!restricted || !request.hasHeader("origin")) {
@@ -38,7 +39,7 @@ final class OriginPolicy {
             return "";
         }
         return origin.equals("null") || origin.equals("file://")
-                ? "a page without a site, such as a file, wants to come in; serve it by HTTP and allow that origin"
-                : "a page of " + origin + " wants to come in, which was not allowed";
+                ? "a page without a site, such as a file, tried to connect; serve it by HTTP and allow that origin"
+                : "a page of " + origin + " tried to connect, but that origin is not allowed";
     }
 }

@@ -61,7 +61,7 @@ public final class RoomPage implements Site {
             case OriginPolicy.ICE -> {
                 String servers = ice.apply(request.query().getOrDefault("password", ""));
                 yield servers.isEmpty()
-                        ? WebAnswer.refusal(403, "another password is needed")
+                        ? WebAnswer.refusal(403, "the password is missing or wrong; open the full address of the room")
                         : WebAnswer.json(servers.getBytes(StandardCharsets.UTF_8));
             }
             case "/-/invite.svg" -> {

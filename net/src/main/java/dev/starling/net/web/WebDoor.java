@@ -82,7 +82,7 @@ public final class WebDoor implements AutoCloseable {
         /** Validates the port and copies the origins. */
         public Settings {
             if (port < 0 || port > 65_535) {
-                throw new IllegalArgumentException("a port is 0 to 65535, not " + port);
+                throw new IllegalArgumentException("the port must be from 0 to 65535, not " + port);
             }
             origins = Set.copyOf(origins);
         }
@@ -282,7 +282,7 @@ public final class WebDoor implements AutoCloseable {
         Optional<Visit> signalling = signals ? rooms.signal(password, browser) : Optional.empty();
         if (signals && signalling.isEmpty()) {
             // The upgrade is refused, because y-webrtc reconnects without backoff after a connection that was open.
-            String why = "another password is needed, as in ws://HOST:PORT/?password=SECRET";
+            String why = "the password is missing or wrong; give it as in ws://HOST:PORT/?password=SECRET";
             browser.refused(why);
             respond(request, WebAnswer.refusal(403, why));
             return;

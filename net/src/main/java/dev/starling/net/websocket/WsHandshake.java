@@ -124,9 +124,15 @@ public final class WsHandshake {
                 head.has("upgrade", "websocket") && head.has("connection", "upgrade"),
                 400,
                 "it upgrades to another protocol");
-        require(head.only("sec-websocket-accept").equals(accept(key)), 400, "it answered another key");
-        require(head.tokens("sec-websocket-extensions").isEmpty(), 400, "it wants an extension that was not offered");
-        require(head.tokens("sec-websocket-protocol").isEmpty(), 400, "it wants a subprotocol that was not offered");
+        require(
+                head.only("sec-websocket-accept").equals(accept(key)),
+                400,
+                "its Sec-WebSocket-Accept does not match the key");
+        require(
+                head.tokens("sec-websocket-extensions").isEmpty(),
+                400,
+                "it selected an extension that was not offered");
+        require(head.tokens("sec-websocket-protocol").isEmpty(), 400, "it selected a subprotocol that was not offered");
     }
 
     /** Returns advice for a status, which usually comes from a proxy. */

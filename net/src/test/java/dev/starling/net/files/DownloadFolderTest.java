@@ -156,7 +156,7 @@ class DownloadFolderTest {
     void a_folder_that_is_missing_is_named() {
         Path missing = folder.resolve("missing");
         assertThatThrownBy(() -> DownloadFolder.of(missing, "film").part(Listing.file("film", 1, 0, 0)))
-                .hasMessage("there is no folder " + missing);
+                .hasMessage("there is no folder " + missing + "; create it, or save somewhere else");
     }
 
     @Test

@@ -49,7 +49,7 @@ class GivenPartTest {
     @Test
     void one_of_another_length_is_not_taken() {
         assertThatThrownBy(() -> GivenPart.of(film, Listing.file("film", 5, 0, 0), 1))
-                .hasMessage(film + " has 4 bytes, not 5");
+                .hasMessage(film + " has 4 bytes, not 5 as the torrent says; use an unchanged copy");
     }
 
     @Test
@@ -60,7 +60,8 @@ class GivenPartTest {
         Files.write(film, new byte[] {1, 2, 3, 5});
         Files.setLastModifiedTime(film, FileTime.fromMillis(2_000));
         nowNs.set(1_000_000_000);
-        assertThatThrownBy(() -> unchanged.check(film)).hasMessage(film + " has changed meanwhile");
+        assertThatThrownBy(() -> unchanged.check(film))
+                .hasMessage(film + " has changed since it was first read; start again when it no longer changes");
         Files.delete(film);
         assertThatThrownBy(() -> unchanged.check(film)).hasMessageStartingWith("cannot read " + film);
     }

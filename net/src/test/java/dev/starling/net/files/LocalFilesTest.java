@@ -228,7 +228,7 @@ class LocalFilesTest {
             }
             assertThat(sent.changed()).contains("source");
         }
-        assertThatThrownBy(() -> seeded.check(file)).hasMessageEndingWith("has changed meanwhile");
+        assertThatThrownBy(() -> seeded.check(file)).hasMessageContaining("has changed since it was first read");
     }
 
     @Test
@@ -239,6 +239,6 @@ class LocalFilesTest {
         Files.createLink(folder.resolve("library"), file);
         seeded.check(file);
         Files.writeString(file, "longer");
-        assertThatThrownBy(() -> seeded.check(file)).hasMessageEndingWith("has changed meanwhile");
+        assertThatThrownBy(() -> seeded.check(file)).hasMessageContaining("has changed since it was first read");
     }
 }

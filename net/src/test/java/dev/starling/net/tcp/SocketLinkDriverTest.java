@@ -269,7 +269,7 @@ class SocketLinkDriverTest {
     @Test
     void names_and_tls_without_a_websocket_are_refused_with_a_reason() {
         for (String text : List.of(
-                "/dns4/example.com/tcp/9 names have to be resolved",
+                "/dns4/example.com/tcp/9 must be resolved to an IP address",
                 "/ip4/127.0.0.1/tcp/9/tls /ip4|ip6/ADDRESS/tcp/PORT",
                 "/ip4/127.0.0.1/tcp/9/ws/ws must be /ip4",
                 "/ip4/127.0.0.1/tcp/9/ws/http-path/a%20b printable",

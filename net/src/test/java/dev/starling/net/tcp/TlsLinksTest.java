@@ -165,7 +165,7 @@ class TlsLinksTest {
     void what_is_wrong_with_the_files_is_said_when_listening_begins() throws IOException {
         Path other = Files.writeString(
                 folder.resolve("ec.pem"), "-----BEGIN EC PRIVATE KEY-----\nAAAA\n-----END EC PRIVATE KEY-----\n");
-        assertRefused(WebTlsOptions.NONE, "takes a certificate");
+        assertRefused(WebTlsOptions.NONE, "requires a certificate");
         assertRefused(WebTlsOptions.NONE.certificate(certificate, null), "holds no private key");
         assertRefused(WebTlsOptions.NONE.certificate(certificate, other), "openssl pkcs8 -topk8");
         assertRefused(WebTlsOptions.NONE.certificate(key, key), "holds no certificate, but PRIVATE KEY");

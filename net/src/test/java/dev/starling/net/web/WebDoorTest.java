@@ -143,7 +143,8 @@ class WebDoorTest {
                 .isThrownBy(() -> connect("/plan", new Client(), "Origin", "https://elsewhere.example"))
                 .withCauseInstanceOf(WebSocketHandshakeException.class);
         assertThat(refused)
-                .containsExactly("a page of https://elsewhere.example wants to come in, which was not allowed");
+                .containsExactly(
+                        "a page of https://elsewhere.example tried to connect, but that origin is not allowed");
         connect("/plan", new Client(), "Origin", "https://example.org").abort();
         connect("/plan", new Client(), "Origin", "http://127.0.0.1:" + door.port())
                 .abort();
