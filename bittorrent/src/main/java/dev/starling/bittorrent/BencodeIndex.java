@@ -111,7 +111,7 @@ final class BencodeIndex {
         long length = digits(from, ':', false);
         int content = contentOf(from);
         if (length > source.length - content) {
-            throw invalid("a string of " + length + " bytes, more than there are,", from);
+            throw invalid("a string of " + length + " bytes that exceeds the data,", from);
         }
         return content + (int) length;
     }
@@ -136,13 +136,13 @@ final class BencodeIndex {
         while (at(at) != end) {
             int digit = source[at] - '0';
             if (digit < 0 || digit > 9 || at - first >= DIGITS_MAX) {
-                throw invalid("no number", from);
+                throw invalid("an invalid number", from);
             }
             number = number * 10 + digit;
             at++;
         }
         if (at == first || number < 0 || (source[first] == '0' && (at > first + 1 || negative))) {
-            throw invalid("no number", from);
+            throw invalid("an invalid number", from);
         }
         return negative ? -number : number;
     }

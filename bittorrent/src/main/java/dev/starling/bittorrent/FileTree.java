@@ -106,8 +106,8 @@ final class FileTree {
             if (layer.length() != HASH_BYTES * Math.ceilDiv(root.bytes, pieceBytes)
                     || !PieceHash.root(pieces, PieceHash.powerOfTwo(pieces.size()), nothing)
                             .equals(root.hash)) {
-                throw new IllegalArgumentException(
-                        "the torrent's hashes are those of other files: a piece layer of this version 2 torrent is damaged");
+                throw new IllegalArgumentException("the torrent's piece hashes do not match its files:"
+                        + " a piece layer of this version 2 torrent is damaged");
             }
             all.writeBytes(layer.shared());
         }
@@ -138,7 +138,8 @@ final class FileTree {
     private void add(List<String> path, Bencoded file) {
         long length = TorrentPaths.length(file);
         if (length < 0 || length > BYTES_MAX - at || files.size() > FILES_MAX) {
-            throw new IllegalArgumentException("a file of the torrent has no length, or there are too many");
+            throw new IllegalArgumentException(
+                    "a file in the torrent has no length, or the torrent has too many files");
         }
         pad();
         String original = TorrentPaths.joined(path);

@@ -42,7 +42,8 @@ final class CollectionEdits {
     }
 
     private static IndexOutOfBoundsException outOfBounds(long index, TypeNode list) {
-        return new IndexOutOfBoundsException("index " + index + " in a list of " + list.length);
+        return new IndexOutOfBoundsException(
+                "index " + index + " is out of bounds for a list of " + list.length + " elements");
     }
 
     /** Inserts values after an item. Adjacent plain values share one item. */

@@ -193,7 +193,8 @@ final class Item extends Struct {
                 : parent(store, leftStruct, rightStruct, transaction);
         if (type != null && content instanceof ItemContent.Nested && !type.hasRoomForTypes()) {
             if (transaction.isLocal()) {
-                throw new IllegalArgumentException("types lie " + TypeNode.DEPTH_MAX + " deep at most");
+                throw new IllegalArgumentException(
+                        "shared types can be nested at most " + TypeNode.DEPTH_MAX + " levels deep");
             }
             type = null;
         }

@@ -35,7 +35,8 @@ public final class SharedArray extends SharedType {
      */
     public @Nullable Object get(int index) {
         if (index < 0 || index >= node.length) {
-            throw new IndexOutOfBoundsException("index " + index + " in a list of " + node.length);
+            throw new IndexOutOfBoundsException(
+                    "index " + index + " is out of bounds for a list of " + node.length + " elements");
         }
         SearchMarkers.Marker place = node.unit(index);
         return place.item().content.value(index - place.before());

@@ -100,7 +100,7 @@ final class TypeNode implements ItemParent {
             kind = wanted;
         } else if (kind != wanted) {
             throw new IllegalArgumentException("\"" + name + "\" is " + kind.description + " already, and cannot be "
-                    + wanted.description + ", too");
+                    + wanted.description + ", too; open it with its existing type, or use another name");
         }
     }
 

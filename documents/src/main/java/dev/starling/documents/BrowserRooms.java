@@ -133,10 +133,10 @@ public final class BrowserRooms implements AutoCloseable {
     /** Returns why a room name or password is invalid, or an empty string. */
     private static String validate(String room, String password) {
         if (room.isEmpty() || room.length() > NAME_CHARS_MAX) {
-            return "a room's name has 1 to " + NAME_CHARS_MAX + " characters";
+            return "a room's name must have 1 to " + NAME_CHARS_MAX + " characters";
         }
         return password.length() > PASSWORD_CHARS_MAX
-                ? "a password has at most " + PASSWORD_CHARS_MAX + " characters"
+                ? "a password may have at most " + PASSWORD_CHARS_MAX + " characters"
                 : "";
     }
 

@@ -201,7 +201,9 @@ final class NeighbourSync {
                 problems.report(ProblemReporter.Kind.TOO_LONG_TO_SEND);
             }
             stream.reset();
-            throw new PeerException(PeerException.Code.TOO_LARGE, "a document of " + length + " bytes");
+            throw new PeerException(
+                    PeerException.Code.TOO_LARGE,
+                    "a peer sent a document of " + length + " bytes, which exceeds the limit for synchronization");
         }
         return length;
     }

@@ -138,7 +138,7 @@ class DocumentLimitsTest {
         }
         SharedArray deepest = inner;
         assertThat(deepest.path()).hasSize(200);
-        assertThatThrownBy(() -> deepest.push(new SharedMap())).hasMessageContaining("200 deep at most");
+        assertThatThrownBy(() -> deepest.push(new SharedMap())).hasMessageContaining("at most 200 levels deep");
         ben.array("a").delete(0, 1);
         assertThat(ben.array("a").toPlain()).isEqualTo(List.of());
     }

@@ -123,7 +123,9 @@ final class AesGcmPipe implements Pipe {
     }
 
     private static PeerException altered() {
-        return new PeerException(PeerException.Code.RESET, "a record was altered in transit, or is out of order");
+        return new PeerException(
+                PeerException.Code.RESET,
+                "encrypted data was altered in transit, or is out of order; repeat the transfer");
     }
 
     @Override

@@ -136,8 +136,9 @@ public final class Getting implements AutoCloseable {
         channel.verify(met.keys(), reason -> mailbox.send(Offer.refused(reason)));
         message = channel.receive();
         Offered received = Offered.of(message)
-                .orElseThrow(() ->
-                        new PeerException(PeerException.Code.PROTOCOL, "the sender's offer is of an unsupported kind"));
+                .orElseThrow(() -> new PeerException(
+                        PeerException.Code.PROTOCOL,
+                        "the sender's offer is of an unsupported kind; ask the sender for a file, a folder or a text"));
         offer = received;
         if (received instanceof Offered.Files files) {
             total = files.bytes();
@@ -311,7 +312,9 @@ public final class Getting implements AutoCloseable {
         });
         try {
             if (!offered().equals(before)) {
-                throw new PeerException(PeerException.Code.PROTOCOL, "the sender offers something else now");
+                throw new PeerException(
+                        PeerException.Code.PROTOCOL,
+                        "the sender offers something else now; ask the sender for a new code");
             }
         } catch (PeerException none) {
             if (none.code() != PeerException.Code.CLOSED) {
@@ -325,7 +328,9 @@ public final class Getting implements AutoCloseable {
 
     private static PeerException gone(PeerException broken) {
         return new PeerException(
-                broken.code(), "the sender cannot be reached any more (" + broken.getMessage() + ")", broken);
+                broken.code(),
+                "the sender cannot be reached any more (" + broken.getMessage() + "); ask the sender to send it again",
+                broken);
     }
 
     /** Returns the current progress. It does not block. */
@@ -489,7 +494,8 @@ public final class Getting implements AutoCloseable {
         if (connection.limit().isPresent()) {
             throw new PeerException(
                     PeerException.Code.UNREACHABLE,
-                    "the sender is reachable only through a relay whose data limit is too low");
+                    "the sender is reachable only through a relay whose data limit is"
+                            + " too low; use one without limits, such as 'starling seed --relay'");
         }
         return new StreamPipe(connection.open(Transfers.PROTOCOL));
     }
@@ -534,7 +540,9 @@ public final class Getting implements AutoCloseable {
                 int count = pipe.read(block, 0, (int) Math.min(block.length, bytes - at));
                 if (count < 0) {
                     throw new PeerException(
-                            PeerException.Code.RESET, "the sender closed the connection before the end of the file");
+                            PeerException.Code.RESET,
+                            "the sender closed the connection before the end"
+                                    + " of the file; ask the sender to send it again");
                 }
                 hash.update(block, 0, count);
                 part.write(at, block, 0, count);

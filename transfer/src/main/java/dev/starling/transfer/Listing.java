@@ -137,12 +137,13 @@ public record Listing(String name, boolean folder, List<Entry> entries) {
                 case 3 -> {
                     Entry entry = entry(reader.message());
                     if (entry.bytes > BYTES_MAX - bytes) {
-                        throw new IllegalArgumentException("more than " + (BYTES_MAX >> 40) + " TiB");
+                        throw new IllegalArgumentException(
+                                "its files add up to more than " + (BYTES_MAX >> 40) + " TiB");
                     }
                     bytes += entry.bytes;
                     entries.add(entry);
                     if (entries.size() > ENTRIES_MAX) {
-                        throw new IllegalArgumentException("more than " + ENTRIES_MAX + " files");
+                        throw new IllegalArgumentException("it has more than " + ENTRIES_MAX + " files");
                     }
                 }
                 default -> reader.skip();
@@ -150,7 +151,7 @@ public record Listing(String name, boolean folder, List<Entry> entries) {
         }
         Listing listing = new Listing(name, folder, entries);
         if (!folder && (entries.size() != 1 || entries.getFirst().folder)) {
-            throw new IllegalArgumentException("neither a file nor a folder");
+            throw new IllegalArgumentException("it describes neither a file nor a folder");
         }
         return listing;
     }
@@ -184,7 +185,8 @@ public record Listing(String name, boolean folder, List<Entry> entries) {
             }
         }
         if (bytes < 0 || (folder && bytes > 0) || path.isEmpty()) {
-            throw new IllegalArgumentException("a file without a name or with " + bytes + " bytes");
+            throw new IllegalArgumentException(
+                    "it has a file without a name, or with the invalid size of " + bytes + " bytes");
         }
         return new Entry(path, folder, bytes, mode, modifiedMs);
     }

@@ -103,7 +103,9 @@ final class MailboxChannel {
         if (!options.verified().test(verifier.hex())) {
             refusal.accept("sender rejected verification check, abandoned transfer");
             throw new PeerException(
-                    PeerException.Code.RESET, "the verification numbers do not match; nothing was transferred");
+                    PeerException.Code.RESET,
+                    "the verification numbers do not match; nothing was transferred."
+                            + " A third party may have used the code, so create a new one");
         }
     }
 

@@ -103,7 +103,9 @@ final class PieceSender {
 
     /** Returns the failure that both sides report when {@link Contents#changed()} detects a change. */
     static PeerException changed(String what) {
-        return new PeerException(PeerException.Code.STORAGE, "it changed while it was being sent: " + what);
+        return new PeerException(
+                PeerException.Code.STORAGE,
+                "it changed while it was being sent: " + what + "; send it again when it no longer changes");
     }
 
     private BitSet confirmed(TransferFraming wire) {

@@ -263,12 +263,15 @@ final class SendingSession implements AutoCloseable {
         }
         pipe.close();
         if (!(answer instanceof Map<?, ?> fields) || !"ok".equals(fields.get("ack"))) {
-            throw new PeerException(PeerException.Code.RESET, "the receiver did not confirm the transfer");
+            throw new PeerException(
+                    PeerException.Code.RESET,
+                    "the receiver did not confirm the transfer; check whether it has arrived, or send it again");
         }
         if (fields.get("sha256") instanceof String theirs
                 && !theirs.equals(hash.end().hex())) {
             throw new PeerException(
-                    PeerException.Code.RESET, "the receiver's checksum does not match the data that was sent");
+                    PeerException.Code.RESET,
+                    "the receiver's checksum does not match the data that was sent; send it again");
         }
     }
 

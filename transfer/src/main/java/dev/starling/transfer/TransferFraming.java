@@ -73,7 +73,10 @@ final class TransferFraming {
         byte kind = input.get();
         int length = input.getInt();
         if (length < 0 || length > MESSAGE_BYTES_MAX) {
-            throw new PeerException(PeerException.Code.TOO_LARGE, "a message of " + (length & 0xffff_ffffL) + " bytes");
+            throw new PeerException(
+                    PeerException.Code.TOO_LARGE,
+                    "the other side sent a message of " + (length & 0xffff_ffffL)
+                            + " bytes, which exceeds the size limit");
         }
         if (length > input.capacity()) {
             byte[] body = new byte[length];

@@ -146,7 +146,8 @@ final class TransitConnector implements AutoCloseable {
         if (relaysAfter.isZero() && relays.isEmpty() && listenings.isEmpty()) {
             throw new PeerException(
                     PeerException.Code.UNREACHABLE,
-                    "cannot connect to the other side: neither side listens, and there is no relay");
+                    "cannot connect to the other side: neither side listens, and there is no"
+                            + " relay; allow inbound connections on one side, or name a transit relay");
         }
         relays.forEach(hint -> dial(hint, true));
         return found.next(atMost)

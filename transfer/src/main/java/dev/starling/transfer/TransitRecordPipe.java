@@ -31,11 +31,16 @@ final class TransitRecordPipe implements Pipe {
     byte[] record() {
         int length = ByteBuffer.wrap(link.readExactly(Records.LENGTH_BYTES)).getInt();
         if (length < 0 || length > Records.BYTES_MAX) {
-            throw new PeerException(PeerException.Code.TOO_LARGE, "a record of " + (length & 0xffff_ffffL) + " bytes");
+            throw new PeerException(
+                    PeerException.Code.TOO_LARGE,
+                    "the other side sent a record of " + (length & 0xffff_ffffL)
+                            + " bytes, which exceeds the size limit");
         }
         byte[] content = reading.open(link.readExactly(length));
         if (content == null) {
-            throw new PeerException(PeerException.Code.RESET, "a record was altered in transit, or is out of order");
+            throw new PeerException(
+                    PeerException.Code.RESET,
+                    "encrypted data was altered in transit, or is out of order; repeat the transfer");
         }
         return content;
     }

@@ -197,7 +197,7 @@ public final class WormholeMachine implements Machine<WormholeInput, WormholeOut
         if (!(parsed instanceof Map<?, ?> message) || !(message.get("type") instanceof String type)) {
             fail(
                     WormholeFailure.NONSENSE,
-                    "the mailbox server sent a message that is not a JSON object with a type",
+                    "the mailbox server sent a message that is not a JSON object with a type; check the server's URL",
                     env);
             return;
         }
@@ -266,7 +266,8 @@ public final class WormholeMachine implements Machine<WormholeInput, WormholeOut
         }
         fail(
                 WormholeFailure.REFUSED,
-                "the mailbox server requires a kind of permission that Starling does not support",
+                "the mailbox server requires a kind of permission that"
+                        + " Starling does not support; use another mailbox server",
                 env);
         return false;
     }
@@ -345,7 +346,11 @@ public final class WormholeMachine implements Machine<WormholeInput, WormholeOut
 
     private void allocated(Map<?, ?> message, Env<? super WormholeOutput> env) {
         if (!(message.get("nameplate") instanceof String nameplate) || !Code.isValid(nameplate)) {
-            fail(WormholeFailure.NONSENSE, "the mailbox server allocated a nameplate that is not a number", env);
+            fail(
+                    WormholeFailure.NONSENSE,
+                    "the mailbox server assigned an invalid number"
+                            + " (nameplate) for the code; use another mailbox server",
+                    env);
             return;
         }
         name(nameplate, env);

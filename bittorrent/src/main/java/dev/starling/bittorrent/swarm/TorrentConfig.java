@@ -24,8 +24,9 @@ public record TorrentConfig(
 
     public TorrentConfig {
         if (slots < 1 || peersMax < 1 || dialingMax < 1 || uploadPerSecond < 0 || port < 0 || port > 65_535) {
-            throw new IllegalArgumentException("a swarm needs slots, peers and attempts, and a port to 65535, not "
-                    + slots + ", " + peersMax + ", " + dialingMax + ", " + port);
+            throw new IllegalArgumentException("the upload slots, the peer limit and the dial limit"
+                    + " must be positive, and the port at most 65535, not " + slots + ", " + peersMax + ", "
+                    + dialingMax + " and " + port);
         }
     }
 

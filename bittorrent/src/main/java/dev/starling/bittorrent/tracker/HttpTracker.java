@@ -169,7 +169,8 @@ public final class HttpTracker {
         Bytes peerId = given.getOrDefault("peer_id", Bytes.EMPTY);
         long port = number(given, "port", 0);
         if (infoHash.length() != 20 || peerId.length() != 20 || port < 1 || port > 65_535) {
-            throw new IllegalArgumentException("info_hash and peer_id have 20 bytes, port is 1 to 65535");
+            throw new IllegalArgumentException(
+                    "info_hash and peer_id must have 20 bytes each, and port must be 1 to 65535");
         }
         Announce.Event event = Announce.Event.NONE;
         for (Announce.Event one : Announce.Event.values()) {

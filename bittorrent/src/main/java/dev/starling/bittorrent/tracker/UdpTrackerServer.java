@@ -110,7 +110,7 @@ public final class UdpTrackerServer implements Machine<DatagramInput<Void>, Data
             return counts(from, number, data);
         }
         if (action != UdpTrackerMachine.ANNOUNCE || data.limit() < ANNOUNCE_BYTES) {
-            return refusal(number, "no question that is known");
+            return refusal(number, "unknown action");
         }
         byte[] infoHash = new byte[HASH_BYTES];
         byte[] peerId = new byte[HASH_BYTES];
@@ -124,7 +124,7 @@ public final class UdpTrackerServer implements Machine<DatagramInput<Void>, Data
         int wanted = data.getInt();
         int port = data.getShort() & 0xffff;
         if (port == 0) {
-            return refusal(number, "port is 1 to 65535");
+            return refusal(number, "port must be 1 to 65535");
         }
         Announce.Response response = handler.announce(
                 new Announce(

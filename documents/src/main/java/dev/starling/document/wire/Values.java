@@ -97,7 +97,7 @@ public final class Values {
     private static @Nullable Object of(@Nullable Object given, int depth) {
         if (depth > DEPTH_MAX) {
             throw new IllegalArgumentException(
-                    "a value with more than " + DEPTH_MAX + " levels, or one that contains itself");
+                    "a value must not have more than " + DEPTH_MAX + " levels, or contain itself");
         }
         return switch (given) {
             case null -> null;

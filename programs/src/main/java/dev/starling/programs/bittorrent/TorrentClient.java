@@ -80,7 +80,9 @@ public final class TorrentClient implements AutoCloseable {
     private static IpAddress own(Multiaddr listen) {
         return listen.endpoint()
                 .map(Endpoint::ip)
-                .orElseThrow(() -> new PeerException(PeerException.Code.BAD_ADDRESS, listen + " has no IP address"));
+                .orElseThrow(() -> new PeerException(
+                        PeerException.Code.BAD_ADDRESS,
+                        listen + " has no IP address; listen on an address such as 0.0.0.0:6881"));
     }
 
     /**

@@ -56,7 +56,10 @@ public final class TorrentMaker {
         info.put("piece length", Bencode.number(pieceBytes));
         info.put("pieces", Bencode.bytes(hashes(contents, pieceBytes, progress)));
         contents.changed().ifPresent(what -> {
-            throw new PeerException(PeerException.Code.STORAGE, "a file changed while it was being read: " + what);
+            throw new PeerException(
+                    PeerException.Code.STORAGE,
+                    "a file changed while it was being read: " + what
+                            + "; create the torrent again when the files no longer change");
         });
         if (secret) {
             info.put("private", Bencode.number(1));

@@ -91,7 +91,10 @@ final class UdpTrackers implements AutoCloseable {
             return ownFamily;
         }
         if (!from.isAny()) {
-            throw new PeerException(PeerException.Code.UNREACHABLE, tracker + " cannot be reached from " + from);
+            throw new PeerException(
+                    PeerException.Code.UNREACHABLE,
+                    tracker + " cannot be reached from " + from
+                            + ", which has another IP version; listen on all addresses to use it");
         }
         opening.lock();
         try {
@@ -135,7 +138,7 @@ final class UdpTrackers implements AutoCloseable {
     private List<Endpoint> allowedAddresses(URI tracker) {
         Matcher authority = AUTHORITY.matcher(Objects.requireNonNullElse(tracker.getAuthority(), ""));
         if (!authority.matches()) {
-            throw new IllegalArgumentException("a UDP tracker's URL needs a host and a port");
+            throw new IllegalArgumentException("a UDP tracker's URL needs a host and a port, as in udp://HOST:6969");
         }
         String host = authority.group(1);
         int port = Integer.parseInt(authority.group(2));
@@ -163,8 +166,9 @@ final class UdpTrackers implements AutoCloseable {
         });
         return found.await(LOOKUP_TIMEOUT)
                 .filter(all -> !all.isEmpty())
-                .orElseThrow(
-                        () -> new PeerException(PeerException.Code.NOT_FOUND, "the name " + name + " was not found"));
+                .orElseThrow(() -> new PeerException(
+                        PeerException.Code.NOT_FOUND,
+                        "the name " + name + " was not found; check the tracker's URL and the network"));
     }
 
     private void onResult(UdpTrackerMachine.Result result) {

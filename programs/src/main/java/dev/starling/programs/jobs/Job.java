@@ -343,7 +343,9 @@ public final class Job implements AutoCloseable {
                 return new WorkFrame.Lease(unit, Bytes.wrap(input));
             }
             problems.put(
-                    unit, "its input has " + input.length + " bytes, and others get up to " + WorkCodec.CONTENT_MAX);
+                    unit,
+                    "its input has " + input.length + " bytes, but at most " + WorkCodec.CONTENT_MAX
+                            + " can be sent to a volunteer; split the input, or compute it locally");
         } catch (IOException unreadable) {
             // The reason has been recorded, and this machine tries the unit too.
         }
@@ -458,11 +460,10 @@ public final class Job implements AutoCloseable {
             suspended = true;
             finished.fail(new PeerException(
                     PeerException.Code.STORAGE,
-                    "a result cannot be kept: " + e.getMessage(),
+                    "cannot store a result: " + e.getMessage(),
                     new UncheckedIOException(e)));
         } catch (RuntimeException e) {
-            finished.fail(
-                    new PeerException(PeerException.Code.STORAGE, "a result cannot be kept: " + e.getMessage(), e));
+            finished.fail(new PeerException(PeerException.Code.STORAGE, "cannot store a result: " + e.getMessage(), e));
         } finally {
             release();
         }

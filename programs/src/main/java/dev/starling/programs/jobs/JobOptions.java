@@ -20,7 +20,7 @@ public record JobOptions(String name, Limits limits, WorkRules rules, int cores)
 
     public JobOptions {
         if (cores < 0) {
-            throw new IllegalArgumentException("a job has no " + cores + " cores");
+            throw new IllegalArgumentException("the number of cores must be at least 0, not " + cores);
         }
     }
 

@@ -214,12 +214,12 @@ public final class Volunteer implements AutoCloseable {
     /** Returns the reason for declining these limits, or the empty string. */
     private String objection(Limits wanted) {
         if (wanted.memoryBytes() > options.memoryBytes()) {
-            return "it wants " + (wanted.memoryBytes() >> 20) + " MiB for each core, and gets up to "
-                    + (options.memoryBytes() >> 20);
+            return "it needs " + (wanted.memoryBytes() >> 20) + " MiB for each core, but the memory limit is "
+                    + (options.memoryBytes() >> 20) + " MiB";
         }
         return wanted.outputBytes() > WorkCodec.CONTENT_MAX
-                ? "it wants results of " + (wanted.outputBytes() >> 20) + " MiB, and " + (WorkCodec.CONTENT_MAX >> 20)
-                        + " can be sent"
+                ? "it needs results of up to " + (wanted.outputBytes() >> 20) + " MiB, but at most "
+                        + (WorkCodec.CONTENT_MAX >> 20) + " MiB can be sent"
                 : "";
     }
 

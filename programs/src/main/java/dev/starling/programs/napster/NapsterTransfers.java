@@ -95,7 +95,8 @@ final class NapsterTransfers {
                 Awaited vain = wanted.remove(key);
                 if (vain != null) {
                     vain.caller.unreachable(
-                            "neither " + where.nick() + " nor this machine accepts inbound connections");
+                            "neither " + where.nick() + " nor this machine accepts inbound connections; one"
+                                    + " of the two must be reachable at its listening port");
                 }
                 return vain != null;
             }

@@ -40,7 +40,8 @@ public final class FileDownload implements DownloadHandler.Owner, AutoCloseable 
      */
     public record Plan(RemoteFile file, int pieceBytes, Optional<Bytes> sha1, Protocol protocol) {}
 
-    private static final String WRONG = "the downloaded data does not match the file's SHA-1 hash";
+    private static final String WRONG = "the downloaded data does not match the file's SHA-1"
+            + " hash; download it again, or choose another search result";
 
     private static final Duration IDLE_TIMEOUT = Duration.ofSeconds(30);
     private static final Duration RETRY_DELAY = Duration.ofSeconds(2);

@@ -172,7 +172,8 @@ class StrangersAtWorkTest {
             world.sleep(Duration.ofMinutes(2));
             assertThat(volunteer.running()).isZero();
             assertThat(news).hasSize(1);
-            assertThat(news.getFirst().refused()).isEqualTo("it wants results of 2047 MiB, and 16 can be sent");
+            assertThat(news.getFirst().refused())
+                    .isEqualTo("it needs results of up to 2047 MiB, but at most 16 MiB can be sent");
         }
     }
 
