@@ -104,20 +104,22 @@ final class FunctionInstrumenter {
     private void locals() {
         List<long[]> groups = new ArrayList<>();
         long all = 0;
-        int count = in.count(LOCALS_MAX, "groups of variables in one function");
+        int count = in.count(LOCALS_MAX, "groups of local variables in one function");
         for (int i = 0; i < count; i++) {
             long many = in.u32();
             int type = in.u8();
             all += many;
             if (all > LOCALS_MAX) {
-                throw new ProgramRefused("a function of it has more than " + LOCALS_MAX + " variables");
+                throw new ProgramRefused(
+                        "one of its functions has more than " + LOCALS_MAX + " local variables; split that function");
             }
             if (type == V128) {
                 throw new ProgramRefused(
                         "it uses vectors (SIMD), whose results may differ: build it without -msimd128");
             }
             if (type < F64 && type != 0x70) {
-                throw new ProgramRefused("it uses values that are neither numbers nor functions");
+                throw new ProgramRefused("it uses value types other than numbers and function"
+                        + " references: build it for wasm32-wasip1 with default features");
             }
             groups.add(new long[] {many, type});
         }
@@ -155,7 +157,7 @@ final class FunctionInstrumenter {
             }
         }
         if (in.more()) {
-            throw new ProgramRefused("a function of it goes on behind its end");
+            throw new ProgramRefused("it is malformed: a function has code after its end; build it again");
         }
         if (calls) {
             out.u8(END);
@@ -184,7 +186,8 @@ final class FunctionInstrumenter {
                 in.signed(5);
                 copy(at);
                 if (open.size() == BLOCKS_MAX) {
-                    throw new ProgramRefused("a function of it has more than " + BLOCKS_MAX + " blocks in each other");
+                    throw new ProgramRefused(
+                            "one of its functions has more than " + BLOCKS_MAX + " nested blocks; split that function");
                 }
                 int before = counted;
                 open.push(new Open(opcode == LOOP ? charge() : -1, before));
@@ -209,7 +212,8 @@ final class FunctionInstrumenter {
                 if (opcode >= LOCAL_GET && opcode <= GLOBAL_SET) {
                     // The instrumentation's variables follow the program's own, and must be inaccessible to it.
                     if (in.u32() >= (opcode < GLOBAL_GET ? scratch : frame.fuel)) {
-                        throw new ProgramRefused("it uses a variable that it does not have");
+                        throw new ProgramRefused(
+                                "it is malformed: it uses a local variable that it does not declare; build it again");
                     }
                 } else {
                     Instructions.operands(opcode, in);

@@ -60,7 +60,7 @@ final class Instructions {
         switch (opcode) {
             case BR, BR_IF, CALL, LOCAL_GET, 0x21, LOCAL_TEE, GLOBAL_GET, GLOBAL_SET, 0x25, 0x26, 0xd2 -> in.u32();
             case BR_TABLE -> {
-                int targets = in.count(TARGETS_MAX, "targets of one jump");
+                int targets = in.count(TARGETS_MAX, "targets in one br_table instruction");
                 for (int i = 0; i <= targets; i++) {
                     in.u32();
                 }
@@ -69,7 +69,7 @@ final class Instructions {
                 in.u32();
                 in.u32();
             }
-            case 0x1c -> in.skip(in.count(1, "types of one selection"));
+            case 0x1c -> in.skip(in.count(1, "types in one select instruction"));
             case 0x3f, MEMORY_GROW -> onlyMemory(in);
             case I32_CONST -> in.signed(NUMBER_32);
             case I64_CONST -> in.signed(NUMBER_64);
@@ -80,7 +80,8 @@ final class Instructions {
                 if (opcode >= 0x28 && opcode <= 0x3e) {
                     // A memory access has an alignment and an offset.
                     if (in.u32() > 4) {
-                        throw new ProgramRefused("it uses more than one memory, or 64-bit addresses");
+                        throw new ProgramRefused("it uses more than one memory, or 64-bit addresses:"
+                                + " build it for wasm32-wasip1 with default features");
                     }
                     in.u32();
                 } else if (!isPlain(opcode)) {
@@ -92,7 +93,7 @@ final class Instructions {
 
     private static void onlyMemory(WasmReader in) {
         if (in.u8() != 0) {
-            throw new ProgramRefused("it uses more than one memory");
+            throw new ProgramRefused("it uses more than one memory: build it for wasm32-wasip1 with default features");
         }
     }
 
@@ -107,12 +108,17 @@ final class Instructions {
 
     private static String unknown(int opcode) {
         return switch (opcode) {
-            case 0x06, 0x07, 0x08, 0x09, 0x0a, 0x18, 0x19, 0x1f -> "it uses exceptions";
-            case 0x12, 0x13, 0x14, 0x15 -> "it uses tail calls or typed references";
-            case 0xfb -> "it uses objects that a garbage collector keeps";
+            case 0x06, 0x07, 0x08, 0x09, 0x0a, 0x18, 0x19, 0x1f -> "it uses exceptions: build it with -fno-exceptions";
+            case 0x12, 0x13, 0x14, 0x15 ->
+                "it uses tail calls or typed references: build it without these features, such as -mtail-call";
+            case 0xfb ->
+                "it uses WebAssembly's garbage collection (WasmGC),"
+                        + " which is not supported: use a compiler for wasm32-wasip1";
             case 0xfd -> "it uses vectors (SIMD), whose results may differ: build it without -msimd128";
             case 0xfe -> "it uses threads: build it without -pthread";
-            default -> "it has an unknown instruction, 0x" + Integer.toHexString(opcode);
+            default ->
+                "it has an unknown instruction, 0x" + Integer.toHexString(opcode)
+                        + ": build it for wasm32-wasip1 with default features";
         };
     }
 
@@ -139,7 +145,9 @@ final class Instructions {
                 in.u32();
                 in.u32();
             }
-            default -> throw new ProgramRefused("it has an unknown instruction, 0xfc " + number);
+            default ->
+                throw new ProgramRefused("it has an unknown instruction, 0xfc " + number
+                        + ": build it for wasm32-wasip1 with default features");
         }
         return number;
     }

@@ -20,8 +20,10 @@ public record Limits(long fuel, long memoryBytes, int outputBytes, Duration time
     /** Validates the limits. */
     public Limits {
         if (fuel < 1 || memoryBytes < PAGE || memoryBytes >= MEMORY_MAX || outputBytes < 0 || !time.isPositive()) {
-            throw new IllegalArgumentException(
-                    "a run has at least one step, 64 KiB to less than 2 GiB of memory, and some time");
+            throw new IllegalArgumentException("the limits need fuel of at least 1, memory from 64 KiB to less than"
+                    + " 2 GiB, an output size of at least 0 and a positive time, not fuel "
+                    + fuel + ", memory " + memoryBytes + " bytes, output " + outputBytes + " bytes and time "
+                    + time);
         }
     }
 

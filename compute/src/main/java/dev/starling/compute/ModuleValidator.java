@@ -84,7 +84,8 @@ final class ModuleValidator {
      */
     static byte[] instrument(byte[] module, int pagesMax) {
         if (module.length > FILE_BYTES_MAX) {
-            throw new ProgramRefused("it has " + module.length + " bytes, more than " + FILE_BYTES_MAX);
+            throw new ProgramRefused("it has " + module.length + " bytes, more than " + FILE_BYTES_MAX
+                    + ": build it without debug information");
         }
         return new ModuleValidator(module, pagesMax).instrument();
     }
@@ -109,22 +110,26 @@ final class ModuleValidator {
             int id = all.u8();
             WasmReader section = all.part();
             if (id >= sections.length) {
-                throw new ProgramRefused("it has a part of an unknown kind, " + id);
+                throw new ProgramRefused("it has a section with the unknown id " + id
+                        + ": build it for wasm32-wasip1 with default features");
             }
             if (id != 0 && sections[id] != null) {
-                throw new ProgramRefused("it has two parts of the same kind, " + id);
+                throw new ProgramRefused("it is malformed: it has two sections with the id " + id + "; build it again");
             }
             sections[id] = section;
             size += id == 0 ? 0 : section.left();
             if (size > BYTES_MAX) {
-                throw new ProgramRefused("it has more than " + BYTES_MAX + " bytes of code and data");
+                throw new ProgramRefused("it has more than " + BYTES_MAX
+                        + " bytes of code and data: optimize it for size, and pass large data as input");
             }
         }
         if (sections[START] != null) {
-            throw new ProgramRefused("it runs something before its main function");
+            throw new ProgramRefused("it has a start section, which runs code before its main"
+                    + " function: build it for wasm32-wasip1, as a program");
         }
         if (sections[CODE] == null || sections[MEMORY] == null || sections[EXPORT] == null) {
-            throw new ProgramRefused("it has no main function or no memory: it is a library, not a program");
+            throw new ProgramRefused("it has no main function or no memory: it is a library,"
+                    + " not a program; build it as an executable for wasm32-wasip1");
         }
         return written();
     }
@@ -181,7 +186,8 @@ final class ModuleValidator {
         int count = in.count(TYPES_MAX, "types");
         for (int i = 0; i < count; i++) {
             if (in.u8() != FUNCTION) {
-                throw new ProgramRefused("it uses types other than functions");
+                throw new ProgramRefused(
+                        "it uses types other than functions: build it for wasm32-wasip1 with default features");
             }
             int parameters = in.count(VALUES_MAX, "parameters of one function");
             in.skip(parameters);
@@ -213,8 +219,8 @@ final class ModuleValidator {
             String from = in.name();
             String name = in.name();
             if (in.u8() != 0 || !from.equals(SYSTEM)) {
-                throw new ProgramRefused("it wants \"" + name + "\" of \"" + from
-                        + "\", which is not there: build it for wasm32-wasi, as a program");
+                throw new ProgramRefused("it imports \"" + name + "\" from \"" + from
+                        + "\", but only WASI functions are available: build it for wasm32-wasi, as a program");
             }
             type(in);
         }
@@ -249,7 +255,8 @@ final class ModuleValidator {
         out.u32(count);
         for (int i = 0; i < count; i++) {
             if (in.u8() != FUNCREF) {
-                throw new ProgramRefused("it has a table of something else than functions");
+                throw new ProgramRefused("it has a table of references other than functions:"
+                        + " build it for wasm32-wasip1 with default features");
             }
             out.u8(FUNCREF);
             limits(in, out, ENTRIES_MAX, "entries in its table");
@@ -262,7 +269,8 @@ final class ModuleValidator {
     private static void limits(WasmReader in, WasmWriter out, int most, String what) {
         int flags = in.u8();
         if (flags > 1) {
-            throw new ProgramRefused("its memory is for threads or for 64-bit addresses");
+            throw new ProgramRefused("its memory is shared between threads or has 64-bit"
+                    + " addresses: build it for wasm32-wasip1, without -pthread");
         }
         int first = in.count(most, what);
         long last = flags == 1 ? in.u32() : most;
@@ -272,7 +280,7 @@ final class ModuleValidator {
     private byte[] memory() {
         WasmReader in = read(MEMORY);
         if (in.count(1, "memories") != 1) {
-            throw new ProgramRefused("it has no memory");
+            throw new ProgramRefused("it has no memory: build it as an executable for wasm32-wasip1");
         }
         WasmWriter out = new WasmWriter().u8(1);
         WasmReader ahead = new WasmReader(module, in.at(), in.at() + in.left());
@@ -325,12 +333,14 @@ final class ModuleValidator {
             in.u32();
             begins |= kind == 0 && name.equals("_start");
             if (name.startsWith("starling.")) {
-                throw new ProgramRefused("it exports \"" + name + "\", a name that is taken");
+                throw new ProgramRefused(
+                        "it exports \"" + name + "\", a name that the sandbox reserves: rename that export");
             }
         }
         ends(in);
         if (!begins) {
-            throw new ProgramRefused("it has no main function (_start): it is a library, not a program");
+            throw new ProgramRefused("it has no main function (_start): it is a library, not"
+                    + " a program; build it as an executable for wasm32-wasip1");
         }
         return new WasmWriter()
                 .u32(count + 2L)
@@ -346,9 +356,9 @@ final class ModuleValidator {
 
     private void elements() {
         WasmReader in = read(ELEMENT);
-        int count = in.count(SEGMENTS_MAX, "lists of functions");
+        int count = in.count(SEGMENTS_MAX, "element segments");
         for (int i = 0; i < count; i++) {
-            int kind = in.count(7, "as the kind of a list");
+            int kind = in.count(7, "as the kind of an element segment");
             if ((kind & 1) == 0) {
                 if ((kind & 2) != 0) {
                     in.u32();
@@ -358,7 +368,7 @@ final class ModuleValidator {
             if ((kind & 3) != 0) {
                 in.u8();
             }
-            int entries = in.count(ENTRIES_MAX, "functions in one list");
+            int entries = in.count(ENTRIES_MAX, "functions in one element segment");
             for (int j = 0; j < entries; j++) {
                 if ((kind & 4) == 0) {
                     in.u32();
@@ -404,11 +414,12 @@ final class ModuleValidator {
 
     private void data() {
         WasmReader in = read(DATA);
-        int count = in.count(SEGMENTS_MAX, "pieces of data");
+        int count = in.count(SEGMENTS_MAX, "data segments");
         for (int i = 0; i < count; i++) {
-            int kind = in.count(2, "as the kind of a piece of data");
+            int kind = in.count(2, "as the kind of a data segment");
             if (kind == 2 && in.u32() != 0) {
-                throw new ProgramRefused("it uses more than one memory");
+                throw new ProgramRefused(
+                        "it uses more than one memory: build it for wasm32-wasip1 with default features");
             }
             if (kind != 1) {
                 expression(in);

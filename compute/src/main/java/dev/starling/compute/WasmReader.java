@@ -18,7 +18,7 @@ final class WasmReader {
     }
 
     static ProgramRefused truncated() {
-        return new ProgramRefused("it is cut off, or a length in it is wrong");
+        return new ProgramRefused("it is cut off, or a length in it is wrong: copy or build the file again");
     }
 
     boolean more() {
@@ -53,7 +53,8 @@ final class WasmReader {
                 return value;
             }
         }
-        throw new ProgramRefused("a number in it has more than 32 bits");
+        throw new ProgramRefused(
+                "a number in it has more than 32 bits: the file is damaged, so copy or build it again");
     }
 
     /**
@@ -63,7 +64,7 @@ final class WasmReader {
     int count(int most, String what) {
         long value = u32();
         if (value > most) {
-            throw new ProgramRefused("it has " + value + " " + what + ", more than " + most);
+            throw new ProgramRefused("it has " + value + " " + what + ", more than the limit of " + most);
         }
         return (int) value;
     }
@@ -75,7 +76,7 @@ final class WasmReader {
                 return;
             }
         }
-        throw new ProgramRefused("a number in it is too long");
+        throw new ProgramRefused("a number in it is too long: the file is damaged, so copy or build it again");
     }
 
     void skip(long length) {
@@ -96,7 +97,7 @@ final class WasmReader {
     String name() {
         WasmReader name = part();
         if (name.left() > NAME_BYTES_MAX) {
-            throw new ProgramRefused("a name in it has more than " + NAME_BYTES_MAX + " bytes");
+            throw new ProgramRefused("a name in it has more than " + NAME_BYTES_MAX + " bytes: shorten it");
         }
         return new String(bytes, name.at, name.left(), StandardCharsets.UTF_8);
     }

@@ -106,7 +106,7 @@ public final class Worker implements AutoCloseable {
             if (child == null) {
                 child = startChild();
                 if (child == null) {
-                    return none(Kind.GONE, "it was ended");
+                    return none(Kind.GONE, "its process was stopped before it ran");
                 }
                 Watchdog watchdog = new Watchdog(child.process, ready);
                 try (watchdog) {

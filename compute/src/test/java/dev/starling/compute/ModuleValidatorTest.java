@@ -60,29 +60,32 @@ class ModuleValidatorTest {
                 arguments(
                         "a thousand million variables",
                         program(joined(bytes(1), number(1_000_000_000), bytes(0x7f)), bytes(NOP)),
-                        "more than 1000 variables"),
-                arguments("a million blocks", program(bytes(0), many(1_000_000, 0x02, 0x40)), "blocks in each other"),
+                        "more than 1000 local variables"),
+                arguments("a million blocks", program(bytes(0), many(1_000_000, 0x02, 0x40)), "nested blocks"),
                 arguments(
                         "a jump to a million places",
                         program(bytes(0), joined(bytes(0x41, 0, 0x0e), number(1_000_000), many(1_000_001, 0))),
-                        "targets of one jump"),
+                        "targets in one br_table instruction"),
                 arguments(
                         "a hundred thousand functions",
                         with().functions(
                                         joined(number(100_000), many(100_000, 0)),
                                         joined(number(100_000), many(100_000, 2, 0, 0x0b)))
                                 .toBytes(),
-                        "functions, more than 20000"),
+                        "functions, more than the limit of 20000"),
                 arguments(
                         "all memory at once",
                         with().memory(joined(bytes(1, 0), number(65_536))).toBytes(),
                         "pages of memory"),
-                arguments("two memories", with().memory(bytes(2, 0, 1, 0, 1)).toBytes(), "memories, more than 1"),
+                arguments(
+                        "two memories",
+                        with().memory(bytes(2, 0, 1, 0, 1)).toBytes(),
+                        "memories, more than the limit of 1"),
                 arguments("memory for threads", with().memory(bytes(1, 3, 1, 1)).toBytes(), "threads"),
                 arguments(
                         "20 large tables",
                         with().table(joined(bytes(20), many(20, 0x70, 0, 1))).toBytes(),
-                        "tables, more than 1"),
+                        "tables, more than the limit of 1"),
                 arguments(
                         "a large table",
                         with().table(joined(bytes(1, 0x70, 0), number(10_000_000)))
@@ -94,9 +97,11 @@ class ModuleValidatorTest {
                 arguments("threads", Modules.program(0xfe, 0x03, 0), "threads"),
                 arguments("exceptions", Modules.program(0x06, 0x40), "exceptions"),
                 arguments("tail calls", Modules.program(0x12, 0), "tail calls"),
-                arguments("more fuel for itself", Modules.program(0x42, 0, 0x24, 0), "variable that it does not have"),
-                arguments("more calls for itself", Modules.program(I32, 0, 0x24, 1), "variable that it does not have"),
-                arguments("a look at its fuel", Modules.program(0x20, 1, 0x1a), "variable that it does not have"),
+                arguments(
+                        "more fuel for itself", Modules.program(0x42, 0, 0x24, 0), "variable that it does not declare"),
+                arguments(
+                        "more calls for itself", Modules.program(I32, 0, 0x24, 1), "variable that it does not declare"),
+                arguments("a look at its fuel", Modules.program(0x20, 1, 0x1a), "variable that it does not declare"),
                 arguments(
                         "a wrong count",
                         with().functions(bytes(2, 0, 0), body(bytes(0), bytes(NOP)))
@@ -126,7 +131,7 @@ class ModuleValidatorTest {
         int name = new String(page, java.nio.charset.StandardCharsets.ISO_8859_1).indexOf("wasi_snap");
         page[name] = 'x';
         assertThatThrownBy(() -> ModuleValidator.instrument(page, PAGES))
-                .hasMessageContaining("\"fd_write\" of \"xasi_snapshot_preview1\"");
+                .hasMessageContaining("\"fd_write\" from \"xasi_snapshot_preview1\"");
     }
 
     @Test

@@ -70,7 +70,7 @@ class WorkerTest {
         worker.close();
         assertThat(runs.join(Duration.ofSeconds(30))).isTrue();
         assertThat(outcome.get().kind()).isEqualTo(Kind.GONE);
-        assertThat(worker.run(new byte[0]).said()).isEqualTo("it was ended");
+        assertThat(worker.run(new byte[0]).said()).isEqualTo("its process was stopped before it ran");
     }
 
     @Test
