@@ -54,11 +54,15 @@ public final class DocumentsExperiment {
             if (edits < 1 || edits > 100_000) {
                 throw new IllegalArgumentException("--edits takes 1 to 100000, not " + edits);
             }
-            if (loss > 0.3 || crashing > 0.9) {
-                throw new IllegalArgumentException("--loss takes up to 0.3, and --crashing up to 0.9");
+            if (loss > 0.3) {
+                throw new IllegalArgumentException("--loss must be at most 0.3, not " + loss);
+            }
+            if (crashing > 0.9) {
+                throw new IllegalArgumentException("--crashing must be at most 0.9, not " + crashing);
             }
             if (apartSeconds < 0 || apartSeconds > SECONDS - APART_FROM) {
-                throw new IllegalArgumentException("--apart takes up to " + (SECONDS - APART_FROM) + " seconds");
+                throw new IllegalArgumentException(
+                        "--apart must be from 0 to " + (SECONDS - APART_FROM) + " seconds, not " + apartSeconds);
             }
         }
     }

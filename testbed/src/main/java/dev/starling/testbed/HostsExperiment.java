@@ -40,7 +40,7 @@ public final class HostsExperiment {
             }
             if (links < 1 || links >= peers || links > 64) {
                 throw new IllegalArgumentException(
-                        "--links takes 1 to 64, and less than there are peers, not " + links);
+                        "--links must be from 1 to 64 and less than --peers (" + peers + "), not " + links);
             }
             if (!Set.of("noise", "tls").contains(security)) {
                 throw new IllegalArgumentException("--security takes noise or tls, not \"" + security + "\"");

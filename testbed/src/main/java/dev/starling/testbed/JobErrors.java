@@ -8,15 +8,17 @@ final class JobErrors {
     private JobErrors() {}
 
     static IllegalArgumentException noPeer(int number, Collection<Integer> there) {
-        return new IllegalArgumentException("there is no peer " + number + "; there are " + there.size()
-                + (there.isEmpty() ? "" : ", from " + Collections.min(there) + " to " + Collections.max(there)));
+        return new IllegalArgumentException("there is no peer " + number + "; there are " + there.size() + " peers"
+                + (there.isEmpty()
+                        ? ""
+                        : ", numbered from " + Collections.min(there) + " to " + Collections.max(there)));
     }
 
     /** Returns the reason why a job takes no snapshots. */
     static String noSnapshot(MainJob.Settings settings, int channelsMax) {
         return settings.banks()
-                ? "snapshots are taken of networks that have never had more than " + channelsMax / 2
-                        + " links; take fewer peers, or a topology like random:3"
-                : "no snapshots in this run: its peers have nothing to pay each other with";
+                ? "cannot take a snapshot of a network that has had more than " + channelsMax / 2
+                        + " links; start with fewer peers, or with a topology such as random:3"
+                : "no snapshots in this run: it was started without the token transfers that a snapshot records";
     }
 }

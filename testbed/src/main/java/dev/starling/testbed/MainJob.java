@@ -48,7 +48,8 @@ public sealed interface MainJob extends AutoCloseable permits SrpJob, StreamJob 
          */
         public Transport simulated() {
             if (this == QUIC) {
-                throw new IllegalArgumentException("the simulated world has no QUIC; take tcp, or real sockets");
+                throw new IllegalArgumentException(
+                        "the simulated world has no QUIC; use --transport tcp, or leave out --simulated");
             }
             return this;
         }
@@ -99,7 +100,7 @@ public sealed interface MainJob extends AutoCloseable permits SrpJob, StreamJob 
         /** Checks the bounds. */
         public Settings {
             if (peers < 2) {
-                throw new IllegalArgumentException("the main job takes at least 2 peers, not " + peers);
+                throw new IllegalArgumentException("a testbed needs at least 2 peers, not " + peers);
             }
         }
 

@@ -134,26 +134,28 @@ public final class SrpExperiment {
             range("peers-per-home", peersPerHome, 1, 10_000);
             range("homes-per-network", homesPerNetwork, 1, 254);
             if (!(churnPerMin >= 0 && churnPerMin <= 1000)) {
-                throw new IllegalArgumentException("churn-per-min lies in 0…1000, not " + churnPerMin);
+                throw new IllegalArgumentException("--churn-per-min must be from 0 to 1000, not " + churnPerMin);
             }
             if (Math.round(peers * subscribers) < 2) {
-                throw new IllegalArgumentException(
-                        "subscribers " + subscribers + " of " + peers + " peers are fewer than two; raise either");
+                throw new IllegalArgumentException("--subscribers " + subscribers + " of " + peers
+                        + " peers gives fewer than two subscribers; raise --subscribers or --peers");
             }
             if (duration.compareTo(EARLY) < 0) {
-                throw new IllegalArgumentException("duration is at least 2500 ms, not " + duration.toMillis() + " ms");
+                throw new IllegalArgumentException(
+                        "--duration must be at least 2500 ms, not " + duration.toMillis() + " ms");
             }
         }
 
         private static void range(String name, int value, int min, int max) {
             if (value < min || value > max) {
-                throw new IllegalArgumentException(name + " lies in " + min + "…" + max + ", not " + value);
+                throw new IllegalArgumentException(
+                        "--" + name + " must be from " + min + " to " + max + ", not " + value);
             }
         }
 
         private static void share(String name, double value) {
             if (!(value >= 0 && value <= 1)) {
-                throw new IllegalArgumentException(name + " is a share from 0 to 1, not " + value);
+                throw new IllegalArgumentException("--" + name + " must be a fraction from 0 to 1, not " + value);
             }
         }
     }

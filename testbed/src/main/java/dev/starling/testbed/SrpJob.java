@@ -309,7 +309,8 @@ public final class SrpJob implements MainJob {
 
     private void killSeed(int number) {
         if (number > SEEDS || !killedSeeds.add(number)) {
-            throw new IllegalArgumentException("there is no seed " + number + " that runs; there were " + SEEDS);
+            throw new IllegalArgumentException(
+                    "there is no running seed " + number + "; the testbed started with seeds 1 to " + SEEDS);
         }
         seeds.get(number - 1).close();
         net.left(-number);

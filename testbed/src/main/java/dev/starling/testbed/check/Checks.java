@@ -37,7 +37,8 @@ public final class Checks {
     public static Checker of(String name, String value) {
         Function<String, Checker> make = BY_NAME.get(name);
         if (make == null) {
-            throw new IllegalArgumentException("there is no check \"" + name + "\"; there are " + BY_NAME.keySet());
+            throw new IllegalArgumentException(
+                    "there is no check \"" + name + "\"; the checks are " + BY_NAME.keySet());
         }
         try {
             return make.apply(value);
@@ -53,7 +54,7 @@ public final class Checks {
 
     private static Checker yes(String text, Checker checker) {
         if (!text.equalsIgnoreCase("true")) {
-            throw new IllegalArgumentException("only true makes sense; leave it out otherwise");
+            throw new IllegalArgumentException("the only valid value is true; leave the check out to disable it");
         }
         return checker;
     }
@@ -65,7 +66,7 @@ public final class Checks {
 
     private static double number(String text) {
         if (!text.matches("[0-9]{1,9}(\\.[0-9]{1,9})?")) {
-            throw new IllegalArgumentException("a number was expected");
+            throw new IllegalArgumentException("the value must be a number, such as 3");
         }
         return Double.parseDouble(text);
     }

@@ -11,7 +11,7 @@ record RangeChecker(String what, ToDoubleFunction<Ending> figure, double least, 
                 what + ": " + (value == Math.rint(value) ? String.valueOf((long) value) : String.valueOf(value));
         return value >= least && value <= most
                 ? Verdict.held(description)
-                : Verdict.broken(description + ", wanted "
+                : Verdict.broken(description + ", expected "
                         + (least == most ? plain(least) : "between " + plain(least) + " and " + plain(most)));
     }
 

@@ -82,8 +82,8 @@ public record WorldComparison(WorldRun real, WorldRun simulated, long[] added) {
                 .sorted()
                 .toArray();
         if (trips.length == 0) {
-            throw new IllegalStateException(
-                    "cannot measure the latency, because no message arrived during the warm-up");
+            throw new IllegalStateException("cannot measure the latency, because no message arrived"
+                    + " during the warm-up; run it again on an idle machine");
         }
         return (int) Math.max(1, Math.round(trips[trips.length / 2]));
     }

@@ -93,7 +93,7 @@ final class ControlExecutor {
 
     private ControlAnswer pingAround() {
         if (job.numbers().size() < 2) {
-            throw new IllegalArgumentException("it takes two peers to ping; add one first");
+            throw new IllegalArgumentException("ping needs at least two peers; start one with the command add");
         }
         job.pingAround();
         MainJob.Summary summary = job.summary();
@@ -129,8 +129,8 @@ final class ControlExecutor {
         List<Integer> there = job.numbers();
         Optional<SnapshotResult> taken = job.snapshot(initiator);
         if (taken.isEmpty()) {
-            throw new IllegalArgumentException(
-                    job.whyNoSnapshot().orElse("no snapshot: it was not over in time, as when something is cut"));
+            throw new IllegalArgumentException(job.whyNoSnapshot()
+                    .orElse("no snapshot: it did not finish in time; if links are cut, type heal and try again"));
         }
         remember(new TakenSnapshot(initiator, taken.get()), there);
         return SnapshotAnswer.of(initiator, taken.get(), there.size());
@@ -155,7 +155,8 @@ final class ControlExecutor {
 
     private ControlAnswer kill(int peer) {
         if (job.numbers().contains(peer) && job.numbers().size() <= 2) {
-            throw new IllegalArgumentException("two peers have to stay; add one first");
+            throw new IllegalArgumentException(
+                    "at least two peers must remain; start another with the command add first");
         }
         job.kill(peer);
         return answer("killed", Map.of("peer", peer), peer < 0 ? "killed seed " + -peer : "killed peer " + peer);

@@ -19,21 +19,21 @@ public final class ControlText {
 
     /** The syntax and description of each command, one per line. */
     public static final List<String> FORMS = List.of(
-            "ping                  from the first peer to a random one, then all around",
-            "ping FROM TO          one ping",
-            "publish [FROM] [TEXT] from a peer, or the first, to all",
-            "snapshot [PEER]       of all peers, while they go on",
+            "ping                  ping a random peer from the first, then each peer from the previous one",
+            "ping FROM TO          send one ping from peer FROM to peer TO",
+            "publish [FROM] [TEXT] publish a message to all peers, by default from the first",
+            "snapshot [PEER]       record the state of all peers while they keep running",
             "add                   start one more peer",
-            "kill N                end peer N; kill seed N one of the two seeds",
-            "cut A B               nothing passes between two peers any more",
-            "heal [A B]            it does again; without peers, all cuts and partitions end",
-            "partition 0-4 | 5-9   only peers of the same part still reach each other",
+            "kill N                stop peer N; kill seed N stops one of the two seeds",
+            "cut A B               block all traffic between two peers",
+            "heal [A B]            undo a cut; without peers, end all cuts and partitions",
+            "partition 0-4 | 5-9   block all traffic between the parts",
             "topology SHAPE        full, line, ring or random:K",
-            "loss SHARE            of datagrams, 0 to 1 or 5%; simulated",
-            "latency MIN [MAX]     one way, such as 20ms 120ms; simulated",
-            "pause, resume         virtual time; simulated",
-            "step TIME             lets so much virtual time pass; simulated",
-            "speed X|max           virtual seconds a second; simulated");
+            "loss SHARE            drop this fraction of datagrams, such as 0.05 or 5% (simulated only)",
+            "latency MIN [MAX]     set the one-way latency, such as 20ms 120ms (simulated only)",
+            "pause, resume         stop or restart virtual time (simulated only)",
+            "step TIME             advance virtual time by TIME (simulated only)",
+            "speed X|max           run X virtual seconds per second (simulated only)");
 
     private ControlText() {}
 
@@ -45,7 +45,7 @@ public final class ControlText {
     public static Control parse(String line) {
         if (line.length() > TEXT_MAX) {
             throw new IllegalArgumentException(
-                    "a command has at most " + TEXT_MAX + " characters, not " + line.length());
+                    "a command may have at most " + TEXT_MAX + " characters, not " + line.length());
         }
         String[] words = line.strip().split("\\s+");
         return switch (words[0]) {
@@ -66,7 +66,7 @@ public final class ControlText {
             case "step" -> new Control.Step(time(value(words, "a time such as 100ms")));
             case "speed" -> new Control.Speed(speed(word(words, 1, "a factor such as 2, or max")));
             default ->
-                throw new IllegalArgumentException("there is no command \"" + words[0] + "\"; there are "
+                throw new IllegalArgumentException("there is no command \"" + words[0] + "\"; the commands are "
                         + FORMS.stream()
                                 .map(form -> form.replaceFirst("(\\w+(, \\w+)?).*", "$1"))
                                 .distinct()
@@ -81,7 +81,7 @@ public final class ControlText {
     private static Control one(String[] words, IntFunction<Control> control) {
         if (words.length != 2 || !isPeer(words[1])) {
             throw new IllegalArgumentException(
-                    quoted(words) + " wants the number of a peer, such as " + words[0] + " 3");
+                    quoted(words) + " needs the number of a peer, such as " + words[0] + " 3");
         }
         return control.apply(Integer.parseInt(words[1]));
     }
@@ -95,12 +95,12 @@ public final class ControlText {
     private static Control two(String[] words, OfTwo control) {
         if (words.length != 3 || !isPeer(words[1]) || !isPeer(words[2])) {
             throw new IllegalArgumentException(
-                    quoted(words) + " wants the numbers of two peers, such as " + words[0] + " 0 1");
+                    quoted(words) + " needs the numbers of two peers, such as " + words[0] + " 0 1");
         }
         int one = Integer.parseInt(words[1]);
         int other = Integer.parseInt(words[2]);
         if (one == other) {
-            throw new IllegalArgumentException(quoted(words) + " wants two different peers");
+            throw new IllegalArgumentException(quoted(words) + " needs two different peers");
         }
         return control.of(one, other);
     }
@@ -115,7 +115,7 @@ public final class ControlText {
 
     private static Control alone(String[] words, Control control) {
         if (words.length != 1) {
-            throw new IllegalArgumentException(quoted(words) + ": nothing goes after " + words[0]);
+            throw new IllegalArgumentException(quoted(words) + ": " + words[0] + " takes no arguments");
         }
         return control;
     }
@@ -126,7 +126,7 @@ public final class ControlText {
 
     private static String word(String[] words, int index, String what) {
         if (words.length != index + 1) {
-            throw new IllegalArgumentException(quoted(words) + " wants " + what);
+            throw new IllegalArgumentException(quoted(words) + " needs " + what);
         }
         return words[index];
     }
@@ -134,7 +134,7 @@ public final class ControlText {
     /** Returns all text after the command, because a space may separate a number from its unit. */
     private static String value(String[] words, String what) {
         if (words.length == 1) {
-            throw new IllegalArgumentException(quoted(words) + " wants " + what);
+            throw new IllegalArgumentException(quoted(words) + " needs " + what);
         }
         return rest(words);
     }
@@ -154,7 +154,8 @@ public final class ControlText {
             List<Integer> members = part(part.strip());
             for (int member : members) {
                 if (!all.add(member)) {
-                    throw new IllegalArgumentException("peer " + member + " is in two parts of the partition");
+                    throw new IllegalArgumentException(
+                            "peer " + member + " is in two parts of the partition; list each peer only once");
                 }
             }
             parts.add(members);
@@ -165,7 +166,7 @@ public final class ControlText {
     private static List<Integer> part(String text) {
         if (!text.matches("[0-9]{1,6}(-[0-9]{1,6})?([ ,]+[0-9]{1,6}(-[0-9]{1,6})?)*")) {
             throw new IllegalArgumentException(
-                    "a part of a partition lists peers, such as 0-4 or 0,2,5-9, not \"" + text + '"');
+                    "each part of a partition must list peers, such as 0-4 or 0,2,5-9, not \"" + text + "\"");
         }
         List<Integer> members = new ArrayList<>();
         for (String range : text.split("[ ,]+")) {
@@ -173,7 +174,8 @@ public final class ControlText {
             int low = Integer.parseInt(ends[0]);
             int high = Integer.parseInt(ends[ends.length - 1]);
             if (high < low || high - low > 100_000) {
-                throw new IllegalArgumentException("a range of peers goes upwards, by at most 100000, not " + range);
+                throw new IllegalArgumentException(
+                        "a range of peers must be LOW-HIGH, such as 0-4, and span at most 100000, not " + range);
             }
             for (int peer = low; peer <= high; peer++) {
                 members.add(peer);
@@ -188,7 +190,8 @@ public final class ControlText {
 
     private static Control latency(String[] words) {
         if (words.length == 1) {
-            throw new IllegalArgumentException("latency wants a time, or a least and a most, such as 20ms 120ms");
+            throw new IllegalArgumentException(
+                    "latency needs one duration, or a minimum and a maximum, such as 20ms 120ms");
         }
         List<Duration> ends = Times.parseRange(rest(words));
         return new Control.LatencyRange(ends.getFirst(), ends.getLast());
@@ -204,14 +207,16 @@ public final class ControlText {
         }
         double factor = number(word, "a factor", word);
         if (!(factor > 0 && factor <= 1e6)) {
-            throw new IllegalArgumentException("a speed is above 0 and at most 1000000, or max, not " + word);
+            throw new IllegalArgumentException(
+                    "the speed must be more than 0 and at most 1000000, or max, not " + word);
         }
         return factor;
     }
 
     private static double number(String text, String what, String word) {
         if (!text.matches("[0-9]{1,9}(\\.[0-9]{1,9})?")) {
-            throw new IllegalArgumentException("not " + what + ": \"" + word + '"');
+            throw new IllegalArgumentException(
+                    "not " + what + ": \"" + word + "\"; expected a number such as 2 or 0.5");
         }
         return Double.parseDouble(text);
     }

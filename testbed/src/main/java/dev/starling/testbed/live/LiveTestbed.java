@@ -207,7 +207,7 @@ public final class LiveTestbed {
     private CompletableFuture<ControlAnswer> ask(PendingCommand asked) {
         if (!queue.offer(asked)) {
             asked.answer.complete(
-                    ControlAnswer.refused(CONTROLS_MAX + " controls are waiting already; try again later"));
+                    ControlAnswer.refused(CONTROLS_MAX + " commands are waiting already; try again later"));
         }
         return asked.answer;
     }
@@ -219,7 +219,10 @@ public final class LiveTestbed {
     public ControlAnswer giveUp(String line) {
         for (PendingCommand asked : begun) {
             if (ControlText.format(asked.control).equals(line)
-                    && finish(asked, ControlAnswer.refused("given up; any effects of the command continue"))) {
+                    && finish(
+                            asked,
+                            ControlAnswer.refused(
+                                    "stopped waiting for the command; any effects that it has continue"))) {
                 if (asked.equals(current)) {
                     current = null;
                 }

@@ -57,8 +57,9 @@ public final class NatRebindingExperiment {
      */
     public static Duration run(
             Transport transport, Change what, boolean asks, String nat, Duration latency, long seed) {
-        NatRouter kind =
-                NatRouter.parse(nat).orElseThrow(() -> new IllegalArgumentException("there is no NAT \"" + nat + "\""));
+        NatRouter kind = NatRouter.parse(nat)
+                .orElseThrow(() -> new IllegalArgumentException(
+                        "unknown NAT type \"" + nat + "\"; use one of " + NatRouter.words()));
         try (SimulatedWorld world = SimulatedWorld.seeded(seed).latency(latency, latency)) {
             NatRebindingExperiment change = new NatRebindingExperiment(world);
             if (transport == Transport.QUIC) {

@@ -6,6 +6,7 @@ import java.util.Arrays;
 import java.util.List;
 import java.util.Optional;
 import java.util.Set;
+import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
 /**
@@ -43,6 +44,10 @@ public record NatRouter(NatKind nat, boolean webOnly) {
         return name.equals(WEB_ONLY) ? Optional.of(TCP443) : NatKind.parse(name).map(NatRouter::of);
     }
 
+    /** Lists the names of all router types, for error messages. */
+    public static String words() {
+        return ALL.stream().map(NatRouter::word).collect(Collectors.joining(", "));
+    }
     /** Returns the name used in options and tables. */
     public String word() {
         return webOnly ? WEB_ONLY : nat.word();

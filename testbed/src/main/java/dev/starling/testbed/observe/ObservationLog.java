@@ -39,7 +39,7 @@ public final class ObservationLog implements Watch {
      */
     public ObservationLog(int capacity) {
         if (capacity < 1) {
-            throw new IllegalArgumentException("a log keeps at least one observation, not " + capacity);
+            throw new IllegalArgumentException("a log's capacity must be at least 1 observation, not " + capacity);
         }
         ring = new Observation[capacity];
         loads = new CarriedItem[capacity / 2 + 1];

@@ -198,7 +198,8 @@ final class KademliaOverlay implements RunningOverlay {
     public String hostile(int count) {
         Content content = hidden;
         if (content != null) {
-            throw new IllegalArgumentException("there are hostile members already: " + hosts.hostile());
+            throw new IllegalArgumentException("there are hostile members already: " + hosts.hostile()
+                    + "; they can be added only once, so restart the overlay to change them");
         }
         content = new TreeMap<>(provided)
                 .values().stream()

@@ -18,8 +18,9 @@ public final class OneMessage {
      */
     public static OverlayPicture through(OverlayKind kind, int peers, long seed) {
         if (kind.searches() || peers > PEERS_MAX) {
-            throw new IllegalArgumentException("a message goes through gossip, plumtree or gossipsub with at most "
-                    + PEERS_MAX + " peers, not through " + kind + " with " + peers);
+            throw new IllegalArgumentException(
+                    "a single message can be simulated only with gossip, plumtree or gossipsub and at most " + PEERS_MAX
+                            + " peers, not with " + kind + " and " + peers + " peers");
         }
         OverlaySettings settings = OverlaySettings.of(kind, peers, seed).simulated();
         try (World world = MainJob.simulatedWorld(seed);

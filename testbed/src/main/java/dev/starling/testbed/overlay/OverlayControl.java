@@ -60,8 +60,8 @@ public sealed interface OverlayControl {
             case "hostile" -> new Hostile(count(rest));
             case "overlay" -> new Become(OverlayKind.parse(rest));
             default ->
-                throw new IllegalArgumentException("there is no \"" + line.strip()
-                        + "\"; there are: kill WHOM, join [N], partition PARTS, heal, hostile N, overlay NAME");
+                throw new IllegalArgumentException("there is no command \"" + line.strip()
+                        + "\"; the commands are: kill WHOM, join [N], partition PARTS, heal, hostile N, overlay NAME");
         };
     }
 
@@ -79,6 +79,7 @@ public sealed interface OverlayControl {
         if (ControlText.parse("partition " + text) instanceof Control.Partition listed) {
             return new Partition(listed.parts());
         }
-        throw new IllegalArgumentException("a partition takes a percentage such as 50%, or parts such as 0-4 | 5-9");
+        throw new IllegalArgumentException(
+                "a partition takes a percentage such as 50%, or parts such as 0-4 | 5-9, not \"" + text + "\"");
     }
 }

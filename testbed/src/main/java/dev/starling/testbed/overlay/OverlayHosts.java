@@ -76,7 +76,7 @@ final class OverlayHosts {
     Peer peer(int number) {
         Peer peer = up.getOrDefault(number, hostile.get(number));
         if (peer == null) {
-            throw new IllegalArgumentException("there is no peer " + number);
+            throw new IllegalArgumentException("there is no peer " + number + "; give the number of a running peer");
         }
         return peer;
     }

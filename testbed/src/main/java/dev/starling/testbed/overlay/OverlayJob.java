@@ -181,7 +181,8 @@ public final class OverlayJob implements AutoCloseable {
         String what = switch (victims) {
             case Victims.Server v -> {
                 if (net.isServerDown()) {
-                    throw new IllegalArgumentException("the server is dead already");
+                    throw new IllegalArgumentException(
+                            "the server has already been killed; restart the overlay to get a new one");
                 }
                 net.killServer();
                 yield "the server";
@@ -261,8 +262,8 @@ public final class OverlayJob implements AutoCloseable {
     private void requireAlive(List<Integer> peers) {
         for (int peer : peers) {
             if (!net.alive().contains(peer)) {
-                throw new IllegalArgumentException(
-                        "there is no peer " + peer + " among the " + net.alive().size() + " that are up");
+                throw new IllegalArgumentException("there is no peer " + peer + " among the "
+                        + net.alive().size() + " that are up; give the number of a running peer");
             }
         }
     }
@@ -270,8 +271,8 @@ public final class OverlayJob implements AutoCloseable {
     private void killAll(List<Integer> chosen) {
         requireAlive(chosen);
         if (net.alive().size() - chosen.size() < PEERS_LEFT_MIN) {
-            throw new IllegalArgumentException(
-                    "two peers have to stay; there are " + net.alive().size());
+            throw new IllegalArgumentException("at least two peers must remain, and "
+                    + net.alive().size() + " are running; kill fewer, or add peers with join");
         }
         chosen.forEach(net::kill);
     }

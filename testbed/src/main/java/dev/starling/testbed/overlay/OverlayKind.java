@@ -30,7 +30,7 @@ public enum OverlayKind {
                 return kind;
             }
         }
-        throw new IllegalArgumentException("not an overlay: \"" + text + "\"; there are "
+        throw new IllegalArgumentException("not an overlay: \"" + text + "\"; the overlays are "
                 + Arrays.stream(values()).map(OverlayKind::toString).collect(Collectors.joining(", ")));
     }
 

@@ -46,7 +46,7 @@ public record OverlaySettings(
                 case "0.4" -> V0_4;
                 case "0.6" -> V0_6;
                 default ->
-                    throw new IllegalArgumentException("Gnutella's protocol is 0.4 or 0.6, not \"" + text + "\"");
+                    throw new IllegalArgumentException("the Gnutella version must be 0.4 or 0.6, not \"" + text + "\"");
             };
         }
 
@@ -64,7 +64,8 @@ public record OverlaySettings(
                     "an overlay takes " + PEERS_MIN + " to " + PEERS_MAX + " peers, not " + peers);
         }
         if (!every.isPositive() || !patience.isPositive()) {
-            throw new IllegalArgumentException("durations are positive, not " + every + " and " + patience);
+            throw new IllegalArgumentException(
+                    "the round interval and the start timeout must be positive, not " + every + " and " + patience);
         }
     }
 

@@ -21,7 +21,7 @@ interface RunningOverlay extends AutoCloseable {
     /** Stops the server, if the overlay has one. */
     default void killServer() {
         throw new IllegalArgumentException(
-                "there is no server in this overlay; kill root, a share such as 30%, or a peer");
+                "there is no server in this overlay; kill root, a percentage such as 30%, or a peer's number");
     }
 
     /** Returns whether the overlay has a server that was killed. */
@@ -31,7 +31,8 @@ interface RunningOverlay extends AutoCloseable {
 
     /** Returns the peer at the root of the broadcasts. */
     default int root() {
-        throw new IllegalArgumentException("there is no root in this overlay; kill a share such as 30%, or a peer");
+        throw new IllegalArgumentException(
+                "there is no root in this overlay; kill a percentage such as 30%, or a peer's number");
     }
 
     /**

@@ -39,6 +39,6 @@ public sealed interface Victims {
             return new One(Integer.parseInt(text));
         }
         throw new IllegalArgumentException(
-                "expected server, root, a share such as 30%, or the number of a peer, not \"" + text + "\"");
+                "expected server, root, a percentage such as 30%, or the number of a peer, not \"" + text + "\"");
     }
 }

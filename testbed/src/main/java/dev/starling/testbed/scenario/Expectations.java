@@ -20,7 +20,7 @@ final class Expectations {
      */
     static String unmet(ControlAnswer answer, Map<String, String> expect) {
         if (expect.isEmpty()) {
-            return answer.ok() ? "" : "expected not to be refused";
+            return answer.ok() ? "" : "the command was refused, but the scenario expects it to succeed";
         }
         List<String> unmet = new ArrayList<>();
         expect.forEach((name, wanted) -> {
@@ -29,7 +29,7 @@ final class Expectations {
             if (value == null) {
                 TreeSet<String> names = new TreeSet<>(answer.fields().keySet());
                 names.add(OK);
-                unmet.add("expected " + name + " " + wanted + ", and the answer has only " + names);
+                unmet.add("expected " + name + " " + wanted + ", but the result has only the fields " + names);
             } else if (!isSame(Objects.toString(value), wanted)) {
                 unmet.add("expected " + name + " " + wanted + ", not " + value);
             }

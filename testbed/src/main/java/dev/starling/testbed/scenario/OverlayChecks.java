@@ -75,7 +75,7 @@ public final class OverlayChecks {
         Function<String, Check> make = BY_NAME.get(name);
         if (make == null) {
             throw new IllegalArgumentException(
-                    "there is no check \"" + name + "\" of an overlay; there are " + BY_NAME.keySet());
+                    "there is no check \"" + name + "\" of an overlay; the checks are " + BY_NAME.keySet());
         }
         try {
             return make.apply(value);
@@ -91,7 +91,7 @@ public final class OverlayChecks {
 
     private static int number(String text) {
         if (!text.matches("[0-9]{1,6}")) {
-            throw new IllegalArgumentException("a whole number was expected");
+            throw new IllegalArgumentException("the value must be a whole number, such as 3");
         }
         return Integer.parseInt(text);
     }

@@ -75,13 +75,14 @@ public record OverlayScenario(
     public OverlayScenario {
         events = List.copyOf(events);
         if (rounds < 1 || rounds > ROUNDS_MAX || events.size() > EVENTS_MAX) {
-            throw new IllegalArgumentException("a scenario of an overlay has 1 to " + ROUNDS_MAX
-                    + " rounds and at most " + EVENTS_MAX + " events");
+            throw new IllegalArgumentException(
+                    "an overlay scenario must have 1 to " + ROUNDS_MAX + " rounds and at most " + EVENTS_MAX
+                            + " events, not " + rounds + " rounds and " + events.size() + " events");
         }
         for (Event event : events) {
             if (event.round < 1 || event.round > rounds) {
                 throw new IllegalArgumentException(
-                        "an event comes before a round from 1 to " + rounds + ", not " + event.round);
+                        "the round of an event must be from 1 to " + rounds + ", not " + event.round);
             }
         }
     }
@@ -132,7 +133,7 @@ public record OverlayScenario(
     private static long number(JsonNode node, String key, long otherwise, long most) {
         long number = ScenarioFile.integer(node, key, otherwise);
         if (number < 1 || number > most) {
-            throw new IllegalArgumentException("the key \"" + key + "\" wants 1 to " + most + ", not " + number);
+            throw new IllegalArgumentException("the key \"" + key + "\" must be from 1 to " + most + ", not " + number);
         }
         return number;
     }

@@ -84,7 +84,7 @@ public record Recording(
     public static double traceRate(List<String> lines) {
         JsonNode rate = node(lines, 0).path("traceRate");
         if (!rate.isMissingNode() && !(rate.isNumber() && rate.asDouble() >= 0 && rate.asDouble() <= 1)) {
-            throw new IllegalArgumentException("the recording's traceRate is 0 to 1, not " + rate);
+            throw new IllegalArgumentException("the recording's traceRate must be from 0 to 1, not " + rate);
         }
         return rate.asDouble(1);
     }
@@ -180,7 +180,7 @@ public record Recording(
      */
     public static Recording parse(List<String> lines) {
         if (lines.isEmpty()) {
-            throw new IllegalArgumentException("the recording is empty");
+            throw new IllegalArgumentException("the recording is empty; make one with starling testbed --record FILE");
         }
         List<Moment> moments = new ArrayList<>();
         Duration lasted = Duration.ZERO;
@@ -224,10 +224,12 @@ public record Recording(
         Duration before = moments.isEmpty() ? Duration.ZERO : moments.getLast().at();
         if (next.at().compareTo(before) < 0) {
             throw new IllegalArgumentException("line " + (index + 1) + " of the recording is at "
-                    + next.at().toNanos() + " ns, before " + before.toNanos() + " ns: times do not go backwards");
+                    + next.at().toNanos() + " ns, before " + before.toNanos()
+                    + " ns: the lines must be in order of time");
         }
         if (moments.size() == CONTROLS_MAX) {
-            throw new IllegalArgumentException("a recording has at most " + CONTROLS_MAX + " controls");
+            throw new IllegalArgumentException(
+                    "a recording may have at most " + CONTROLS_MAX + " commands; record a shorter run");
         }
         moments.add(next);
     }
@@ -244,7 +246,7 @@ public record Recording(
     private static Moment moment(JsonNode node, int index) {
         if (!node.path("atNs").isIntegralNumber() || !node.path("do").isString()) {
             throw new IllegalArgumentException(
-                    "line " + (index + 1) + " of the recording wants \"atNs\" and \"do\", not " + node);
+                    "line " + (index + 1) + " of the recording needs the fields \"atNs\" and \"do\", not " + node);
         }
         try {
             return new Moment(
@@ -259,11 +261,11 @@ public record Recording(
         if (!head.path("starling").asString("").equals("recording")
                 || head.path("version").asInt(0) != VERSION) {
             throw new IllegalArgumentException(
-                    "line 1 is not the head of a recording of version " + VERSION + ", made by --record: " + head);
+                    "line 1 is not the header of a recording of version " + VERSION + ", made by --record: " + head);
         }
         int peers = head.path("peers").asInt(0);
         if (peers < 2 || peers > 10_000) {
-            throw new IllegalArgumentException("the recording's peers are 2 to 10000, not " + peers);
+            throw new IllegalArgumentException("the recording must have 2 to 10000 peers, not " + peers);
         }
         Scenario.Links links = new Scenario.Links(
                 Duration.ofNanos(head.path("latencyMinUs").asLong(20_000) * 1000),

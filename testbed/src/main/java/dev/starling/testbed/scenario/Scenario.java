@@ -92,7 +92,7 @@ public record Scenario(
         /** Checks the view. */
         public Event {
             if (!show.isEmpty() && !VIEWS.contains(show)) {
-                throw new IllegalArgumentException("there is no view \"" + show + "\"; there are " + VIEWS);
+                throw new IllegalArgumentException("there is no view \"" + show + "\"; the views are " + VIEWS);
             }
         }
 
@@ -111,7 +111,7 @@ public record Scenario(
     public Scenario {
         events = List.copyOf(events);
         if (events.size() > 10_000) {
-            throw new IllegalArgumentException("a scenario has at most 10000 events, not " + events.size());
+            throw new IllegalArgumentException("a scenario may have at most 10000 events, not " + events.size());
         }
         if (simulated) {
             transport.simulated();

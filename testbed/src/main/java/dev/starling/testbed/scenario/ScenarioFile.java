@@ -85,7 +85,8 @@ public final class ScenarioFile {
     /** Parses a file into a tree, before its kind of scenario is known. */
     static JsonNode root(String text) {
         if (text.length() > CHARACTERS_MAX) {
-            throw new IllegalArgumentException("a scenario has at most " + CHARACTERS_MAX + " characters");
+            throw new IllegalArgumentException(
+                    "a scenario may have at most " + CHARACTERS_MAX + " characters, not " + text.length());
         }
         if (text.startsWith("{\"starling\":\"recording\"")) {
             throw new IllegalArgumentException("it is a recording; replay it with starling testbed replay");
@@ -97,7 +98,8 @@ public final class ScenarioFile {
             throw new IllegalArgumentException(problem(e.getOriginalMessage()) + line(e), e);
         }
         if (!root.isObject()) {
-            throw new IllegalArgumentException("a scenario is a list of keys with values, such as \"name: my test\"");
+            throw new IllegalArgumentException(
+                    "a scenario must be a YAML mapping of keys to values, such as \"name: my test\"");
         }
         return root;
     }
@@ -121,7 +123,7 @@ public final class ScenarioFile {
         for (String key : node.propertyNames()) {
             if (!keys.contains(key)) {
                 throw new IllegalArgumentException(
-                        "there is no key \"" + where + key + "\"; there are " + new TreeSet<>(keys));
+                        "there is no key \"" + where + key + "\"; the keys are " + new TreeSet<>(keys));
             }
         }
     }
@@ -132,8 +134,8 @@ public final class ScenarioFile {
             return otherwise;
         }
         if (!value.isString()) {
-            throw new IllegalArgumentException("the key \"" + key + "\" wants a text"
-                    + (value.isMissingNode() ? ", and is missing" : ", not " + value));
+            throw new IllegalArgumentException("the key \"" + key + "\" must be a text"
+                    + (value.isMissingNode() ? ", but is missing" : ", not " + value));
         }
         return value.asString();
     }
@@ -144,7 +146,7 @@ public final class ScenarioFile {
             return otherwise;
         }
         if (!value.isIntegralNumber() || !value.canConvertToLong()) {
-            throw new IllegalArgumentException("the key \"" + key + "\" wants a whole number"
+            throw new IllegalArgumentException("the key \"" + key + "\" must be a whole number"
                     + (value.isIntegralNumber() ? " up to 2^63 - 1" : "") + ", not " + value);
         }
         return value.asLong();
@@ -157,14 +159,14 @@ public final class ScenarioFile {
             case "any" -> false;
             default ->
                 throw new IllegalArgumentException(
-                        "the key \"world\" wants \"simulated\", or \"any\" for both worlds, not \"" + world + '"');
+                        "the key \"world\" must be \"simulated\", or \"any\" for both worlds, not \"" + world + '"');
         };
     }
 
     static boolean flag(JsonNode root, String key, boolean otherwise) {
         JsonNode node = root.path(key);
         if (!node.isMissingNode() && !node.isBoolean()) {
-            throw new IllegalArgumentException("the key \"" + key + "\" wants true or false, not " + node);
+            throw new IllegalArgumentException("the key \"" + key + "\" must be true or false, not " + node);
         }
         return node.asBoolean(otherwise);
     }
@@ -172,7 +174,7 @@ public final class ScenarioFile {
     private static int peers(JsonNode root) {
         long peers = integer(root, "peers", 20);
         if (peers < 2 || peers > 10_000) {
-            throw new IllegalArgumentException("the key \"peers\" wants 2 to 10000, not " + peers);
+            throw new IllegalArgumentException("the key \"peers\" must be from 2 to 10000, not " + peers);
         }
         return (int) peers;
     }
@@ -186,13 +188,13 @@ public final class ScenarioFile {
                 times(latency.isNumber() ? latency.asString() : text(node, "latency", "20ms 120ms"), "links.latency");
         long kilobits = integer(node, "kbit-per-second", 0);
         if (kilobits < 0 || kilobits > KILOBITS_MAX) {
-            throw new IllegalArgumentException("the key \"links.kbit-per-second\" wants 1 to " + KILOBITS_MAX
+            throw new IllegalArgumentException("the key \"links.kbit-per-second\" must be from 1 to " + KILOBITS_MAX
                     + ", or 0 for no limit, not " + kilobits);
         }
         String nat = text(node, "nat", normal.nat());
         if (NatProfile.named(nat).isEmpty()) {
             throw new IllegalArgumentException(
-                    "the key \"links.nat\" wants none, wild-2026, srp-30, mobile or paranoid, not \"" + nat + '"');
+                    "the key \"links.nat\" must be none, wild-2026, srp-30, mobile or paranoid, not \"" + nat + '"');
         }
         return new Scenario.Links(
                 ends.getFirst(), ends.getLast(), share(node.path("loss"), normal.loss()), nat, kilobits * 1000);
@@ -205,15 +207,15 @@ public final class ScenarioFile {
         try {
             return Shares.parse(loss.isNumber() || loss.isString() ? loss.asString() : loss.toString());
         } catch (IllegalArgumentException e) {
-            throw new IllegalArgumentException("the key \"links.loss\" wants a share: " + e.getMessage(), e);
+            throw new IllegalArgumentException("the key \"links.loss\" is invalid: " + e.getMessage(), e);
         }
     }
 
     /** Requires a mapping. Any other node has no properties, so its content would be ignored silently. */
     private static void object(JsonNode node, String key, String example) {
         if (!node.isMissingNode() && !node.isObject()) {
-            throw new IllegalArgumentException(
-                    "the key \"" + key + "\" wants names with values, such as {" + example + "}, not " + shown(node));
+            throw new IllegalArgumentException("the key \"" + key + "\" must be a mapping of names to values, such as {"
+                    + example + "}, not " + shown(node));
         }
     }
 
@@ -240,7 +242,7 @@ public final class ScenarioFile {
         try {
             return reader.apply(text);
         } catch (IllegalArgumentException e) {
-            throw new IllegalArgumentException("the key \"" + key + "\" wants a time: " + e.getMessage(), e);
+            throw new IllegalArgumentException("the key \"" + key + "\" is invalid: " + e.getMessage(), e);
         }
     }
 
@@ -249,13 +251,13 @@ public final class ScenarioFile {
         JsonNode all = root.path(key);
         if (!all.isMissingNode() && !all.isArray()) {
             throw new IllegalArgumentException(
-                    "the key \"" + key + "\" wants a list, such as \"" + example + "\", not " + shown(all));
+                    "the key \"" + key + "\" must be a list, such as \"" + example + "\", not " + shown(all));
         }
         List<JsonNode> list = new ArrayList<>();
         for (JsonNode node : all) {
             if (!node.isObject()) {
                 throw new IllegalArgumentException(
-                        "an " + key + " is such as " + example.substring(2) + ", not " + shown(node));
+                        "each item of \"" + key + "\" must look like " + example.substring(2) + ", not " + shown(node));
             }
             list.add(node);
         }
@@ -292,7 +294,7 @@ public final class ScenarioFile {
         for (Map.Entry<String, JsonNode> each : node.properties()) {
             if (!each.getValue().isValueNode() || each.getValue().isNull()) {
                 throw new IllegalArgumentException("the key \"" + key + "." + each.getKey()
-                        + "\" wants a number, a text, true or false, not " + shown(each.getValue()));
+                        + "\" must be a number, a text, true or false, not " + shown(each.getValue()));
             }
             values.put(each.getKey(), each.getValue().asString());
         }

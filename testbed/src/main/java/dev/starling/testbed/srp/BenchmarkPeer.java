@@ -91,7 +91,8 @@ final class BenchmarkPeer
     void awaitReady(Endpoint by) {
         if (ready.await(WAIT).isEmpty()) {
             throw new PeerException(
-                    PeerException.Code.TIMEOUT, "no peer of the Stream Relay Protocol answers at " + by);
+                    PeerException.Code.TIMEOUT,
+                    "no peer of the Stream Relay Protocol answers at " + by + "; start a seed there first");
         }
     }
 
@@ -100,8 +101,9 @@ final class BenchmarkPeer
         Pending<T> answer = world.pending();
         run.onLoop(() -> answer.complete(question.get()));
         return answer.await(WAIT)
-                .orElseThrow(
-                        () -> new PeerException(PeerException.Code.TIMEOUT, "a peer of the benchmark does not answer"));
+                .orElseThrow(() -> new PeerException(
+                        PeerException.Code.TIMEOUT,
+                        "a peer of the benchmark does not answer; run it again on an idle machine"));
     }
 
     long count(String counter) {

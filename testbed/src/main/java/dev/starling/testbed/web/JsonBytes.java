@@ -108,7 +108,7 @@ final class JsonBytes {
         try (JsonParser json = FACTORY.createParser(ObjectReadContext.empty(), body)) {
             String found = null;
             if (json.nextToken() != JsonToken.START_OBJECT) {
-                throw new IllegalArgumentException("the body has to be an object of JSON");
+                throw new IllegalArgumentException("the request body must be a JSON object");
             }
             while (json.nextToken() == JsonToken.PROPERTY_NAME) {
                 String name = json.currentName();

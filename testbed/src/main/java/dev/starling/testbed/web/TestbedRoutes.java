@@ -182,7 +182,7 @@ final class TestbedRoutes implements Site {
                         .orElseGet(() -> WebAnswer.refusal(
                                 504,
                                 "not done within " + CONTROL_SECONDS_MAX
-                                        + " s; a paused testbed does it when time goes on"));
+                                        + " s; a paused testbed runs the command after resume"));
             }
             case "/api/begin" ->
                 answerOf(pendingAnswers.add(shown.testbed().now(JsonBytes.field(request.body(), "command"))));
@@ -195,7 +195,7 @@ final class TestbedRoutes implements Site {
                 String seed = JsonBytes.field(request.body(), "seed");
                 yield seed.matches("-?[0-9]{1,18}")
                         ? begun(shown.runs().again(Long.parseLong(seed)))
-                        : WebAnswer.refusal(400, "a seed is a whole number of at most 18 digits, not " + seed);
+                        : WebAnswer.refusal(400, "the seed must be a whole number of at most 18 digits, not " + seed);
             }
             default -> notFound();
         };
@@ -223,7 +223,7 @@ final class TestbedRoutes implements Site {
                 ? within(shown.testbed().pace(factor), ASK_SECONDS_MAX)
                         .map(TestbedRoutes::answered)
                         .orElseGet(() -> WebAnswer.refusal(503, "the testbed is busy; try again"))
-                : WebAnswer.refusal(400, "invalid speed: " + speed);
+                : WebAnswer.refusal(400, "invalid speed: " + speed + "; expected a positive number or max");
     }
 
     private static WebAnswer begun(Optional<String> whyNot) {

@@ -155,9 +155,9 @@ class CheckersTest {
     @CsvSource({
         "speed,1,there is no check",
         "coverage,2,a fraction must be between 0 and 1",
-        "once-only,false,only true makes sense",
+        "once-only,false,the only valid value is true",
         "delivered-within,5,has no unit",
-        "parts,many,a number was expected"
+        "parts,many,the value must be a number"
     })
     void a_check_that_makes_no_sense_is_refused(String name, String value, String why) {
         assertThatThrownBy(() -> Checks.of(name, value))

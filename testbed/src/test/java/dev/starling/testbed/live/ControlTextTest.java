@@ -56,24 +56,24 @@ class ControlTextTest {
     @ParameterizedTest
     @CsvSource(delimiter = '~', textBlock = """
                     '' ~ there is no command ""
-                    dance ~ there is no command "dance"; there are ping, publish, snapshot, add, kill, cut, heal, partition, topology, loss, latency, pause, resume, step, speed
-                    ping 1 ~ "ping 1" wants the numbers of two peers
-                    ping 1 1 ~ "ping 1 1" wants two different peers
-                    kill ~ "kill" wants the number of a peer
-                    kill -1 ~ "kill -1" wants the number of a peer
-                    kill 1234567 ~ wants the number of a peer
-                    add 3 ~ nothing goes after add
+                    dance ~ there is no command "dance"; the commands are ping, publish, snapshot, add, kill, cut, heal, partition, topology, loss, latency, pause, resume, step, speed
+                    ping 1 ~ "ping 1" needs the numbers of two peers
+                    ping 1 1 ~ "ping 1 1" needs two different peers
+                    kill ~ "kill" needs the number of a peer
+                    kill -1 ~ "kill -1" needs the number of a peer
+                    kill 1234567 ~ needs the number of a peer
+                    add 3 ~ add takes no arguments
                     loss 2 ~ a fraction must be between 0 and 1
                     loss much ~ "much" is not a valid fraction
-                    latency ~ wants a time, or a least and a most
+                    latency ~ needs one duration, or a minimum and a maximum
                     latency 20 ~ has no unit; write e.g. 20s
                     latency 20ms 10ms ~ expected one duration, or a minimum and a maximum
                     partition 0-3 | 3 ~ peer 3 is in two parts
-                    partition 3-0 ~ a range of peers goes upwards
-                    partition all ~ a part of a partition lists peers
+                    partition 3-0 ~ a range of peers must be LOW-HIGH
+                    partition all ~ each part of a partition must list peers
                     topology star ~ not a topology: "star"
-                    speed 0 ~ a speed is above 0
-                    step ~ wants a time such as 100ms
+                    speed 0 ~ the speed must be more than 0
+                    step ~ needs a time such as 100ms
                     """)
     void what_cannot_be_read_is_explained(String line, String why) {
         assertThatThrownBy(() -> ControlText.parse(line))

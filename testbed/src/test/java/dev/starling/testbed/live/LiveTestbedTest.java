@@ -97,7 +97,8 @@ class LiveTestbedTest {
                 }
                 return ping.isDone();
             });
-            assertThat(published.join().text()).isEqualTo("given up; any effects of the command continue");
+            assertThat(published.join().text())
+                    .isEqualTo("stopped waiting for the command; any effects that it has continue");
             assertThat(ping.join().fields()).containsEntry("answered", true);
             assertThat(world.elapsed().minus(before)).isLessThan(Duration.ofSeconds(1));
             assertThat(testbed.giveUp("publish 0 for everybody").text())

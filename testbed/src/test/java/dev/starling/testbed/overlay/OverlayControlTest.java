@@ -29,7 +29,7 @@ class OverlayControlTest {
         "join many, 1 to 100",
         "hostile, the number of peers",
         "heal 1 2, takes no arguments",
-        "partition, a part of a partition",
+        "partition, each part of a partition",
         "partition 0%, expected server",
         "kill, expected server"
     })

@@ -204,9 +204,9 @@ class OverlayJobSimulatedTest {
             job.start();
             assertThatThrownBy(() -> job.kill(new Victims.Root())).hasMessageContaining("no root");
             assertThatThrownBy(() -> job.kill(new Victims.One(3))).hasMessageContaining("no peer 3");
-            assertThatThrownBy(() -> job.kill(new Victims.Share(0.9))).hasMessageContaining("two peers have to stay");
+            assertThatThrownBy(() -> job.kill(new Victims.Share(0.9))).hasMessageContaining("two peers must remain");
             job.kill(new Victims.Server());
-            assertThatThrownBy(() -> job.kill(new Victims.Server())).hasMessageContaining("dead already");
+            assertThatThrownBy(() -> job.kill(new Victims.Server())).hasMessageContaining("already been killed");
         }
     }
 }

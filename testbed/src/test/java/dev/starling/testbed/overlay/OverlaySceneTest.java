@@ -107,7 +107,7 @@ class OverlaySceneTest {
         try (SimulatedWorld world = SimulatedWorld.seeded(5);
                 OverlayJob job = job(world, OverlayKind.GOSSIP)) {
             assertThatThrownBy(() -> job.obey(OverlayControl.parse("kill 77")))
-                    .hasMessage("there is no peer 77 among the 12 that are up");
+                    .hasMessage("there is no peer 77 among the 12 that are up; give the number of a running peer");
         }
     }
 

@@ -21,8 +21,9 @@ class ExpectationsTest {
     void what_was_expected_is_said_with_what_it_was() {
         assertThat(Expectations.unmet(ANSWER, Map.of("received", "4"))).isEqualTo("expected received 4, not 3");
         assertThat(Expectations.unmet(ANSWER, Map.of("recieved", "3")))
-                .isEqualTo("expected recieved 3, and the answer has only [answered, ok, received]");
+                .isEqualTo("expected recieved 3, but the result has only the fields [answered, ok, received]");
         ControlAnswer refused = new ControlAnswer(false, "error", Map.of(), "there is no peer 9");
-        assertThat(Expectations.unmet(refused, Map.of())).isEqualTo("expected not to be refused");
+        assertThat(Expectations.unmet(refused, Map.of()))
+                .isEqualTo("the command was refused, but the scenario expects it to succeed");
     }
 }

@@ -35,11 +35,11 @@ class OverlayScenarioTest {
 
     @ParameterizedTest
     @CsvSource({
-        "rounds: 6, rounds: 0, wants 1 to 1000",
+        "rounds: 6, rounds: 0, must be from 1 to 1000",
         "rounds: 6, turns: 6, there is no key",
-        "peers: 12, peers: 2000, wants 1 to 1000",
+        "peers: 12, peers: 2000, must be from 1 to 1000",
         "do: heal, do: sing, there is no",
-        "round: 4, round: 7, a round from 1 to 6",
+        "round: 4, round: 7, must be from 1 to 6",
         "reached-at-last: 1, reached-at-last: 7, reached-at-last",
         "reached-at-last: 1, parts: 1, of an overlay",
         "overlay: gossipsub, overlay: swarm, not an overlay"

@@ -49,41 +49,41 @@ class ScenarioFileTest {
 
     @ParameterizedTest
     @CsvSource(delimiter = '~', textBlock = """
-                    'peers: 4' ~ the key "name" wants a text, and is missing
-                    'name: 4' ~ the key "name" wants a text, not 4
-                    '{name: x, colour: red}' ~ there is no key "colour"; there are [about, checks
-                    '{name: x, peers: 1}' ~ the key "peers" wants 2 to 10000, not 1
-                    '{name: x, peers: lots}' ~ the key "peers" wants a whole number, not "lots"
-                    '{name: x, world: flat}' ~ the key "world" wants "simulated"
+                    'peers: 4' ~ the key "name" must be a text, but is missing
+                    'name: 4' ~ the key "name" must be a text, not 4
+                    '{name: x, colour: red}' ~ there is no key "colour"; the keys are [about, checks
+                    '{name: x, peers: 1}' ~ the key "peers" must be from 2 to 10000, not 1
+                    '{name: x, peers: lots}' ~ the key "peers" must be a whole number, not "lots"
+                    '{name: x, world: flat}' ~ the key "world" must be "simulated"
                     '{name: x, transport: sctp}' ~ not a transport: "sctp"
                     '{name: x, world: simulated, transport: quic}' ~ has no QUIC
                     '{name: x, topology: star}' ~ not a topology: "star"
-                    '{name: x, lasts: long}' ~ the key "lasts" wants a time
-                    '{name: x, whole: maybe}' ~ the key "whole" wants true or false
-                    '{name: x, links: {loss: 3}}' ~ the key "links.loss" wants a share
+                    '{name: x, lasts: long}' ~ the key "lasts" is invalid
+                    '{name: x, whole: maybe}' ~ the key "whole" must be true or false
+                    '{name: x, links: {loss: 3}}' ~ the key "links.loss" is invalid
                     '{name: x, links: {speed: 3}}' ~ there is no key "links.speed"
-                    '{name: x, event: [{at: 1s}]}' ~ the key "do" wants a text, and is missing
-                    '{name: x, event: [{at: soon, do: add}]}' ~ the key "event.at" wants a time
+                    '{name: x, event: [{at: 1s}]}' ~ the key "do" must be a text, but is missing
+                    '{name: x, event: [{at: soon, do: add}]}' ~ the key "event.at" is invalid
                     '{name: x, event: [{at: 1s, do: dance}]}' ~ there is no command "dance"
                     '{name: x, event: [{at: 1s, do: loss 0.5}]}' ~ in a simulated scenario only
-                    '{name: x, event: [{at: 1s, do: add, show: map}]}' ~ there is no view "map"; there are [network, spacetime
+                    '{name: x, event: [{at: 1s, do: add, show: map}]}' ~ there is no view "map"; the views are [network, spacetime
                     '{name: x, checks: {luck: 1}}' ~ there is no check "luck"
                     '{name: x' ~ not YAML
-                    '- 1' ~ a scenario is a list of keys with values
+                    '- 1' ~ a scenario must be a YAML mapping of keys to values
                     '{name: x, lasts: 5}' ~ "5" has no unit; write e.g. 5s or 5ms
                     '{name: x, peers: 4, peers: 5}' ~ duplicate key: peers in line 1
                     '{name: x, links: {latency: 20}}' ~ "20" has no unit
-                    '{name: x, seed: 18446744073709551615}' ~ the key "seed" wants a whole number up to 2^63 - 1
-                    '{name: x, links: [{loss: 0.5}]}' ~ the key "links" wants names with values, such as {loss: 0.05}
-                    '{name: x, links: {nat: symmetric}}' ~ the key "links.nat" wants none, wild-2026, srp-30
+                    '{name: x, seed: 18446744073709551615}' ~ the key "seed" must be a whole number up to 2^63 - 1
+                    '{name: x, links: [{loss: 0.5}]}' ~ the key "links" must be a mapping of names to values, such as {loss: 0.05}
+                    '{name: x, links: {nat: symmetric}}' ~ the key "links.nat" must be none, wild-2026, srp-30
                     '{name: x, links: {latency: 120ms 20ms}}' ~ a minimum and a maximum such as 20ms 120ms, not "120ms 20ms"
-                    '{name: x, links: {kbit-per-second: -5}}' ~ the key "links.kbit-per-second" wants 1 to
-                    '{name: x, event: kill 0}' ~ the key "event" wants a list, such as "- {at: 1s, do: kill 0}"
-                    '{name: x, event: [kill 0]}' ~ an event is such as {at: 1s, do: kill 0}, not "kill 0"
-                    '{name: x, event: [{at: 1s, do: add, expect: false}]}' ~ the key "expect" wants names with values
-                    '{name: x, event: [{at: 1s, do: add, expect: {ok: [1]}}]}' ~ the key "expect.ok" wants a number
-                    '{name: x, checks: [parts: 7]}' ~ the key "checks" wants names with values, such as {parts: 1}
-                    '{name: x, checks: parts 7}' ~ the key "checks" wants names with values
+                    '{name: x, links: {kbit-per-second: -5}}' ~ the key "links.kbit-per-second" must be from 1 to
+                    '{name: x, event: kill 0}' ~ the key "event" must be a list, such as "- {at: 1s, do: kill 0}"
+                    '{name: x, event: [kill 0]}' ~ each item of "event" must look like {at: 1s, do: kill 0}, not "kill 0"
+                    '{name: x, event: [{at: 1s, do: add, expect: false}]}' ~ the key "expect" must be a mapping of names to values
+                    '{name: x, event: [{at: 1s, do: add, expect: {ok: [1]}}]}' ~ the key "expect.ok" must be a number
+                    '{name: x, checks: [parts: 7]}' ~ the key "checks" must be a mapping of names to values, such as {parts: 1}
+                    '{name: x, checks: parts 7}' ~ the key "checks" must be a mapping of names to values
                     """)
     void what_is_wrong_is_named(String text, String why) {
         assertThatThrownBy(() -> ScenarioFile.parse(text))
