@@ -81,7 +81,7 @@ final class CompanyRows {
                                 row("simulate volunteers --check four", "boinc", "four"),
                                 row("simulate volunteers --lies never", "when-trusted", "never"),
                                 row("simulate volunteers --units 0", "units", "1 to"),
-                                row("simulate volunteers --seconds 0", "0.1 s"),
+                                row("simulate volunteers --seconds 0", "--seconds", "0.1"),
                                 row("simulate volunteers --liars 1", "liars", "1"),
                                 row("simulate volunteers --lying 2", "--lying", "2"),
                                 row("simulate volunteers --churn -1", "churn", "-1"),

@@ -158,8 +158,10 @@ class EveryCommandTest {
         assertThat(failed.exitCode()).isEqualTo(ExitCode.FAILED);
         assertThat(failed.lines())
                 .containsExactly("{\"event\":\"failed\",\"error\":\"cannot read the key /no/such/key:"
-                        + " there is no such file\"}");
-        assertThat(failed.err()).isEqualTo("starling key: cannot read the key /no/such/key: there is no such file\n");
+                        + " there is no such file or folder; check the path\"}");
+        assertThat(failed.err())
+                .isEqualTo("starling key: cannot read the key /no/such/key:"
+                        + " there is no such file or folder; check the path\n");
         Result misspelled = Cli.run("ping", "--json", "--jsn");
         assertThat(misspelled.exitCode()).isEqualTo(ExitCode.USAGE);
         assertThat(misspelled.lines()).singleElement().asString().startsWith("{\"event\":\"failed\",\"error\":\"");

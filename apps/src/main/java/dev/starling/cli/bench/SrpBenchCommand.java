@@ -33,7 +33,8 @@ final class SrpBenchCommand extends CliCommand {
             names = "--only",
             paramLabel = "LIST",
             split = ",",
-            description = "Comma-separated benchmarks to run: sync, relay, open, memory. Default: all.")
+            description = "Comma-separated benchmarks to run: sync (comparing packet caches), relay (forwarding"
+                    + " packets), open (decrypting messages), memory (heap per peer). Default: all.")
     private @Nullable List<String> only;
 
     @Option(

@@ -129,14 +129,15 @@ public final class ComputeCommand extends CliCommand {
             paramLabel = "SIZE",
             order = 5,
             converter = ByteSize.class,
-            description = "Memory limit of the program for each input. Default: 64MiB.")
+            description = "Memory limit of the program for each input, from 64KiB to less than 2GiB. Default: 64MiB.")
     private Long memory = Limits.DEFAULT.memoryBytes();
 
     @Option(
             names = "--fuel",
             paramLabel = "STEPS",
             order = 6,
-            description = "Limit on the WebAssembly steps for each input. Default: 1000000000000 (about half an hour).")
+            description = "Maximum number of steps (roughly, WebAssembly instructions) for each input;"
+                    + " a run that needs more fails. Default: 1000000000000 (about half an hour).")
     private Long fuel = Limits.DEFAULT.fuel();
 
     public ComputeCommand(Shell shell) {
@@ -168,7 +169,8 @@ public final class ComputeCommand extends CliCommand {
             try (Worker first = Worker.of(bytes, limits)) {
                 WorkUnits units = Files.isDirectory(from) ? FolderUnits.of(from, to) : LineUnits.of(from, to);
                 if (units.names().isEmpty()) {
-                    throw new CommandFailed(from + " has no inputs" + describeSkipped(units.skipped()));
+                    throw new CommandFailed(from + " has no inputs" + describeSkipped(units.skipped())
+                            + "; give a folder with one input per file, or a file with one input per line");
                 }
                 if (!units.skipped().isEmpty()) {
                     int count = units.names().size();
@@ -297,7 +299,7 @@ public final class ComputeCommand extends CliCommand {
             }
             return opened;
         } catch (IOException e) {
-            console.note("cannot serve the web page: " + e.getMessage());
+            console.note("cannot serve the web page: " + e.getMessage() + "; the job continues without it");
             return null;
         }
     }

@@ -102,7 +102,8 @@ record FolderUnits(
     public byte[] input(String name) throws IOException {
         Path file = resolve(inputs, name, undecodable);
         if (Files.size(file) > INPUT_MAX) {
-            throw new IOException("an input may have at most 1 GiB, but this one has " + Files.size(file) + " bytes");
+            throw new IOException(
+                    "an input may have at most 1 GiB, but this one has " + Files.size(file) + " bytes; split it");
         }
         return Files.readAllBytes(file);
     }

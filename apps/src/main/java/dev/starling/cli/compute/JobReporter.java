@@ -115,8 +115,8 @@ final class JobReporter {
             case ENDED -> "the program exited with code " + outcome.code() + stderr;
             case FAULT -> "the program crashed" + stderr;
             case OUT_OF_FUEL -> "the program exceeded its step limit; allow more with --fuel" + stderr;
-            case TOO_DEEP -> "stack overflow: more than 10000 nested calls" + stderr;
-            case TOO_LONG -> "the result is larger than 16 MiB" + stderr;
+            case TOO_DEEP -> "stack overflow: more than 10000 nested calls; reduce the recursion" + stderr;
+            case TOO_LONG -> "the result is larger than 16 MiB; split the input" + stderr;
             case LATE, GONE -> withRemedy(outcome.said());
             case REFUSED -> "the program cannot be run" + stderr;
         };

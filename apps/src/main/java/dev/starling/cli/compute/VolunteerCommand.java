@@ -55,7 +55,8 @@ public final class VolunteerCommand extends CliCommand {
             paramLabel = "SIZE",
             order = 2,
             converter = ByteSize.class,
-            description = "Memory limit for each running program; jobs that need more are refused. Default: 256MiB.")
+            description = "Memory limit for each running program, e.g. 512MiB;"
+                    + " jobs that need more are refused. Default: 256MiB.")
     private Long memory = VolunteerOptions.DEFAULT.memoryBytes();
 
     @Option(
@@ -90,7 +91,7 @@ public final class VolunteerCommand extends CliCommand {
             throw usage("--memory must be at least 64KiB, not " + ByteSize.text((double) memory));
         }
         if (always && hours != null) {
-            throw usage("--always and --hours cannot be combined");
+            throw usage("--always and --hours cannot be combined: leave out one");
         }
         VolunteerOptions options = new VolunteerOptions(parallelism, memory, VolunteerOptions.DEFAULT.time());
         JobPrinter printer = new JobPrinter(console);

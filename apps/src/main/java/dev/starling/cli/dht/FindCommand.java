@@ -51,7 +51,8 @@ public final class FindCommand extends CliCommand {
             names = {"-n", "--count"},
             paramLabel = "N",
             order = 12,
-            description = "Stop after N providers, preferring those that two nodes name. Default: find all.")
+            description = "For a CID: stop after N providers (peers that have the content),"
+                    + " preferring those that two DHT nodes report. Default: find all.")
     private @Nullable Integer count;
 
     @Mixin
@@ -85,7 +86,8 @@ public final class FindCommand extends CliCommand {
 
     private static void peer(DhtSession session, PeerId peer, Console console) {
         if (peer.equals(session.host().peer().peerId())) {
-            throw new CommandFailed("cannot look up this peer id: it belongs to the key that this command uses");
+            throw new CommandFailed("cannot look up this peer id: it belongs to the key"
+                    + " that this command uses; leave out --key or --state");
         }
         KadPeer found = session.await(session.dht().findPeer(peer));
         boolean reached = session.reaches(found);

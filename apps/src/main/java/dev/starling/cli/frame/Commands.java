@@ -47,6 +47,6 @@ public record Commands(List<Entry> entries) {
         List<String> known = new ArrayList<>(names());
         entries.forEach(entry -> known.addAll(entry.aliases()));
         String suggestion = Suggestions.sentence(name, known);
-        return suggestion.isEmpty() ? "; there are " + String.join(", ", names()) : suggestion;
+        return suggestion.isEmpty() ? "; choose one of " + String.join(", ", names()) : suggestion;
     }
 }

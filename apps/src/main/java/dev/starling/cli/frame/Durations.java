@@ -18,7 +18,7 @@ public final class Durations implements ITypeConverter<Duration> {
             throw new TypeConversionException(String.valueOf(e.getMessage()));
         }
         if (time.toMillis() < 1) {
-            throw new TypeConversionException("\"" + text + "\" is less than a millisecond");
+            throw new TypeConversionException("\"" + text + "\" is less than a millisecond; give at least 1ms");
         }
         return Duration.ofMillis(time.toMillis());
     }

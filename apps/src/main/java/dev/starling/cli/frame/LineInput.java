@@ -22,8 +22,8 @@ public final class LineInput {
     /** The reason why a line is invalid. */
     public enum Problem {
         NONE(""),
-        TOO_LONG("a line has more than " + BYTES_MAX + " bytes"),
-        NOT_UTF_8("a line is not text in UTF-8");
+        TOO_LONG("a line has more than " + BYTES_MAX + " bytes; split it"),
+        NOT_UTF_8("a line is not text in UTF-8; convert the input to UTF-8");
 
         /** The human-readable description. */
         public final String text;

@@ -31,8 +31,8 @@ public final class PathConverter implements ITypeConverter<Path> {
                 return Path.of(text);
             }
             Path home = home(shell.environment())
-                    .orElseThrow(() -> new TypeConversionException(
-                            "\"" + text + "\" refers to the home folder, but HOME is not set"));
+                    .orElseThrow(() -> new TypeConversionException("\"" + text
+                            + "\" refers to the home folder, but HOME is not set; give the full path instead of ~"));
             return text.length() <= 2 ? home : home.resolve(text.substring(2));
         } catch (InvalidPathException e) {
             throw new TypeConversionException("\"" + text + "\" is not a valid path: " + e.getReason());

@@ -21,7 +21,8 @@ public final class SecretFile {
         try (var in = Files.newInputStream(file)) {
             byte[] bytes = in.readNBytes(BYTES_MAX + 1);
             if (bytes.length > BYTES_MAX) {
-                throw command.usage("the secret in " + file + " is longer than " + BYTES_MAX + " bytes");
+                throw command.usage("the secret in " + file + " is longer than " + BYTES_MAX
+                        + " bytes; check that this is the right file, or use a shorter secret");
             }
             text = Texts.decode(bytes);
         } catch (IOException e) {
@@ -31,7 +32,7 @@ public final class SecretFile {
         }
         String secret = withoutLineEnds(text);
         if (secret.isEmpty()) {
-            throw new CommandFailed("the secret file " + file + " is empty");
+            throw new CommandFailed("the secret file " + file + " is empty; write the secret into it");
         }
         return checked(secret, "the secret in " + file, command);
     }

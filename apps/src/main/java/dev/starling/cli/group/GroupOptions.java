@@ -24,8 +24,9 @@ final class GroupOptions {
     @Option(
             names = "--strict",
             order = 4,
-            description =
-                    "Use the strict group of that name, in which authors sign every byte. Only Starling peers can join it.")
+            description = "Use strict mode, in which each message is signed in full by its author."
+                    + " A strict group is separate from the ordinary group of the same"
+                    + " name, so all members need --strict, and only Starling peers can join.")
     boolean strict;
 
     /** The mutually exclusive sources of the secret. */

@@ -41,7 +41,8 @@ final class HexText {
             }
         }
         if (digits.length() % 2 != 0) {
-            throw new IllegalArgumentException(digits.length() + " hexadecimal digits are not a whole number of bytes");
+            throw new IllegalArgumentException(digits.length()
+                    + " hexadecimal digits are not a whole number of bytes; each byte needs two digits");
         }
         return HexFormat.of().parseHex(digits);
     }

@@ -51,7 +51,10 @@ public final class InspectCommand extends CliCommand {
     @Option(names = "--encode", description = "Encode JSON lines to hex instead of decoding.")
     private boolean encode;
 
-    @Parameters(arity = "0..*", paramLabel = "LINE", description = "Input lines to use instead of stdin.")
+    @Parameters(
+            arity = "0..*",
+            paramLabel = "LINE",
+            description = "Datagrams in hex, or JSON lines with --encode, to use instead of stdin.")
     private List<String> more = new ArrayList<>();
 
     private boolean refused;
@@ -72,7 +75,7 @@ public final class InspectCommand extends CliCommand {
         if (given.isEmpty() || given.equals(List.of("-"))) {
             readAll(console.out());
         } else if (given.contains("-")) {
-            throw usage("- (stdin) and lines given as arguments exclude each other");
+            throw usage("- (stdin) and lines given as arguments exclude each other: give only one of them");
         } else {
             given.forEach(line -> convert(line, console.out()));
         }

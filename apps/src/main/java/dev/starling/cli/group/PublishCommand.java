@@ -74,7 +74,7 @@ public final class PublishCommand extends CliCommand {
             names = "--event",
             paramLabel = "NAME",
             order = 21,
-            description = "The event name to publish under. Default: message.")
+            description = "Label for the message, by which 'starling subscribe --event' can filter. Default: message.")
     private String event = "message";
 
     @Option(
@@ -157,7 +157,8 @@ public final class PublishCommand extends CliCommand {
         }
         Publication publication = cluster.publish(options, message);
         Bytes packetId = session.await(publication.stored(), until)
-                .orElseThrow(() -> new CommandFailed("the message was not stored within " + Durations.text(timeout)));
+                .orElseThrow(() -> new CommandFailed("the message was not stored within " + Durations.text(timeout)
+                        + "; try a longer --timeout, and check the disk if you use --state"));
         if (!session.await(time -> publication.awaitHolders(holders, time), until)) {
             throw new CommandFailed(notHeld(publication.holders(), packetId));
         }
@@ -210,7 +211,7 @@ public final class PublishCommand extends CliCommand {
 
     private byte[] message() {
         if (text != null && file != null) {
-            throw usage("TEXT and --file exclude each other");
+            throw usage("TEXT and --file exclude each other: give only one of them");
         }
         byte[] message;
         try {
@@ -229,7 +230,7 @@ public final class PublishCommand extends CliCommand {
             throw new CommandFailed("cannot read " + (file == null ? "stdin" : file) + ": " + FileErrors.text(e));
         }
         if (message.length > BYTES_MAX) {
-            throw usage("a message has at most " + BYTES_MAX + " bytes (1 MiB); publish it in parts");
+            throw usage("a message may have at most " + BYTES_MAX + " bytes (1 MiB); publish it in parts");
         }
         return message;
     }

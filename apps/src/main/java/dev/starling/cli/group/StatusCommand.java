@@ -48,7 +48,7 @@ public final class StatusCommand extends CliCommand {
             paramLabel = "TIME",
             order = 2,
             converter = Durations.class,
-            description = "How long to wait for each process. Default: 5s.")
+            description = "How long to wait for each process to answer, e.g. 500ms or 10s. Default: 5s.")
     private Duration timeout = Duration.ofSeconds(5);
 
     public StatusCommand(Shell shell) {

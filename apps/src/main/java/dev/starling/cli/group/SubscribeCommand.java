@@ -58,7 +58,7 @@ public final class SubscribeCommand extends CliCommand {
             names = "--event",
             paramLabel = "NAME",
             order = 20,
-            description = "Print only messages with this event name. Default: all.")
+            description = "Print only messages that were published with this --event label. Default: all.")
     private @Nullable String event;
 
     @Option(

@@ -86,12 +86,16 @@ public final class CallCommand extends CliCommand {
             session.peer().onConnection(wire::onEvent);
             Connection connection = PeerLookupOptions.preferUnlimited(
                     session, console, session.connect(to, settings).connection());
-            Stream stream = session.await("open", () -> connection.open(id));
             try {
+                Stream stream = session.await("open", () -> connection.open(id));
                 wire.run(stream, shell().in(), out);
             } catch (PeerException | CommandFailed e) {
                 if (!connection.isOpen()) {
                     abortConnections(session.peer(), connection.remote());
+                }
+                if (e instanceof PeerException refused && refused.code() == PeerException.Code.PROTOCOL) {
+                    throw new CommandFailed(
+                            e.getMessage() + "; 'starling identify' lists the protocols that the peer supports");
                 }
                 throw e;
             }

@@ -117,8 +117,8 @@ public final class HostCommand extends CliCommand {
     @Option(
             names = "--private",
             order = 14,
-            description =
-                    "Allow private addresses in the DHT. This is the default if the host listens only on loopback.")
+            description = "Accept DHT nodes at private addresses, such as 10.0.0.7, as in a network"
+                    + " of your own. This is the default if the host listens only on loopback.")
     private boolean privateNetwork;
 
     @Option(

@@ -65,7 +65,7 @@ public final class IdentifyCommand extends CliCommand {
             Connection.Identified identified = session.await(
                             "identify", () -> connection.identified().await(settings.timeout))
                     .orElseThrow(() -> new CommandFailed(to + " is connected but sent no identify message within "
-                            + Durations.text(settings.timeout)));
+                            + Durations.text(settings.timeout) + "; wait longer with --timeout"));
             console.result(
                     () -> fields(JsonLine.event("identified"), connection, identified),
                     () -> text(console.paint(), connection, identified));

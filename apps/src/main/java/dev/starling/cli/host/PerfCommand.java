@@ -63,7 +63,7 @@ public final class PerfCommand extends CliCommand {
             paramLabel = "BYTES",
             order = 11,
             converter = ByteSize.class,
-            description = "Number of bytes to receive. Default: 100MiB.")
+            description = "Number of bytes to receive, e.g. 64KiB, 100MB or 1GiB. Default: 100MiB.")
     private Long download = 100L << 20;
 
     @Option(

@@ -92,7 +92,8 @@ public final class InteropCommand extends CliCommand {
             if (!settings.dialer()) {
                 listen(session, settings, redis, console);
                 if (settings.legacy() && !session.stop().within(settings.timeout())) {
-                    throw new CommandFailed("the test was not stopped within " + Durations.text(settings.timeout()));
+                    throw new CommandFailed("the test was not stopped within " + Durations.text(settings.timeout())
+                            + "; raise TEST_TIMEOUT_SECS to allow more time");
                 }
                 session.stop().await();
                 return ExitCode.DONE;

@@ -104,7 +104,8 @@ public final class InteropRedis {
     }
 
     private CommandFailed failed(JedisException e) {
-        return new CommandFailed("Redis at " + address + " failed: " + e.getMessage());
+        return new CommandFailed(
+                "Redis at " + address + " failed: " + e.getMessage() + "; check that it runs, and check REDIS_ADDR");
     }
 
     private Duration left() {

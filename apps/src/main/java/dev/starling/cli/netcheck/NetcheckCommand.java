@@ -46,7 +46,8 @@ public final class NetcheckCommand extends CliCommand {
             paramLabel = "HOST:PORT",
             order = 10,
             converter = ReflectorConverter.class,
-            description = "STUN server to query; may be repeated. Default port: 3478.")
+            description = "STUN server (reflector) to ask for this machine's"
+                    + " public address; may be repeated. Default port: 3478.")
     private List<UdpAddress> reflectors = new ArrayList<>();
 
     @Option(
@@ -106,8 +107,8 @@ public final class NetcheckCommand extends CliCommand {
                 List<Endpoint> named = session.reflectorsOf(seeds);
                 if (named.isEmpty() || !endpoints.getFirst().ip().v4()) {
                     throw new CommandFailed(
-                            "the seed answers over TCP, and names no port for STUN: either it runs without"
-                                    + " --stun, or UDP is blocked here. Ask one that runs with --all");
+                            "the seed answers over TCP, but names no port for STUN: either it runs without"
+                                    + " --stun, or UDP is blocked here. Use a seed that runs with --stun or --all");
                 }
                 if (Collections.disjoint(named, endpoints)) {
                     endpoints = named;
@@ -142,7 +143,8 @@ public final class NetcheckCommand extends CliCommand {
                     .map(TurnServerCheck.Result::problem)
                     .filter(why -> !why.isEmpty())
                     .ifPresent(why -> {
-                        throw new CommandFailed("the TURN server does not work: " + why);
+                        throw new CommandFailed("the TURN server does not work: " + why
+                                + "; check the address, name and password in --turn");
                     });
             return ExitCode.DONE;
         }
@@ -175,7 +177,7 @@ public final class NetcheckCommand extends CliCommand {
                     "at most " + NatCheckMachine.REFLECTORS_MAX + " reflectors are allowed, not " + endpoints.size());
         }
         if (endpoints.stream().map(endpoint -> endpoint.ip().v4()).distinct().count() > 1) {
-            throw usage("some reflectors have IPv4 addresses and others IPv6 ones; ask them in two runs");
+            throw usage("some reflectors have IPv4 addresses and others IPv6 ones; query them in two separate runs");
         }
         return endpoints;
     }

@@ -71,9 +71,9 @@ public final class LiveGnutellaCommand extends CliCommand {
             names = "--role",
             paramLabel = "ROLE",
             order = 3,
-            description =
-                    "This node's role: leaf, ultrapeer (relays for others), or servent (protocol 0.4). Default: leaf with --connect,"
-                            + " otherwise ultrapeer.")
+            description = "This node's role: leaf (searches through ultrapeers), ultrapeer"
+                    + " (forwards searches for others), or servent (protocol 0.4,"
+                    + " where all peers are equal). Default: leaf with --connect," + " otherwise ultrapeer.")
     private @Nullable Position position;
 
     @Mixin

@@ -56,7 +56,11 @@ public final class LiveNapsterCommand extends CliCommand {
             description = "Folder whose files any user can search for and download.")
     private @Nullable Path folder;
 
-    @Option(names = "--server", paramLabel = "HOST:PORT", order = 1, description = "The server to join.")
+    @Option(
+            names = "--server",
+            paramLabel = "HOST:PORT",
+            order = 1,
+            description = "The Napster server to join. Required unless --serve is given.")
     private @Nullable String server;
 
     @Option(names = "--serve", order = 2, description = "Run a Napster server instead of a client.")

@@ -132,7 +132,9 @@ final class SharingSession {
     private int once(SharingNetwork network, String words) {
         if (!search(network, words)) {
             throw new CommandFailed(
-                    network.isConnected() ? "no results for \"" + words + "\" within 10 s" : NOT_CONNECTED);
+                    network.isConnected()
+                            ? "no results for \"" + words + "\" within 10 s; try fewer or other words"
+                            : NOT_CONNECTED);
         }
         if (options.get) {
             fetch(network, findings.get(1).orElseThrow());
@@ -226,8 +228,8 @@ final class SharingSession {
                 number.matches("[0-9]{1,6}") ? findings.get(Integer.parseInt(number)) : Optional.empty();
         fetch(
                 network,
-                found.orElseThrow(
-                        () -> new CommandFailed("get takes the number of a search result, not \"" + number + "\"")));
+                found.orElseThrow(() -> new CommandFailed("get takes the number of a search result, not \"" + number
+                        + "\"; search first, and type a number from the list")));
     }
 
     private void fetch(SharingNetwork network, FoundFile found) {

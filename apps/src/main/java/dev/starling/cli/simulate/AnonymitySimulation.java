@@ -17,21 +17,24 @@ final class AnonymitySimulation extends ExperimentSimulation {
     @Option(
             names = "--spread",
             paramLabel = "WORD",
-            description = "How messages spread: flood, gossip or dandelion. Default: ${DEFAULT-VALUE}.")
+            description = "How messages spread: flood (to all neighbours), gossip"
+                    + " (to --fanout random peers) or dandelion (along one random"
+                    + " path first, then by flooding). Default: ${DEFAULT-VALUE}.")
     private String spread = "flood";
 
     @Option(
             names = "--spies",
             paramLabel = "SHARE",
             converter = FractionConverter.class,
-            description = "Fraction of the peers that are colluding spies. Default: 0.1.")
+            description =
+                    "Fraction of the peers (0 to below 1) that are spies and pool what they observe. Default: 0.1.")
     private @Nullable Double spies;
 
     @Option(
             names = "--fluff",
             paramLabel = "Q",
-            description =
-                    "For Dandelion: probability that a peer stops relaying along one path and broadcasts. Default: 0.1.")
+            description = "For dandelion: probability (above 0, up to 1) that a peer"
+                    + " stops relaying along one path and broadcasts. Default: 0.1.")
     private @Nullable Double fluff;
 
     @Option(
@@ -46,15 +49,15 @@ final class AnonymitySimulation extends ExperimentSimulation {
     @Option(
             names = "--graph",
             paramLabel = "KIND",
-            description =
-                    "Topology: regular:DEGREE, random:MEAN_DEGREE, or powerlaw:EXPONENT with degrees from 2 to √N."
-                            + " Default: regular:8.")
+            description = "Topology: regular:D (D links per peer), random:D (D links on average),"
+                    + " or powerlaw:EXPONENT (a few peers have many links; exponent 1 to 10)." + " Default: regular:8.")
     private @Nullable String graph;
 
     @Option(
             names = "--latency-ticks",
             paramLabel = "MAX",
-            description = "Maximum latency; each message takes a random 1 to MAX ticks. Default: ${DEFAULT-VALUE}.")
+            description = "Maximum latency in ticks, the simulator's time steps; each"
+                    + " message takes a random 1 to MAX ticks. Default: ${DEFAULT-VALUE}.")
     private int latencyTicks = 1;
 
     AnonymitySimulation(Shell shell) {

@@ -17,14 +17,15 @@ final class AntiEntropySimulation extends ExperimentSimulation {
     @Option(
             names = "--mode",
             paramLabel = "MODE",
-            description = "Direction of the exchange: push, pull or push-pull. Default: ${DEFAULT-VALUE}.")
+            description = "Direction of the exchange: push (a peer sends what it has), pull (it"
+                    + " asks for what it lacks) or push-pull (both). Default: ${DEFAULT-VALUE}.")
     private String mode = "push";
 
     @Option(
             names = "--informed",
             paramLabel = "SHARE",
             converter = FractionConverter.class,
-            description = "Fraction of the peers that have the item at the start. Default: one peer.")
+            description = "Fraction of the peers (0 to 1) that have the message at the start. Default: one peer.")
     private double informed;
 
     @Mixin

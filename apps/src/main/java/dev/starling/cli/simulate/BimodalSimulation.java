@@ -16,7 +16,8 @@ final class BimodalSimulation extends ExperimentSimulation {
     @Option(
             names = "--offered",
             paramLabel = "ROUNDS",
-            description = "Number of rounds for which a peer offers an item. Default: ${DEFAULT-VALUE}.")
+            description = "Number of repair rounds for which a peer keeps a message and"
+                    + " offers it to peers that missed it. Default: ${DEFAULT-VALUE}.")
     private int offered = 10;
 
     @Mixin

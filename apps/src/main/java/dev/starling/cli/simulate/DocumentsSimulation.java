@@ -23,28 +23,31 @@ import picocli.CommandLine.Option;
                         + " missing.",
         footer = "  starling simulate documents --peers 1000 --edits 1000 --loss 0.01 --seed 1")
 final class DocumentsSimulation extends Simulation {
-    @Option(names = "--edits", paramLabel = "N", description = "Total number of edits. Default: ${DEFAULT-VALUE}.")
+    @Option(
+            names = "--edits",
+            paramLabel = "N",
+            description = "Total number of edits that random peers make to the document. Default: ${DEFAULT-VALUE}.")
     private int edits = 200;
 
     @Option(
             names = "--loss",
             paramLabel = "SHARE",
             converter = FractionConverter.class,
-            description = "Fraction of the packets that are lost. Default: ${DEFAULT-VALUE}.")
+            description = "Fraction of the packets (0 to 0.3) that are lost. Default: ${DEFAULT-VALUE}.")
     private double loss = 0.01;
 
     @Option(
             names = "--crashing",
             paramLabel = "SHARE",
             converter = FractionConverter.class,
-            description = "Fraction of the peers that crash and restart. Default: ${DEFAULT-VALUE}.")
+            description = "Fraction of the peers (0 to 0.9) that crash and restart. Default: ${DEFAULT-VALUE}.")
     private double crashing = 0.1;
 
     @Option(
             names = "--apart",
             paramLabel = "TIME",
             converter = Durations.class,
-            description = "Duration of the network partition. Default: 20s.")
+            description = "Simulated time for which the network is split in two, e.g. 20s. Default: 20s.")
     private Duration apart = Duration.ofSeconds(20);
 
     DocumentsSimulation(Shell shell) {

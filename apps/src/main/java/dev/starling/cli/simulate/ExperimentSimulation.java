@@ -40,7 +40,8 @@ abstract class ExperimentSimulation extends Simulation implements DistributableR
             paramLabel = "HOST:PORT",
             order = 54,
             converter = ClusterAddress.Converter.class,
-            description = "Also run on the cluster of the 'starling lab member' at this address.")
+            description = "Distribute the runs to other machines as well: the"
+                    + " address of one that runs 'starling lab member'.")
     private List<ClusterAddress> cluster = List.of();
 
     @Option(names = "--cost", order = 55, description = "Print the CPU time and heap size at the end.")

@@ -9,14 +9,15 @@ final class FaultOptions {
             names = "--dead",
             paramLabel = "SHARE",
             converter = FractionConverter.class,
-            description = "Fraction of the peers that are dead from the start, without the others knowing. Default: 0.")
+            description = "Fraction of the peers (0 to below 1) that are down from"
+                    + " the start, without the others knowing. Default: 0.")
     double dead;
 
     @Option(
             names = "--loss",
             paramLabel = "SHARE",
             converter = FractionConverter.class,
-            description = "Probability that a message is lost. Default: 0.")
+            description = "Probability (0 to 1) that a message is lost. Default: 0.")
     double loss;
 
     FaultOptions() {}

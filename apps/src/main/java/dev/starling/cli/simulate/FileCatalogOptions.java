@@ -13,14 +13,15 @@ final class FileCatalogOptions {
     @Option(
             names = "--popularity",
             paramLabel = "A",
-            description = "Zipf exponent: requests for a file are proportional to rank^−A. Default: 0.8.")
+            description = "How strongly searches favour popular files, as a Zipf"
+                    + " exponent from 0 (not at all) to 5. Default: 0.8.")
     private @Nullable Double popularity;
 
     @Option(
             names = "--free-riders",
             paramLabel = "SHARE",
             converter = FractionConverter.class,
-            description = "Fraction of the peers that share nothing. Default: 0.66.")
+            description = "Fraction of the peers (0 to 1) that share no files. Default: 0.66.")
     private @Nullable Double freeRiders;
 
     @Option(

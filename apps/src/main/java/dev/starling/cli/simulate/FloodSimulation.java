@@ -20,9 +20,9 @@ final class FloodSimulation extends ExperimentSimulation {
     @Option(
             names = "--graph",
             paramLabel = "KIND",
-            description =
-                    "Topology: regular:DEGREE, random:MEAN_DEGREE, or powerlaw:EXPONENT with degrees from 2 to √N."
-                            + " Default: ${DEFAULT-VALUE}.")
+            description = "Topology: regular:D (D links per peer), random:D (D links on average),"
+                    + " or powerlaw:EXPONENT (a few peers have many links; exponent 1 to 10)."
+                    + " Default: ${DEFAULT-VALUE}.")
     private String graph = "regular:6";
 
     @Option(names = "--ttl", paramLabel = "T", description = "Maximum number of hops of a message. Default: unlimited.")
@@ -37,7 +37,8 @@ final class FloodSimulation extends ExperimentSimulation {
     @Option(
             names = "--latency-ticks",
             paramLabel = "MAX",
-            description = "Maximum latency; each message takes a random 1 to MAX ticks. Default: ${DEFAULT-VALUE}.")
+            description = "Maximum latency in ticks, the simulator's time steps; each"
+                    + " message takes a random 1 to MAX ticks. Default: ${DEFAULT-VALUE}.")
     private int latencyTicks = 1;
 
     @Mixin

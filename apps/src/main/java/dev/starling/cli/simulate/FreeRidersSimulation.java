@@ -18,19 +18,21 @@ final class FreeRidersSimulation extends ExperimentSimulation {
             names = "--free-riders",
             paramLabel = "SHARE",
             converter = FractionConverter.class,
-            description = "Fraction of the peers that upload nothing. Default: 0.3.")
+            description = "Fraction of the peers (0 to below 1) that download but upload nothing. Default: 0.3.")
     private @Nullable Double freeRiders;
 
     @Option(
             names = "--choking",
             paramLabel = "WORD",
-            description = "Choking strategy: tit-for-tat, or none (upload to random peers). Default: ${DEFAULT-VALUE}.")
+            description = "How a peer chooses where to upload: tit-for-tat (to the peers that upload"
+                    + " most to it), or none (to random peers). Default: ${DEFAULT-VALUE}.")
     private String choking = "tit-for-tat";
 
     @Option(
             names = "--selection",
             paramLabel = "WORD",
-            description = "Piece selection strategy: rarest or random. Default: ${DEFAULT-VALUE}.")
+            description = "Which piece a peer requests next: rarest (the one that the"
+                    + " fewest neighbours have) or random. Default: ${DEFAULT-VALUE}.")
     private String selection = "rarest";
 
     @Option(names = "--pieces", paramLabel = "N", description = "Number of pieces in the file. Default: 200.")
@@ -39,7 +41,8 @@ final class FreeRidersSimulation extends ExperimentSimulation {
     @Option(
             names = "--slots",
             paramLabel = "N",
-            description = "Number of best uploaders that a peer unchokes, besides one optimistic unchoke. Default: 4.")
+            description = "Number of neighbours (1 to 100) that a peer uploads to at"
+                    + " once, besides one that is chosen at random. Default: 4.")
     private @Nullable Integer slots;
 
     @Option(
@@ -52,7 +55,8 @@ final class FreeRidersSimulation extends ExperimentSimulation {
             names = "--head-start",
             paramLabel = "SHARE",
             converter = FractionConverter.class,
-            description = "Fraction of the pieces, chosen at random, that each peer has at the start. Default: 0.5.")
+            description = "Fraction of the pieces (0 to below 1), chosen at"
+                    + " random, that each peer has at the start. Default: 0.5.")
     private @Nullable Double headStart;
 
     @Option(

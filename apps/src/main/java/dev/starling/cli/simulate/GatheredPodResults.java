@@ -107,7 +107,7 @@ final class GatheredPodResults implements Crew.Hand {
             throw new CommandFailed("the logs are from different Jobs: " + String.join(" ", head.command()) + " in "
                     + head.pods()
                     + " pods of " + head.starling() + ", and " + String.join(" ", next.command()) + " in " + next.pods()
-                    + " pods of " + next.starling());
+                    + " pods of " + next.starling() + "; gather the logs of only one Job");
         }
         head = next;
     }
@@ -126,8 +126,8 @@ final class GatheredPodResults implements Crew.Hand {
         Outcome earlier = outcomes.put(new Key(words, outcome.seed()), outcome);
         // A restarted pod must repeat the same outcomes.
         if (earlier != null && !earlier.equals(outcome)) {
-            throw new CommandFailed("two pods give different numbers for " + String.join(" ", words) + ", seed "
-                    + outcome.seed() + ": run all on machines of one kind");
+            throw new CommandFailed("two pods report different results for " + String.join(" ", words) + ", seed "
+                    + outcome.seed() + ": run all pods on machines of one kind");
         }
     }
 
@@ -152,7 +152,8 @@ final class GatheredPodResults implements Crew.Hand {
      */
     List<String> command() {
         if (head == null) {
-            throw new CommandFailed("there is no line of 'starling lab share' in these files");
+            throw new CommandFailed(
+                    "there is no line of 'starling lab share' in these files; give the logs of the Job's pods");
         }
         String version = BuildInfo.load().name();
         if (!head.starling().equals(version)) {

@@ -21,7 +21,8 @@ final class GnutellaSimulation extends ExperimentSimulation {
     @Option(
             names = "--gnutella",
             paramLabel = "0.4|0.6",
-            description = "Gnutella version: 0.4 or 0.6 (also accepted as --version). Default: ${DEFAULT-VALUE}.")
+            description = "Gnutella version: 0.4 (all peers are equal) or 0.6 (ultrapeers forward searches"
+                    + " for their leaves). Also accepted as --version. Default: ${DEFAULT-VALUE}.")
     private String version = "0.4";
 
     @Option(names = "--queries", paramLabel = "N", description = "Number of searches per run. Default: 100.")
@@ -30,13 +31,13 @@ final class GnutellaSimulation extends ExperimentSimulation {
     @Option(
             names = "--pings",
             paramLabel = "N",
-            description = "For 0.4: number of broadcast pings per run. Default: 100.")
+            description = "For 0.4: number of pings per run, which are flooded to discover peers. Default: 100.")
     private @Nullable Integer pings;
 
     @Option(
             names = "--seconds",
             paramLabel = "S",
-            description = "Seconds over which the searches and pings are spread. Default: 60.")
+            description = "Simulated seconds over which the searches and pings are spread. Default: 60.")
     private @Nullable Integer seconds;
 
     @Option(
@@ -48,9 +49,9 @@ final class GnutellaSimulation extends ExperimentSimulation {
     @Option(
             names = "--graph",
             paramLabel = "KIND",
-            description =
-                    "For 0.4, the topology: regular:DEGREE, random:MEAN_DEGREE, or powerlaw:EXPONENT with degrees from 2 to √N."
-                            + " Default: random:3.4.")
+            description = "For 0.4, the topology: regular:D (D links per peer), random:D (D links on"
+                    + " average), or powerlaw:EXPONENT (a few peers have many links; exponent 1 to 10)."
+                    + " Default: random:3.4.")
     private @Nullable String graph;
 
     @Option(
@@ -59,21 +60,25 @@ final class GnutellaSimulation extends ExperimentSimulation {
             description = "For 0.6: number of links from each ultrapeer to other ultrapeers. Default: 15.")
     private @Nullable Integer degree;
 
-    @Option(names = "--leaves", paramLabel = "N", description = "For 0.6: number of leaves per ultrapeer. Default: 30.")
+    @Option(
+            names = "--leaves",
+            paramLabel = "N",
+            description = "For 0.6: maximum number of leaves (peers that forward nothing) per ultrapeer. Default: 30.")
     private @Nullable Integer leaves;
 
     @Option(
             names = "--fit",
             paramLabel = "SHARE",
             converter = FractionConverter.class,
-            description = "For 0.6: fraction of the peers that can become ultrapeers. Default: 0.2.")
+            description = "For 0.6: fraction of the peers (above 0, up to 1) that can become ultrapeers. Default: 0.2.")
     private @Nullable Double fit;
 
     @Option(
             names = "--dead",
             paramLabel = "SHARE",
             converter = FractionConverter.class,
-            description = "Fraction of the peers that are dead from the start, without the others knowing. Default: 0.")
+            description = "Fraction of the peers (0 to below 1) that are down from"
+                    + " the start, without the others knowing. Default: 0.")
     private double dead;
 
     @Mixin

@@ -19,7 +19,8 @@ final class GossipSimulation extends ExperimentSimulation {
     @Option(
             names = "--mode",
             paramLabel = "MODE",
-            description = "Direction of the exchange: push, pull or push-pull. Default: ${DEFAULT-VALUE}.")
+            description = "Direction of the exchange: push (a peer sends what it has), pull (it"
+                    + " asks for what it lacks) or push-pull (both). Default: ${DEFAULT-VALUE}.")
     private String mode = "push";
 
     @Option(
@@ -31,8 +32,8 @@ final class GossipSimulation extends ExperimentSimulation {
     @Option(
             names = "--policy",
             paramLabel = "WORD",
-            description =
-                    "How long a peer spreads an item: forever, or die (one round only). Default: ${DEFAULT-VALUE}.")
+            description = "How long a peer passes on a message: forever (in every"
+                    + " round), or die (in one round only). Default: ${DEFAULT-VALUE}.")
     private String policy = "forever";
 
     @Mixin

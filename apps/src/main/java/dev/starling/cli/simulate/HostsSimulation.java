@@ -35,7 +35,7 @@ final class HostsSimulation extends Simulation {
     @Option(
             names = "--security",
             paramLabel = "NAME",
-            description = "Security protocol: noise or tls. Default: ${DEFAULT-VALUE}.")
+            description = "Protocol that encrypts the connections: noise or tls. Default: ${DEFAULT-VALUE}.")
     private String security = "noise";
 
     @Mixin
@@ -45,7 +45,8 @@ final class HostsSimulation extends Simulation {
             names = "--duration",
             paramLabel = "TIME",
             converter = Durations.class,
-            description = "Simulated time from the first host's start to the end of the run. Default: 30s.")
+            description =
+                    "Simulated time from the first host's start to the end of the run, e.g. 30s or 2m. Default: 30s.")
     private Duration duration = Duration.ofSeconds(30);
 
     /** Accepted for compatibility. It has no effect, because streams are reliable. */

@@ -40,42 +40,47 @@ final class KademliaSimulation extends ExperimentSimulation {
     @Option(
             names = "--measure",
             paramLabel = "WORD",
-            description = "The measurement: churn, hops or eclipse. Default: churn.")
+            description = "What to measure: churn (lookups while nodes leave and join), hops (the length of"
+                    + " lookups) or eclipse (lookups while hostile nodes surround the key). Default: churn.")
     private Measure measure = Measure.CHURN;
 
     @Option(
             names = "--churn",
             paramLabel = "SHARE",
-            description = "For churn: fraction of the nodes that are replaced per hour. Default: 0.5.")
+            description = "For --measure churn: fraction of the nodes that"
+                    + " are replaced per hour, from 0 to 10. Default: 0.5.")
     private @Nullable Double churn;
 
     @Option(
             names = "--minutes",
             paramLabel = "N",
-            description = "For churn: simulated duration in minutes. Default: 60.")
+            description = "For --measure churn: simulated duration in minutes. Default: 60.")
     private @Nullable Integer minutes;
 
     @Option(
             names = "--searches",
             paramLabel = "N",
-            description = "Number of lookups of each kind per run. Default: 500.")
+            description = "Number of lookups per run; churn makes this many of"
+                    + " each kind (for peers and for content). Default: 500.")
     private int searches = 500;
 
     @Option(
             names = "--hostile",
             paramLabel = "N",
-            description = "For eclipse: number of hostile nodes that hide the records near them. Default: 20.")
+            description = "For --measure eclipse: number of hostile nodes that"
+                    + " surround a key and hide its records. Default: 20.")
     private @Nullable Integer hostile;
 
     @Option(
             names = "--undefended",
-            description = "In the eclipse attack, do not widen lookups when suspiciously many nodes surround the key.")
+            description = "For --measure eclipse: turn off the defence, which asks"
+                    + " more nodes when suspiciously many surround the key.")
     private boolean undefended;
 
     @Option(
             names = "--paths",
             paramLabel = "N",
-            description = "For hops: number of disjoint paths per lookup. Default: 3.")
+            description = "For --measure hops: number of parallel paths per lookup, which share no nodes. Default: 3.")
     private @Nullable Integer paths;
 
     KademliaSimulation(Shell shell) {

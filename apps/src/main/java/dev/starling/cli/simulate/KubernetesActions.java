@@ -30,7 +30,8 @@ record KubernetesActions(LabCommand lab, String action, List<String> words, int 
         if (command.size() == 3 && command.subList(0, 2).equals(List.of("lab", "run"))) {
             return LabRun.of(command.getLast(), out, true);
         }
-        throw new IllegalArgumentException("only the runs of 'simulate NAME' and 'lab run CLAIM' can be shared");
+        throw new IllegalArgumentException("only the runs of 'simulate NAME' and 'lab run CLAIM'"
+                + " can be shared; put one of these commands after --");
     }
 
     private PodAssignment shares() {
@@ -52,7 +53,8 @@ record KubernetesActions(LabCommand lab, String action, List<String> words, int 
     /** Prints the Job's manifest. */
     void manifest(Console console, @Nullable String image) {
         if (image != null && !image.matches("\\S+")) {
-            throw lab.usage("--image takes the name of a container, not \"" + image + "\"");
+            throw lab.usage(
+                    "--image takes the name of a container image, such as starling:0.1.0, not \"" + image + "\"");
         }
         PodAssignment shares = shares();
         List<String> arguments = new ArrayList<>(List.of("lab", "share", "--pods", String.valueOf(pods), "--"));

@@ -108,43 +108,46 @@ public final class LabCommand extends CliCommand {
             index = "0",
             arity = "0..1",
             paramLabel = "ACTION",
-            description = "list, run, compare, member, manifest, share or gather.")
+            description = "list or run (claims), compare (broadcast methods), member (offer"
+                    + " this machine), or manifest, share or gather (runs on Kubernetes).")
     private String action = "";
 
     @Parameters(
             index = "1",
             arity = "0..1",
             paramLabel = "NAME",
-            description = "For run: a claim, or all. For gather: a file. For share: the start of the command.")
+            description = "For run: a claim's name from 'lab list', or all. For gather: a pod's"
+                    + " log file. For manifest and share: the command to distribute, after --.")
     private String name = "";
 
     @Parameters(
             index = "2..*",
             arity = "0..*",
             paramLabel = "MORE",
-            description = "Further files to gather, or the rest of the command to share.")
+            description = "For gather: further log files. For manifest and share: the command's arguments.")
     private List<String> more = List.of();
 
     @Option(
             names = "--out",
             paramLabel = "FOLDER",
-            description = "For run all: folder for the findings and the report. Default: ${DEFAULT-VALUE}.")
+            description = "For run all: folder for each claim's results and the report. Default: ${DEFAULT-VALUE}.")
     private Path out = Path.of("lab-results");
 
-    @Option(names = "--fresh", description = "For run all: also repeat the claims that already have findings.")
+    @Option(names = "--fresh", description = "For run all: also repeat the claims that already have results in --out.")
     private boolean fresh;
 
     @Option(
             names = "--threads",
             paramLabel = "N",
-            description = "Number of parallel runs. Default: the number of processors.")
+            description = "Number of parallel runs, from 1 to 64. Default: the number of processors.")
     private int threads = Runtime.getRuntime().availableProcessors();
 
     @Option(
             names = "--cluster",
             paramLabel = "HOST:PORT",
             converter = ClusterAddress.Converter.class,
-            description = "Address of a 'starling lab member'. With run, also use its cluster; with member, join it.")
+            description = "Address of a machine that runs 'starling lab member'. With run, distribute"
+                    + " the runs to its cluster of machines; with member, join that cluster.")
     private List<ClusterAddress> cluster = List.of();
 
     @Option(
@@ -157,7 +160,8 @@ public final class LabCommand extends CliCommand {
     @Option(
             names = "--pods",
             paramLabel = "N",
-            description = "For manifest and share: number of pods. Default: ${DEFAULT-VALUE}.")
+            description = "For manifest and share: number of Kubernetes pods that"
+                    + " divide the runs among them. Default: ${DEFAULT-VALUE}.")
     private int pods = 10;
 
     @Option(
@@ -177,8 +181,8 @@ public final class LabCommand extends CliCommand {
             names = "--dead",
             paramLabel = "SHARE",
             converter = FractionConverter.class,
-            description =
-                    "For compare: fraction of the peers that are dead without the others knowing. Default: ${DEFAULT-VALUE}.")
+            description = "For compare: fraction of the peers (0 to below 1) that are"
+                    + " down without the others knowing. Default: ${DEFAULT-VALUE}.")
     private double dead;
 
     @Option(
@@ -202,7 +206,8 @@ public final class LabCommand extends CliCommand {
             throw usage("--threads takes 1 to 64, not " + threads);
         }
         if (!more.isEmpty() && !SHARING.contains(action)) {
-            throw usage("unexpected argument \"" + more.getFirst() + "\"");
+            throw usage("unexpected argument \"" + more.getFirst()
+                    + "\"; only manifest, share and gather take more than one argument after the action");
         }
         try {
             return act(console);
@@ -235,7 +240,7 @@ public final class LabCommand extends CliCommand {
             case "" -> throw usage("missing action: specify list, run, compare, member, manifest, share or gather");
             default ->
                 throw usage("there is no action \"" + action
-                        + "\"; there are: list, run, compare, member, manifest, share, gather");
+                        + "\"; choose one of list, run, compare, member, manifest, share, gather");
         }
         return ExitCode.DONE;
     }
@@ -263,8 +268,11 @@ public final class LabCommand extends CliCommand {
     }
 
     private void compare(Console console) {
-        if (!name.isEmpty() || runs < 1 || runs > 10_000) {
-            throw usage("compare takes no name and --runs from 1 to 10000, not \"" + name + "\" and " + runs);
+        if (!name.isEmpty()) {
+            throw usage("compare takes no name, not \"" + name + "\"");
+        }
+        if (runs < 1 || runs > 10_000) {
+            throw usage("--runs must be from 1 to 10000, not " + runs);
         }
         Map<String, Experiment> methods;
         try {

@@ -22,33 +22,36 @@ final class MembershipSimulation extends ExperimentSimulation {
     @Option(
             names = "--protocol",
             paramLabel = "NAME",
-            description = "Membership protocol: hyparview, cyclon, swim or seeds. Default: ${DEFAULT-VALUE}.")
+            description = "Membership protocol: hyparview (stable neighbours with backups), cyclon"
+                    + " (peers swap neighbours), swim (all know all, and ping to detect failures)"
+                    + " or seeds (central servers list the peers). Default: ${DEFAULT-VALUE}.")
     private String protocol = "hyparview";
 
     @Option(
             names = "--loss",
             paramLabel = "SHARE",
             converter = FractionConverter.class,
-            description = "Probability that a message is lost. Default: 0.")
+            description = "Probability (0 to 1) that a message is lost. Default: 0.")
     private double loss;
 
     @Option(
             names = "--fail",
             paramLabel = "SHARE",
             converter = FractionConverter.class,
-            description = "Fraction of the peers that crash at the same moment. Default: 0.")
+            description = "Fraction of the peers (0 to below 1) that crash at the same moment. Default: 0.")
     private @Nullable Double fail;
 
     @Option(
             names = {"--rounds", "--periods"},
             paramLabel = "N",
-            description = "Number of rounds before the failure. Default: 20, or 50 for cyclon.")
+            description = "Number of protocol rounds before the peers of --fail crash. Default: 20, or 50 for cyclon.")
     private @Nullable Integer rounds;
 
     @Option(
             names = "--heal-rounds",
             paramLabel = "N",
-            description = "Number of rounds after the failure. Default: hyparview 10, cyclon 50, swim 60.")
+            description = "Number of protocol rounds after the crash, in which the network"
+                    + " can repair itself. Default: hyparview 10, cyclon 50, swim 60.")
     private @Nullable Integer healRounds;
 
     @Option(
@@ -61,19 +64,22 @@ final class MembershipSimulation extends ExperimentSimulation {
     @Option(
             names = "--view",
             paramLabel = "N",
-            description = "Size of each peer's (active) view. Default: 5 for hyparview, 20 for cyclon and seeds.")
+            description = "Number of neighbours that each peer keeps (its view; in hyparview,"
+                    + " the active view). Default: 5 for hyparview, 20 for cyclon and seeds.")
     private @Nullable Integer view;
 
     @Option(
             names = "--reserve",
             paramLabel = "N",
-            description = "For hyparview: size of the passive view. Default: six times the active view.")
+            description = "For hyparview: number of backup peers that replace failed"
+                    + " neighbours (the passive view). Default: six times --view.")
     private @Nullable Integer reserve;
 
     @Option(
             names = "--shuffle",
             paramLabel = "N",
-            description = "For cyclon: number of entries exchanged per shuffle. Default: 8.")
+            description =
+                    "For cyclon: number of neighbours that two peers swap in each round, at most --view. Default: 8.")
     private @Nullable Integer shuffle;
 
     @Option(
@@ -85,21 +91,22 @@ final class MembershipSimulation extends ExperimentSimulation {
     @Option(
             names = "--refresh",
             paramLabel = "ROUNDS",
-            description =
-                    "For hyparview: ask a contact peer for a new link every ROUNDS rounds; 0 disables this. Default: 30.")
+            description = "For hyparview: ask a contact peer (see --contacts) for a new"
+                    + " neighbour every ROUNDS rounds; 0 disables this. Default: 30.")
     private @Nullable Integer refresh;
 
     @Option(
             names = "--silence",
             paramLabel = "ROUNDS",
-            description = "For hyparview: rounds without a keep-alive after which a neighbour counts as failed; with"
-                    + " 0, links report failures as TCP does. Default: 0.")
+            description = "For hyparview: rounds without a keep-alive after which a neighbour counts as"
+                    + " failed; with 0, a failure is noticed when sending fails, as with TCP. Default: 0.")
     private @Nullable Integer silence;
 
     @Option(
             names = "--helpers",
             paramLabel = "K",
-            description = "For swim: number of members that are asked for an indirect ping. Default: 3.")
+            description = "For swim: number of other members that are asked"
+                    + " to ping a member that did not answer. Default: 3.")
     private @Nullable Integer helpers;
 
     @Option(
@@ -118,28 +125,29 @@ final class MembershipSimulation extends ExperimentSimulation {
     @Option(
             names = "--suspicion-factor",
             paramLabel = "N",
-            description = "For swim: suspicion lasts N × log10(members) periods. Default: 4.")
+            description = "For swim: a suspected member is declared dead after N × log10(members) rounds. Default: 4.")
     private @Nullable Integer suspicionFactor;
 
     @Option(
             names = "--lifeguard",
             paramLabel = "on|off",
-            description =
-                    "For swim: use the Lifeguard extensions (local health, dynamic suspicion, buddy system). Default: off.")
+            description = "For swim: use the Lifeguard extensions, which keep slow"
+                    + " members from declaring healthy ones dead. Default: off.")
     private @Nullable SimulationSwitch lifeguard;
 
     @Option(
             names = "--slow",
             paramLabel = "SHARE",
             converter = FractionConverter.class,
-            description =
-                    "For swim: fraction of the members whose messages are delayed while their timers keep running. Default: 0.")
+            description = "For swim: fraction of the members (0 to 1) that are"
+                    + " overloaded, so that their messages are delayed. Default: 0.")
     private @Nullable Double slow;
 
     @Option(
             names = "--slow-rounds",
             paramLabel = "N",
-            description = "For swim: rounds per slow phase; a healthy phase a quarter as long follows. Default: 20.")
+            description = "For swim, with --slow: number of rounds for which a member stays"
+                    + " overloaded; it then works normally for a quarter as long. Default: 20.")
     private @Nullable Integer slowRounds;
 
     MembershipSimulation(Shell shell) {

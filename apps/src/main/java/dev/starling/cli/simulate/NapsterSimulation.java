@@ -17,10 +17,16 @@ final class NapsterSimulation extends ExperimentSimulation {
     @Option(names = "--rate", paramLabel = "N", description = "Total number of searches per second. Default: 50.")
     private @Nullable Double rate;
 
-    @Option(names = "--seconds", paramLabel = "S", description = "Seconds for which peers search. Default: 60.")
+    @Option(
+            names = "--seconds",
+            paramLabel = "S",
+            description = "Simulated seconds for which peers search. Default: 60.")
     private @Nullable Integer seconds;
 
-    @Option(names = "--kill-at", paramLabel = "S", description = "Second at which the server fails. Default: never.")
+    @Option(
+            names = "--kill-at",
+            paramLabel = "S",
+            description = "Simulated time, in seconds from the start, at which the server fails. Default: never.")
     private @Nullable Integer killAt;
 
     @Option(
@@ -29,7 +35,10 @@ final class NapsterSimulation extends ExperimentSimulation {
             description = "Requests per second that the server can handle; 0 for unlimited. Default: 100.")
     private @Nullable Double serviceRate;
 
-    @Option(names = "--queue", paramLabel = "N", description = "Maximum number of queued requests. Default: 100.")
+    @Option(
+            names = "--queue",
+            paramLabel = "N",
+            description = "Maximum number of requests that wait at the server; it refuses further ones. Default: 100.")
     private @Nullable Integer queue;
 
     @Mixin

@@ -15,7 +15,8 @@ import picocli.CommandLine.Model.CommandSpec;
 @Command(
         header = "Compare NAT traversal, netcheck and relays with their targets.",
         description = {
-            "The round-trip time between any two hosts is 50 ms. Randomized cases run --runs times, the others once. The exit code is 1"
+            "The round-trip time between any two hosts is 50 ms. Randomized cases run"
+                    + " --runs times, the others once; --peers has no effect. The exit code is 1"
                     + " if a target is missed. See nat-mix for many homes, and nat-changes for router restarts.",
             "",
             "With --json each line is {\"event\":\"figure\",\"name\",\"value\",\"aim\",\"unit\",\"samples\",\"met\"}."

@@ -18,7 +18,8 @@ import picocli.CommandLine.Option;
 @Command(
         header = "Measure how fast two peers behind NATs recover from a router restart.",
         description = {
-            "The peers exchange data continuously over TCP, QUIC or the Stream Relay Protocol (srp). After a minute, one router loses"
+            "Two peers (--peers has no effect) exchange data continuously over TCP,"
+                    + " QUIC or the Stream Relay Protocol (srp). After a minute, one router loses"
                     + " its mappings (mappings), or also gets a new public address (address)."
                     + " Prints the longest interruption in milliseconds; the exit code is 1 if it exceeds --within.",
             "",
@@ -30,13 +31,15 @@ final class NatChangesSimulation extends Simulation {
     @Option(
             names = "--kind",
             paramLabel = "NAT",
-            description = "NAT type of both peers; see --kinds of nat-matrix. Default: ${DEFAULT-VALUE}.")
+            description = "NAT type of both peers, such as prc (port-restricted) or sym (symmetric);"
+                    + " 'starling simulate nat-matrix --help' lists all. Default: ${DEFAULT-VALUE}.")
     private String kind = "prc";
 
     @Option(
             names = "--within",
             paramLabel = "MS",
-            description = "Longest acceptable interruption, in milliseconds. Default: ${DEFAULT-VALUE}.")
+            description = "Longest acceptable interruption, in milliseconds; a"
+                    + " longer one gives exit code 1. Default: ${DEFAULT-VALUE}.")
     private int withinMs = 2_000;
 
     NatChangesSimulation(Shell shell) {

@@ -2,6 +2,7 @@ package dev.starling.cli.simulate;
 
 import dev.starling.cli.frame.CommandFailed;
 import dev.starling.cli.frame.Console;
+import dev.starling.cli.frame.FileErrors;
 import dev.starling.cli.frame.JsonLine;
 import dev.starling.cli.frame.Progress;
 import dev.starling.cli.frame.Shell;
@@ -28,7 +29,8 @@ import picocli.CommandLine.Option;
 @Command(
         header = "Test connectivity between two peers for every pair of NAT types.",
         description = {
-            "Both peers know only one public peer. Each cell shows the milliseconds until a direct connection, or relay, or none."
+            "Each test has two peers, so --peers has no effect. Both peers know only one public"
+                    + " peer. Each cell shows the milliseconds until a direct connection, or relay, or none."
                     + " For srp the time includes the caller's NAT detection. The exit code is 1 if a pair cannot communicate at all.",
             "",
             "With --json each pair is {\"event\":\"pair\",\"transport\",\"caller\",\"called\",\"connected\",\"direct\",\"connectedMs\","
@@ -53,9 +55,12 @@ final class NatMatrixSimulation extends Simulation {
             names = "--kinds",
             paramLabel = "LIST",
             split = ",",
-            description =
-                    "Comma-separated NAT types: open, full, arc, prc, prch, prcr, cgneim, sym, symblk, symseq, adm, fw6, prc+prc, prc+sym,"
-                            + " tcponly, tcp443. Default: all.")
+            description = "Comma-separated NAT types: open (no NAT), full (full cone), arc"
+                    + " (address-restricted), prc (port-restricted), prch (prc with hairpinning),"
+                    + " prcr (prc with random ports), cgneim (carrier-grade), sym (symmetric), symblk"
+                    + " (sym with a port block), symseq (sym with sequential ports), adm (a port"
+                    + " per remote address), fw6 (firewall only), prc+prc and prc+sym (two NATs in"
+                    + " series), tcponly (no UDP), tcp443 (only TCP ports 80 and 443). Default: all.")
     private List<String> names = List.of();
 
     @Option(
@@ -106,7 +111,8 @@ final class NatMatrixSimulation extends Simulation {
         List<NatRouter> all = new ArrayList<>();
         for (String name : names) {
             NatRouter kind = NatRouter.parse(name.strip().toLowerCase(Locale.ROOT))
-                    .orElseThrow(() -> new IllegalArgumentException("--kinds: unknown NAT type \"" + name + "\""));
+                    .orElseThrow(() -> new IllegalArgumentException(
+                            "--kinds: unknown NAT type \"" + name + "\"; use one of " + NatRouter.words()));
             if (!all.contains(kind)) {
                 all.add(kind);
             }
@@ -118,7 +124,7 @@ final class NatMatrixSimulation extends Simulation {
         try {
             Files.writeString(file, NatHeatMap.svg(matrix));
         } catch (IOException e) {
-            throw new CommandFailed("cannot write " + file + ": " + e.getMessage());
+            throw new CommandFailed("cannot write " + file + ": " + FileErrors.text(e));
         }
     }
 

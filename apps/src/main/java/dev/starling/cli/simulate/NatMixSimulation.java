@@ -23,8 +23,8 @@ final class NatMixSimulation extends Simulation {
     @Option(
             names = "--hard",
             paramLabel = "SHARE",
-            description =
-                    "Fraction of the peers behind symmetric NATs; the others are port-restricted. Default: ${DEFAULT-VALUE}.")
+            description = "Fraction of the peers (0 to 1) behind symmetric NATs; the others are behind"
+                    + " port-restricted NATs, like most home routers. Default: ${DEFAULT-VALUE}.")
     private double hard = 0.3;
 
     NatMixSimulation(Shell shell) {

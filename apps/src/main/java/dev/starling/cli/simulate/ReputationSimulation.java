@@ -17,27 +17,30 @@ final class ReputationSimulation extends ExperimentSimulation {
     @Option(
             names = "--trust",
             paramLabel = "WORD",
-            description =
-                    "Reputation system: none, gossip (the sum of other peers' reports) or eigentrust. Default: ${DEFAULT-VALUE}.")
+            description = "Reputation system: none, gossip (the sum of other peers' reports) or eigentrust"
+                    + " (reports weighted by the reporter's own reputation). Default: ${DEFAULT-VALUE}.")
     private String trust = "eigentrust";
 
     @Option(
             names = "--polluters",
             paramLabel = "SHARE",
             converter = FractionConverter.class,
-            description = "Fraction of the peers that serve bad files and rate each other well. Default: 0.3.")
+            description =
+                    "Fraction of the peers (0 to below 1) that serve bad files and rate each other well. Default: 0.3.")
     private @Nullable Double polluters;
 
     @Option(
             names = "--pre-trusted",
             paramLabel = "N",
-            description = "Number of peers that are trusted from the start; 0 trusts all equally. Default: 5.")
+            description = "For eigentrust: number of honest peers that all trust"
+                    + " from the start; 0 trusts all equally. Default: 5.")
     private @Nullable Integer preTrusted;
 
     @Option(
             names = "--cycles",
             paramLabel = "N",
-            description = "Number of cycles, each with ten downloads. Default: 12.")
+            description = "Number of cycles (at least 3); each has ten downloads per"
+                    + " honest peer, after which reputations are updated. Default: 12.")
     private @Nullable Integer cycles;
 
     ReputationSimulation(Shell shell) {

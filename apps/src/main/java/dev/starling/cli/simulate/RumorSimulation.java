@@ -16,21 +16,22 @@ final class RumorSimulation extends ExperimentSimulation {
     @Option(
             names = "--variant",
             paramLabel = "WORD",
-            description = "Direction of the exchange: push or pull. Default: ${DEFAULT-VALUE}.")
+            description = "Direction of the exchange: push (a peer sends the rumor)"
+                    + " or pull (it asks for rumors). Default: ${DEFAULT-VALUE}.")
     private String variant = "push";
 
     @Option(
             names = "--feedback",
             paramLabel = "on|off",
-            description = "Whether a peer loses interest only through contacts that already knew the rumor"
-                    + " (on), or through all (off). Default: on.")
+            description = "Which contacts count towards --k: only those that"
+                    + " already knew the rumor (on), or all (off). Default: on.")
     private SimulationSwitch feedback = SimulationSwitch.on;
 
     @Option(
             names = "--counter",
             paramLabel = "on|off",
-            description =
-                    "Whether a peer loses interest after k contacts (on), or with probability 1/k at each (off). Default: on.")
+            description = "Whether a peer stops spreading the rumor after exactly --k"
+                    + " contacts (on), or with probability 1/K at each (off). Default: on.")
     private SimulationSwitch counter = SimulationSwitch.on;
 
     @Option(
@@ -44,7 +45,7 @@ final class RumorSimulation extends ExperimentSimulation {
             names = "--loss",
             paramLabel = "SHARE",
             converter = FractionConverter.class,
-            description = "Probability that a message is lost. Default: 0.")
+            description = "Probability (0 to 1) that a message is lost. Default: 0.")
     private double loss;
 
     RumorSimulation(Shell shell) {

@@ -98,11 +98,13 @@ public final class SimulateCommand extends CliCommand {
         SimulateCommand whole = new SimulateCommand(shell);
         Commands.Entry entry = words.isEmpty() ? null : SIMULATIONS.find(words.getFirst());
         if (entry == null) {
-            throw new IllegalArgumentException("the name of a simulation must follow directly; there are "
-                    + String.join(", ", SIMULATIONS.names()));
+            throw new IllegalArgumentException(
+                    "the name of a simulation must follow directly after simulate; choose one of "
+                            + String.join(", ", SIMULATIONS.names()));
         }
         if (!(entry.make().apply(shell) instanceof ExperimentSimulation simulation)) {
-            throw new IllegalArgumentException("this simulation runs on one machine only");
+            throw new IllegalArgumentException("this simulation runs on one machine only; its runs"
+                    + " cannot be shared among pods or cluster members");
         }
         new CommandLine(simulation)
                 .setCommandName("starling " + NAME + " " + entry.name())

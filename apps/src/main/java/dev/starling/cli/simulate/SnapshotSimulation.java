@@ -22,13 +22,15 @@ final class SnapshotSimulation extends ExperimentSimulation {
     @Option(
             names = "--algorithm",
             paramLabel = "NAME",
-            description = "Snapshot algorithm: chandy-lamport or lai-yang. Default: ${DEFAULT-VALUE}.")
+            description = "Snapshot algorithm: chandy-lamport (needs channels that keep"
+                    + " message order) or lai-yang (does not). Default: ${DEFAULT-VALUE}.")
     private String algorithm = "chandy-lamport";
 
     @Option(
             names = "--order",
             paramLabel = "on|off",
-            description = "Whether channels preserve message order. Default: on for chandy-lamport, off for lai-yang.")
+            description = "Whether the channels between peers deliver messages in the order"
+                    + " of sending. Default: on for chandy-lamport, off for lai-yang.")
     private @Nullable SimulationSwitch order;
 
     @Option(
@@ -40,14 +42,15 @@ final class SnapshotSimulation extends ExperimentSimulation {
     @Option(
             names = "--channels",
             paramLabel = "on|off",
-            description =
-                    "Whether snapshots include messages in flight; with off, the checks must report errors. Default: on.")
+            description = "Whether snapshots include messages in flight; off makes them"
+                    + " incomplete on purpose, to show that the checks notice. Default: on.")
     private SimulationSwitch channels = SimulationSwitch.on;
 
     @Option(
             names = "--neighbours",
             paramLabel = "N",
-            description = "Number of links from each peer to earlier peers. Default: ${DEFAULT-VALUE}.")
+            description = "Number of links that each peer makes to peers that"
+                    + " were created before it. Default: ${DEFAULT-VALUE}.")
     private int degree = 3;
 
     @Option(
@@ -60,7 +63,7 @@ final class SnapshotSimulation extends ExperimentSimulation {
             names = "--loss",
             paramLabel = "SHARE",
             converter = FractionConverter.class,
-            description = "Probability that a message is lost. Default: ${DEFAULT-VALUE}.")
+            description = "Probability (0 to 0.9) that a message is lost. Default: ${DEFAULT-VALUE}.")
     private double loss = 0.02;
 
     SnapshotSimulation(Shell shell) {

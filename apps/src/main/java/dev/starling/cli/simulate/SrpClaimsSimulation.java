@@ -3,6 +3,7 @@ package dev.starling.cli.simulate;
 import dev.starling.cli.bench.FigureTable;
 import dev.starling.cli.frame.CommandFailed;
 import dev.starling.cli.frame.Console;
+import dev.starling.cli.frame.FileErrors;
 import dev.starling.cli.frame.Progress;
 import dev.starling.cli.frame.Shell;
 import dev.starling.testbed.srp.ClaimsReport;
@@ -35,29 +36,32 @@ final class SrpClaimsSimulation extends Simulation {
             names = "--only",
             paramLabel = "LIST",
             split = ",",
-            description = "Comma-separated experiments: spread, churn, absence, large, attacks. Default: all.")
+            description = "Comma-separated experiments: spread (delivery speed), churn"
+                    + " (peers leave and join), absence (delivery after a day offline),"
+                    + " large (a 1 MiB message), attacks (hostile peers). Default: all.")
     private @Nullable List<String> only;
 
     @Option(
             names = "--sizes",
             paramLabel = "LIST",
             split = ",",
-            description = "Further network sizes (at least 8 peers) for spread and churn, besides --peers;"
+            description = "Comma-separated numbers of peers (at least 8) for"
+                    + " which spread and churn also run, besides --peers;"
                     + " 10000 needs 3 GB of heap. Default: 1024.")
     private List<Integer> sizes = List.of();
 
     @Option(
             names = "--flooded",
             paramLabel = "N",
-            description =
-                    "Number of peers in the day-long run with full caches; each needs 14 MB of heap. Default: ${DEFAULT-VALUE}.")
+            description = "Number of peers in the absence experiment's run in which other traffic"
+                    + " fills all caches; each needs 14 MB of heap. Default: ${DEFAULT-VALUE}.")
     private int flooded = 48;
 
     @Option(
             names = "--flock",
             paramLabel = "N",
-            description =
-                    "Only send one message among N peers, without a report; each peer needs up to 300 kB of heap.")
+            description = "Instead of the experiments, measure how one message spreads among N peers"
+                    + " (up to 1000000), without a report; each peer needs up to 300 kB of heap.")
     private @Nullable Integer flock;
 
     @Option(
@@ -91,7 +95,7 @@ final class SrpClaimsSimulation extends Simulation {
         try {
             Files.writeString(report, findings.html(plan));
         } catch (IOException e) {
-            throw new CommandFailed("cannot write " + report + ": " + e.getMessage());
+            throw new CommandFailed("cannot write " + report + ": " + FileErrors.text(e));
         }
         console.note("report with plots: " + report);
         return table.end();

@@ -34,7 +34,8 @@ final class SrpSimulation extends Simulation {
             names = "--nat-hard",
             paramLabel = "SHARE",
             converter = FractionConverter.class,
-            description = "Fraction of the peers behind symmetric NATs. Default: 0.3.")
+            description = "Fraction of the peers (0 to 1) behind symmetric"
+                    + " NATs, which make hole punching hard. Default: 0.3.")
     private double natHard = 0.3;
 
     @Option(
@@ -46,21 +47,22 @@ final class SrpSimulation extends Simulation {
     @Option(
             names = "--homes-per-network",
             paramLabel = "N",
-            description = "Number of routers that share a /24 network. Default: 1.")
+            description = "Number of routers (1 to 254) whose public addresses share a /24 network. Default: 1.")
     private int homesPerNetwork = 1;
 
     @Option(
             names = "--subscribers",
             paramLabel = "SHARE",
             converter = FractionConverter.class,
-            description = "Fraction of the peers that subscribe to the group. Default: 0.5.")
+            description = "Fraction of the peers (0 to 1) that subscribe to"
+                    + " the group; the others only forward. Default: 0.5.")
     private double subscribers = 0.5;
 
     @Option(
             names = "--loss",
             paramLabel = "SHARE",
             converter = FractionConverter.class,
-            description = "Probability that a datagram is lost. Default: ${DEFAULT-VALUE}.")
+            description = "Probability (0 to 1) that a datagram is lost. Default: ${DEFAULT-VALUE}.")
     private double loss = 0.01;
 
     @Mixin
@@ -69,7 +71,8 @@ final class SrpSimulation extends Simulation {
     @Option(
             names = "--churn-per-min",
             paramLabel = "RATE",
-            description = "Fraction of the peers that are replaced per minute. Default: 0.")
+            description = "Fraction of the peers that leave and are replaced"
+                    + " by new ones per minute, such as 0.1. Default: 0.")
     private double churn;
 
     @Option(
@@ -87,33 +90,36 @@ final class SrpSimulation extends Simulation {
     @Option(
             names = "--extras",
             paramLabel = "on|off",
-            description =
-                    "Also forward to one seed and one group member, as the reference implementation does. Default: off.")
+            description = "Besides the --fanout neighbours, also forward each packet to one seed and one"
+                    + " group member, as the protocol's original implementation does. Default: off.")
     private SimulationSwitch extras = SimulationSwitch.off;
 
     @Option(
             names = "--anti-entropy",
             paramLabel = "on|off",
-            description = "Periodically synchronize caches with random neighbours. Default: on.")
+            description = "Periodically compare packet caches with random"
+                    + " neighbours, and exchange missing packets. Default: on.")
     private SimulationSwitch antiEntropy = SimulationSwitch.on;
 
     @Option(
             names = "--first-sync",
             paramLabel = "on|off",
-            description = "Synchronize caches on first contact. Default: as --anti-entropy.")
+            description = "Exchange missing packets when two peers first meet. Default: the value of --anti-entropy.")
     private @Nullable SimulationSwitch firstSync;
 
     @Option(
             names = "--gaps",
             paramLabel = "on|off",
-            description = "Request missing packets that received packets refer to. Default: as --anti-entropy.")
+            description = "Request a missing packet when a received one names it as"
+                    + " its predecessor. Default: the value of --anti-entropy.")
     private @Nullable SimulationSwitch gaps;
 
     @Option(
             names = "--warm-up",
             paramLabel = "TIME",
             converter = Durations.class,
-            description = "Simulated time before idle traffic is measured. Default: 20s.")
+            description =
+                    "Simulated time for the peers to connect before any measurement begins, e.g. 20s. Default: 20s.")
     private Duration warmUp = Duration.ofSeconds(20);
 
     @Option(

@@ -46,14 +46,15 @@ final class TopicsSimulation extends Simulation {
             names = "--message",
             paramLabel = "BYTES",
             converter = ByteSize.class,
-            description = "Size of each message. Default: 1KiB.")
+            description = "Size of each message, from 8 bytes to 512KiB. Default: 1KiB.")
     private long messageBytes = 1024;
 
     @Option(
             names = "--silent",
             paramLabel = "SHARE",
             converter = FractionConverter.class,
-            description = "Fraction of the hosts that receive messages but forward none. Default: ${DEFAULT-VALUE}.")
+            description = "Fraction of the hosts (0 to 0.95) that receive"
+                    + " messages but forward none. Default: ${DEFAULT-VALUE}.")
     private double silent;
 
     @Option(

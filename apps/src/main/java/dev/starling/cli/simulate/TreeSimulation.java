@@ -19,32 +19,32 @@ final class TreeSimulation extends ExperimentSimulation {
     @Option(
             names = "--protocol",
             paramLabel = "NAME",
-            description =
-                    "Tree protocol: stp (802.1D), rstp (802.1w), plumtree, or bfs (a breadth-first tree without repair)."
-                            + " Default: ${DEFAULT-VALUE}.")
+            description = "Tree protocol: stp (Ethernet's spanning tree, 802.1D), rstp"
+                    + " (its rapid version, 802.1w), plumtree (a tree repaired"
+                    + " by gossip), or bfs (a breadth-first tree without repair)." + " Default: ${DEFAULT-VALUE}.")
     private String protocol = "stp";
 
     @Option(
             names = "--graph",
             paramLabel = "KIND",
-            description =
-                    "Topology: regular:DEGREE, random:MEAN_DEGREE, or powerlaw:EXPONENT with degrees from 2 to √N."
-                            + " Default: ${DEFAULT-VALUE}.")
+            description = "Topology: regular:D (D links per peer), random:D (D links on average),"
+                    + " or powerlaw:EXPONENT (a few peers have many links; exponent 1 to 10)."
+                    + " Default: ${DEFAULT-VALUE}.")
     private String graph = "regular:6";
 
     @Option(
             names = "--dead",
             paramLabel = "SHARE",
             converter = FractionConverter.class,
-            description = "Fraction of the peers that fail silently once the tree is built. Default: 0.")
+            description = "Fraction of the peers (0 to below 1) that fail silently once the tree is built. Default: 0.")
     private double dead;
 
     @Option(
             names = "--failure",
             paramLabel = "WORD",
-            description =
-                    "What fails once the tree is built: peers (--dead of them), or for stp and rstp the root or a link of the"
-                            + " tree. Default: ${DEFAULT-VALUE}.")
+            description = "What fails once the tree is built: peers (the fraction given"
+                    + " by --dead), root (the tree's root) or link (one of its links)."
+                    + " root and link need stp or rstp. Default: ${DEFAULT-VALUE}.")
     private String failure = "peers";
 
     @Option(
@@ -56,15 +56,15 @@ final class TreeSimulation extends ExperimentSimulation {
     @Option(
             names = "--threshold",
             paramLabel = "HOPS",
-            description = "For plumtree: switch to an announced path if it is this many hops shorter; 0 for never."
-                    + " Default: 7.")
+            description = "For plumtree: a peer changes its parent in the tree if a neighbour"
+                    + " offers a path that is this many hops shorter; 0 for never." + " Default: 7.")
     private @Nullable Integer threshold;
 
     @Option(
             names = "--between",
             paramLabel = "N",
-            description =
-                    "Number of items published during the repair; plumtree needs them to repair its tree. Default: 0.")
+            description = "Number of messages published between the failure and the final"
+                    + " measurement; plumtree needs them to repair its tree. Default: 0.")
     private int between;
 
     TreeSimulation(Shell shell) {

@@ -19,14 +19,15 @@ final class VolunteersSimulation extends ExperimentSimulation {
     @Option(
             names = "--check",
             paramLabel = "WORD",
-            description = "Verification method: one, two or three (matching results), boinc, or trust (as in"
-                    + " 'starling compute'). Default: ${DEFAULT-VALUE}.")
+            description = "How results are verified: one, two or three (that many must match), boinc (two, but"
+                    + " less often for volunteers with a good record), or trust (as in 'starling compute':"
+                    + " two, or one from a proven volunteer, with spot checks). Default: ${DEFAULT-VALUE}.")
     private String check = "trust";
 
     @Option(
             names = "--units",
             paramLabel = "N",
-            description = "Number of work units in the job. Default: 50 for each peer.")
+            description = "Number of inputs (work units) in the job. Default: 50 for each peer.")
     private @Nullable Integer units;
 
     @Option(
@@ -39,27 +40,31 @@ final class VolunteersSimulation extends ExperimentSimulation {
             names = "--liars",
             paramLabel = "SHARE",
             converter = FractionConverter.class,
-            description = "Fraction of the peers that cheat, all with the same wrong results. Default: 0.")
+            description =
+                    "Fraction of the peers (0 to below 1) that cheat, all with the same wrong results. Default: 0.")
     private @Nullable Double liars;
 
     @Option(
             names = "--lying",
             paramLabel = "SHARE",
             converter = FractionConverter.class,
-            description = "Probability that a liar returns a wrong result when --lies allows it. Default: 1.")
+            description = "Probability (0 to 1) that a cheating volunteer returns"
+                    + " a wrong result when --lies allows it. Default: 1.")
     private @Nullable Double lying;
 
     @Option(
             names = "--lies",
             paramLabel = "WORD",
-            description =
-                    "When dishonest volunteers return wrong results: any-time, when-trusted, or together (only if two have the same input). Default: ${DEFAULT-VALUE}.")
+            description = "When dishonest volunteers return wrong results: any-time,"
+                    + " when-trusted (only after earning trust), or together (only"
+                    + " if two have the same input). Default: ${DEFAULT-VALUE}.")
     private String lies = "any-time";
 
     @Option(
             names = "--churn",
             paramLabel = "SHARE",
-            description = "Fraction of the peers that silently leave and are replaced per hour. Default: 0.")
+            description =
+                    "Fraction of the peers that silently leave and are replaced per hour, from 0 to 10. Default: 0.")
     private @Nullable Double churn;
 
     VolunteersSimulation(Shell shell) {

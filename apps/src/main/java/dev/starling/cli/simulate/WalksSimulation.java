@@ -14,7 +14,11 @@ import picocli.CommandLine.Option;
         description = "Prints success, messages and steps of each.",
         footer = "  starling simulate walks --walkers 32 --replication square-root")
 final class WalksSimulation extends ExperimentSimulation {
-    @Option(names = "--walkers", paramLabel = "K", description = "Number of walkers per search. Default: 32.")
+    @Option(
+            names = "--walkers",
+            paramLabel = "K",
+            description = "Number of walkers per search: queries that each move"
+                    + " from one random neighbour to the next. Default: 32.")
     private @Nullable Integer walkers;
 
     @Option(names = "--walk-ttl", paramLabel = "T", description = "Maximum number of steps per walker. Default: 1024.")
@@ -26,40 +30,48 @@ final class WalksSimulation extends ExperimentSimulation {
             description = "Number of steps after which a walker asks the searcher whether to continue. Default: 4.")
     private @Nullable Integer check;
 
-    @Option(names = "--ttl", paramLabel = "T", description = "Maximum number of hops for rings and floods. Default: 8.")
+    @Option(
+            names = "--ttl",
+            paramLabel = "T",
+            description = "Maximum number of hops for floods and expanding rings"
+                    + " (repeated floods with a growing hop limit). Default: 8.")
     private @Nullable Integer ttl;
 
     @Option(names = "--queries", paramLabel = "N", description = "Number of searches per run. Default: 100.")
     private @Nullable Integer queries;
 
-    @Option(names = "--items", paramLabel = "N", description = "Number of distinct objects. Default: 100.")
+    @Option(
+            names = "--items",
+            paramLabel = "N",
+            description = "Number of distinct objects that peers search for. Default: 100.")
     private @Nullable Integer items;
 
     @Option(
             names = "--popularity",
             paramLabel = "A",
-            description = "Zipf exponent: requests for an object are proportional to rank^−A. Default: 1.2.")
+            description = "How strongly searches favour popular objects, as a"
+                    + " Zipf exponent from 0 (not at all) to 5. Default: 1.2.")
     private @Nullable Double popularity;
 
     @Option(
             names = "--copies",
             paramLabel = "SHARE",
             converter = FractionConverter.class,
-            description = "Mean fraction of the peers that have a copy of an object. Default: 0.01.")
+            description = "Mean fraction of the peers (above 0, up to 1) that have a copy of an object. Default: 0.01.")
     private @Nullable Double copies;
 
     @Option(
             names = "--replication",
             paramLabel = "WORD",
-            description = "Replication strategy: uniform, proportional or square-root. Default: uniform.")
+            description = "How the number of copies depends on an object's popularity: uniform"
+                    + " (not at all), proportional or square-root. Default: uniform.")
     private @Nullable String replication;
 
     @Option(
             names = "--graph",
             paramLabel = "KIND",
-            description =
-                    "Topology: regular:DEGREE, random:MEAN_DEGREE, or powerlaw:EXPONENT with degrees from 2 to √N."
-                            + " Default: regular:4.")
+            description = "Topology: regular:D (D links per peer), random:D (D links on average),"
+                    + " or powerlaw:EXPONENT (a few peers have many links; exponent 1 to 10)." + " Default: regular:4.")
     private @Nullable String graph;
 
     WalksSimulation(Shell shell) {

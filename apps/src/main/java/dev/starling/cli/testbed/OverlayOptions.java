@@ -168,12 +168,14 @@ final class OverlayOptions {
             }
             case Victims.Share v -> {
                 if (settings.peers() - Math.round(v.share() * settings.peers()) < 2) {
-                    throw command.usage("--kill " + kill + " leaves fewer than two of " + settings.peers() + " peers");
+                    throw command.usage("--kill " + kill + " leaves fewer than two of " + settings.peers()
+                            + " peers; kill fewer, or raise --peers");
                 }
             }
             case Victims.One v -> {
                 if (v.peer() >= settings.peers()) {
-                    throw command.usage("--kill " + kill + ": there are peers 0 to " + (settings.peers() - 1));
+                    throw command.usage("--kill " + kill + ": there is no such peer; the peers are numbered 0 to "
+                            + (settings.peers() - 1));
                 }
             }
         }

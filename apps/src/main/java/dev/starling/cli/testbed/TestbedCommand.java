@@ -162,16 +162,17 @@ public final class TestbedCommand extends CliCommand {
             index = "0",
             arity = "0..1",
             paramLabel = "ACTION",
-            description =
-                    "run, replay, scenarios or compare; or snapshot or trace for a running testbed. Default: ping and publish.")
+            description = "run (play a scenario), replay (repeat a recording), scenarios (list the"
+                    + " built-in ones) or compare (real with simulated peers); snapshot or"
+                    + " trace query a running testbed. Default: a test that pings and publishes.")
     private String action = "";
 
     @Parameters(
             index = "1",
             arity = "0..1",
             paramLabel = "FILE",
-            description =
-                    "For run: a scenario. For replay: a recording. For snapshot: the first peer. For trace: its id.")
+            description = "For run: a scenario's YAML file or built-in name. For replay: a file from --record."
+                    + " For snapshot: the number of the peer that starts it. For trace: a trace id.")
     private String file = "";
 
     @Option(
@@ -183,15 +184,15 @@ public final class TestbedCommand extends CliCommand {
     @Option(
             names = "--topology",
             paramLabel = "SHAPE",
-            description = "How the peers are linked: full, line, ring or random:K. Default: full.")
+            description = "How the peers are linked: full (every pair), line, ring or"
+                    + " random:K (each peer opens K random links). Default: full.")
     private String topology = "full";
 
     @Option(
             names = "--transport",
             paramLabel = "NAME",
-            description =
-                    "Transport between the peers: udp for the Stream Relay Protocol; tcp, ws or, on sockets, quic for libp2p with a"
-                            + " stream for each message. Default: udp.")
+            description = "Transport between the peers: udp (Stream Relay Protocol), or libp2p over tcp,"
+                    + " ws (WebSocket) or quic. quic cannot be used with --simulated. Default: udp.")
     private String transport = "udp";
 
     @Option(
@@ -200,10 +201,13 @@ public final class TestbedCommand extends CliCommand {
             description = "Save this run's settings and commands to FILE, for testbed replay.")
     private @Nullable Path record;
 
-    @Option(names = "--once", description = "Run the test once and exit.")
+    @Option(names = "--once", description = "Run the test once and exit, without the web page and typed commands.")
     private boolean once;
 
-    @Option(names = "--simulated", description = "Run in virtual time instead of on sockets.")
+    @Option(
+            names = "--simulated",
+            description = "Run on a simulated network in virtual time instead of"
+                    + " on real sockets; the same --seed gives the same run.")
     private boolean simulated;
 
     @Option(
@@ -269,7 +273,7 @@ public final class TestbedCommand extends CliCommand {
                 file.isEmpty() ? remote(console).traces() : remote(console).trace(file);
             default ->
                 throw usage("there is no action \"" + action
-                        + "\"; there are: run, replay, scenarios, compare, snapshot, trace");
+                        + "\"; choose one of run, replay, scenarios, compare, snapshot, trace");
         };
     }
 

@@ -186,7 +186,8 @@ final class TestbedPage implements AutoCloseable, Runs {
             controls.add(new Moment(time, control));
         } else if (!overflown) {
             overflown = true;
-            console.note("the page shares the first " + RunPlan.CONTROLS_MAX + " controls of a run, and no more");
+            console.note("a link that the page shares contains only the first " + RunPlan.CONTROLS_MAX
+                    + " commands of a run");
         }
     }
 
@@ -234,8 +235,8 @@ final class TestbedPage implements AutoCloseable, Runs {
             file.transport().simulated();
             ScenarioRun.world(file.seed(), file.links()).close();
         } else if (file.peers() > TestbedCommand.PEERS_MAX) {
-            throw new IllegalArgumentException(
-                    "a run on sockets has at most " + TestbedCommand.PEERS_MAX + " peers, not " + file.peers());
+            throw new IllegalArgumentException("a run on sockets has at most " + TestbedCommand.PEERS_MAX
+                    + " peers, not " + file.peers() + "; start the testbed with --simulated for more");
         } else {
             OpenFileLimit.require(
                     TestbedCommand.sockets(file.transport(), file.peers(), file.topology()),
@@ -250,7 +251,8 @@ final class TestbedPage implements AutoCloseable, Runs {
     public Optional<String> play(String name) {
         return ScenarioLibrary.text(name)
                 .map(this::playFile)
-                .orElseGet(() -> Optional.of("there is no scenario \"" + name + "\""));
+                .orElseGet(() ->
+                        Optional.of("there is no scenario \"" + name + "\"; starling testbed scenarios lists them"));
     }
 
     @Override

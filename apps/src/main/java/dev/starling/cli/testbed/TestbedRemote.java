@@ -42,7 +42,7 @@ final class TestbedRemote {
         String known = address.isEmpty()
                 ? PageUrlFile.read()
                         .orElseThrow(() -> new CommandFailed(
-                                "no testbed of yours is up with a page; start one with: starling testbed"))
+                                "none of your testbeds is running with a web page; start one with: starling testbed"))
                 : address;
         remote = Remote.of(known);
     }
@@ -151,13 +151,15 @@ final class TestbedRemote {
         try {
             answer = request.ask();
         } catch (IOException e) {
-            throw new CommandFailed("the testbed at " + remote + " does not answer; is it still up?");
+            throw new CommandFailed("the testbed at " + remote
+                    + " does not answer; check that it is still running, or name another with --page");
         }
         JsonNode node;
         try {
             node = JSON.readTree(answer.json());
         } catch (JacksonException e) {
-            throw new CommandFailed("the testbed at " + remote + " answers " + answer.status());
+            throw new CommandFailed("the testbed at " + remote + " answers with HTTP status " + answer.status()
+                    + " and no JSON; check the address in --page");
         }
         if (answer.status() != 200) {
             throw new CommandFailed("the testbed reports: " + node.path("error").asString("status " + answer.status()));

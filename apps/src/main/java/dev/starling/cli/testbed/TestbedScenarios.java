@@ -98,7 +98,8 @@ final class TestbedScenarios {
         String text = scenarioText(name);
         if (OverlayScenario.is(text)) {
             if (record != null) {
-                throw new CommandFailed("--record cannot be combined with " + name + ", which is an overlay scenario");
+                throw new CommandFailed("--record cannot be combined with " + name
+                        + ", which is an overlay scenario; leave out --record");
             }
             OverlayScenario written = read(name, text, OverlayScenario::parse);
             return play(seed == null ? written : written.seed(seed));
@@ -249,7 +250,8 @@ final class TestbedScenarios {
         try (InputStream in = Files.newInputStream(Path.of(name))) {
             byte[] bytes = in.readNBytes(FILE_BYTES_MAX + 1);
             if (bytes.length > FILE_BYTES_MAX) {
-                throw new CommandFailed(name + " has more than " + (FILE_BYTES_MAX >> 20) + " MiB");
+                throw new CommandFailed(name + " has more than " + (FILE_BYTES_MAX >> 20)
+                        + " MiB, which is too large for a scenario or a recording; check that it is the right file");
             }
             return Texts.decode(bytes);
         } catch (InvalidPathException e) {

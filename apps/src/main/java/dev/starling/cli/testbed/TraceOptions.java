@@ -30,28 +30,30 @@ final class TraceOptions {
     @Option(
             names = "--trace",
             paramLabel = "FILE",
-            description = "Write every tracing span to this file as one line of JSON.")
+            description = "Write every tracing span (a timed step, such as one"
+                    + " hop of a message) to this file as one line of JSON.")
     private @Nullable Path file;
 
     @Option(
             names = "--otlp",
             paramLabel = "URL",
-            description =
-                    "Send every span to this OpenTelemetry collector, by OTLP over HTTP, such as http://127.0.0.1:4318."
-                            + " Extra headers are read from OTEL_EXPORTER_OTLP_HEADERS.")
+            description = "Send every tracing span to this OpenTelemetry collector,"
+                    + " by OTLP over HTTP, such as http://127.0.0.1:4318."
+                    + " Extra headers are read from OTEL_EXPORTER_OTLP_HEADERS.")
     private @Nullable URI otlp;
 
     @Option(
             names = "--zipkin",
             paramLabel = "URL",
-            description = "Send every span to this Zipkin server, such as http://127.0.0.1:9411.")
+            description = "Send every tracing span to this Zipkin server, such as http://127.0.0.1:9411.")
     private @Nullable URI zipkin;
 
     @Option(
             names = "--trace-rate",
             paramLabel = "SHARE",
             converter = FractionConverter.class,
-            description = "Fraction of the traces to record, from 0 to 1. Default: ${DEFAULT-VALUE}.")
+            description = "Fraction of the operations, such as pings and messages,"
+                    + " to trace, from 0 to 1. Default: ${DEFAULT-VALUE}.")
     private double rate = 1;
 
     TraceOptions() {}
@@ -111,7 +113,7 @@ final class TraceOptions {
     /** Validates the options before anything is opened. */
     void check(CliCommand command, @Nullable Path record) {
         if (file != null && file.equals(record)) {
-            throw command.usage("--trace and --record name the same file, " + file);
+            throw command.usage("--trace and --record name the same file, " + file + "; give them different files");
         }
         check(command, "--otlp", otlp);
         check(command, "--zipkin", zipkin);

@@ -58,7 +58,10 @@ public final class ChatCommand extends CliCommand {
     private static final Duration DISK = Duration.ofSeconds(30);
     private static final Duration INITIAL_SYNC_WAIT = Duration.ofSeconds(3);
 
-    @Parameters(arity = "0..1", paramLabel = "ROOM", description = "The room's name.")
+    @Parameters(
+            arity = "0..1",
+            paramLabel = "ROOM",
+            description = "The room's name; peers that give the same name and secret chat together. Required.")
     private @Nullable String room;
 
     @Option(
@@ -185,7 +188,8 @@ public final class ChatCommand extends CliCommand {
     private String name() {
         String given = name == null ? shell().variable("USER") : name;
         if (name != null && (name.isBlank() || name.length() > NAME_CHARS_MAX)) {
-            throw usage("--name must have 1 to " + NAME_CHARS_MAX + " characters");
+            throw usage(
+                    "--name must have 1 to " + NAME_CHARS_MAX + " characters and not be blank, not \"" + name + "\"");
         }
         return given.isBlank() ? "anonymous" : given;
     }

@@ -182,8 +182,8 @@ final class ChatFiles implements AutoCloseable {
         Offer offer = offers.get(wanted - 1);
         URI server = MailboxUrl.parse(offer.server())
                 .filter(any -> Code.isValid(offer.code()))
-                .orElseThrow(() -> new CommandFailed(
-                        "the offer of " + TerminalText.inline(offer.name()) + " has an invalid code or server"));
+                .orElseThrow(() -> new CommandFailed("the offer of " + TerminalText.inline(offer.name())
+                        + " has an invalid code or server; ask the sender to send it again"));
         if (offer.peer().isEmpty()) {
             refuseForeignLoopback(offer, server);
         }
@@ -285,21 +285,23 @@ final class ChatFiles implements AutoCloseable {
         if (answer instanceof Offered.Files files) {
             return files;
         }
-        throw new CommandFailed("it is a text, not a file");
+        throw new CommandFailed("the sender offers a text, not a file; ask the sender to send it again");
     }
 
     private void save(Getting getting, Offer agreed, Offered.Files files) {
         String what = described(files.name(), files.folder(), files.bytes());
         if (!what.equals(agreed.name())) {
             getting.refuse("not what was said");
-            throw new CommandFailed("the sender offers something other than it announced: " + what);
+            throw new CommandFailed("the sender offers something other than it announced: " + what
+                    + "; ask the sender to send it again");
         }
         FileAccess.DownloadTarget named = shell.worlds().files().downloadTarget(settings.into, files.name());
         FileAccess.DownloadTarget to = named.exists() ? named.withUnusedName() : named;
         String size = ByteSize.text((double) files.bytes());
         if (to.store().free().orElse(Long.MAX_VALUE) < files.bytes()) {
             getting.refuse("not enough room");
-            throw new CommandFailed("not enough disk space for " + size + " at " + to.target());
+            throw new CommandFailed("not enough disk space for " + size + " at " + to.target()
+                    + "; free some space, or choose another folder with --into");
         }
         console.note("getting " + TerminalText.inline(files.name()) + ", " + size);
         String where = getting.take(to.store());

@@ -65,7 +65,8 @@ public final class CursorsCommand extends CliCommand {
     private static final int RECENT_NOTES_MAX = 100;
     private static final Pattern SITE =
             Pattern.compile("(?i)https?://(?:[a-z0-9.-]{1,114}|\\[[0-9a-f:.]{2,45}])(?::([1-9][0-9]{0,4}))?/?");
-    private static final Pattern FOREIGN_ORIGIN = Pattern.compile("a page of (https?://[\\w.:\\[\\]-]+) wants.*");
+    private static final Pattern FOREIGN_ORIGIN =
+            Pattern.compile("a page of (https?://[\\w.:\\[\\]-]+) tried to connect.*");
 
     /** The messages that were printed recently, to suppress repetitions. */
     private final Set<String> recentNotes = new HashSet<>();
@@ -164,7 +165,8 @@ public final class CursorsCommand extends CliCommand {
 
     private void check() {
         if (room.isBlank() || room.length() > ROOM_CHARS_MAX || room.startsWith("-/")) {
-            throw usage("a room's name must have 1 to " + ROOM_CHARS_MAX + " characters, and must not begin with -/");
+            throw usage("a room's name must have 1 to " + ROOM_CHARS_MAX
+                    + " characters, and must not begin with -/, but it is \"" + room + "\"");
         }
         if (port < 0 || port > 65_535) {
             throw usage("--port must be from 0 to 65535, not " + port);

@@ -60,7 +60,10 @@ public final class TopicCommand extends CliCommand {
     /** Peers that are present normally respond within this time. */
     private static final Duration INITIAL_PEER_WAIT = Duration.ofSeconds(3);
 
-    @Parameters(arity = "0..1", paramLabel = "NAME", description = "The topic's name.")
+    @Parameters(
+            arity = "0..1",
+            paramLabel = "NAME",
+            description = "The topic's name; peers that give the same name receive each other's messages. Required.")
     private @Nullable String name;
 
     @Option(
@@ -152,7 +155,8 @@ public final class TopicCommand extends CliCommand {
             throw usage("missing argument NAME: specify the topic's name");
         }
         if (given.isEmpty() || Bytes.utf8(given).length() > NAME_BYTES_MAX) {
-            throw usage("a topic's NAME must have 1 to " + NAME_BYTES_MAX + " bytes");
+            throw usage("a topic's NAME must have 1 to " + NAME_BYTES_MAX + " bytes, not "
+                    + Bytes.utf8(given).length());
         }
         return given;
     }

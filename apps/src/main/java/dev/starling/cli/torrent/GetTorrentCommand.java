@@ -56,10 +56,13 @@ public final class GetTorrentCommand extends CliCommand {
             names = {"-o", "--output"},
             paramLabel = "PATH",
             order = 1,
-            description = "Target folder or name of the download. Default: the current folder.")
+            description = "Folder to save in, or a new name. Default: the current folder.")
     private @Nullable String output;
 
-    @Option(names = "--seed", order = 2, description = "Keep seeding after the download, until Ctrl-C.")
+    @Option(
+            names = "--seed",
+            order = 2,
+            description = "Keep uploading to other peers after the download, until Ctrl-C.")
     private boolean seeds;
 
     @Mixin
@@ -189,7 +192,8 @@ public final class GetTorrentCommand extends CliCommand {
         if (listing.entries().isEmpty()) {
             throw new PeerException(
                     PeerException.Code.NOT_FOUND,
-                    "so= in the link selects no file; the torrent's files have the numbers 0 to "
+                    "the file selection (so=) in the magnet link selects"
+                            + " no file; the torrent's files have the numbers 0 to "
                             + (known.files().size() - 1));
         }
         if (to.exists()) {

@@ -41,7 +41,10 @@ public final class SeedTorrentCommand extends CliCommand {
     private static final Duration ANNOUNCE_WAIT = Duration.ofSeconds(2);
     private static final String FILES_HINT = "; name the file or folder that has the torrent's data with --files PATH";
 
-    @Parameters(arity = "0..1", paramLabel = "TORRENT", description = "The torrent file.")
+    @Parameters(
+            arity = "0..1",
+            paramLabel = "TORRENT",
+            description = "The .torrent file that describes the data to upload.")
     private @Nullable Path file;
 
     @Option(

@@ -38,7 +38,7 @@ final class TorrentOptions {
             names = "--peer",
             paramLabel = "HOST:PORT",
             order = 12,
-            description = "Peer to connect to directly; may be repeated.")
+            description = "BitTorrent peer to connect to directly; may be repeated.")
     private List<String> peers = new ArrayList<>();
 
     @Option(
@@ -53,10 +53,10 @@ final class TorrentOptions {
             names = "--dht",
             paramLabel = "HOST:PORT",
             order = 14,
-            description = "DHT bootstrap node; may be repeated. Default: public nodes.")
+            description = "Node for joining the DHT; may be repeated. Default: public nodes.")
     private List<String> nodes = new ArrayList<>();
 
-    @Option(names = "--no-dht", order = 15, description = "Disable the DHT.")
+    @Option(names = "--no-dht", order = 15, description = "Do not use the DHT, which finds peers without a tracker.")
     private boolean noDht;
 
     @Option(
@@ -65,7 +65,10 @@ final class TorrentOptions {
             description = "Query the DHT, but do not answer queries, to save traffic.")
     private boolean onlyReads;
 
-    @Option(names = "--private", order = 16, description = "Also connect to peers and trackers at private addresses.")
+    @Option(
+            names = "--private",
+            order = 16,
+            description = "Also connect to peers and trackers at private (LAN) addresses.")
     private boolean nearby;
 
     TorrentOptions() {}
@@ -78,10 +81,10 @@ final class TorrentOptions {
             throw command.usage("--upload-limit must be at least 1KiB, not " + uploadLimit + " bytes");
         }
         if (noDht && !nodes.isEmpty()) {
-            throw command.usage("--dht and --no-dht cannot be combined");
+            throw command.usage("--dht and --no-dht cannot be combined: leave out one");
         }
         if (noDht && onlyReads) {
-            throw command.usage("--dht-read-only and --no-dht cannot be combined");
+            throw command.usage("--dht-read-only and --no-dht cannot be combined: leave out one");
         }
         nodes = nodes.stream().map(Texts::pasted).toList();
         for (String node : nodes) {

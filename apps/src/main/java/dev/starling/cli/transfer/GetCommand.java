@@ -55,7 +55,8 @@ public final class GetCommand extends CliCommand {
     @Parameters(
             arity = "0..1",
             paramLabel = "CODE",
-            description = "The code that the sender received. Default: prompt for it.")
+            description = "The code that the sender's command printed, such"
+                    + " as 7-crossover-clockwork. Default: prompt for it.")
     private @Nullable String code;
 
     @Option(
@@ -210,7 +211,8 @@ public final class GetCommand extends CliCommand {
                 + (files.from().isEmpty() ? "" : " from " + TerminalText.inline(files.from()));
         if (asks && !Prompts.confirm(shell(), what + ". " + question(named, to), true)) {
             getting.refuse(REJECTED);
-            throw new CommandFailed("not saved");
+            throw new CommandFailed(
+                    "the download was declined, so nothing was saved; ask the sender for a new code to try again");
         }
         if (!asks) {
             console.note(what);
@@ -282,7 +284,8 @@ public final class GetCommand extends CliCommand {
                     getting,
                     "not enough room",
                     to.target() + " needs " + ByteSize.text((double) files.bytes()) + ", but only "
-                            + ByteSize.text((double) free.getAsLong()) + " are free there");
+                            + ByteSize.text((double) free.getAsLong())
+                            + " are free there; free some space, or choose another path with --output");
         }
     }
 }

@@ -58,7 +58,8 @@ final class PageOptions {
             names = "--allow-host",
             paramLabel = "NAME",
             order = 8,
-            description = "Also serve --page under this public DNS name; may be repeated.")
+            description = "With --page, also accept browsers that open the page by"
+                    + " this DNS name, such as files.example.org; may be repeated.")
     private List<String> hostNames = new ArrayList<>();
 
     PageOptions() {}

@@ -116,7 +116,7 @@ public final class SendCommand extends CliCommand {
             throw usage(
                     paths.isEmpty()
                             ? "missing argument: specify a file, a folder or --text"
-                            : "--text cannot be combined with a file");
+                            : "--text cannot be combined with a file; send them separately");
         }
         if (receivers < 1 || receivers > RECEIVERS_MAX) {
             throw usage("--to must be from 1 to " + RECEIVERS_MAX + ", not " + receivers);
@@ -132,7 +132,8 @@ public final class SendCommand extends CliCommand {
             return send(paths, console);
         }
         if (paths.size() > 1) {
-            throw usage("a pipe cannot be sent together with other files");
+            throw usage(
+                    "a pipe cannot be sent together with other files; send it on its own, or save it to a file first");
         }
         try (Spool spool = new Spool(shell())) {
             return send(List.of(spool.fill(paths.getFirst())), console);

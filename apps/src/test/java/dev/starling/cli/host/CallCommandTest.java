@@ -175,7 +175,10 @@ class CallCommandTest {
         Result result = new Cli().reads("hello").call("call", tcp(), "/none/1.0.0");
         assertThat(result.exitCode()).isEqualTo(ExitCode.FAILED);
         assertThat(result.out()).isEmpty();
-        assertThat(result.err()).isEqualTo("starling call: " + peer.peerId() + " does not support /none/1.0.0\n");
+        assertThat(result.err())
+                .isEqualTo("starling call: " + peer.peerId()
+                        + " does not support /none/1.0.0;"
+                        + " 'starling identify' lists the protocols that the peer supports\n");
     }
 
     @Test

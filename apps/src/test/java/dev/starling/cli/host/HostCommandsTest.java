@@ -257,7 +257,7 @@ class HostCommandsTest {
         assertThat(folder.resolve("book")).isNotEmptyFile();
         Result wrong = Cli.run("host", "--bootstrap", "/ip4/192.0.2.1/udp/1");
         assertThat(wrong.exitCode()).isEqualTo(ExitCode.USAGE);
-        assertThat(wrong.err()).contains("--bootstrap", "not an address of a byte stream; expected");
+        assertThat(wrong.err()).contains("--bootstrap", "not a TCP, WebSocket or QUIC address; expected");
     }
 
     @Test

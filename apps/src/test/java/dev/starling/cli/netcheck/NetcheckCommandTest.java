@@ -100,7 +100,7 @@ class NetcheckCommandTest {
     void reflectors_of_two_families_or_without_a_port_are_refused() {
         Result mixed = Cli.run("netcheck", "--reflector", "127.0.0.1:9", "--reflector", "[::1]:9");
         assertThat(mixed.exitCode()).isEqualTo(ExitCode.USAGE);
-        assertThat(mixed.err()).contains("IPv4", "IPv6", "two runs");
+        assertThat(mixed.err()).contains("IPv4", "IPv6", "two separate runs");
         assertThat(Cli.run("netcheck", "--reflector", "127.0.0.1:0").exitCode()).isEqualTo(ExitCode.USAGE);
     }
 

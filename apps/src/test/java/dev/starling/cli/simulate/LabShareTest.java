@@ -98,7 +98,7 @@ class LabShareTest {
         Files.writeString(shares.resolve("pod-other"), other);
         Result gathered = gather();
         assertThat(gathered.exitCode()).isEqualTo(1);
-        assertThat(gathered.err()).contains("two pods give different numbers for simulate gossip", "seed 1");
+        assertThat(gathered.err()).contains("two pods report different results for simulate gossip", "seed 1");
     }
 
     @Test

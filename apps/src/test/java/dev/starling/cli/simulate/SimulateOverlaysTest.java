@@ -84,20 +84,20 @@ class SimulateOverlaysTest {
 
     @ParameterizedTest
     @CsvSource(delimiter = '|', textBlock = """
-            --protocol gossip | the protocol is one of hyparview, cyclon, seeds, swim
+            --protocol gossip | --protocol must be hyparview, cyclon, seeds or swim
             --protocol swim --view 3 | --view is not an option of swim
             --protocol cyclon --replace on | --replace is not an option of cyclon
             --protocol hyparview --suspicion on | --suspicion is not an option of hyparview
-            --protocol cyclon --view 5 --shuffle 6 | shuffle length must be from 1 to the view size
-            --protocol hyparview --view 1 | HyParView needs an active view of at least 2
-            --protocol hyparview --refresh -1 | --refresh is from 1
+            --protocol cyclon --view 5 --shuffle 6 | --shuffle (at most --view) must be from 1 to 5
+            --protocol hyparview --view 1 | --view must be from 2 to 1000
+            --protocol hyparview --refresh -1 | --refresh must be from 0 to 1000
             --protocol swim --peers 30000 | up to 20000 peers
             --protocol swim --slow-rounds 3 | has no effect without --slow
             --protocol swim --suspicion off --lifeguard on | have no effect with --suspicion off
-            --protocol swim --helpers -1 | helpers -1
-            --fail 1 | fail must be a fraction
-            --rounds 0 | rounds go from 1
-            --contacts 5000 | contacts are from 0
+            --protocol swim --helpers -1 | --helpers must be at least 0
+            --fail 1 | --fail must be at least 0 and less than 1
+            --rounds 0 | --rounds must be from 1
+            --contacts 5000 | --contacts (at most --peers) must be from 0
             --loss 2 | a fraction must be between 0 and 1
             --ttl 3 | --ttl is not an option of membership
             """)

@@ -51,7 +51,7 @@ class ScenarioCommandsTest {
                 "checks: {peers: 3}");
         Result result = new Cli().call("testbed", "run", file.toString());
         assertThat(result.exitCode()).isEqualTo(1);
-        assertThat(result.out()).contains("broken", "peers: 2, wanted 3", "not all held");
+        assertThat(result.out()).contains("broken", "peers: 2, expected 3", "not all held");
     }
 
     @Test
@@ -67,7 +67,10 @@ class ScenarioCommandsTest {
         Result result = new Cli().call("testbed", "run", file.toString(), "--json");
         assertThat(result.exitCode()).isEqualTo(1);
         assertThat(result.lines().get(0))
-                .contains("kill 9", "\"met\":false", "\"unmet\":\"expected not to be refused\"");
+                .contains(
+                        "kill 9",
+                        "\"met\":false",
+                        "\"unmet\":\"the command was refused, but the scenario expects it to succeed\"");
         assertThat(result.lines().get(1)).contains("kill 8", "\"met\":true");
     }
 

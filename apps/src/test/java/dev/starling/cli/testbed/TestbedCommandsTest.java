@@ -56,14 +56,14 @@ class TestbedCommandsTest {
                 .contains(
                         "kill N",
                         "there is no peer 99",
-                        "\"ping 0\" wants",
-                        "\"ping x y\" wants",
+                        "\"ping 0\" needs",
+                        "\"ping x y\" needs",
                         "there is no peer 1;",
                         "there is no peer 77;")
                 .contains(
-                        "\"kill\" wants",
-                        "\"kill -1\" wants",
-                        "two peers have to stay",
+                        "\"kill\" needs",
+                        "\"kill -1\" needs",
+                        "two peers must remain",
                         "there is no command \"what\\u202eever\"")
                 .doesNotContain("internal error");
         assertThat(result.out())

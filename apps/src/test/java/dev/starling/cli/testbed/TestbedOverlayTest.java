@@ -75,6 +75,11 @@ class TestbedOverlayTest {
         assertThat(result.exitCode()).as(result.err()).isZero();
         assertThat(result.out()).contains("killed peer 2", "peer 4 joins", "4 of 4 peers up");
         assertThat(result.err())
-                .contains("kill WHOM", "not \"\"", "no root in this overlay", "no peer 77", "there is no \"sing\"");
+                .contains(
+                        "kill WHOM",
+                        "not \"\"",
+                        "no root in this overlay",
+                        "no peer 77",
+                        "there is no command \"sing\"");
     }
 }

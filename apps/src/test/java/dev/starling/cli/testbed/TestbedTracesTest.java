@@ -51,7 +51,7 @@ class TestbedTracesTest {
                 .reads("snapshot\nsnapshot 2\nkill 1\nsnapshot 0\nsnapshot 9\nsnapshot x\nquit\n")
                 .call("testbed", "--simulated", "--transport", "tcp", "--peers", "4", "--json");
         assertThat(result.exitCode()).as(result.err()).isZero();
-        assertThat(result.err()).contains("there is no peer 9", "\"snapshot x\" wants");
+        assertThat(result.err()).contains("there is no peer 9", "\"snapshot x\" needs");
         List<String> taken = result.lines().stream()
                 .filter(line -> line.startsWith("{\"event\":\"snapshot\""))
                 .toList();
