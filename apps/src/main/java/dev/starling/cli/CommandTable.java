@@ -1,12 +1,5 @@
 package dev.starling.cli;
 
-import dev.starling.cli.tunnel.ForwardCommand;
-import dev.starling.cli.tunnel.ExposeCommand;
-import dev.starling.cli.identity.ConfigCommand;
-import dev.starling.cli.identity.ContactsCommand;
-import dev.starling.cli.identity.IdCommand;
-import dev.starling.cli.identity.PairCommand;
-import dev.starling.cli.identity.InitCommand;
 import dev.starling.cli.bench.BenchCommand;
 import dev.starling.cli.compute.ComputeCommand;
 import dev.starling.cli.compute.VolunteerCommand;
@@ -23,6 +16,11 @@ import dev.starling.cli.host.HostCommand;
 import dev.starling.cli.host.IdentifyCommand;
 import dev.starling.cli.host.PerfCommand;
 import dev.starling.cli.host.PingCommand;
+import dev.starling.cli.identity.ConfigCommand;
+import dev.starling.cli.identity.ContactsCommand;
+import dev.starling.cli.identity.IdCommand;
+import dev.starling.cli.identity.InitCommand;
+import dev.starling.cli.identity.PairCommand;
 import dev.starling.cli.interop.InteropCommand;
 import dev.starling.cli.key.KeyCommand;
 import dev.starling.cli.netcheck.NetcheckCommand;
@@ -39,6 +37,8 @@ import dev.starling.cli.torrent.TorrentCommand;
 import dev.starling.cli.torrent.TrackerCommand;
 import dev.starling.cli.transfer.GetCommand;
 import dev.starling.cli.transfer.SendCommand;
+import dev.starling.cli.tunnel.ExposeCommand;
+import dev.starling.cli.tunnel.ForwardCommand;
 import java.util.ArrayList;
 import java.util.List;
 

@@ -34,7 +34,8 @@ final class ConfigurationCheck {
                 checkShared(setting);
             } else if (DeclaredTunnels.keysOf(table).isEmpty()) {
                 checkOption(setting);
-            } else if (!setting.key().isEmpty() && !DeclaredTunnels.keysOf(table).contains(setting.key())) {
+            } else if (!setting.key().isEmpty()
+                    && !DeclaredTunnels.keysOf(table).contains(setting.key())) {
                 throw unknown(setting, DeclaredTunnels.keysOf(table));
             }
         }

@@ -84,7 +84,8 @@ final class ConfigurationLoader {
     }
 
     private static int rank(Setting setting) {
-        return (setting.source() == Setting.Source.FILE ? 2 : 0) + (setting.table().isEmpty() ? 1 : 0);
+        return (setting.source() == Setting.Source.FILE ? 2 : 0)
+                + (setting.table().isEmpty() ? 1 : 0);
     }
 
     private boolean isFlag(String option) {
@@ -111,8 +112,8 @@ final class ConfigurationLoader {
     private void parse(List<String> arguments, Map<String, Setting> applied) {
         int end = arguments.contains("--") ? arguments.indexOf("--") : arguments.size();
         List<String> all = new ArrayList<>(arguments.subList(0, end));
-        applied.forEach((name, setting) ->
-                all.addAll(asArguments(line.getCommandSpec().findOption(name), setting)));
+        applied.forEach(
+                (name, setting) -> all.addAll(asArguments(line.getCommandSpec().findOption(name), setting)));
         all.addAll(arguments.subList(end, arguments.size()));
         try {
             line.parseArgs(all.toArray(String[]::new));
@@ -151,7 +152,9 @@ final class ConfigurationLoader {
     private static String besideFile(String path, Setting setting) {
         return path.isEmpty() || path.startsWith("~") || path.contains("\0")
                 ? path
-                : setting.folder().map(folder -> folder.resolve(path).toString()).orElse(path);
+                : setting.folder()
+                        .map(folder -> folder.resolve(path).toString())
+                        .orElse(path);
     }
 
     /** Returns the environment variables that set an option of one command. This builds the model of every command. */
@@ -164,7 +167,8 @@ final class ConfigurationLoader {
     private static void collectVariables(CommandLine model, List<String> table, Shell shell, List<Setting> all) {
         model.getSubcommands().forEach((name, below) -> {
             if (name.equals(below.getCommandName())) {
-                collectVariables(below, Stream.concat(table.stream(), Stream.of(name)).toList(), shell, all);
+                collectVariables(
+                        below, Stream.concat(table.stream(), Stream.of(name)).toList(), shell, all);
             }
         });
         for (OptionSpec option : model.getCommandSpec().options()) {
@@ -188,7 +192,11 @@ final class ConfigurationLoader {
             boolean named = message.matches("(?s).*" + name + "(?![a-z-]).*")
                     || setting.values().stream().anyMatch(value -> message.contains("\"" + value + "\""));
             if (named) {
-                text.append(" (").append(name).append(" comes from ").append(setting.origin()).append(')');
+                text.append(" (")
+                        .append(name)
+                        .append(" comes from ")
+                        .append(setting.origin())
+                        .append(')');
             }
         });
         return text.toString();

@@ -98,7 +98,8 @@ final class Training {
     private void configuration() throws IOException {
         Path folder = Files.createTempDirectory("starling");
         try {
-            Path file = Files.writeString(folder.resolve("config.toml"), "# A comment\nbootstrap = [\"127.0.0.1:1\"]\nmdns = false\n");
+            Path file = Files.writeString(
+                    folder.resolve("config.toml"), "# A comment\nbootstrap = [\"127.0.0.1:1\"]\nmdns = false\n");
             command("", "id", "--config", file.toString());
         } finally {
             remove(folder);
@@ -191,7 +192,8 @@ final class Training {
 
     /** Opens one connection through a tunnel. The target ends it when the input ends. */
     private void tunnel(List<Thread> threads, String target) throws InterruptedException {
-        for (String address : awaitOutput(background(threads, "expose", target, "--name", "a", "--public", "--json"), MULTIADDR)) {
+        for (String address :
+                awaitOutput(background(threads, "expose", target, "--name", "a", "--public", "--json"), MULTIADDR)) {
             command("", "forward", address, "a", "--stdio");
         }
     }

@@ -151,7 +151,8 @@ public final class RealWorld implements World {
         AtomicReference<PeerHost> made = new AtomicReference<>();
         RealPeerDriver driver = new RealPeerDriver(
                 clock,
-                () -> new RealLinkDriver(ioLoops().driver(), identity, set.yamux().streams().inboundMax()),
+                () -> new RealLinkDriver(
+                        ioLoops().driver(), identity, set.yamux().streams().inboundMax()),
                 new RealPeerDriver.Listeners(
                         this::handlerFailed,
                         failures,

@@ -63,7 +63,8 @@ public final class RpcException extends RuntimeException {
 
     /** Returns the class name, the code and the message. */
     @Override
-    @SuppressWarnings("OverrideThrowableToString") // The message stays as it was sent, and a stack trace needs the code.
+    @SuppressWarnings(
+            "OverrideThrowableToString") // The message stays as it was sent, and a stack trace needs the code.
     public String toString() {
         return getClass().getName() + ": " + code + ": " + getMessage();
     }

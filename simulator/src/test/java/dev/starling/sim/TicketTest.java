@@ -37,8 +37,9 @@ class TicketTest {
 
     @Test
     void the_text_of_format_1_is_fixed() {
-        String text = "starlingaefcmabebaareia62hupvyweufclrpup2s2hx46twnfyohb4vt3acdyoilkhj7hcpyjaqbgaaabaobqpuenbkniqon"
-                + "swkzbomv4gc3lqnrss433sm4dcgkibizxxa";
+        String text =
+                "starlingaefcmabebaareia62hupvyweufclrpup2s2hx46twnfyohb4vt3acdyoilkhj7hcpyjaqbgaaabaobqpuenbkniqon"
+                        + "swkzbomv4gc3lqnrss433sm4dcgkibizxxa";
         assertThat(TICKET).hasToString(text);
         assertThat(Ticket.parse(text).addresses()).containsExactly(Multiaddr.parse("/ip4/192.0.2.7/tcp/4001"));
     }
@@ -47,7 +48,9 @@ class TicketTest {
     void quotes_capitals_and_line_breaks_from_copying_are_ignored() {
         String text = TICKET.toString();
         String wrapped = "\"" + text.substring(0, 60) + "\r\n  " + text.substring(60) + "\"\n";
-        assertThat(List.of(wrapped, text.toUpperCase(Locale.ROOT))).map(Ticket::parse).containsOnly(TICKET);
+        assertThat(List.of(wrapped, text.toUpperCase(Locale.ROOT)))
+                .map(Ticket::parse)
+                .containsOnly(TICKET);
     }
 
     @Test
@@ -67,7 +70,8 @@ class TicketTest {
     @Test
     void a_peer_id_and_a_multiaddr_with_an_id_are_tickets_too() {
         assertThat(Ticket.parse(ID.toString())).isEqualTo(Ticket.of(ID, List.of(), List.of()));
-        assertThat(Ticket.parse("/ip4/192.0.2.7/tcp/4001/p2p/" + ID).addresses()).isEqualTo(TICKET.addresses());
+        assertThat(Ticket.parse("/ip4/192.0.2.7/tcp/4001/p2p/" + ID).addresses())
+                .isEqualTo(TICKET.addresses());
         assertThatExceptionOfType(PeerException.class)
                 .isThrownBy(() -> Ticket.parse("/ip4/192.0.2.7/tcp/4001"))
                 .withMessageContaining("does not end with /p2p/ID");
@@ -82,13 +86,15 @@ class TicketTest {
     @Test
     void a_peer_without_bootstrap_peers_reaches_one_behind_a_nat_although_the_addresses_are_outdated() {
         Multiaddr relay = relay();
-        Peer server = world.nextNat(NatKind.PRC).peer(options -> options.srp(false).bootstrap(relay.toString()));
+        Peer server =
+                world.nextNat(NatKind.PRC).peer(options -> options.srp(false).bootstrap(relay.toString()));
         assertThat(server.awaitReachable(TIMEOUT)).isTrue();
         Ticket ticket = Ticket.of(
                 server.peerId(),
                 List.of(Multiaddr.parse("/ip4/203.0.113.9/tcp/4001")),
                 Ticket.of(server).bootstrap());
-        Peer client = world.nextNat(NatKind.PRC).peer(options -> options.srp(false).listen("/ip4/0.0.0.0/tcp/0"));
+        Peer client =
+                world.nextNat(NatKind.PRC).peer(options -> options.srp(false).listen("/ip4/0.0.0.0/tcp/0"));
         Duration began = world.elapsed();
 
         Connection connection = Ticket.parse(ticket.toString()).connect(client, TIMEOUT);
@@ -100,11 +106,14 @@ class TicketTest {
     @Test
     void a_host_that_only_dials_does_not_take_the_calls_for_a_server_with_the_same_identity() {
         Multiaddr relay = relay();
-        Peer server = world.nextNat(NatKind.SYM).peer(options -> options.srp(false).bootstrap(relay.toString()));
+        Peer server =
+                world.nextNat(NatKind.SYM).peer(options -> options.srp(false).bootstrap(relay.toString()));
         server.handle("/hello/1.0.0", stream -> stream.write(new byte[] {42}));
         assertThat(server.awaitReachable(TIMEOUT)).isTrue();
-        Peer sibling = world.nextNat(NatKind.SYM).peer(server.identity(), options ->
-                options.srp(false).reservesRelays(false).bootstrap(relay.toString()));
+        Peer sibling = world.nextNat(NatKind.SYM)
+                .peer(
+                        server.identity(),
+                        options -> options.srp(false).reservesRelays(false).bootstrap(relay.toString()));
         world.run(Duration.ofSeconds(10));
         assertThat(sibling.connections()).isNotEmpty();
         Peer client = world.peer(options -> options.srp(false));

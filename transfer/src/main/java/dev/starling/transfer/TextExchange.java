@@ -22,7 +22,8 @@ final class TextExchange {
         if (text.length() > CHARS_MAX) {
             throw new PeerException(
                     PeerException.Code.TOO_LARGE,
-                    "an exchanged text has at most " + CHARS_MAX + " characters, not " + text.length() + "; send it instead");
+                    "an exchanged text has at most " + CHARS_MAX + " characters, not " + text.length()
+                            + "; send it instead");
         }
         WormholePlan plan = new WormholePlan(
                 options.code(),
@@ -56,7 +57,8 @@ final class TextExchange {
             WormholeOutput event = mailbox.events()
                     .next(RESPONSE_TIMEOUT)
                     .orElseThrow(() -> new PeerException(
-                            PeerException.Code.TIMEOUT, "the other side stopped responding; try again with a new code"));
+                            PeerException.Code.TIMEOUT,
+                            "the other side stopped responding; try again with a new code"));
             if (event instanceof WormholeOutput.Heard(Map<?, ?> message)) {
                 if (message.get(name) instanceof String value && value.length() <= CHARS_MAX) {
                     return value;

@@ -28,7 +28,8 @@ public record NamedPeer(Multiaddr address, Optional<Ticket> ticket, String label
 
     /** Returns whether the ticket has any address or bootstrap peer. */
     public boolean hasHints() {
-        return ticket.filter(one -> !one.addresses().isEmpty() || !one.bootstrap().isEmpty())
+        return ticket.filter(
+                        one -> !one.addresses().isEmpty() || !one.bootstrap().isEmpty())
                 .isPresent();
     }
 

@@ -1,6 +1,5 @@
 package dev.starling.cli.compute;
 
-import dev.starling.cli.session.IdentityUse;
 import dev.starling.cli.address.JoinAddresses;
 import dev.starling.cli.frame.ByteSize;
 import dev.starling.cli.frame.CliCommand;
@@ -14,6 +13,7 @@ import dev.starling.cli.frame.StopSignal;
 import dev.starling.cli.session.DiscoveryOptions;
 import dev.starling.cli.session.HostSession;
 import dev.starling.cli.session.HostSettings;
+import dev.starling.cli.session.IdentityUse;
 import dev.starling.compute.Limits;
 import dev.starling.compute.ProgramRefused;
 import dev.starling.compute.Worker;

@@ -1,6 +1,5 @@
 package dev.starling.cli.dht;
 
-import dev.starling.cli.session.IdentityUse;
 import dev.starling.cli.frame.CliCommand;
 import dev.starling.cli.frame.CommandFailed;
 import dev.starling.cli.frame.Console;
@@ -9,6 +8,7 @@ import dev.starling.cli.frame.JsonLine;
 import dev.starling.cli.frame.Shell;
 import dev.starling.cli.frame.TerminalText;
 import dev.starling.cli.session.HostSettings;
+import dev.starling.cli.session.IdentityUse;
 import dev.starling.dht.DhtOptions.Mode;
 import dev.starling.dht.Quest;
 import dev.starling.encoding.Cid;
@@ -45,7 +45,8 @@ public final class FindCommand extends CliCommand {
             arity = "0..1",
             paramLabel = "PEER|CID|NAME",
             converter = LookupTarget.Converter.class,
-            description = "The peer (contact name, ticket or peer id), content id (CID) or IPNS name (/ipns/k51…) to look up.")
+            description =
+                    "The peer (contact name, ticket or peer id), content id (CID) or IPNS name (/ipns/k51…) to look up.")
     private @Nullable LookupTarget wanted;
 
     @Option(

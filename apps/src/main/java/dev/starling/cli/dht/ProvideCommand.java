@@ -1,6 +1,5 @@
 package dev.starling.cli.dht;
 
-import dev.starling.cli.session.IdentityUse;
 import dev.starling.cli.address.AnnouncedAddressConverter;
 import dev.starling.cli.address.StreamAddressConverter;
 import dev.starling.cli.frame.CliCommand;
@@ -10,6 +9,7 @@ import dev.starling.cli.frame.ExitCode;
 import dev.starling.cli.frame.JsonLine;
 import dev.starling.cli.frame.Shell;
 import dev.starling.cli.session.HostSettings;
+import dev.starling.cli.session.IdentityUse;
 import dev.starling.dht.DhtOptions.Mode;
 import dev.starling.encoding.Cid;
 import dev.starling.encoding.Multiaddr;

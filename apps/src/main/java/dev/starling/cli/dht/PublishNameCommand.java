@@ -1,12 +1,12 @@
 package dev.starling.cli.dht;
 
-import dev.starling.cli.session.IdentityUse;
 import dev.starling.cli.frame.CliCommand;
 import dev.starling.cli.frame.Console;
 import dev.starling.cli.frame.ExitCode;
 import dev.starling.cli.frame.JsonLine;
 import dev.starling.cli.frame.Shell;
 import dev.starling.cli.session.HostSettings;
+import dev.starling.cli.session.IdentityUse;
 import dev.starling.dht.DhtOptions.Mode;
 import dev.starling.encoding.Cid;
 import dev.starling.kad.value.IpnsName;

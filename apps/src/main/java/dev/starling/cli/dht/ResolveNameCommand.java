@@ -1,16 +1,16 @@
 package dev.starling.cli.dht;
 
-import dev.starling.peer.Ticket;
 import dev.starling.cli.address.ContactAware;
-import dev.starling.cli.session.IdentityUse;
 import dev.starling.cli.frame.CliCommand;
 import dev.starling.cli.frame.Console;
 import dev.starling.cli.frame.ExitCode;
 import dev.starling.cli.frame.Shell;
 import dev.starling.cli.session.HostSettings;
+import dev.starling.cli.session.IdentityUse;
 import dev.starling.dht.DhtOptions.Mode;
 import dev.starling.encoding.PeerId;
 import dev.starling.kad.value.IpnsName;
+import dev.starling.peer.Ticket;
 import dev.starling.text.Texts;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Command;
@@ -30,7 +30,8 @@ public final class ResolveNameCommand extends CliCommand {
             arity = "0..1",
             paramLabel = "NAME",
             converter = Name.class,
-            description = "The IPNS name: k51… or 12D3Koo…, with or without the prefix /ipns/; or a contact name or ticket.")
+            description =
+                    "The IPNS name: k51… or 12D3Koo…, with or without the prefix /ipns/; or a contact name or ticket.")
     private @Nullable PeerId name;
 
     @Mixin

@@ -1,6 +1,5 @@
 package dev.starling.cli.host;
 
-import dev.starling.cli.session.IdentityUse;
 import dev.starling.cli.address.NamedPeer;
 import dev.starling.cli.frame.CliCommand;
 import dev.starling.cli.frame.CommandFailed;
@@ -10,6 +9,7 @@ import dev.starling.cli.frame.Shell;
 import dev.starling.cli.frame.TerminalSafeOutputStream;
 import dev.starling.cli.session.HostSession;
 import dev.starling.cli.session.HostSettings;
+import dev.starling.cli.session.IdentityUse;
 import dev.starling.cli.session.PeerLookupOptions;
 import dev.starling.encoding.Multiaddr;
 import dev.starling.encoding.PeerId;

@@ -1,8 +1,5 @@
 package dev.starling.cli.host;
 
-import java.util.Optional;
-import dev.starling.cli.session.SharedIdentity;
-import dev.starling.cli.session.IdentityUse;
 import dev.starling.cli.address.AnnouncedAddressConverter;
 import dev.starling.cli.address.StreamAddressConverter;
 import dev.starling.cli.frame.CliCommand;
@@ -15,8 +12,10 @@ import dev.starling.cli.frame.TlsFiles;
 import dev.starling.cli.session.DhtMode;
 import dev.starling.cli.session.HostSession;
 import dev.starling.cli.session.HostSettings;
+import dev.starling.cli.session.IdentityUse;
 import dev.starling.cli.session.PeerStatusLine;
 import dev.starling.cli.session.RouterOptions;
+import dev.starling.cli.session.SharedIdentity;
 import dev.starling.encoding.Multiaddr;
 import dev.starling.peer.Peer;
 import dev.starling.peer.Perf;
@@ -25,6 +24,7 @@ import dev.starling.topics.Gossip;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Optional;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;

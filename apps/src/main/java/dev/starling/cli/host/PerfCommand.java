@@ -1,6 +1,5 @@
 package dev.starling.cli.host;
 
-import dev.starling.cli.session.IdentityUse;
 import dev.starling.cli.address.NamedPeer;
 import dev.starling.cli.frame.ByteSize;
 import dev.starling.cli.frame.CliCommand;
@@ -11,6 +10,7 @@ import dev.starling.cli.frame.Progress;
 import dev.starling.cli.frame.Shell;
 import dev.starling.cli.session.HostSession;
 import dev.starling.cli.session.HostSettings;
+import dev.starling.cli.session.IdentityUse;
 import dev.starling.cli.session.PeerLookupOptions;
 import dev.starling.encoding.Multiaddr;
 import dev.starling.peer.Connection;
@@ -48,7 +48,8 @@ public final class PerfCommand extends CliCommand {
             arity = "0..1",
             paramLabel = "PEER",
             converter = NamedPeer.Converter.class,
-            description = "The host to measure against: a contact name, a ticket, its address, or with --bootstrap its peer id.")
+            description =
+                    "The host to measure against: a contact name, a ticket, its address, or with --bootstrap its peer id.")
     private @Nullable NamedPeer address;
 
     @Option(

@@ -62,7 +62,9 @@ public final class StreamPipe {
 
     /** Receives the host's events. The stream must be the only one that the host opens for its protocol. */
     public void onEvent(ConnectionEvent event) {
-        if (event instanceof ConnectionEvent.StreamClosed closed && closed.outbound() && closed.protocol().equals(protocol)) {
+        if (event instanceof ConnectionEvent.StreamClosed closed
+                && closed.outbound()
+                && closed.protocol().equals(protocol)) {
             events.add(new Event.Closed(closed.code()));
         }
     }

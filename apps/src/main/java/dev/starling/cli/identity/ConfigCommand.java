@@ -69,7 +69,9 @@ public final class ConfigCommand extends CliCommand {
         printFiles(console);
         Map<String, Setting> all = new LinkedHashMap<>();
         for (SharedKey shared : SharedKey.values()) {
-            all.put(shared.key(), new Setting(List.of(shared.key()), List.of(shared.defaultText()), Source.DEFAULT, "default"));
+            all.put(
+                    shared.key(),
+                    new Setting(List.of(shared.key()), List.of(shared.defaultText()), Source.DEFAULT, "default"));
         }
         List<Setting> weakestFirst = new ArrayList<>(configuration().inFile());
         for (SharedKey shared : SharedKey.values()) {
@@ -92,7 +94,10 @@ public final class ConfigCommand extends CliCommand {
         Optional<Path> identity = folders.filter(UserFolders::hasIdentity).map(UserFolders::identityFile);
         Optional<Path> contacts = folders.map(UserFolders::contactsFile);
         console.result(
-                () -> with(with(with(JsonLine.event("profile"), "config", configurationFile()), "identity", identity), "contacts", contacts),
+                () -> with(
+                        with(with(JsonLine.event("profile"), "config", configurationFile()), "identity", identity),
+                        "contacts",
+                        contacts),
                 () -> row("config file", text(configurationFile())) + "\n" + row("identity", text(identity)) + "\n"
                         + row("contacts", text(contacts)) + "\n");
     }

@@ -23,9 +23,14 @@ import picocli.CommandLine.Parameters;
 @Command(
         header = "Add, list or remove names for other peers.",
         synopsisSubcommandLabel = "ACTION",
-        description = "A contact's name is accepted wherever a peer is named. Names are stored only on this machine, and a"
-                + " contact has no access until 'starling expose --allow' names it.",
-        footer = {"  starling contacts add desktop starlingaefcmab…", "  starling contacts list", "  starling contacts remove desktop"})
+        description =
+                "A contact's name is accepted wherever a peer is named. Names are stored only on this machine, and a"
+                        + " contact has no access until 'starling expose --allow' names it.",
+        footer = {
+            "  starling contacts add desktop starlingaefcmab…",
+            "  starling contacts list",
+            "  starling contacts remove desktop"
+        })
 public final class ContactsCommand extends ActionsCommand {
     public ContactsCommand(Shell shell) {
         super(
@@ -62,7 +67,11 @@ public final class ContactsCommand extends ActionsCommand {
                     + " {\"event\":\"contact\",\"name\",\"peerId\",\"ticket\"}.",
             footer = "  starling contacts add desktop starlingaefcmab…")
     static final class Add extends CliCommand {
-        @Parameters(index = "0", arity = "0..1", paramLabel = "NAME", description = "Your name for the peer, such as laptop.")
+        @Parameters(
+                index = "0",
+                arity = "0..1",
+                paramLabel = "NAME",
+                description = "Your name for the peer, such as laptop.")
         private @Nullable String name;
 
         @Parameters(

@@ -28,7 +28,11 @@ import picocli.CommandLine.Option;
             "",
             "With --json one line {\"event\":\"id\",\"peerId\",\"ticket\"}."
         },
-        footer = {"  starling id", "  starling id --json | jq -r .ticket", "  starling id --announce /dns4/home.example.org/tcp/4001"})
+        footer = {
+            "  starling id",
+            "  starling id --json | jq -r .ticket",
+            "  starling id --announce /dns4/home.example.org/tcp/4001"
+        })
 public final class IdCommand extends CliCommand {
     /** The capacity of the largest QR code for capitals and digits. */
     private static final int QR_CHARS_MAX = 4296;
@@ -49,7 +53,8 @@ public final class IdCommand extends CliCommand {
             paramLabel = "MULTIADDR",
             converter = StreamAddressConverter.class,
             order = 11,
-            description = "Seed or DHT node through which this peer is found; may be repeated. Default: that of 'starling init'.")
+            description =
+                    "Seed or DHT node through which this peer is found; may be repeated. Default: that of 'starling init'.")
     private List<Multiaddr> bootstrap = new ArrayList<>();
 
     @Option(
@@ -80,9 +85,11 @@ public final class IdCommand extends CliCommand {
         // A QR code stores capitals more compactly, and the case of a ticket does not matter.
         boolean withQr = (qr || shell().outIsTerminal()) && text.length() <= QR_CHARS_MAX;
         console.result(
-                () -> JsonLine.event("id").with("peerId", ticket.peerId().toString()).with("ticket", text),
-                () -> (withQr ? QrCodeRenderer.lines(text.toUpperCase(Locale.ROOT)) : "") + "peer id  " + ticket.peerId()
-                        + "\nticket   " + console.paint().strong(text));
+                () -> JsonLine.event("id")
+                        .with("peerId", ticket.peerId().toString())
+                        .with("ticket", text),
+                () -> (withQr ? QrCodeRenderer.lines(text.toUpperCase(Locale.ROOT)) : "") + "peer id  "
+                        + ticket.peerId() + "\nticket   " + console.paint().strong(text));
         if (ticket.addresses().isEmpty() && ticket.bootstrap().isEmpty()) {
             console.note("the ticket has no address, so others need --bootstrap; add --bootstrap or --announce here");
         }

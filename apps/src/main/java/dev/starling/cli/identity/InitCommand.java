@@ -98,13 +98,14 @@ public final class InitCommand extends CliCommand {
                 .orElse(List.of());
         print(console, identity, folders.identityFile(), file, bootstrap, created);
         if (bootstrap.contains(Configuration.PUBLIC_NETWORK)) {
-            console.note(List.of(
-                    "commands will use the public IPFS network to find peers and to start hole punching.",
-                    "Its nodes learn your peer id, your IP addresses, when you are online, the names of your tunnels,"
-                            + " and whom you look for, but no content.",
-                    "Its relays carry only 2 minutes and 128 KiB, so you need a direct path. 'send' and 'pair' use"
-                            + " magic-wormhole's public servers.",
-                    "To avoid all this, run 'starling seed --all' on a public machine, and 'starling init HOST:9001' here."));
+            console.note(
+                    List.of(
+                            "commands will use the public IPFS network to find peers and to start hole punching.",
+                            "Its nodes learn your peer id, your IP addresses, when you are online, the names of your tunnels,"
+                                    + " and whom you look for, but no content.",
+                            "Its relays carry only 2 minutes and 128 KiB, so you need a direct path. 'send' and 'pair' use"
+                                    + " magic-wormhole's public servers.",
+                            "To avoid all this, run 'starling seed --all' on a public machine, and 'starling init HOST:9001' here."));
         }
         return ExitCode.DONE;
     }
@@ -132,8 +133,16 @@ public final class InitCommand extends CliCommand {
             ice.add("turn:" + turn);
         }
         config.set(SharedKey.BOOTSTRAP.key(), List.of(node.toString()));
-        setIf(config, SharedKey.RELAY_URL, services.mailboxPort() != 0, "ws://" + host + ":" + services.mailboxPort() + "/v1");
-        setIf(config, SharedKey.TRANSIT_HELPER, services.transitPort() != 0, "tcp:" + host + ":" + services.transitPort());
+        setIf(
+                config,
+                SharedKey.RELAY_URL,
+                services.mailboxPort() != 0,
+                "ws://" + host + ":" + services.mailboxPort() + "/v1");
+        setIf(
+                config,
+                SharedKey.TRANSIT_HELPER,
+                services.transitPort() != 0,
+                "tcp:" + host + ":" + services.transitPort());
         setIf(config, SharedKey.ICE, services.stunPort() != 0, ice);
         setIf(config, SharedKey.TURN, hasTurn, turn);
         setIf(config, SharedKey.PRIVATE, Scope.of(node) != Scope.INTERNET, true);
@@ -182,7 +191,8 @@ public final class InitCommand extends CliCommand {
                         .with("config", config.toString())
                         .with("bootstrap", bootstrap)
                         .with("created", created),
-                () -> console.paint().strong((created ? "created the identity " : "kept the identity ") + identity.peerId())
+                () -> console.paint()
+                                .strong((created ? "created the identity " : "kept the identity ") + identity.peerId())
                         + "\n  private key    " + TerminalText.inline(key.toString())
                         + "\n  configuration  " + TerminalText.inline(config.toString())
                         + "\n  bootstrap      " + TerminalText.inline(String.join(", ", bootstrap))

@@ -35,7 +35,8 @@ final class OwnTicket {
         Identity identity = key != null
                 ? shell.worlds().keys().read(key, false)
                 : SharedIdentity.stored(shell)
-                        .orElseThrow(() -> new CommandFailed("this user has no identity yet; create one with 'starling init'"));
+                        .orElseThrow(() ->
+                                new CommandFailed("this user has no identity yet; create one with 'starling init'"));
         List<Multiaddr> addresses = new ArrayList<>(announced);
         addresses.addAll(running(shell, identity.peerId(), bootstrap));
         return Ticket.of(identity.peerId(), addresses, bootstrap);

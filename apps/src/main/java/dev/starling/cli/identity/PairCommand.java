@@ -54,7 +54,8 @@ public final class PairCommand extends CliCommand {
     @Option(
             names = "--force",
             order = 1,
-            description = "Give the name to the other machine even if another peer has it. It inherits that peer's access.")
+            description =
+                    "Give the name to the other machine even if another peer has it. It inherits that peer's access.")
     private boolean force;
 
     @Option(
@@ -70,7 +71,8 @@ public final class PairCommand extends CliCommand {
             paramLabel = "MULTIADDR",
             converter = StreamAddressConverter.class,
             order = 11,
-            description = "Seed or DHT node to put into this side's ticket; may be repeated. Default: that of 'starling init'.")
+            description =
+                    "Seed or DHT node to put into this side's ticket; may be repeated. Default: that of 'starling init'.")
     private List<Multiaddr> bootstrap = new ArrayList<>();
 
     @Option(
@@ -87,7 +89,8 @@ public final class PairCommand extends CliCommand {
     @Override
     public int run(Console console) {
         if (name != null && Code.isValid(name)) {
-            throw usage("missing argument NAME: put your name for the other machine first, as in starling pair desktop " + name);
+            throw usage("missing argument NAME: put your name for the other machine first, as in starling pair desktop "
+                    + name);
         }
         String contact = ContactsCommand.name(name, this);
         Optional<Code> given = code();
@@ -96,11 +99,13 @@ public final class PairCommand extends CliCommand {
         Ticket own = OwnTicket.of(shell(), key, bootstrap, List.of());
         // The other side stores this one at the same time, so find a conflict before the exchange.
         if (!force && Contacts.read(shell().environment()).named(contact).isPresent()) {
-            throw new CommandFailed("there is already a contact " + contact + "; choose another name, or add --force to replace it");
+            throw new CommandFailed(
+                    "there is already a contact " + contact + "; choose another name, or add --force to replace it");
         }
         Ticket other = exchange(own, given, mailbox, console);
         if (other.peerId().equals(own.peerId())) {
-            throw new CommandFailed("the other side has this user's own identity; run 'starling init' and 'starling pair' on the other machine");
+            throw new CommandFailed(
+                    "the other side has this user's own identity; run 'starling init' and 'starling pair' on the other machine");
         }
         Contacts.add(folders, contact, other, force);
         console.result(
@@ -112,7 +117,8 @@ public final class PairCommand extends CliCommand {
 
     private URI mailbox(String url) {
         return MailboxUrl.parse(url)
-                .orElseThrow(() -> usage("\"" + url + "\" is not a valid mailbox server; expected e.g. ws://192.0.2.7:4000/v1"));
+                .orElseThrow(() ->
+                        usage("\"" + url + "\" is not a valid mailbox server; expected e.g. ws://192.0.2.7:4000/v1"));
     }
 
     private Optional<Code> code() {
@@ -126,7 +132,8 @@ public final class PairCommand extends CliCommand {
             throw usage(String.valueOf(e.getMessage()));
         }
         typed.meant().ifPresent(meant -> {
-            throw usage("\"" + typed + "\" looks mistyped, and each code allows only one attempt; did you mean " + meant + "?");
+            throw usage("\"" + typed + "\" looks mistyped, and each code allows only one attempt; did you mean " + meant
+                    + "?");
         });
         return Optional.of(typed);
     }
@@ -135,10 +142,12 @@ public final class PairCommand extends CliCommand {
         HostSettings settings = new HostSettings().as(IdentityUse.NONE);
         try (HostSession session = HostSession.open(shell(), console, settings, options -> {})) {
             Transfers transfers = Transfers.on(session.peer());
-            return Ticket.parse(session.await("the other side", () -> transfers.exchange(
-                    own.toString(),
-                    named -> print(named, mailbox, given.isPresent(), console),
-                    options -> apply(options, given, mailbox, console))));
+            return Ticket.parse(session.await(
+                    "the other side",
+                    () -> transfers.exchange(
+                            own.toString(),
+                            named -> print(named, mailbox, given.isPresent(), console),
+                            options -> apply(options, given, mailbox, console))));
         } catch (PeerException e) {
             throw new CommandFailed(e.getMessage()
                     + (e.code() == PeerException.Code.UNREACHABLE
@@ -159,7 +168,8 @@ public final class PairCommand extends CliCommand {
             console.result(
                     () -> JsonLine.event("code").with("code", named.text()),
                     () -> "code: " + console.paint().strong(named.text())
-                            + "\non the other machine, run this with its name for this one:\n  starling pair NAME " + named
+                            + "\non the other machine, run this with its name for this one:\n  starling pair NAME "
+                            + named
                             + mailbox.map(url -> " --relay-url " + url).orElse(""));
         }
     }

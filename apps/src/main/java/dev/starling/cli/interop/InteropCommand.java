@@ -1,6 +1,5 @@
 package dev.starling.cli.interop;
 
-import dev.starling.cli.session.IdentityUse;
 import dev.starling.cli.frame.CliCommand;
 import dev.starling.cli.frame.CommandFailed;
 import dev.starling.cli.frame.Console;
@@ -10,6 +9,7 @@ import dev.starling.cli.frame.JsonLine;
 import dev.starling.cli.frame.Shell;
 import dev.starling.cli.session.HostSession;
 import dev.starling.cli.session.HostSettings;
+import dev.starling.cli.session.IdentityUse;
 import dev.starling.encoding.Multiaddr;
 import dev.starling.peer.Addresses;
 import dev.starling.peer.Connection;

@@ -21,7 +21,8 @@ public final class Contacts {
     /** A name is shorter than any peer id or ticket, and unlike a wormhole code it begins with a letter. */
     private static final Pattern NAME = Pattern.compile("\\p{L}[\\p{L}\\p{M}\\p{N}_.-]{0,39}");
 
-    private static final String HEADER = "# Starling's contacts: name = \"ticket\". See 'starling contacts --help'.\n\n";
+    private static final String HEADER =
+            "# Starling's contacts: name = \"ticket\". See 'starling contacts --help'.\n\n";
 
     private final SortedMap<String, Ticket> byName;
 
@@ -45,7 +46,10 @@ public final class Contacts {
                 if (entry.path().size() != 1 || entry.values().size() != 1) {
                     throw invalid("a contact has the form name = \"ticket\"; a name with a dot needs quotes too");
                 }
-                if (all.put(checkedName(entry.key()), Ticket.parse(entry.values().getFirst())) != null) {
+                if (all.put(
+                                checkedName(entry.key()),
+                                Ticket.parse(entry.values().getFirst()))
+                        != null) {
                     throw invalid("the name " + entry.key() + " is used twice; remove one");
                 }
             } catch (PeerException e) {
@@ -101,7 +105,9 @@ public final class Contacts {
     /** Returns the error message for a name that is not a contact. */
     public String unknown(String name) {
         return "there is no contact \"" + name + "\""
-                + (byName.isEmpty() || byName.size() > 10 ? "" : " (there are: " + String.join(", ", byName.keySet()) + ")")
+                + (byName.isEmpty() || byName.size() > 10
+                        ? ""
+                        : " (there are: " + String.join(", ", byName.keySet()) + ")")
                 + "; add it with 'starling pair " + name + "' or 'starling contacts add " + name + " TICKET'";
     }
 

@@ -35,10 +35,12 @@ public record RunningCommand(
         fields.setProperty("command", command);
         fields.setProperty("network", network);
         fields.setProperty("primary", String.valueOf(primary));
-        fields.setProperty("addresses", addresses.stream().map(Multiaddr::toString).collect(Collectors.joining(" ")));
+        fields.setProperty(
+                "addresses", addresses.stream().map(Multiaddr::toString).collect(Collectors.joining(" ")));
         fields.setProperty("fixed", String.valueOf(fixed));
         fields.setProperty("serving", String.join(" ", serving));
-        fields.setProperty("tunnels", tunnels.stream().map(TunnelDeclaration::name).collect(Collectors.joining(" ")));
+        fields.setProperty(
+                "tunnels", tunnels.stream().map(TunnelDeclaration::name).collect(Collectors.joining(" ")));
         for (TunnelDeclaration tunnel : tunnels) {
             fields.setProperty("target." + tunnel.name(), tunnel.target().toString());
             fields.setProperty("allow." + tunnel.name(), String.join(" ", tunnel.allowed()));

@@ -83,7 +83,8 @@ public final class TomlFile {
                 } else {
                     elements.add(value);
                 }
-                List<String> texts = elements.stream().map(one -> text(one, key, origin)).toList();
+                List<String> texts =
+                        elements.stream().map(one -> text(one, key, origin)).toList();
                 all.add(new Setting(path, texts, Setting.Source.FILE, origin, folder));
             } else if (inner.isEmpty()) {
                 all.add(new Setting(with(path, ""), List.of(), Setting.Source.FILE, origin, folder));

@@ -1,14 +1,14 @@
 package dev.starling.cli.session;
 
-import dev.starling.topics.Gossip;
-import dev.starling.dht.Dht;
-import dev.starling.cli.profile.UserFolders;
-import dev.starling.cli.frame.Shell;
 import dev.starling.cli.address.StreamAddressConverter;
 import dev.starling.cli.frame.Console;
+import dev.starling.cli.frame.Shell;
+import dev.starling.cli.profile.UserFolders;
 import dev.starling.core.IpAddress;
+import dev.starling.dht.Dht;
 import dev.starling.encoding.Multiaddr;
 import dev.starling.peer.PeerOptions;
+import dev.starling.topics.Gossip;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.stream.Collectors;
@@ -76,7 +76,9 @@ public final class DiscoveryOptions {
         Gossip gossip = Gossip.on(session.peer());
         gossip.nearby(privateAddresses);
         if (hasBootstrap()
-                && UserFolders.of(shell.environment()).filter(UserFolders::hasIdentity).isPresent()) {
+                && UserFolders.of(shell.environment())
+                        .filter(UserFolders::hasIdentity)
+                        .isPresent()) {
             boolean nearby = privateAddresses || bootstrap.stream().allMatch(DiscoveryOptions::isLoopback);
             DhtMode.CLIENT.join(session.peer(), nearby);
             gossip.discovery(Dht.on(session.peer()).discovery());

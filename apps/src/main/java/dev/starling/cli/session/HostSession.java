@@ -1,9 +1,5 @@
 package dev.starling.cli.session;
 
-import java.util.function.Function;
-import java.util.Optional;
-import dev.starling.peer.Ticket;
-import dev.starling.net.tunnel.Tunnels;
 import dev.starling.cli.frame.CommandEnvironment;
 import dev.starling.cli.frame.CommandFailed;
 import dev.starling.cli.frame.Console;
@@ -16,15 +12,19 @@ import dev.starling.cli.frame.TerminalText;
 import dev.starling.cli.frame.TlsFiles;
 import dev.starling.encoding.Multiaddr;
 import dev.starling.identity.Identity;
+import dev.starling.net.tunnel.Tunnels;
 import dev.starling.peer.Connection;
 import dev.starling.peer.Peer;
 import dev.starling.peer.PeerException;
 import dev.starling.peer.PeerOptions;
+import dev.starling.peer.Ticket;
 import dev.starling.peer.World;
 import java.time.Duration;
 import java.util.List;
+import java.util.Optional;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.function.Consumer;
+import java.util.function.Function;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
@@ -68,7 +68,8 @@ public final class HostSession implements AutoCloseable {
                 : null;
         world = openWorld(shell, console, files, serves, stop, closing);
         try {
-            peer = world.peer(identity(shell, settings, state, share, world), configure(console, settings, state, share, more));
+            peer = world.peer(
+                    identity(shell, settings, state, share, world), configure(console, settings, state, share, more));
             if (share != null && share.listens()) {
                 services();
             }
@@ -110,7 +111,10 @@ public final class HostSession implements AutoCloseable {
             @Nullable SharedIdentity share,
             Consumer<PeerOptions> more) {
         return options -> {
-            options.srp(false).listenByDefault(false).security(settings.security).onWrongBootstrap(console::note);
+            options.srp(false)
+                    .listenByDefault(false)
+                    .security(settings.security)
+                    .onWrongBootstrap(console::note);
             if (state != null) {
                 options.store(state.store());
             }
@@ -126,7 +130,8 @@ public final class HostSession implements AutoCloseable {
 
     /** Opens a host and installs the signal handlers. */
     public static HostSession open(Shell shell, Console console, HostSettings settings, Consumer<PeerOptions> more) {
-        return new HostSession(shell, console, settings, new TlsFiles(null, null, settings.trust), /* serves= */ false, more);
+        return new HostSession(
+                shell, console, settings, new TlsFiles(null, null, settings.trust), /* serves= */ false, more);
     }
 
     /**

@@ -1,13 +1,12 @@
 package dev.starling.cli.session;
 
-import java.util.stream.Stream;
-import dev.starling.encoding.MultiaddrProtocol;
-import dev.starling.cli.frame.Shell;
 import dev.starling.cli.address.PeerAddressConverter;
 import dev.starling.cli.frame.CliCommand;
 import dev.starling.cli.frame.CommandEnvironment;
 import dev.starling.cli.frame.Durations;
+import dev.starling.cli.frame.Shell;
 import dev.starling.encoding.Multiaddr;
+import dev.starling.encoding.MultiaddrProtocol;
 import dev.starling.encoding.PeerId;
 import dev.starling.identity.Identity;
 import dev.starling.peer.PeerOptions;
@@ -15,6 +14,7 @@ import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Option;
 
@@ -121,7 +121,8 @@ public final class HostSettings {
 
     /** Returns the identity of {@code --key}, which the host then does not use itself. */
     public Optional<Identity> takeKey(CommandEnvironment worlds) {
-        Optional<Identity> taken = Optional.ofNullable(key).map(file -> worlds.keys().read(file, false));
+        Optional<Identity> taken =
+                Optional.ofNullable(key).map(file -> worlds.keys().read(file, false));
         key = null;
         return taken;
     }

@@ -1,7 +1,5 @@
 package dev.starling.cli.session;
 
-import java.util.stream.Stream;
-import dev.starling.peer.Ticket;
 import dev.starling.cli.address.NamedPeer;
 import dev.starling.cli.address.PeerAddressConverter;
 import dev.starling.cli.address.StreamAddressConverter;
@@ -13,10 +11,12 @@ import dev.starling.encoding.Multiaddr;
 import dev.starling.peer.Connection;
 import dev.starling.peer.PeerOptions;
 import dev.starling.peer.RelayLimit;
+import dev.starling.peer.Ticket;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Option;
 

@@ -1,18 +1,18 @@
 package dev.starling.cli.session;
 
-import dev.starling.peer.PeerException;
-import dev.starling.cli.profile.UserFolders;
-import dev.starling.cli.profile.RunningCommands;
 import dev.starling.cli.frame.CommandEnvironment;
 import dev.starling.cli.frame.CommandFailed;
 import dev.starling.cli.frame.Console;
 import dev.starling.cli.frame.Shell;
 import dev.starling.cli.frame.StopSignal;
 import dev.starling.cli.frame.TlsFiles;
+import dev.starling.cli.profile.RunningCommands;
+import dev.starling.cli.profile.UserFolders;
 import dev.starling.core.Endpoint;
 import dev.starling.encoding.Multiaddr;
 import dev.starling.identity.Identity;
 import dev.starling.peer.Peer;
+import dev.starling.peer.PeerException;
 import dev.starling.peer.PeerOptions;
 import dev.starling.peer.Pending;
 import dev.starling.peer.World;

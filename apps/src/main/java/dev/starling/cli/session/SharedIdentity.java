@@ -36,7 +36,9 @@ public final class SharedIdentity implements AutoCloseable {
                 settings.bootstrap().stream().map(Multiaddr::toString).sorted().collect(Collectors.joining(" "));
         network = bootstrap.isEmpty()
                 ? ""
-                : Bytes.wrap(Hashes.sha256(Bytes.utf8(bootstrap).toArray())).hex().substring(0, 16);
+                : Bytes.wrap(Hashes.sha256(Bytes.utf8(bootstrap).toArray()))
+                        .hex()
+                        .substring(0, 16);
         listens = settings.use() == IdentityUse.SERVER || settings.use() == IdentityUse.MEMBER;
     }
 
@@ -49,7 +51,8 @@ public final class SharedIdentity implements AutoCloseable {
 
     /** Returns this process's share, or null if it must use another identity. */
     static @Nullable SharedIdentity acquire(Shell shell, Console console, HostSettings settings) {
-        Identity identity = settings.use() == IdentityUse.NONE ? null : stored(shell).orElse(null);
+        Identity identity =
+                settings.use() == IdentityUse.NONE ? null : stored(shell).orElse(null);
         if (identity == null) {
             return null;
         }
@@ -92,10 +95,13 @@ public final class SharedIdentity implements AutoCloseable {
         }
         return others.stream()
                 .flatMap(other -> other.addresses().stream())
-                .filter(own -> !own.has(MultiaddrProtocol.P2P_CIRCUIT) && own.components().size() > 1)
+                .filter(own -> !own.has(MultiaddrProtocol.P2P_CIRCUIT)
+                        && own.components().size() > 1)
                 .anyMatch(own -> address.components().contains(own.components().get(1))
                         && (Scope.of(address) == Scope.THIS_MACHINE
-                                || own.components().getFirst().equals(address.components().getFirst())));
+                                || own.components()
+                                        .getFirst()
+                                        .equals(address.components().getFirst())));
     }
 
     Identity identity() {
@@ -136,7 +142,8 @@ public final class SharedIdentity implements AutoCloseable {
     }
 
     void publish(HostSettings settings, List<Multiaddr> addresses, List<TunnelDeclaration> own, List<String> serving) {
-        String command = "'" + settings.commandName() + "' (process " + ProcessHandle.current().pid() + ")";
+        String command = "'" + settings.commandName() + "' (process "
+                + ProcessHandle.current().pid() + ")";
         running.publish(
                 new RunningCommand(command, network, primary, addresses, settings.hasListenAddress(), own, serving));
     }

@@ -115,7 +115,9 @@ public final class ExposeCommand extends CliCommand {
     private List<TunnelDeclaration> declarations() {
         Contacts contacts = Contacts.read(shell().environment());
         // --allow takes several values, so it also takes a target that follows them.
-        if (target == null && allowed.size() > 1 && allowed.getLast().matches("[0-9]+|.*:.*|[.~]?/(?!p2p/|ip[46]/|dns).*")) {
+        if (target == null
+                && allowed.size() > 1
+                && allowed.getLast().matches("[0-9]+|.*:.*|[.~]?/(?!p2p/|ip[46]/|dns).*")) {
             target = allowed.removeLast();
         }
         if (target != null) {
@@ -134,7 +136,8 @@ public final class ExposeCommand extends CliCommand {
     private TunnelDeclaration fromArguments(String server, Contacts contacts) {
         String service = name;
         if (service == null) {
-            throw usage("missing option --name NAME: choose the name by which peers ask for " + server + ", such as ssh");
+            throw usage(
+                    "missing option --name NAME: choose the name by which peers ask for " + server + ", such as ssh");
         }
         if (allowed.isEmpty() != everyone) {
             throw usage(

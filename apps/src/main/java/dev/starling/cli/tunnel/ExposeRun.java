@@ -58,7 +58,8 @@ final class ExposeRun {
         Optional<SharedIdentity> share = secondary();
         if (share.isPresent()) {
             Optional<RunningCommand> primary = awaitHandOver(share.get());
-            addresses = addresses.isEmpty() && primary.isPresent() ? primary.get().addresses() : addresses;
+            addresses =
+                    addresses.isEmpty() && primary.isPresent() ? primary.get().addresses() : addresses;
             console.note(share.get().describePrimary() + " has the same identity and answers for this one; when it"
                     + " ends, open connections break and this process takes over");
         } else {
@@ -107,22 +108,25 @@ final class ExposeRun {
     private void print(List<Multiaddr> addresses) {
         String id = session.peer().peerId().toString();
         List<Multiaddr> hints = network.bootstrap().isEmpty() || network.hasListenAddress() ? addresses : List.of();
-        String ticket = Ticket.of(session.peer().peerId(), hints, network.bootstrap())
-                .toString();
+        String ticket =
+                Ticket.of(session.peer().peerId(), hints, network.bootstrap()).toString();
         String first = tunnels.getFirst().name();
         console.result(
                 () -> JsonLine.event("listening")
                         .with("peerId", id)
                         .with("addrs", texts(addresses))
                         .with("ticket", ticket)
-                        .with("services", tunnels.stream().map(TunnelDeclaration::name).toList()),
+                        .with(
+                                "services",
+                                tunnels.stream().map(TunnelDeclaration::name).toList()),
                 () -> tunnels.stream().map(this::describe).collect(Collectors.joining("\n"))
                         + "\non the other machine, with a contact's name or with this ticket:\n  starling forward "
                         + ticket + " " + TerminalText.word(first) + " --local 127.0.0.1:0\n"
                         + console.paint().faint("(press Ctrl-C to stop)"));
         if (network.bootstrap().isEmpty()
                 && addresses.stream().allMatch(address -> Scope.of(address) == Scope.THIS_MACHINE)) {
-            console.note("only this machine can connect; for others, run 'starling init', or add --bootstrap or --listen");
+            console.note(
+                    "only this machine can connect; for others, run 'starling init', or add --bootstrap or --listen");
         }
     }
 

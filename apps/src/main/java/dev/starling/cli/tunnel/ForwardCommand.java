@@ -64,8 +64,9 @@ public final class ForwardCommand extends CliCommand {
     @Option(
             names = "--keep-open",
             order = 3,
-            description = "With --stdio, do not pass on the end of stdin, and exit when the peer's data ends. Kubo needs"
-                    + " this, because it has no half-close.")
+            description =
+                    "With --stdio, do not pass on the end of stdin, and exit when the peer's data ends. Kubo needs"
+                            + " this, because it has no half-close.")
     private boolean keepOpen;
 
     @Mixin
@@ -113,7 +114,8 @@ public final class ForwardCommand extends CliCommand {
             throw usage("--keep-open requires --stdio");
         }
         try {
-            return new Route(to, serviceName(service), Optional.ofNullable(local).map(TunnelAddress::parse));
+            return new Route(
+                    to, serviceName(service), Optional.ofNullable(local).map(TunnelAddress::parse));
         } catch (PeerException e) {
             throw usage(String.valueOf(e.getMessage()));
         }

@@ -55,7 +55,8 @@ final class ForwardRun implements AutoCloseable {
     private @Nullable Peer underOwnIdentity;
     private volatile Consumer<Peer> onPeer = peer -> {};
 
-    ForwardRun(CliCommand command, Console console, HostSettings settings, TunnelHostOptions network, List<Route> routes) {
+    ForwardRun(
+            CliCommand command, Console console, HostSettings settings, TunnelHostOptions network, List<Route> routes) {
         shell = command.shell();
         this.console = console;
         this.network = network;
@@ -69,7 +70,8 @@ final class ForwardRun implements AutoCloseable {
         }
         routes.forEach(route -> nodes.addAll(route.peer().bootstrap()));
         bootstrap = nodes.stream().distinct().toList();
-        settings.dials(bootstrap, routes.stream().map(route -> route.peer().address()).toList());
+        settings.dials(
+                bootstrap, routes.stream().map(route -> route.peer().address()).toList());
         timeout = settings.connectTimeout();
         // A state folder serves one process, so its identity needs no delegation.
         principal = indirect && settings.state() == null
@@ -124,7 +126,8 @@ final class ForwardRun implements AutoCloseable {
         NamedPeer to = route.peer();
         RemoteService service = to.address().peerId().isEmpty()
                 ? tunnels.service(to.address(), route.name())
-                : tunnels.service(to.ticket().orElseGet(() -> Ticket.parse(to.address().toString())), route.name());
+                : tunnels.service(
+                        to.ticket().orElseGet(() -> Ticket.parse(to.address().toString())), route.name());
         principal.ifPresent(identity -> service.onBehalfOf(identity, () -> peerOf(identity)));
         return service.timeout(timeout);
     }
@@ -163,7 +166,8 @@ final class ForwardRun implements AutoCloseable {
         List<Forwarding> open = new ArrayList<>();
         try {
             for (int index = 0; index < routes.size(); index++) {
-                open.add(tunnels.forward(services.get(index), routes.get(index).local().orElseThrow()));
+                open.add(tunnels.forward(
+                        services.get(index), routes.get(index).local().orElseThrow()));
             }
             for (int index = 0; index < routes.size(); index++) {
                 Route route = routes.get(index);
@@ -195,7 +199,9 @@ final class ForwardRun implements AutoCloseable {
                         .with("local", bound.toString())
                         .with("peer", route.peer().label())
                         .with("name", route.name()),
-                () -> console.paint().strong(TerminalText.inline(bound + " leads to " + route.name() + " at " + route.peer().label()))
+                () -> console.paint()
+                                .strong(TerminalText.inline(bound + " leads to " + route.name() + " at "
+                                        + route.peer().label()))
                         + console.paint().faint(" (press Ctrl-C to stop)"));
         if (!bound.isLocal()) {
             console.note("every machine that can reach " + bound + " uses your access to " + route.name()

@@ -29,7 +29,8 @@ class UserFoldersTest {
 
     @Test
     void xdg_variables_count_unless_they_are_relative() {
-        assertThat(UserFolders.of(Map.of("HOME", HOME, "XDG_CONFIG_HOME", HOME + "/etc", "XDG_DATA_HOME", "data"), "Linux"))
+        assertThat(UserFolders.of(
+                        Map.of("HOME", HOME, "XDG_CONFIG_HOME", HOME + "/etc", "XDG_DATA_HOME", "data"), "Linux"))
                 .contains(folders("ann/etc/starling", "ann/.local/share/starling"));
     }
 

@@ -133,7 +133,9 @@ class TunnelCommandsTest {
         Cli.Running second = expose("two", "\"listening\"");
         assertEchoes("one");
         assertEchoes("two");
-        assertThat(as("desktop").call("expose", "1", "--name", "one", "--public").err())
+        assertThat(as("desktop")
+                        .call("expose", "1", "--name", "one", "--public")
+                        .err())
                 .contains("already exposes a service named one");
 
         running.remove(first);
@@ -147,7 +149,8 @@ class TunnelCommandsTest {
     void a_chat_that_has_the_identity_serves_the_tunnels_and_a_second_chat_can_join_it() {
         start("desktop", "chat", "room", "--json").until("\"joined\"");
         expose("echo", "\"listening\"");
-        assertThat(as("desktop").reads("hello\n").call("chat", "room").exitCode()).isZero();
+        assertThat(as("desktop").reads("hello\n").call("chat", "room").exitCode())
+                .isZero();
         assertEchoes("echo");
     }
 
@@ -172,7 +175,10 @@ class TunnelCommandsTest {
             append("laptop", "[forward." + name + "]\npeer = \"desktop\"\nlocal = \"127.0.0.1:0\"\n");
         }
         start("desktop", "expose").until("can now reach");
-        List<String> lines = start("laptop", "forward", "--json").until("\"name\":\"b\"}\n").lines().toList();
+        List<String> lines = start("laptop", "forward", "--json")
+                .until("\"name\":\"b\"}\n")
+                .lines()
+                .toList();
         try (Socket a = connect(lines.get(0));
                 Socket b = connect(lines.get(1))) {
             as("desktop").call("contacts", "remove", "laptop");
@@ -187,12 +193,14 @@ class TunnelCommandsTest {
     void send_and_get_need_no_flags_and_their_code_does_not_yield_a_ticket() throws InterruptedException {
         Cli.Running send = as("desktop").start("send", "--text", "hello", "--transit-helper", "none", "--json");
         String code = String.valueOf(field(send.firstLine(), "code"));
-        assertThat(as("laptop").call("get", code, "--transit-helper", "none").out()).contains("hello");
+        assertThat(as("laptop").call("get", code, "--transit-helper", "none").out())
+                .contains("hello");
         assertThat(send.end().exitCode()).isZero();
 
         Cli.Running pair = as("desktop").start("pair", "phone", "--json");
         code = String.valueOf(field(pair.firstLine(), "code"));
-        assertThat(as("laptop").call("get", code, "--transit-helper", "none").err()).contains("starling pair");
+        assertThat(as("laptop").call("get", code, "--transit-helper", "none").err())
+                .contains("starling pair");
         assertThat(pair.end().err()).contains("both sides must run the same command");
     }
 

@@ -317,9 +317,21 @@ public final class CounterCatalog {
                             "transit.events",
                             "events",
                             "Pairs that this wormhole transit relay joined, and connections that it refused (full, refused)"),
-counter("host.rpc-CODE", "rpc.errors", "calls", "RPC calls that got a built-in error, or that expired before their response was ready"),
-counter("host.http-STATUS", "http.errors", "requests", "HTTP requests that were refused or failed, and responses that were reset (aborted)"),
-counter("host.socket-EVENT", "sockets.refused", "streams", "Streams that a server socket reset because of the caller (denied), or because it was full or closed (not-accepted)"),
+                    counter(
+                            "host.rpc-CODE",
+                            "rpc.errors",
+                            "calls",
+                            "RPC calls that got a built-in error, or that expired before their response was ready"),
+                    counter(
+                            "host.http-STATUS",
+                            "http.errors",
+                            "requests",
+                            "HTTP requests that were refused or failed, and responses that were reset (aborted)"),
+                    counter(
+                            "host.socket-EVENT",
+                            "sockets.refused",
+                            "streams",
+                            "Streams that a server socket reset because of the caller (denied), or because it was full or closed (not-accepted)"),
                     counter(
                             "host.tunnel-EVENT",
                             "tunnel.events",

@@ -61,7 +61,17 @@ record QuicOptions(
 
     QuicOptions inboundStreams(int max) {
         return new QuicOptions(
-                streamBytes, connectionBytes, unreadBytes, unsentBytes, max, abandonedMax, idle, handshake, handshakesMax, handshakesPerIp, retryFrom);
+                streamBytes,
+                connectionBytes,
+                unreadBytes,
+                unsentBytes,
+                max,
+                abandonedMax,
+                idle,
+                handshake,
+                handshakesMax,
+                handshakesPerIp,
+                retryFrom);
     }
 
     QuicOptions abandoned(int max) {

@@ -22,11 +22,14 @@ final class AccessClient {
      *
      * @throws PeerException with {@code NOT_FOUND} if it has no such service, or {@code RESET} if it refuses
      */
-    static boolean request(Peer peer, Connection connection, String name, Optional<Identity> principal, Duration timeout) {
+    static boolean request(
+            Peer peer, Connection connection, String name, Optional<Identity> principal, Duration timeout) {
         ProtocolHost host = ProtocolHost.of(peer);
         List<Multiaddr> own = LocalPath.candidates(host.bound(), connection);
         AccessRequest request = new AccessRequest(
-                name, principal.map(identity -> AccessRequest.delegate(identity, peer.peerId(), connection.remote())), own);
+                name,
+                principal.map(identity -> AccessRequest.delegate(identity, peer.peerId(), connection.remote())),
+                own);
         AccessResponse response = exchange(connection, request, timeout).orElse(null);
         if (response == null) {
             return false;

@@ -67,7 +67,8 @@ final class AccessServer implements HostProtocol {
         }
         long status = decide(request, stream);
         List<Multiaddr> nearby = status == AccessResponse.GRANTED
-                ? LocalPath.near(LocalPath.candidates(ProtocolHost.of(peer).bound(), stream.connection()), request.local())
+                ? LocalPath.near(
+                        LocalPath.candidates(ProtocolHost.of(peer).bound(), stream.connection()), request.local())
                 : List.of();
         stream.write(new AccessResponse(status, nearby).encode());
     }
@@ -88,7 +89,8 @@ final class AccessServer implements HostProtocol {
         }
         principals.put(caller, principal.get());
         // The caller may already have disconnected.
-        if (peer.connections().stream().noneMatch(connection -> connection.remote().equals(caller))) {
+        if (peer.connections().stream()
+                .noneMatch(connection -> connection.remote().equals(caller))) {
             principals.remove(caller);
         }
         return AccessResponse.GRANTED;

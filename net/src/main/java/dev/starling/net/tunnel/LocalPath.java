@@ -20,14 +20,19 @@ final class LocalPath {
 
     /** Returns those of a host's bound addresses that it may show to the other side of a relayed connection. */
     static List<Multiaddr> candidates(List<Multiaddr> bound, Connection connection) {
-        boolean onOneMachine = connection.remoteAddress().endpoint().filter(at -> at.ip().isLoopback()).isPresent();
+        boolean onOneMachine = connection
+                .remoteAddress()
+                .endpoint()
+                .filter(at -> at.ip().isLoopback())
+                .isPresent();
         return bound.stream()
                 .filter(address -> connection.relayed()
                         && address.has(MultiaddrProtocol.TCP)
                         && address.components().size() == 2)
                 .filter(address -> address.endpoint()
                         .filter(at -> at.port() >= PORT_MIN && at.ip().v4())
-                        .filter(at -> at.ip().isLoopback() ? onOneMachine : at.ip().isPrivate())
+                        .filter(at ->
+                                at.ip().isLoopback() ? onOneMachine : at.ip().isPrivate())
                         .isPresent())
                 .limit(ADDRESSES_MAX)
                 .toList();

@@ -126,14 +126,18 @@ final class LocalSockets {
             throw new PeerException(
                     PeerException.Code.CANNOT_BIND,
                     "cannot listen on " + local + ": " + BindErrors.reason(e)
-                            + (path == null ? "; choose another address, or port 0 for any free port" : "; choose another path"),
+                            + (path == null
+                                    ? "; choose another address, or port 0 for any free port"
+                                    : "; choose another path"),
                     e);
         }
     }
 
     private static StandardProtocolFamily family(SocketAddress address) {
         if (address instanceof InetSocketAddress inet) {
-            return inet.getAddress().getAddress().length == 4 ? StandardProtocolFamily.INET : StandardProtocolFamily.INET6;
+            return inet.getAddress().getAddress().length == 4
+                    ? StandardProtocolFamily.INET
+                    : StandardProtocolFamily.INET6;
         }
         return StandardProtocolFamily.UNIX;
     }

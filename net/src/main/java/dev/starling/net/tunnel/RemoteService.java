@@ -1,6 +1,5 @@
 package dev.starling.net.tunnel;
 
-import java.util.function.BiFunction;
 import dev.starling.encoding.PeerId;
 import dev.starling.identity.Identity;
 import dev.starling.peer.Connection;
@@ -12,6 +11,7 @@ import dev.starling.reach.Paths;
 import java.time.Duration;
 import java.util.Optional;
 import java.util.concurrent.locks.ReentrantLock;
+import java.util.function.BiFunction;
 import java.util.function.Consumer;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
@@ -54,7 +54,12 @@ public final class RemoteService {
 
     private record Delegation(Identity principal, Supplier<Peer> fallback) {}
 
-    RemoteService(Peer peer, BiFunction<Peer, Duration, Connection> dial, Optional<PeerId> remote, String name, Consumer<TunnelEvent> events) {
+    RemoteService(
+            Peer peer,
+            BiFunction<Peer, Duration, Connection> dial,
+            Optional<PeerId> remote,
+            String name,
+            Consumer<TunnelEvent> events) {
         this.peer = peer;
         this.dial = dial;
         this.remote = remote.orElse(null);
@@ -135,7 +140,10 @@ public final class RemoteService {
     private boolean isCurrent(Connection connection) {
         if (!connection.isOpen()
                 || (connection.relayed() && direct().isPresent())
-                || connection.limit().filter(limit -> limit.nearlyReached().isDone()).isPresent()) {
+                || connection
+                        .limit()
+                        .filter(limit -> limit.nearlyReached().isDone())
+                        .isPresent()) {
             return false;
         }
         if (System.nanoTime() - usedNs < IDLE.toNanos()) {

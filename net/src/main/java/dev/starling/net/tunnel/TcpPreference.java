@@ -30,7 +30,10 @@ final class TcpPreference {
                             && address.components().size() == 2
                             && address.endpoint()
                                     .map(Endpoint::ip)
-                                    .equals(connection.remoteAddress().endpoint().map(Endpoint::ip)))
+                                    .equals(connection
+                                            .remoteAddress()
+                                            .endpoint()
+                                            .map(Endpoint::ip)))
                     .limit(1)
                     .toList();
             if (tcp.isEmpty()) {

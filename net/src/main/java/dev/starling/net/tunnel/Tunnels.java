@@ -1,6 +1,5 @@
 package dev.starling.net.tunnel;
 
-import java.util.Optional;
 import dev.starling.encoding.Multiaddr;
 import dev.starling.encoding.PeerId;
 import dev.starling.peer.Peer;
@@ -11,6 +10,7 @@ import dev.starling.peer.protocol.HostProtocol;
 import dev.starling.peer.protocol.ProtocolHost;
 import java.util.List;
 import java.util.Locale;
+import java.util.Optional;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.locks.ReentrantLock;
 import java.util.function.Consumer;
@@ -75,7 +75,8 @@ public final class Tunnels {
         if (!NAME.matcher(name).matches()) {
             throw new PeerException(
                     PeerException.Code.PROTOCOL,
-                    "\"" + name + "\" is not a valid service name; use 1 to 64 letters, digits and _ . / + -, such as ssh");
+                    "\"" + name
+                            + "\" is not a valid service name; use 1 to 64 letters, digits and _ . / + -, such as ssh");
         }
         return PREFIX + name;
     }

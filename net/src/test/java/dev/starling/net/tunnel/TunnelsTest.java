@@ -69,7 +69,9 @@ class TunnelsTest {
     }
 
     private Peer listening(Identity identity, String address) {
-        return world.peer(identity, options -> Tunnels.allowManyConnections(options.srp(false).listen(address)));
+        return world.peer(
+                identity,
+                options -> Tunnels.allowManyConnections(options.srp(false).listen(address)));
     }
 
     private Socket kept(Socket socket) throws IOException {
@@ -79,7 +81,8 @@ class TunnelsTest {
     }
 
     private Socket dial(Forwarding through) throws IOException {
-        return kept(new Socket(InetAddress.getLoopbackAddress(), through.localAddress().port()));
+        return kept(new Socket(
+                InetAddress.getLoopbackAddress(), through.localAddress().port()));
     }
 
     private Socket accept() throws IOException {
@@ -167,7 +170,8 @@ class TunnelsTest {
         Socket near = dial(forwarding);
         Socket far = accept();
         passOneByte(near, far);
-        String address = server.addresses().getFirst().withoutPeerId().orElseThrow().toString();
+        String address =
+                server.addresses().getFirst().withoutPeerId().orElseThrow().toString();
         server.close();
         assertReset(near);
         assertReset(far);
@@ -185,10 +189,12 @@ class TunnelsTest {
     void a_refused_peer_never_reaches_the_target_even_without_an_access_request() throws IOException {
         Peer stranger = world.peer(options -> options.srp(false));
         assertThatExceptionOfType(PeerException.class)
-                .isThrownBy(() -> Tunnels.on(stranger).service(Ticket.of(server), "app").open())
+                .isThrownBy(() ->
+                        Tunnels.on(stranger).service(Ticket.of(server), "app").open())
                 .withMessageEndingWith("must allow the peer id " + stranger.peerId());
         assertThatExceptionOfType(PeerException.class)
-                .isThrownBy(() -> stranger.open(server.addresses().getFirst(), "/x/app").read());
+                .isThrownBy(() ->
+                        stranger.open(server.addresses().getFirst(), "/x/app").read());
 
         assertThat(serverEvents).map(TunnelEvent::kind).containsOnly(TunnelEvent.Kind.REFUSED);
         assertThat(server.status().counters()).containsEntry("host.tunnel-refused", 2L);
@@ -229,11 +235,15 @@ class TunnelsTest {
     @Test
     void a_server_without_delegations_is_called_by_the_principal_itself() {
         Peer plain = listening(world.newIdentity(), "/ip4/127.0.0.1/tcp/0");
-        plain.handle("/x/who", stream -> stream.write(stream.connection().remote().toString().getBytes(UTF_8)));
+        plain.handle(
+                "/x/who",
+                stream -> stream.write(stream.connection().remote().toString().getBytes(UTF_8)));
         RemoteService service = Tunnels.on(world.peer(options -> options.srp(false)))
                 .service(Ticket.of(plain), "who")
                 .onBehalfOf(client.identity(), () -> client);
-        assertThat(service.open().readAll(100)).asString(UTF_8).isEqualTo(client.peerId().toString());
+        assertThat(service.open().readAll(100))
+                .asString(UTF_8)
+                .isEqualTo(client.peerId().toString());
     }
 
     @Test
@@ -281,7 +291,9 @@ class TunnelsTest {
             throws IOException {
         Path nearPath = folder.resolve("near");
         Path farPath = folder.resolve("far");
-        ServerSocketChannel.open(StandardProtocolFamily.UNIX).bind(UnixDomainSocketAddress.of(nearPath)).close();
+        ServerSocketChannel.open(StandardProtocolFamily.UNIX)
+                .bind(UnixDomainSocketAddress.of(nearPath))
+                .close();
         try (ServerSocketChannel unixTarget = ServerSocketChannel.open(StandardProtocolFamily.UNIX)) {
             unixTarget.bind(UnixDomainSocketAddress.of(farPath));
             Tunnels.on(server).expose("unix", TunnelAddress.unix(farPath), any -> true);
