@@ -209,7 +209,7 @@ final class ControlsTest {
             comesTrue(page, testbed, "a pause", overview -> overview.clock().paused());
             press(page, "ping");
             page.click(".under-way .give-up");
-            logs(page, "given up; any effects of the command continue");
+            logs(page, "stopped waiting for the command; any effects that it has continue");
             assertThat(page.locator(".under-way").count()).isZero();
             assertThat(chromium.complaints()).isEmpty();
         }
