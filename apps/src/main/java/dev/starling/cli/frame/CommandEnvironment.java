@@ -140,7 +140,7 @@ public interface CommandEnvironment {
      * @throws CommandFailed if the address cannot be bound
      */
     default WebServer startServer(BrowserRooms rooms, WebServer.Settings plan) {
-        throw new CommandFailed("there are no browsers in this world");
+        throw new CommandFailed("a web page needs the real network, not the simulator");
     }
 
     /**
@@ -149,7 +149,7 @@ public interface CommandEnvironment {
      * @throws CommandFailed if the address cannot be bound
      */
     default WebServer startServer(Mailboxes mailboxes, String host, int port) {
-        throw new CommandFailed("there are no WebSockets in this world");
+        throw new CommandFailed("a WebSocket server needs the real network, not the simulator");
     }
 
     /**
@@ -158,7 +158,7 @@ public interface CommandEnvironment {
      * @throws CommandFailed if the address cannot be bound
      */
     default FilePageServer startFilePage(FilePageServer.Settings plan) {
-        throw new CommandFailed("there are no browsers in this world");
+        throw new CommandFailed("a web page needs the real network, not the simulator");
     }
 
     /** Returns the access to key files. */

@@ -88,7 +88,7 @@ public final class KeyCommand extends CliCommand {
         }
     }
 
-    @Parameters(index = "0", arity = "0..1", paramLabel = "ACTION", description = "generate, show or convert.")
+    @Parameters(index = "0", arity = "0..1", paramLabel = "ACTION", description = "generate (a new key), show (its peer id) or convert (to another format).")
     private @Nullable Action action;
 
     @Parameters(

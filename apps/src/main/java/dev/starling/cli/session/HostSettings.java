@@ -29,7 +29,7 @@ public final class HostSettings {
             split = ",",
             order = 30,
             description =
-                    "Security protocols in order of preference: noise, tls or both. Default: noise,tls; for bulk transfers tls,noise.")
+                    "Encryption protocols to offer, in order of preference: noise, tls or both. Default: noise,tls; for bulk transfers tls,noise.")
     public List<String> security = KNOWN;
 
     @Option(

@@ -95,7 +95,7 @@ public final class SrpNetworkOptions {
                 ? "No peer known from " + state
                 : String.join(", ", bootstrap.stream().map(UdpAddress::toString).toList());
         return asked + (bootstrap.isEmpty() ? " answered" : ": no answer") + " within " + Durations.text(time)
-                + ". Does a peer run there, and does UDP get through?";
+                + ". Check that a peer runs there, and that no firewall blocks UDP.";
     }
 
     /**

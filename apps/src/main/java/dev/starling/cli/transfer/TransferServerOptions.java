@@ -31,7 +31,7 @@ final class TransferServerOptions {
             names = "--relay-url",
             paramLabel = "URL",
             order = 10,
-            description = "The mailbox server where both sides meet, ws://HOST:PORT/v1; the other side has to use the"
+            description = "Mailbox server through which sender and receiver find each other, as ws://HOST:PORT/v1; both must use the"
                     + " same. Default: the variable " + SERVER_VARIABLE + ", or magic-wormhole's public one.")
     private @Nullable String server;
 
@@ -40,7 +40,7 @@ final class TransferServerOptions {
             paramLabel = "tcp:HOST:PORT",
             order = 11,
             description =
-                    "Transit relay to use if there is no direct path, or \"none\" to use no relay. Default: the variable "
+                    "Relay that carries the data if no direct connection is possible, or \"none\". Default: the variable "
                             + RELAY_VARIABLE + ", or magic-wormhole's public one.")
     private @Nullable String relay;
 
@@ -138,7 +138,7 @@ final class TransferServerOptions {
     private static URI server(String url, CliCommand command) {
         return MailboxUrl.parse(url)
                 .orElseThrow(() -> command.usage(
-                        "\"" + url + "\" is not a valid mailbox server; expected e.g. ws://192.0.2.7:4000/v1"));
+                        "\"" + url + "\" is not a valid mailbox server; expected e.g. ws://192.0.2.7:4000/v1 in --relay-url or " + SERVER_VARIABLE));
     }
 
     private static Hints.Place place(String helper, CliCommand command) {
@@ -154,6 +154,6 @@ final class TransferServerOptions {
                 return new Hints.Place(host, port);
             }
         }
-        throw command.usage("\"" + helper + "\" is not a valid transit relay; expected e.g. tcp:192.0.2.7:4001");
+        throw command.usage("\"" + helper + "\" is not a valid transit relay; expected e.g. tcp:192.0.2.7:4001 in --transit-helper or " + RELAY_VARIABLE);
     }
 }

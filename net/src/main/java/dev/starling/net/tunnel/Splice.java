@@ -36,7 +36,7 @@ final class Splice {
     private volatile boolean socketBroken;
     private volatile boolean streamBroken;
     private volatile boolean receivedAll;
-    private volatile long sentBytes;
+    private long sentBytes;
     private long receivedBytes;
 
     Splice(String name, PeerId peer, SocketChannel socket, Stream stream) {
