@@ -71,6 +71,22 @@ public final class CounterCatalog {
                             "swarm.dropped",
                             "connections",
                             "Connections that the connection manager closed"),
+                    counter("swarm.connects", "swarm.connect.requests", "requests", "Requests to connect to a peer"),
+                    counter(
+                            "swarm.in.failed.REASON",
+                            "swarm.inbound.failed",
+                            "connections",
+                            "Inbound connections whose handshake failed"),
+                    counter(
+                            "swarm.gone.REASON",
+                            "swarm.ended",
+                            "connections",
+                            "Established connections that ended without a decision of the connection manager"),
+                    counter(
+                            "swarm.EVENT",
+                            "swarm.events",
+                            "events",
+                            "Rare events of the connection manager, such as tags that it refused"),
                     counter("host.dropped-REASON", "host.dropped", "connections", "Connections that this peer closed"),
                     counter("host.over-REASON", "host.ended", "connections", "Connections that ended"),
                     counter(
