@@ -85,7 +85,7 @@ final class NotifySocket {
                 }
             }
         } finally {
-            int unused = (int) CLOSE.invokeExact(state, socket);
+            int _ = (int) CLOSE.invokeExact(state, socket);
         }
     }
 

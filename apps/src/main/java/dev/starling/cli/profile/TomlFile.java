@@ -36,9 +36,15 @@ public final class TomlFile {
         root = Toml.parse(text);
         if (root.hasErrors()) {
             TomlParseError first = root.errors().getFirst();
-            throw problem(place(first.position()) + ": this is not valid TOML (" + first.getMessage()
+            throw problem(place(first.position()) + ": this is not valid TOML (" + withoutInput(first)
                     + "); a setting has the form key = \"text\", with straight quotes");
         }
+    }
+
+    /** The parser quotes the unexpected text, which may be a part of a password. */
+    private static String withoutInput(TomlParseError error) {
+        return String.valueOf(error.getMessage())
+                .replaceFirst("(?s)^Unexpected ['\"].*?(, expected|$)", "unexpected text in column " + error.position().column() + "$1");
     }
 
     public static TomlFile read(Path file) {

@@ -132,6 +132,8 @@ class ProfileCommandsTest {
         assertThat(run("config").out() + run("config", "--json").out())
                 .contains("stun:a:1", "turn:ann:***@a:1")
                 .doesNotContain("s3", "cret");
+        configure("turn = \"ann:\"s3cret@a:1\"\n");
+        assertThat(run("config").err()).contains("line 1", "column 14").doesNotContain("cret", "'s");
     }
 
     @Test
