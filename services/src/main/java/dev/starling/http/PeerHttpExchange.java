@@ -67,9 +67,12 @@ public final class PeerHttpExchange {
         return line.method();
     }
 
-    /** Returns the whole path with its percent-escapes decoded. It has no dot segments and no control characters. */
+    /**
+     * Returns the whole path with its percent-escapes decoded and repeated slashes merged. It has no dot segments and no
+     * control characters.
+     */
     public String path() {
-        return line.uri().getPath();
+        return line.path();
     }
 
     /** Returns the part of {@link #path()} after the route's path. It is empty or begins with a slash. */

@@ -65,7 +65,8 @@ public final class PeerHttpServer implements AutoCloseable {
      *
      * @param path a path without percent-escapes; a trailing slash makes no difference
      * @return this server
-     * @throws IllegalArgumentException if the path does not begin with a slash, has a dot segment or already has a route
+     * @throws IllegalArgumentException if the path does not begin with a slash, has repeated slashes or a dot segment,
+     *     or already has a route
      */
     public PeerHttpServer route(String path, PeerHttpHandler handler) {
         routes.add(path, handler);

@@ -14,6 +14,7 @@ import java.util.regex.Pattern;
  */
 record RequestLine(String method, URI uri, String version) {
     private static final Pattern LINE = Pattern.compile("(" + Fields.TOKEN + ") ([^ \t]+) (HTTP/1\\.[0-9])");
+    private static final Pattern SLASHES = Pattern.compile("//+");
     private static final Pattern ABSOLUTE = Pattern.compile("(?i)^https?://[^/?]*/?");
 
     /** @throws dev.starling.peer.PeerException with {@code PROTOCOL} if the line is malformed */
@@ -42,6 +43,14 @@ record RequestLine(String method, URI uri, String version) {
             }
         }
         return path.chars().noneMatch(Character::isISOControl);
+    }
+
+    /**
+     * Returns the decoded path with repeated slashes merged. File systems merge them too, so {@code //admin} would
+     * otherwise bypass the route {@code /admin}, and {@code /files//etc} would give a handler an absolute path.
+     */
+    String path() {
+        return SLASHES.matcher(uri.getPath()).replaceAll("/");
     }
 
     boolean isHttp10() {

@@ -26,9 +26,9 @@ final class Routes implements PeerHttpHandler {
     }
 
     synchronized void add(String path, PeerHttpHandler handler) {
-        if (!path.startsWith("/") || !RequestLine.isPlain(path)) {
+        if (!path.startsWith("/") || path.contains("//") || !RequestLine.isPlain(path)) {
             throw new IllegalArgumentException("the route " + Fields.quote(path)
-                    + " must begin with a slash and have no dot segments or control characters");
+                    + " must begin with a slash and have no repeated slashes, dot segments or control characters");
         }
         String prefix = path.endsWith("/") ? path.substring(0, path.length() - 1) : path;
         if (routes.putIfAbsent(prefix, new Route(prefix, Objects.requireNonNull(handler, "handler"))) != null) {

@@ -101,6 +101,16 @@ class HttpWireTest extends TwoPeers {
     }
 
     @Test
+    void repeated_slashes_neither_bypass_a_route_nor_reach_a_handler() {
+        PeerHttpServer.start(server, caller -> true)
+                .route("/", exchange -> exchange.respond(200, "file " + exchange.subpath()))
+                .route("/admin", exchange -> exchange.respond(403, "guarded"));
+        assertThat(responseTo("GET //admin/key HTTP/1.1||")).endsWith("|guarded");
+        assertThat(responseTo("GET /%2Fadmin/key HTTP/1.1||")).endsWith("|guarded");
+        assertThat(responseTo("GET ///etc//passwd HTTP/1.1||")).endsWith("|file /etc/passwd");
+    }
+
+    @Test
     void the_server_drops_a_trickling_head_and_answers_a_stalled_body() {
         serveEcho();
         Stream trickling = client.open(address, "/http/1.1");
