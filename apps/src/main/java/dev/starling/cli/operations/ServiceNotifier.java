@@ -11,6 +11,8 @@ import java.util.Optional;
  * {@code NOTIFY_SOCKET} is set. This class is thread-safe.
  */
 public final class ServiceNotifier {
+    private static final Duration WATCHDOG_INTERVAL_MAX = Duration.ofSeconds(5);
+
     private final Map<String, String> environment;
     private final String socket;
     private final NodeLog log;
@@ -44,7 +46,10 @@ public final class ServiceNotifier {
         send("WATCHDOG=1");
     }
 
-    /** Returns how often {@link #alive} must be called, which is half the watchdog's timeout, or empty if there is none. */
+    /**
+     * Returns the pause between two health checks for {@link #alive}, or empty if there is no watchdog. It is at most half
+     * the watchdog's timeout. With exactly half of a long timeout, a single failed check would end the process.
+     */
     public Optional<Duration> watchdogInterval() {
         String micros = environment.getOrDefault("WATCHDOG_USEC", "");
         String pid = environment.getOrDefault("WATCHDOG_PID", "");
@@ -62,8 +67,8 @@ public final class ServiceNotifier {
                             + micros + "\"");
             return Optional.empty();
         }
-        return Optional.of(
-                Duration.of(Long.parseLong(micros), ChronoUnit.MICROS).dividedBy(2));
+        Duration half = Duration.of(Long.parseLong(micros), ChronoUnit.MICROS).dividedBy(2);
+        return Optional.of(half.compareTo(WATCHDOG_INTERVAL_MAX) < 0 ? half : WATCHDOG_INTERVAL_MAX);
     }
 
     private synchronized void send(String message) {
