@@ -4,6 +4,9 @@ import dev.starling.admission.AllowList;
 import dev.starling.admission.ServicePolicy;
 import dev.starling.cli.frame.ByteSize;
 import dev.starling.cli.frame.CliCommand;
+import dev.starling.cli.profile.Contacts;
+import dev.starling.peer.PeerException;
+import dev.starling.peer.Ticket;
 import dev.starling.relay.CircuitLimit;
 import dev.starling.relay.RelayLimits;
 import dev.starling.transfer.TransitRelay;
@@ -294,11 +297,35 @@ final class AdmissionOptions {
         }
 
         AllowList peers(List<String> entries) {
+            String option = service + "-allow";
+            // Removing the last entry from a list must not admit everyone.
+            if (entries.isEmpty()
+                    && (command.configuration().provides(option)
+                            || command.given().contains(option))) {
+                throw command.usage(option + " has no entries, which would allow every client; add an entry, or remove"
+                        + " the setting to allow all");
+            }
             try {
-                return AllowList.parse(entries);
+                return AllowList.parse(entries.stream().map(this::resolve).toList());
             } catch (IllegalArgumentException invalid) {
                 throw command.usage(service + "-allow: " + invalid.getMessage()
                         + "; write an address like 192.0.2.7, or a network like 192.0.2.0/24 or 2001:db8::/32");
+            }
+        }
+
+        /** Replaces a contact name, a ticket or a multiaddr with its peer id. */
+        private String resolve(String entry) {
+            try {
+                if (Contacts.isName(entry) || Ticket.isTicket(entry) || entry.startsWith("/")) {
+                    return Contacts.read(command.shell().environment())
+                            .resolve(entry)
+                            .peerId()
+                            .toString();
+                }
+                return entry;
+            } catch (PeerException invalid) {
+                throw command.usage(service + "-allow: \"" + entry
+                        + "\" is not an IP address, a network or a known peer: " + invalid.getMessage());
             }
         }
 

@@ -182,8 +182,13 @@ public final class SeedCommand extends CliCommand {
         return values;
     }
 
-    private SeedSupervisor.Reloaded reload(Map<String, Optional<Object>> fixed) {
+    /** Reads the configuration again, and compares it with the options that only a restart can change. */
+    SeedSupervisor.Reloaded reload(Map<String, Optional<Object>> fixed) {
         SeedCommand next = (SeedCommand) reread();
+        // The profile's file is optional, but without it the running services would lose their allow-lists.
+        if (next.configurationFile().isEmpty()) {
+            throw new CommandFailed("the file no longer exists");
+        }
         List<String> needRestart = next.fixedOptions().entrySet().stream()
                 .filter(option -> !option.getValue().equals(fixed.get(option.getKey())))
                 .map(Map.Entry::getKey)

@@ -1,0 +1,74 @@
+package dev.starling.cli.seed;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+
+import dev.starling.cli.Cli;
+import dev.starling.cli.frame.CommandFailed;
+import dev.starling.cli.frame.ExitCode;
+import dev.starling.cli.frame.RealEnvironment;
+import dev.starling.cli.frame.Shell;
+import dev.starling.cli.profile.Configuration;
+import dev.starling.peer.Ticket;
+import java.io.IOException;
+import java.io.InputStream;
+import java.io.OutputStream;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import org.jspecify.annotations.NullMarked;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.Timeout;
+import org.junit.jupiter.api.io.TempDir;
+import picocli.CommandLine;
+
+@NullMarked
+@Timeout(60)
+class SeedAllowListTest {
+    private static final String ANN = "12D3KooWBtg3aaRMjxwedh83aGiUkwSxDwUZkzuJcfaqUmo7R3pq";
+
+    private final Path home;
+    private final Map<String, String> environment;
+
+    SeedAllowListTest(@TempDir Path home) {
+        this.home = home;
+        environment = Map.of("STARLING_HOME", home.toString());
+    }
+
+    private SeedCommand command() {
+        OutputStream none = OutputStream.nullOutputStream();
+        return new SeedCommand(
+                new Shell(InputStream.nullInputStream(), none, none, environment, false, false, new RealEnvironment()));
+    }
+
+    @Test
+    void an_empty_list_is_an_error_instead_of_allowing_every_client() throws IOException {
+        Files.writeString(home.resolve("config.toml"), "[seed]\nrelay-allow = []\n");
+        Cli.Result result = new Cli().variables(environment).call("seed", "--listen", "127.0.0.1:0", "--relay");
+        assertThat(result.exitCode()).isEqualTo(ExitCode.USAGE);
+        assertThat(result.err()).contains("--relay-allow has no entries", "config.toml, line 2");
+    }
+
+    @Test
+    void a_reload_fails_if_the_file_with_the_lists_has_disappeared() {
+        SeedCommand running = command();
+        running.configured(
+                new Configuration(Optional.of(home.resolve("config.toml")), List.of(), Map.of()), this::command);
+        assertThatThrownBy(() -> running.reload(Map.of()))
+                .isInstanceOf(CommandFailed.class)
+                .hasMessage("the file no longer exists");
+    }
+
+    @Test
+    void the_relay_allows_a_peer_by_contact_name_ticket_or_multiaddr() throws IOException {
+        Files.writeString(home.resolve("contacts.toml"), "ann = \"" + ANN + "\"\n");
+        Ticket ann = Ticket.parse(ANN);
+        for (String entry : List.of("ann", ann.toString(), "/ip4/192.0.2.7/tcp/1/p2p/" + ANN)) {
+            AdmissionOptions options = CommandLine.populateCommand(new AdmissionOptions(), "--relay-allow", entry);
+            ServiceSettings.Relay relay = options.relay(command(), true, 0).orElseThrow();
+            assertThat(relay.policy().allowed().peers()).as(entry).containsExactly(ann.peerId());
+        }
+    }
+}
