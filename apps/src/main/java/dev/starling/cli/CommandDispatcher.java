@@ -133,7 +133,13 @@ final class CommandDispatcher {
         Console console = new Console(shell, commandName, common.json, common.color);
         CliCommand command = line.getCommand();
         if (!(command instanceof RootCommand)) {
-            configuration = configure(line, arguments).configuration();
+            try {
+                configuration = configure(line, arguments).configuration();
+            } catch (CommandFailed | PeerException e) {
+                // Like a wrong flag, a wrong setting is not cured by running the command again.
+                failure(String.valueOf(e.getMessage()));
+                return ExitCode.USAGE;
+            }
         }
         try {
             return command.run(console);

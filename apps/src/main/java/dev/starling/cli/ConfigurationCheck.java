@@ -1,5 +1,6 @@
 package dev.starling.cli;
 
+import dev.starling.cli.address.NamedBootstrapPeers;
 import dev.starling.cli.frame.CliCommand;
 import dev.starling.cli.frame.CommandFailed;
 import dev.starling.cli.frame.Commands;
@@ -66,7 +67,9 @@ final class ConfigurationCheck {
                             .toList());
         }
         try {
-            model.parseArgs(ConfigurationLoader.asArguments(option, setting).toArray(String[]::new));
+            List<String> arguments = ConfigurationLoader.asArguments(option, setting);
+            model.parseArgs(NamedBootstrapPeers.expand(model.getCommandSpec(), arguments, shell.environment())
+                    .toArray(String[]::new));
         } catch (ParameterException e) {
             throw new CommandFailed(setting.origin() + ": " + e.getMessage());
         }

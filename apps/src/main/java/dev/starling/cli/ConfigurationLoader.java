@@ -1,5 +1,6 @@
 package dev.starling.cli;
 
+import dev.starling.cli.address.NamedBootstrapPeers;
 import dev.starling.cli.frame.CliCommand;
 import dev.starling.cli.frame.CommandFailed;
 import dev.starling.cli.frame.Shell;
@@ -27,7 +28,19 @@ import picocli.CommandLine.ParameterException;
  */
 final class ConfigurationLoader {
     /** Options that exclude each other, so that the one from the stronger source hides the other. */
-    private static final Map<String, String> RIVALS = Map.of("--key", "--state", "--state", "--key");
+    private static final Map<String, String> RIVALS = Map.of(
+            "--key",
+            "--state",
+            "--state",
+            "--key",
+            "--allow",
+            "--public",
+            "--public",
+            "--allow",
+            "--local",
+            "--stdio",
+            "--stdio",
+            "--local");
 
     private final Shell shell;
     private final CommandLine line;
@@ -75,11 +88,13 @@ final class ConfigurationLoader {
                 strongest(option, inFile).ifPresent(setting -> chosen.put(name, setting));
             }
         }
-        Setting key = chosen.get("--key");
-        Setting state = chosen.get("--state");
-        if (key != null && state != null && rank(key) != rank(state)) {
-            chosen.remove(rank(key) < rank(state) ? "--state" : "--key");
-        }
+        RIVALS.forEach((name, rival) -> {
+            Setting one = chosen.get(name);
+            Setting other = chosen.get(rival);
+            if (one != null && other != null && rank(one) < rank(other)) {
+                chosen.remove(rival);
+            }
+        });
         return chosen;
     }
 
@@ -116,7 +131,8 @@ final class ConfigurationLoader {
                 (name, setting) -> all.addAll(asArguments(line.getCommandSpec().findOption(name), setting)));
         all.addAll(arguments.subList(end, arguments.size()));
         try {
-            line.parseArgs(all.toArray(String[]::new));
+            line.parseArgs(NamedBootstrapPeers.expand(line.getCommandSpec(), all, shell.environment())
+                    .toArray(String[]::new));
         } catch (ParameterException e) {
             String message = String.valueOf(e.getMessage());
             throw new CommandFailed(message + origins(message, applied));

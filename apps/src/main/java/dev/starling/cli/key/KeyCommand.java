@@ -88,7 +88,11 @@ public final class KeyCommand extends CliCommand {
         }
     }
 
-    @Parameters(index = "0", arity = "0..1", paramLabel = "ACTION", description = "generate (a new key), show (its peer id) or convert (to another format).")
+    @Parameters(
+            index = "0",
+            arity = "0..1",
+            paramLabel = "ACTION",
+            description = "generate (a new key), show (its peer id) or convert (to another format).")
     private @Nullable Action action;
 
     @Parameters(

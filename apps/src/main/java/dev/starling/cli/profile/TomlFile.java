@@ -44,7 +44,9 @@ public final class TomlFile {
     /** The parser quotes the unexpected text, which may be a part of a password. */
     private static String withoutInput(TomlParseError error) {
         return String.valueOf(error.getMessage())
-                .replaceFirst("(?s)^Unexpected ['\"].*?(, expected|$)", "unexpected text in column " + error.position().column() + "$1");
+                .replaceFirst(
+                        "(?s)^Unexpected ['\"].*?(, expected|$)",
+                        "unexpected text in column " + error.position().column() + "$1");
     }
 
     public static TomlFile read(Path file) {

@@ -5,6 +5,7 @@ import dev.starling.peer.PeerException;
 import java.io.IOException;
 import java.nio.file.FileSystems;
 import java.nio.file.Files;
+import java.nio.file.InvalidPathException;
 import java.nio.file.LinkOption;
 import java.nio.file.Path;
 import java.nio.file.attribute.PosixFilePermissions;
@@ -25,7 +26,12 @@ public record UserFolders(Path config, Path data) {
 
     /** Returns the folders, or empty if the environment names no home folder. */
     public static Optional<UserFolders> of(Map<String, String> environment) {
-        return of(environment, System.getProperty("os.name", ""));
+        try {
+            return of(environment, System.getProperty("os.name", ""));
+        } catch (InvalidPathException e) {
+            // The locale cannot encode the folder's name, so init cannot have used it either.
+            return Optional.empty();
+        }
     }
 
     static Optional<UserFolders> of(Map<String, String> environment, String operatingSystem) {
@@ -45,7 +51,8 @@ public record UserFolders(Path config, Path data) {
         return of(environment)
                 .orElseThrow(() -> new PeerException(
                         PeerException.Code.STORAGE,
-                        "there is no folder for the profile, because HOME is not set; set HOME or " + HOME_VARIABLE));
+                        "there is no folder for the profile, because HOME is not set or the locale cannot encode it; set HOME or "
+                                + HOME_VARIABLE));
     }
 
     private static Optional<Path> folder(

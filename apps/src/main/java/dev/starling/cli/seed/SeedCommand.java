@@ -269,7 +269,12 @@ public final class SeedCommand extends CliCommand {
                 plan.announced,
                 reachable,
                 supervisor.monitoring());
-        relayService.ifPresent(any -> banner.directory(all).serve(peer));
+        // A seed that relays only for some peers does not give its TURN user to all.
+        plan.settings
+                .relay()
+                .ifPresent(wanted -> banner.directory(
+                                all && wanted.policy().allowed().isOpen())
+                        .serve(peer));
         return new Started(
                 new RunningServices(peer, relayService, files.mailboxes(), files.relay(), stunService, dht), banner);
     }

@@ -279,5 +279,8 @@ public final class HostSession implements AutoCloseable {
                 share) {
             world.close();
         }
+        if (services != null) {
+            services.flush();
+        }
     }
 }

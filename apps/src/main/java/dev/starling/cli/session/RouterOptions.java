@@ -13,8 +13,9 @@ public final class RouterOptions {
             fallbackValue = "2h",
             converter = Durations.class,
             order = 13,
-            description = "Ask the router to forward this peer's ports (PCP, NAT-PMP or UPnP) until the command exits."
-                    + " LEASE is how long the router keeps a mapping before it must be renewed, e.g. 30m. Default lease: 2h.")
+            description =
+                    "Ask the router to forward this peer's ports (PCP, NAT-PMP or UPnP) until the command exits."
+                            + " LEASE is how long the router keeps a mapping before it must be renewed, e.g. 30m. Default lease: 2h.")
     public Duration mapPorts = Duration.ZERO;
 
     public RouterOptions() {}

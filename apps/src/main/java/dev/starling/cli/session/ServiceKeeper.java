@@ -5,7 +5,6 @@ import dev.starling.cli.frame.Shell;
 import dev.starling.cli.profile.Contacts;
 import dev.starling.cli.profile.TunnelDeclaration;
 import dev.starling.cli.profile.WatchedContacts;
-import dev.starling.net.tunnel.TunnelEvent;
 import dev.starling.peer.Peer;
 import dev.starling.peer.PeerException;
 import dev.starling.peer.World;
@@ -15,7 +14,6 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.locks.ReentrantLock;
-import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -29,11 +27,11 @@ public final class ServiceKeeper {
     private final HostSettings settings;
     private final @Nullable SharedIdentity share;
     private final WatchedContacts contacts;
+    private final TunnelLog events;
     private final ReentrantLock lock = new ReentrantLock();
     private final Map<Peer, ExposedServices> services = new LinkedHashMap<>();
     private List<TunnelDeclaration> own = List.of();
     private String lastProblem = "";
-    private volatile Consumer<TunnelEvent> events;
     private volatile boolean stopped;
 
     ServiceKeeper(Shell shell, Console console, HostSettings settings, @Nullable SharedIdentity share) {
@@ -41,14 +39,14 @@ public final class ServiceKeeper {
         this.settings = settings;
         this.share = share;
         contacts = new WatchedContacts(shell.environment(), console::note);
-        events = new TunnelLog(console, contacts::last, /* verbose= */ false);
+        events = new TunnelLog(console, contacts::last);
     }
 
     /** Serves the tunnels on a further peer of this process. */
     public void serveOn(Peer peer) {
         lock.lock();
         try {
-            services.put(peer, new ExposedServices(peer, event -> events.accept(event)));
+            services.put(peer, new ExposedServices(peer, events));
             refresh();
         } finally {
             lock.unlock();
@@ -59,7 +57,7 @@ public final class ServiceKeeper {
     public void expose(List<TunnelDeclaration> declarations) {
         lock.lock();
         try {
-            events = new TunnelLog(console, contacts::last, /* verbose= */ true);
+            events.beVerbose();
             own = declarations;
             refresh();
         } finally {
@@ -120,5 +118,10 @@ public final class ServiceKeeper {
 
     void stop() {
         stopped = true;
+    }
+
+    /** Prints the events that closing the peers has caused. */
+    void flush() {
+        events.close();
     }
 }

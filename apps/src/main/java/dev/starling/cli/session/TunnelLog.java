@@ -8,35 +8,92 @@ import dev.starling.cli.frame.Output;
 import dev.starling.cli.frame.TerminalText;
 import dev.starling.cli.profile.Contacts;
 import dev.starling.net.tunnel.TunnelEvent;
+import java.time.Duration;
 import java.util.Locale;
+import java.util.Optional;
+import java.util.concurrent.BlockingQueue;
+import java.util.concurrent.LinkedBlockingQueue;
+import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.Consumer;
 import java.util.function.Supplier;
+import org.jspecify.annotations.Nullable;
 
-/** Prints the events of tunnels: connections on stdout, and problems on stderr. This class is thread-safe. */
-public final class TunnelLog implements Consumer<TunnelEvent> {
+/**
+ * Prints the events of tunnels: connections on stdout, and problems on stderr. A thread of its own writes them, so an
+ * output that nobody reads does not hold up connections. This class is thread-safe.
+ */
+public final class TunnelLog implements Consumer<TunnelEvent>, AutoCloseable {
     private static final long WINDOW_NS = 60_000_000_000L;
     /** Any peer can cause refusals, so their number in the output is limited. */
     private static final int REFUSALS_IN_WINDOW = 30;
 
+    private static final int QUEUED_MAX = 4096;
+    private static final Duration CLOSE_WAIT = Duration.ofSeconds(1);
+
     private final Console console;
     private final Supplier<Contacts> contacts;
-    private final boolean verbose;
+    private final BlockingQueue<Optional<TunnelEvent>> queue = new LinkedBlockingQueue<>(QUEUED_MAX);
+    private final AtomicLong dropped = new AtomicLong();
+    private volatile boolean verbose;
+    private @Nullable Thread writer;
+
+    // Only the writer uses these two fields.
     private long windowStartNs = System.nanoTime();
     private int refusals;
 
-    /**
-     * Creates a log.
-     *
-     * @param verbose false prints only problems, for a command whose stdout has another purpose
-     */
-    public TunnelLog(Console console, Supplier<Contacts> contacts, boolean verbose) {
+    /** Creates a log that prints only problems, which suits a command whose stdout has another purpose. */
+    public TunnelLog(Console console, Supplier<Contacts> contacts) {
         this.console = console;
         this.contacts = contacts;
-        this.verbose = verbose;
+    }
+
+    /** Prints every connection from now on. */
+    public void beVerbose() {
+        verbose = true;
     }
 
     @Override
-    public void accept(TunnelEvent event) {
+    public synchronized void accept(TunnelEvent event) {
+        if (writer == null) {
+            writer = Thread.ofPlatform().daemon().name("tunnel log").start(this::write);
+        }
+        if (!queue.offer(Optional.of(event))) {
+            dropped.incrementAndGet();
+        }
+    }
+
+    private void write() {
+        try {
+            for (Optional<TunnelEvent> next = queue.take(); next.isPresent(); next = queue.take()) {
+                print(next.get());
+                long lost = queue.isEmpty() ? dropped.getAndSet(0) : 0;
+                if (lost > 0) {
+                    console.note(lost + " tunnel events were not printed, because the output was not read fast enough");
+                }
+            }
+            reportHiddenRefusals();
+        } catch (InterruptedException e) {
+            Thread.currentThread().interrupt();
+        }
+    }
+
+    /** Waits briefly for the remaining events to be printed. */
+    @Override
+    public void close() {
+        Thread running;
+        synchronized (this) {
+            running = writer;
+        }
+        try {
+            if (running != null && queue.offer(Optional.empty())) {
+                running.join(CLOSE_WAIT);
+            }
+        } catch (InterruptedException e) {
+            Thread.currentThread().interrupt();
+        }
+    }
+
+    private void print(TunnelEvent event) {
         if (event.kind() == TunnelEvent.Kind.REFUSED && !mayReportRefusal()) {
             return;
         }
@@ -54,11 +111,9 @@ public final class TunnelLog implements Consumer<TunnelEvent> {
         }
     }
 
-    private synchronized boolean mayReportRefusal() {
+    private boolean mayReportRefusal() {
         if (System.nanoTime() - windowStartNs >= WINDOW_NS) {
-            if (refusals > REFUSALS_IN_WINDOW) {
-                console.note((refusals - REFUSALS_IN_WINDOW) + " further refusals were not shown");
-            }
+            reportHiddenRefusals();
             windowStartNs = System.nanoTime();
             refusals = 0;
         }
@@ -66,6 +121,12 @@ public final class TunnelLog implements Consumer<TunnelEvent> {
             console.note("there are many refusals; further ones within this minute are only counted");
         }
         return refusals <= REFUSALS_IN_WINDOW;
+    }
+
+    private void reportHiddenRefusals() {
+        if (refusals > REFUSALS_IN_WINDOW) {
+            console.note((refusals - REFUSALS_IN_WINDOW) + " further refusals were not shown");
+        }
     }
 
     private String text(TunnelEvent event) {

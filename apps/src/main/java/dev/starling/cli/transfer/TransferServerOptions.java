@@ -31,8 +31,9 @@ final class TransferServerOptions {
             names = "--relay-url",
             paramLabel = "URL",
             order = 10,
-            description = "Mailbox server through which sender and receiver find each other, as ws://HOST:PORT/v1; both must use the"
-                    + " same. Default: the variable " + SERVER_VARIABLE + ", or magic-wormhole's public one.")
+            description =
+                    "Mailbox server through which sender and receiver find each other, as ws://HOST:PORT/v1; both must use the"
+                            + " same. Default: the variable " + SERVER_VARIABLE + ", or magic-wormhole's public one.")
     private @Nullable String server;
 
     @Option(
@@ -137,8 +138,9 @@ final class TransferServerOptions {
 
     private static URI server(String url, CliCommand command) {
         return MailboxUrl.parse(url)
-                .orElseThrow(() -> command.usage(
-                        "\"" + url + "\" is not a valid mailbox server; expected e.g. ws://192.0.2.7:4000/v1 in --relay-url or " + SERVER_VARIABLE));
+                .orElseThrow(() -> command.usage("\"" + url
+                        + "\" is not a valid mailbox server; expected e.g. ws://192.0.2.7:4000/v1 in --relay-url or "
+                        + SERVER_VARIABLE));
     }
 
     private static Hints.Place place(String helper, CliCommand command) {
@@ -154,6 +156,8 @@ final class TransferServerOptions {
                 return new Hints.Place(host, port);
             }
         }
-        throw command.usage("\"" + helper + "\" is not a valid transit relay; expected e.g. tcp:192.0.2.7:4001 in --transit-helper or " + RELAY_VARIABLE);
+        throw command.usage("\"" + helper
+                + "\" is not a valid transit relay; expected e.g. tcp:192.0.2.7:4001 in --transit-helper or "
+                + RELAY_VARIABLE);
     }
 }

@@ -51,6 +51,7 @@ final class ForwardRun implements AutoCloseable {
     private final Optional<Identity> principal;
     private final Duration timeout;
     private final HostSession session;
+    private final TunnelLog log;
     private final Tunnels tunnels;
     private @Nullable Peer underOwnIdentity;
     private volatile Consumer<Peer> onPeer = peer -> {};
@@ -86,8 +87,8 @@ final class ForwardRun implements AutoCloseable {
             apply(options, indirect && !network.hasListenAddress());
         });
         joinDht(session.peer());
-        boolean listens = routes.getFirst().local().isPresent();
-        tunnels = Tunnels.on(session.peer()).onEvent(new TunnelLog(console, () -> contacts, listens));
+        log = new TunnelLog(console, () -> contacts);
+        tunnels = Tunnels.on(session.peer()).onEvent(log);
     }
 
     private void apply(PeerOptions options, boolean atFreePorts) {
@@ -162,6 +163,7 @@ final class ForwardRun implements AutoCloseable {
 
     /** Forwards the local addresses until the command is stopped. */
     int listen() {
+        log.beVerbose();
         List<RemoteService> services = routes.stream().map(this::service).toList();
         List<Forwarding> open = new ArrayList<>();
         try {
@@ -211,6 +213,8 @@ final class ForwardRun implements AutoCloseable {
 
     @Override
     public void close() {
-        session.close();
+        try (log) {
+            session.close();
+        }
     }
 }

@@ -78,7 +78,10 @@ final class TunnelHostOptions {
 
     /** Listens at free ports, which hole punching needs. */
     void applyFreePorts(PeerOptions options, List<Multiaddr> nodes) {
-        if (!mdns && router.mapPorts.isZero() && isLocal(nodes)) {
+        if (!listen.isEmpty()) {
+            // A second peer of this process stays on the interfaces that the user chose.
+            listen.forEach(address -> options.listen(address.toString().replaceFirst("/(tcp|udp)/[0-9]+", "/$1/0")));
+        } else if (!mdns && router.mapPorts.isZero() && isLocal(nodes)) {
             options.listen("/ip4/127.0.0.1/tcp/0");
         } else {
             options.listen("/ip4/0.0.0.0/tcp/0");

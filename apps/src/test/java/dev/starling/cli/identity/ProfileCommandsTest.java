@@ -99,7 +99,7 @@ class ProfileCommandsTest {
     void a_mistake_anywhere_in_the_file_is_reported_with_its_line(String lines, String message) throws IOException {
         configure(lines.replace(';', '\n'));
         Cli.Result result = run("id");
-        assertThat(result.exitCode()).isEqualTo(1);
+        assertThat(result.exitCode()).isEqualTo(2);
         assertThat(result.err()).contains("config.toml", message);
     }
 
@@ -123,6 +123,22 @@ class ProfileCommandsTest {
         configure("key = \"work.key\"\n");
         assertThat(ticket()).isEqualTo(ticket("--key", home.resolve("work.key").toString()));
         assertThat(ticket("--state", home.resolve("other.key").toString())).isNotEqualTo(ticket());
+    }
+
+    @Test
+    void a_contact_can_be_the_configured_bootstrap_peer() throws IOException {
+        run("init");
+        run("contacts", "add", "nas", "/ip4/192.0.2.7/tcp/4001/p2p/" + ANN);
+        configure("bootstrap = [\"nas\"]\n[ping]\nbootstrap = [\"nas\"]\n");
+        assertThat(ticket().bootstrap()).containsExactly(Multiaddr.parse("/ip4/192.0.2.7/tcp/4001/p2p/" + ANN));
+    }
+
+    @Test
+    void a_flag_hides_a_configured_option_that_contradicts_it() throws IOException {
+        configure("[expose]\npublic = true\n");
+        assertThat(run("expose", "22", "--name", "ssh", "--allow", "bob").err())
+                .contains("no contact")
+                .doesNotContain("combined");
     }
 
     @Test

@@ -7,6 +7,7 @@ import static org.assertj.core.api.Assertions.assertThatExceptionOfType;
 import dev.starling.cli.Cli;
 import dev.starling.cli.Json;
 import java.io.IOException;
+import java.io.OutputStream;
 import java.net.InetAddress;
 import java.net.ServerSocket;
 import java.net.Socket;
@@ -17,6 +18,8 @@ import java.nio.file.StandardOpenOption;
 import java.util.ArrayDeque;
 import java.util.Deque;
 import java.util.List;
+import java.util.concurrent.CountDownLatch;
+import java.util.concurrent.TimeUnit;
 import org.jspecify.annotations.NullMarked;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
@@ -202,6 +205,35 @@ class TunnelCommandsTest {
         assertThat(as("laptop").call("get", code, "--transit-helper", "none").err())
                 .contains("starling pair");
         assertThat(pair.end().err()).contains("both sides must run the same command");
+    }
+
+    @Test
+    @Tag("system")
+    void connections_work_while_nobody_reads_the_output() throws InterruptedException {
+        CountDownLatch reading = new CountDownLatch(1);
+        CountDownLatch reached = new CountDownLatch(2);
+        OutputStream stalled = new OutputStream() {
+            @Override
+            public void write(int b) throws IOException {
+                try {
+                    if (reached.getCount() == 0) {
+                        reading.await();
+                    } else if (b == '\n') {
+                        reached.countDown();
+                    }
+                } catch (InterruptedException e) {
+                    throw new IOException(e);
+                }
+            }
+        };
+        running.push(as("desktop").writes(stalled).start("expose", targetPort, "--name", "echo", "--public", "--json"));
+        try {
+            assertThat(reached.await(30, TimeUnit.SECONDS)).isTrue();
+            assertEchoes("echo");
+            assertEchoes("echo");
+        } finally {
+            reading.countDown();
+        }
     }
 
     private void append(String user, String text) throws IOException {

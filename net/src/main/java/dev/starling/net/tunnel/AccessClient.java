@@ -1,6 +1,7 @@
 package dev.starling.net.tunnel;
 
 import dev.starling.encoding.Multiaddr;
+import dev.starling.identify.IdentifyMessage;
 import dev.starling.identity.Identity;
 import dev.starling.peer.Connection;
 import dev.starling.peer.Peer;
@@ -64,9 +65,26 @@ final class AccessClient {
         } catch (PeerException e) {
             // go-libp2p resets the stream when data follows a proposal that it has rejected.
             if (e.code() == PeerException.Code.PROTOCOL || e.code() == PeerException.Code.RESET) {
+                requireForeign(connection, request.name(), timeout, e);
                 return Optional.empty();
             }
             throw e;
+        }
+    }
+
+    /** A Starling that exposes nothing does not know the protocol either, but may do so later. */
+    private static void requireForeign(Connection connection, String name, Duration timeout, PeerException failure) {
+        IdentifyMessage other = connection
+                .identified()
+                .await(timeout)
+                .orElseThrow(() -> failure)
+                .message();
+        if (other.protocols().contains(AccessRequest.PROTOCOL)) {
+            throw failure;
+        }
+        if (other.agentVersion().filter(agent -> agent.startsWith("starling/")).isPresent()
+                && !other.protocols().contains(Tunnels.protocol(name))) {
+            throw unknownService(name);
         }
     }
 

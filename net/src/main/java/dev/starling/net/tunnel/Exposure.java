@@ -7,6 +7,7 @@ import dev.starling.peer.Subscription;
 import dev.starling.peer.protocol.ProtocolHost;
 import java.io.IOException;
 import java.net.InetSocketAddress;
+import java.net.SocketAddress;
 import java.nio.channels.SocketChannel;
 import java.util.Map;
 import java.util.Optional;
@@ -23,7 +24,7 @@ public final class Exposure implements AutoCloseable {
     private final Consumer<TunnelEvent> events;
     private final ProtocolHost host;
     private final Splices splices;
-    private final Map<Integer, PeerId> callersByPort = new ConcurrentHashMap<>();
+    private final Map<SocketAddress, PeerId> callers = new ConcurrentHashMap<>();
     /** The number of open connections of each remote peer, whose libp2p connection must not be trimmed. */
     private final Map<PeerId, Integer> inUse = new ConcurrentHashMap<>();
 
@@ -93,9 +94,9 @@ public final class Exposure implements AutoCloseable {
     }
 
     private void splice(PeerId caller, SocketChannel socket, Stream stream) throws IOException {
-        int port = socket.getLocalAddress() instanceof InetSocketAddress local ? local.getPort() : 0;
-        if (port != 0) {
-            callersByPort.put(port, caller);
+        SocketAddress local = socket.getLocalAddress();
+        if (local instanceof InetSocketAddress) {
+            callers.put(local, caller);
         }
         try {
             splices.run(
@@ -103,7 +104,7 @@ public final class Exposure implements AutoCloseable {
                     new TunnelEvent(TunnelEvent.Kind.OPENED, name, caller, ""),
                     splice -> allowed.test(splice.peer()));
         } finally {
-            callersByPort.remove(port, caller);
+            callers.remove(local, caller);
         }
     }
 
@@ -127,10 +128,10 @@ public final class Exposure implements AutoCloseable {
      * Returns the peer behind a TCP connection that the target has accepted from this machine, or empty if it is not an
      * open connection of this tunnel. The result is available once the target has received the connection's first byte.
      *
-     * @param clientPort the remote port of the accepted socket
+     * @param client the remote address of the accepted socket
      */
-    public Optional<PeerId> callerAt(int clientPort) {
-        return Optional.ofNullable(callersByPort.get(clientPort));
+    public Optional<PeerId> callerAt(SocketAddress client) {
+        return Optional.ofNullable(callers.get(client));
     }
 
     /** Returns the number of open connections. */

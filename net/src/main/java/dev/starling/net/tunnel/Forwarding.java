@@ -68,6 +68,7 @@ public final class Forwarding implements AutoCloseable {
         try (socket) {
             LocalSockets.prepare(socket);
             Stream stream = service.open();
+            splices.watch(service.dialer());
             splices.run(
                     new Splice(service.name(), service.peerId(), socket, stream),
                     new TunnelEvent(TunnelEvent.Kind.OPENED, service.name(), service.peerId(), ""),

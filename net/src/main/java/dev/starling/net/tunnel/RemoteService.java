@@ -30,10 +30,10 @@ public final class RemoteService {
     /** The wait if the relay is nearly useless for a tunnel. It covers a second DCUtR attempt. */
     private static final Duration DIRECT_WAIT_IF_LIMITED = Duration.ofSeconds(10);
 
-    /** The time after which an unused connection is tested, because a NAT or a restart may have ended it silently. */
-    private static final Duration IDLE = Duration.ofSeconds(10);
+    /** The time after which a connection is tested again, because a NAT or a restart may have ended it silently. */
+    private static final Duration TEST_INTERVAL = Duration.ofSeconds(10);
 
-    private static final Duration IDLE_TEST_TIMEOUT = Duration.ofSeconds(5);
+    private static final Duration TEST_TIMEOUT = Duration.ofSeconds(5);
 
     private final Peer peer;
     private final BiFunction<Peer, Duration, Connection> dial;
@@ -46,9 +46,9 @@ public final class RemoteService {
     /** Guards the following fields. Concurrent callers share one attempt to connect. */
     private final ReentrantLock lock = new ReentrantLock();
 
-    private Peer dialer;
+    private volatile Peer dialer;
     private @Nullable Connection checked;
-    private long usedNs;
+    private long verifiedNs;
     private long failedNs;
     private @Nullable PeerException failure;
 
@@ -72,6 +72,11 @@ public final class RemoteService {
     PeerId peerId() {
         PeerId known = remote;
         return known == null ? peer.peerId() : known;
+    }
+
+    /** Returns the local peer that holds the connection, which the fallback may replace. */
+    Peer dialer() {
+        return dialer;
     }
 
     /** Returns the name of the service. */
@@ -125,9 +130,9 @@ public final class RemoteService {
             Connection connection = checked;
             if (connection == null || !isCurrent(connection)) {
                 connection = establish();
+                verifiedNs = System.nanoTime();
             }
             checked = connection;
-            usedNs = System.nanoTime();
             return connection;
         } catch (PeerException e) {
             checked = null;
@@ -146,11 +151,12 @@ public final class RemoteService {
                         .isPresent()) {
             return false;
         }
-        if (System.nanoTime() - usedNs < IDLE.toNanos()) {
+        if (System.nanoTime() - verifiedNs < TEST_INTERVAL.toNanos()) {
             return true;
         }
         try {
-            connection.ping(IDLE_TEST_TIMEOUT);
+            verifiedNs = System.nanoTime();
+            connection.ping(TEST_TIMEOUT);
         } catch (PeerException e) {
             if (e.code() == PeerException.Code.TIMEOUT) {
                 // Open streams continue if the path was only slow.

@@ -80,7 +80,9 @@ final class Splice {
      * states, the receiving thread first delivers the data that has arrived and then sees the failure itself.
      */
     void onConnectionClosed(Connection closed) {
-        if (closed.number() == stream.connection().number()) {
+        // Numbers are unique only within one local peer.
+        Connection own = stream.connection();
+        if (closed.number() == own.number() && !own.isOpen()) {
             streamBroken = true;
             if (receivedAll) {
                 stopSending();

@@ -6,6 +6,7 @@ import dev.starling.peer.Pending;
 import dev.starling.peer.Subscription;
 import dev.starling.peer.protocol.HostProtocol;
 import dev.starling.peer.protocol.ProtocolHost;
+import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
@@ -17,7 +18,7 @@ final class Splices {
     private final ProtocolHost host;
     private final Consumer<TunnelEvent> events;
     private final Set<Splice> open = ConcurrentHashMap.newKeySet();
-    private final Subscription connectionEvents;
+    private final Map<Peer, Subscription> connectionEvents = new ConcurrentHashMap<>();
     private final Subscription shutdown;
     private volatile boolean closed;
 
@@ -29,11 +30,7 @@ final class Splices {
     Splices(Peer peer, Consumer<TunnelEvent> events, Runnable onPeerClose) {
         host = ProtocolHost.of(peer);
         this.events = events;
-        connectionEvents = peer.onConnection(event -> {
-            if (event instanceof ConnectionEvent.Closed ended) {
-                open.forEach(splice -> splice.onConnectionClosed(ended.connection()));
-            }
-        });
+        watch(peer);
         shutdown = host.add(new HostProtocol() {
             @Override
             public Optional<Pending<Boolean>> leave() {
@@ -46,6 +43,17 @@ final class Splices {
                 onPeerClose.run();
             }
         });
+    }
+
+    /** Tells the open connections when a libp2p connection of this peer closes. */
+    void watch(Peer peer) {
+        connectionEvents.computeIfAbsent(
+                peer,
+                same -> peer.onConnection(event -> {
+                    if (event instanceof ConnectionEvent.Closed ended) {
+                        open.forEach(splice -> splice.onConnectionClosed(ended.connection()));
+                    }
+                }));
     }
 
     /**
@@ -62,6 +70,9 @@ final class Splices {
             }
             events.accept(opened);
             outcome = splice.run(host);
+        } catch (RuntimeException e) {
+            splice.abort("a callback failed");
+            throw e;
         } finally {
             open.remove(splice);
         }
@@ -82,7 +93,7 @@ final class Splices {
         closed = true;
         abortIf(any -> true, "the tunnel was closed");
         if (first) {
-            connectionEvents.close();
+            connectionEvents.values().forEach(Subscription::close);
             shutdown.close();
         }
         return first;

@@ -3,6 +3,7 @@ package dev.starling.net.tunnel;
 import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatExceptionOfType;
+import static org.assertj.core.api.Assertions.assertThatNoException;
 
 import dev.starling.identity.Identity;
 import dev.starling.net.RealWorld;
@@ -12,6 +13,7 @@ import dev.starling.peer.Ticket;
 import dev.starling.testing.Eventually;
 import java.io.IOException;
 import java.net.InetAddress;
+import java.net.InetSocketAddress;
 import java.net.ServerSocket;
 import java.net.Socket;
 import java.net.SocketException;
@@ -105,7 +107,9 @@ class TunnelsTest {
         Socket near = dial(forwarding);
         Socket far = accept();
         passOneByte(far, near);
-        assertThat(exposure.callerAt(far.getPort())).contains(client.peerId());
+        assertThat(exposure.callerAt(far.getRemoteSocketAddress())).contains(client.peerId());
+        assertThat(exposure.callerAt(new InetSocketAddress("127.0.0.2", far.getPort())))
+                .isEmpty();
     }
 
     @Test
@@ -244,6 +248,30 @@ class TunnelsTest {
         assertThat(service.open().readAll(100))
                 .asString(UTF_8)
                 .isEqualTo(client.peerId().toString());
+    }
+
+    @Test
+    void a_starling_that_exposes_nothing_yet_is_no_reason_to_give_up_the_delegation() {
+        Peer later = listening(world.newIdentity(), "/ip4/127.0.0.1/tcp/0");
+        RemoteService service = Tunnels.on(world.peer(options -> options.srp(false)))
+                .service(Ticket.of(later), "app")
+                .onBehalfOf(client.identity(), () -> {
+                    throw new AssertionError("a Starling server needs no fallback");
+                });
+        assertThatExceptionOfType(PeerException.class)
+                .isThrownBy(service::connect)
+                .withMessageContaining("no service named app");
+        Tunnels.on(later).expose("app", targetAddress, client.peerId()::equals);
+        Eventually.passes(() -> assertThatNoException().isThrownBy(service::connect));
+    }
+
+    @Test
+    void a_listener_that_throws_resets_the_connection() throws IOException {
+        Tunnels.on(client).onEvent(event -> {
+            throw new PeerException(PeerException.Code.CLOSED, "a bug in the listener");
+        });
+        assertReset(dial(forwarding));
+        Eventually.holds(() -> client.connections().stream().allMatch(connection -> connection.streams() == 0));
     }
 
     @Test

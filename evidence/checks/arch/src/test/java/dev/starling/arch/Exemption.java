@@ -54,6 +54,10 @@ record Exemption(String name, Forbidden forbidden, String reason) {
                     Forbidden.EXECUTORS,
                     "writes to stderr, which may block, for event loops that must not"),
             new Exemption(
+                    "cli.session.TunnelLog",
+                    Forbidden.EXECUTORS,
+                    "writes to stdout and stderr, which may block, for connections that must not"),
+            new Exemption(
                     "testbed.lab.Crew",
                     Forbidden.EXECUTORS,
                     "waits for other machines' answers, which virtual threads would hear only when a run here ends"),
