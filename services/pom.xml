@@ -10,6 +10,7 @@
   <artifactId>starling-services</artifactId>
   <properties>
     <maven.compiler.release>21</maven.compiler.release>
+    <surefire.args>-Xmx1g --enable-native-access=ALL-UNNAMED</surefire.args>
     <!-- Only for tests (ADR 39). -->
     <grpc.version>1.76.0</grpc.version>
     <okhttp.version>5.3.2</okhttp.version>

@@ -56,7 +56,7 @@ final class CommandDispatcher {
         try {
             return dispatch(arguments);
         } catch (ParameterException e) {
-            return usageProblem(e);
+            return usageProblem(e, arguments);
         } catch (Output.Closed quietly) {
             return ExitCode.DONE;
         } catch (StopSignal.Stopped stopped) {
@@ -193,21 +193,14 @@ final class CommandDispatcher {
         new Output(shell.out()).lineNow(text);
     }
 
-    private int usageProblem(ParameterException e) {
+    private int usageProblem(ParameterException e, List<String> arguments) {
         CommandLine line = e.getCommandLine();
         String name = line.getCommandSpec().qualifiedName();
-        String problem = describe(e) + ConfigurationLoader.origins(describe(e), configuration.applied());
+        String message = ParserMessages.of(e, arguments);
+        String problem = message + ConfigurationLoader.origins(message, configuration.applied());
         Console.write(shell, TerminalText.inline(name + ": " + problem) + "\nTry '" + name + " --help'.\n");
         printJsonError(problem);
         return ExitCode.USAGE;
-    }
-
-    /** Returns the error's message. It names an argument as the help does, and not by picocli's index. */
-    private static String describe(ParameterException e) {
-        return String.valueOf(e.getMessage())
-                        .replaceFirst(
-                                "^Invalid value for positional parameter at index \\S+ \\((\\S+)\\): ", "invalid $1: ")
-                + Suggestions.forOption(e);
     }
 
     private int failure(String sentence) {

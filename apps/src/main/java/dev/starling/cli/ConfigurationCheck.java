@@ -71,7 +71,7 @@ final class ConfigurationCheck {
             model.parseArgs(NamedBootstrapPeers.expand(model.getCommandSpec(), arguments, shell.environment())
                     .toArray(String[]::new));
         } catch (ParameterException e) {
-            throw new CommandFailed(setting.origin() + ": " + e.getMessage());
+            throw new CommandFailed(setting.origin() + ": " + ParserMessages.of(e, List.of("--" + setting.key())));
         }
     }
 

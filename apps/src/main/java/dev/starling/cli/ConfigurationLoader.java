@@ -134,7 +134,7 @@ final class ConfigurationLoader {
             line.parseArgs(NamedBootstrapPeers.expand(line.getCommandSpec(), all, shell.environment())
                     .toArray(String[]::new));
         } catch (ParameterException e) {
-            String message = String.valueOf(e.getMessage());
+            String message = ParserMessages.of(e, all);
             throw new CommandFailed(message + origins(message, applied));
         }
     }

@@ -110,7 +110,8 @@ final class CommandReference {
     private static String label(ArgSpec argument) {
         if (argument instanceof OptionSpec option) {
             String names = String.join(", ", option.names());
-            return option.arity().max() == 0 ? names : names + " " + option.paramLabel();
+            String value = option.arity().min() == 0 ? "[" + option.paramLabel() + "]" : option.paramLabel();
+            return option.arity().max() == 0 ? names : names + " " + value;
         }
         return argument.paramLabel();
     }

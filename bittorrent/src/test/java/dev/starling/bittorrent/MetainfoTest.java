@@ -239,7 +239,7 @@ class MetainfoTest {
                         sha256(whole.shared(), whole.shared()).shared(),
                         sha256(last.shared(), nothing).shared()));
         file[file.length - 3]++;
-        assertThatThrownBy(() -> Metainfo.read(file)).hasMessageContaining("other files");
+        assertThatThrownBy(() -> Metainfo.read(file)).hasMessageContaining("do not match its files");
     }
 
     private static byte[] concat(byte[]... parts) {

@@ -175,6 +175,11 @@ public final class RelayService implements HostProtocol {
                 book.gone(peer, nowNs);
                 host().prefer(peer, TAG, 0);
                 monitor.refused(RESERVATION, Refusal.REVOKED, ip(connection), Optional.of(peer));
+                // The protocol cannot cancel a reservation. The peer learns of its loss only by a disconnection.
+                direct.stream()
+                        .filter(one -> one.remote().equals(peer))
+                        .forEach(one ->
+                                one.loop().execute(() -> one.abort("revoked", "the relay no longer allows this peer")));
             }
             circuitsByDestination.getOrDefault(peer, List.of()).forEach(circuit -> circuit.hop.reset());
         }

@@ -102,6 +102,17 @@ final class RelayAdmissionTest {
     }
 
     @Test
+    void a_peer_notices_that_it_has_lost_its_reservation_and_gets_one_again_when_it_is_allowed() {
+        Peer removed = behindNat();
+        allowOnly(behindNat());
+        assertThat(removed.awaitReachable(Duration.ofSeconds(1))).isFalse();
+
+        service.configure(LIMITS, ServicePolicy.OPEN);
+        assertThat(removed.awaitReachable(Duration.ofMinutes(6))).isTrue();
+        assertThat(counters()).containsEntry("reservations", 2L);
+    }
+
+    @Test
     void a_new_limit_applies_to_the_next_reservation() {
         service.configure(new RelayLimits(3600, 1, 64, 8, 8, CircuitLimit.NONE, 0), ServicePolicy.OPEN);
         behindNat();

@@ -2,7 +2,9 @@ package dev.starling.cli.address;
 
 import dev.starling.cli.profile.Contacts;
 import dev.starling.encoding.Multiaddr;
+import dev.starling.peer.PeerException;
 import dev.starling.peer.Ticket;
+import dev.starling.relay.RelayStatus;
 import java.util.List;
 import java.util.Optional;
 import picocli.CommandLine.ITypeConverter;
@@ -31,6 +33,16 @@ public record NamedPeer(Multiaddr address, Optional<Ticket> ticket, String label
         return ticket.filter(
                         one -> !one.addresses().isEmpty() || !one.bootstrap().isEmpty())
                 .isPresent();
+    }
+
+    /** Returns a short explanation if a connection error means that a peer with a ticket is not running. */
+    public Optional<String> offline(PeerException error) {
+        String code = "(" + RelayStatus.NO_RESERVATION.code() + ")";
+        return bootstrap().isEmpty() || !String.valueOf(error.getMessage()).contains(code)
+                ? Optional.empty()
+                : Optional.of(
+                        label + " is not online: its relay does not know it " + code + "; start 'starling expose' or"
+                                + " 'starling host' there, or update the contact if it has another seed now");
     }
 
     /** Parses a contact name, a ticket, a peer id or a multiaddr. */

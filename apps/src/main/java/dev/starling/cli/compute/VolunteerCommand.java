@@ -104,7 +104,7 @@ public final class VolunteerCommand extends CliCommand {
                             : "waiting for jobs; press Ctrl-C to stop");
             if (company.isIsolated()) {
                 console.note(
-                        "no way to find jobs was given: add --mdns for the local network, or the --bootstrap option that"
+                        "only jobs on this machine can find this volunteer; for others, add --mdns for the local network, or the --bootstrap option that"
                                 + " 'starling compute' prints");
             }
             try {

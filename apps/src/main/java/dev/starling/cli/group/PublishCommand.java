@@ -97,8 +97,8 @@ public final class PublishCommand extends CliCommand {
             paramLabel = "TIME",
             order = 24,
             converter = Durations.class,
-            description = "Time for which peers cache the message: less than 6h, or more than 12h up to 168h."
-                    + " Default: 12h on group members, 6h on other peers.")
+            description =
+                    "Time for which peers cache the message. The protocol can only shorten it (below 6h) or extend it (above 12h, up to 168h). Default: 12h on group members, 6h on other peers.")
     private @Nullable Duration ttl;
 
     public PublishCommand(Shell shell) {

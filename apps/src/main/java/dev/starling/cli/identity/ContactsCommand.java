@@ -9,6 +9,7 @@ import dev.starling.cli.frame.JsonLine;
 import dev.starling.cli.frame.Shell;
 import dev.starling.cli.frame.TerminalText;
 import dev.starling.cli.profile.Contacts;
+import dev.starling.cli.profile.Setting;
 import dev.starling.cli.profile.UserFolders;
 import dev.starling.peer.PeerException;
 import dev.starling.peer.Ticket;
@@ -150,6 +151,15 @@ public final class ContactsCommand extends ActionsCommand {
             String stored = name(name, this);
             Contacts.remove(UserFolders.required(shell().environment()), stored);
             console.result(() -> JsonLine.event("removed").with("name", stored), () -> "removed " + stored);
+            for (Setting setting : configuration().inFile()) {
+                if (List.of("allow", "peer", "bootstrap", "relay-allow").contains(setting.key())
+                        && setting.values().stream()
+                                .anyMatch(value -> Contacts.isName(value)
+                                        && Contacts.checkedName(value).equals(stored))) {
+                    console.note(setting.origin() + " still names " + stored
+                            + "; remove it there, or that command will not start");
+                }
+            }
             return ExitCode.DONE;
         }
     }

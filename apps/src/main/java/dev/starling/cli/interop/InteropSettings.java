@@ -126,7 +126,8 @@ public record InteropSettings(
         String required(String name) {
             String value = text(name, "");
             if (value.isEmpty()) {
-                throw new CommandFailed(name + " is not set; 'starling interop --help' names the variables");
+                throw new CommandFailed("the environment variable " + name
+                        + " is not set; set it as 'starling help interop' describes");
             }
             return value;
         }

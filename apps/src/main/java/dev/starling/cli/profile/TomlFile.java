@@ -36,8 +36,10 @@ public final class TomlFile {
         root = Toml.parse(text);
         if (root.hasErrors()) {
             TomlParseError first = root.errors().getFirst();
-            throw problem(place(first.position()) + ": this is not valid TOML (" + withoutInput(first)
-                    + "); a setting has the form key = \"text\", with straight quotes");
+            throw problem(place(first.position()) + ": this is not valid TOML (" + withoutInput(first) + "); "
+                    + (String.valueOf(first.getMessage()).contains("escape")
+                            ? "for a path with backslashes, use single quotes"
+                            : "a setting has the form key = \"text\", with straight quotes"));
         }
     }
 

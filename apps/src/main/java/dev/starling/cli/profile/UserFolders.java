@@ -110,8 +110,8 @@ public record UserFolders(Path config, Path data) {
         } catch (IOException e) {
             throw new PeerException(
                     PeerException.Code.STORAGE,
-                    "cannot create the folder " + folder + ": " + FileProblems.text(e) + "; choose another with "
-                            + HOME_VARIABLE,
+                    "cannot create the folder " + folder + ": " + FileProblems.text(e) + " (" + HOME_VARIABLE
+                            + " names the folder)",
                     e);
         }
     }

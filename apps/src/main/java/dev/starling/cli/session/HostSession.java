@@ -1,5 +1,6 @@
 package dev.starling.cli.session;
 
+import dev.starling.cli.address.NamedPeer;
 import dev.starling.cli.frame.CommandEnvironment;
 import dev.starling.cli.frame.CommandFailed;
 import dev.starling.cli.frame.Console;
@@ -49,7 +50,7 @@ public final class HostSession implements AutoCloseable {
     private final World world;
     private final Peer peer;
     private @Nullable ServiceKeeper services;
-    private Optional<Ticket> hints = Optional.empty();
+    private Optional<NamedPeer> named = Optional.empty();
 
     private HostSession(
             Shell shell,
@@ -170,8 +171,8 @@ public final class HostSession implements AutoCloseable {
     }
 
     /** Lets {@link #connect} use a ticket's addresses for that peer. */
-    void hint(Ticket ticket) {
-        hints = Optional.of(ticket);
+    void hint(NamedPeer remote) {
+        named = Optional.of(remote);
     }
 
     public Peer peer() {
@@ -200,7 +201,8 @@ public final class HostSession implements AutoCloseable {
         if (showStatus) {
             Console.write(shell, "connecting to " + TerminalText.inline(address.toString()) + " …");
         }
-        Optional<Ticket> ticket = hints.filter(known -> address.peerId().equals(Optional.of(known.peerId())));
+        Optional<Ticket> ticket = named.flatMap(NamedPeer::ticket)
+                .filter(known -> address.peerId().equals(Optional.of(known.peerId())));
         Duration began = world.elapsed();
         try {
             Duration timeout = settings.connectTimeout();
@@ -215,7 +217,8 @@ public final class HostSession implements AutoCloseable {
                 throw e;
             }
             String reason = String.valueOf(e.getMessage());
-            throw new CommandFailed(reason + advice(reason, settings.connectTimeout()));
+            throw new CommandFailed(named.flatMap(remote -> remote.offline(e))
+                    .orElseGet(() -> reason + advice(reason, settings.connectTimeout())));
         } finally {
             if (showStatus) {
                 Console.write(shell, Progress.CLEAR);

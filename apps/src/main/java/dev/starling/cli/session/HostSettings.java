@@ -3,6 +3,7 @@ package dev.starling.cli.session;
 import dev.starling.cli.address.PeerAddressConverter;
 import dev.starling.cli.frame.CliCommand;
 import dev.starling.cli.frame.CommandEnvironment;
+import dev.starling.cli.frame.CommandFailed;
 import dev.starling.cli.frame.Durations;
 import dev.starling.cli.frame.Shell;
 import dev.starling.encoding.Multiaddr;
@@ -10,6 +11,7 @@ import dev.starling.encoding.MultiaddrProtocol;
 import dev.starling.encoding.PeerId;
 import dev.starling.identity.Identity;
 import dev.starling.peer.PeerOptions;
+import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
@@ -29,7 +31,7 @@ public final class HostSettings {
             split = ",",
             order = 30,
             description =
-                    "Encryption protocols to offer, in order of preference: noise, tls or both. Default: noise,tls; for bulk transfers tls,noise.")
+                    "Encryption protocols to offer, separated by commas, the preferred one first: noise, tls. Default: noise,tls, but tls,noise in send, get, perf, expose and forward.")
     public List<String> security = KNOWN;
 
     @Option(
@@ -174,6 +176,9 @@ public final class HostSettings {
         bootstrap = command.valuesOf("--bootstrap", Multiaddr.class);
         hasListenAddress = command.given().contains("--listen");
         hasTimeout = command.given().contains("--timeout");
+        if (state != null && Files.isRegularFile(state)) {
+            throw new CommandFailed("--state must be a folder, but " + state + " is a file; for a key file, use --key");
+        }
         if (key != null && state != null) {
             throw command.usage(CommandEnvironment.ONE_IDENTITY);
         }

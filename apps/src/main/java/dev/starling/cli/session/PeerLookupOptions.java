@@ -11,7 +11,6 @@ import dev.starling.encoding.Multiaddr;
 import dev.starling.peer.Connection;
 import dev.starling.peer.PeerOptions;
 import dev.starling.peer.RelayLimit;
-import dev.starling.peer.Ticket;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
@@ -34,7 +33,7 @@ public final class PeerLookupOptions {
                     + " With it, a peer id is enough, even if both sides are behind NATs. May be repeated.")
     List<Multiaddr> bootstrap = new ArrayList<>();
 
-    private Optional<Ticket> ticket = Optional.empty();
+    private Optional<NamedPeer> named = Optional.empty();
 
     public PeerLookupOptions() {}
 
@@ -51,7 +50,7 @@ public final class PeerLookupOptions {
             throw command.usage("cannot locate " + peer.label()
                     + ": specify its address, or --bootstrap MULTIADDR with a peer that it is connected with");
         }
-        ticket = peer.ticket();
+        named = Optional.of(peer);
         // A peer with a known address is no reason to contact the configured network.
         boolean unneeded = !peer.needsLookup() && command.configuration().providesForAllCommands("--bootstrap");
         bootstrap = Stream.concat(unneeded ? Stream.empty() : bootstrap.stream(), peer.bootstrap().stream())
@@ -64,7 +63,7 @@ public final class PeerLookupOptions {
     public HostSession open(Shell shell, Console console, HostSettings settings, Multiaddr to) {
         settings.dials(bootstrap, List.of(to));
         HostSession session = HostSession.open(shell, console, settings, this::apply);
-        ticket.ifPresent(session::hint);
+        named.ifPresent(session::hint);
         if (PeerAddressConverter.isId(to) && !bootstrap.isEmpty()) {
             // The bootstrap peers may relay for the target, or belong to a DHT that knows its addresses.
             DhtMode.CLIENT.join(session.peer(), allLoopback());

@@ -58,7 +58,7 @@ final class MembershipSimulation extends ExperimentSimulation {
             names = "--contacts",
             paramLabel = "N",
             description =
-                    "Number of contact peers through which all others join; not for swim. Default: any member, or 1 for seeds.")
+                    "Number of contact peers through which all others join; not for swim. Default: each peer joins through any member; with --protocol seeds, 1.")
     private @Nullable Integer contacts;
 
     @Option(

@@ -45,9 +45,9 @@ final class SrpClaimsSimulation extends Simulation {
             names = "--sizes",
             paramLabel = "LIST",
             split = ",",
-            description = "Comma-separated numbers of peers (at least 8) for"
-                    + " which spread and churn also run, besides --peers;"
-                    + " 10000 needs 3 GB of heap. Default: 1024.")
+            description =
+                    "Further network sizes, besides --peers, at which the claims \"spread\" and \"churn\" are tested: numbers of peers from 8, separated by commas;"
+                            + " 10000 needs 3 GB of heap. Default: 1024.")
     private List<Integer> sizes = List.of();
 
     @Option(

@@ -47,7 +47,7 @@ final class OverlayOptions {
             names = "--rounds",
             paramLabel = "N",
             description =
-                    "With --overlay, the number of rounds. Default: until Ctrl-C, or 15 if simulated without --port.")
+                    "With --overlay, the number of rounds, each of which spreads one message or runs one search. Default: until Ctrl-C; 15 with --simulated, unless --port is given.")
     private int rounds;
 
     @Option(

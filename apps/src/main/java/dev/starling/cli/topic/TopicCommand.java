@@ -82,8 +82,7 @@ public final class TopicCommand extends CliCommand {
             converter = StreamAddressConverter.class,
             order = 11,
             description =
-                    "Address to listen on; may be repeated. Default: a free port, on loopback only unless another option involves"
-                            + " other machines.")
+                    "Address to listen on; may be repeated. Default: a free port, on all interfaces with --mdns or a --bootstrap peer on another machine, and otherwise on loopback.")
     private List<Multiaddr> listen = new ArrayList<>();
 
     @Option(

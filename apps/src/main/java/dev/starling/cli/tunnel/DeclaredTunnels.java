@@ -61,14 +61,16 @@ public final class DeclaredTunnels {
             }
         }
 
-        /** Returns an address. The path of a Unix socket must be absolute, because commands run in any folder. */
+        /** Returns an address. A relative socket path refers to the file's folder, because commands run in any folder. */
         TunnelAddress address(String key) {
             return required(key, text -> {
                 TunnelAddress address = TunnelAddress.parse(text);
-                if (address.path().isPresent() && !text.matches("(unix:)?(/|[A-Za-z]:).*")) {
-                    throw invalid(key, "the path \"" + text + "\" must be absolute");
+                Setting setting = settings.get(key);
+                if (setting == null || address.path().isEmpty() || text.matches("(unix:)?(/|[A-Za-z]:).*")) {
+                    return address;
                 }
-                return address;
+                return TunnelAddress.unix(
+                        setting.folder().orElseThrow().resolve(text.strip().replaceFirst("^unix:", "")));
             });
         }
 

@@ -1,7 +1,6 @@
 package dev.starling.cli.tunnel;
 
 import dev.starling.cli.frame.CliCommand;
-import dev.starling.cli.frame.CommandEnvironment;
 import dev.starling.cli.frame.Console;
 import dev.starling.cli.frame.ExitCode;
 import dev.starling.cli.frame.Shell;
@@ -86,16 +85,15 @@ public final class ExposeCommand extends CliCommand {
         try (HostSession session =
                 HostSession.serving(shell(), console, settings, files, options -> apply(options, console))) {
             ExposeRun run = new ExposeRun(session, network, tunnels, console);
-            PeerStatusLine status = new PeerStatusLine("host", session.world(), session.peer());
-            CommandEnvironment.StatusRegistration answering =
-                    shell().worlds().serveStatus(shell().environment(), settings.state(), status::text);
-            try (answering) {
-                run.start();
-                if (!session.hasLastingIdentity()) {
-                    console.note("this peer id is new in each run; to keep one, run 'starling init' once");
-                }
-                run.await();
+            run.start();
+            if (!session.hasLastingIdentity()) {
+                console.note("this peer id is new in each run; to keep one, run 'starling init' once");
             }
+            run.await(peer -> shell().worlds()
+                    .serveStatus(
+                            shell().environment(),
+                            settings.state(),
+                            new PeerStatusLine("host", session.world(), peer)::text));
             return ExitCode.DONE;
         }
     }

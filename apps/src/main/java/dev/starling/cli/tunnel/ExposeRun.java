@@ -1,6 +1,7 @@
 package dev.starling.cli.tunnel;
 
 import dev.starling.cli.address.JoinAddresses.Scope;
+import dev.starling.cli.frame.CommandEnvironment;
 import dev.starling.cli.frame.CommandFailed;
 import dev.starling.cli.frame.Console;
 import dev.starling.cli.frame.JsonLine;
@@ -11,20 +12,27 @@ import dev.starling.cli.session.DhtMode;
 import dev.starling.cli.session.HostSession;
 import dev.starling.cli.session.SharedIdentity;
 import dev.starling.encoding.Multiaddr;
+import dev.starling.encoding.MultiaddrProtocol;
 import dev.starling.peer.Peer;
 import dev.starling.peer.PeerOptions;
 import dev.starling.peer.Ticket;
+import dev.starling.relay.RelayStatus;
 import dev.starling.swarm.SwarmConfig;
 import java.time.Duration;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
+import java.util.function.Function;
 import java.util.stream.Collectors;
+import java.util.stream.Stream;
 
 /** One run of {@code expose}. It reports whether the peer can be reached, and takes over when the primary process ends. */
 final class ExposeRun {
     private static final Duration POLL_INTERVAL = Duration.ofMillis(200);
     private static final Duration HAND_OVER_WAIT = Duration.ofSeconds(5);
-    private static final Duration REACHABLE_WITHIN = Duration.ofSeconds(30);
+    private static final Duration REACHABLE_WITHIN = Duration.ofSeconds(5);
+    private static final Duration REACHABLE_BY_DHT_WITHIN = Duration.ofSeconds(30);
+    private static final Duration CHECK_INTERVAL = Duration.ofSeconds(1);
     private static final int PEERS = 512;
     private static final int CONNECTIONS_OF_PEER = 64;
 
@@ -139,20 +147,24 @@ final class ExposeRun {
         return addresses.stream().map(Multiaddr::toString).toList();
     }
 
-    /** Blocks until the command is stopped. */
-    void await() {
-        Peer peer = session.peer();
+    /**
+     * Blocks until the command is stopped.
+     *
+     * @param showStatus lets {@code starling status} describe a peer until the result is closed
+     */
+    void await(Function<Peer, CommandEnvironment.StatusRegistration> showStatus) {
         Optional<SharedIdentity> share = secondary();
-        if (share.isPresent()) {
-            while (!share.get().claimPrimary()) {
-                pause();
+        while (share.isPresent() && !share.get().claimPrimary()) {
+            pause();
+        }
+        Peer peer = share.isPresent() ? takeOver() : session.peer();
+        CommandEnvironment.StatusRegistration status = showStatus.apply(peer);
+        try (status) {
+            if (!network.bootstrap().isEmpty()) {
+                reportReachability(peer);
             }
-            peer = takeOver();
+            session.stop().await();
         }
-        if (!network.bootstrap().isEmpty()) {
-            reportReachability(peer);
-        }
-        session.stop().await();
     }
 
     private Peer takeOver() {
@@ -167,17 +179,44 @@ final class ExposeRun {
         return peer;
     }
 
+    /** Reports each time that other networks gain or lose the means to reach this peer, until the command is stopped. */
     private void reportReachability(Peer peer) {
-        if (!session.await("reachability", () -> peer.awaitReachable(REACHABLE_WITHIN))) {
-            console.note("other networks cannot reach this peer yet, because "
-                    + (peer.connections().isEmpty() ? "no bootstrap peer responds at " : "no relay was found through ")
-                    + String.join(", ", texts(network.bootstrap())) + "; retrying periodically");
-            while (!session.await("reachability", () -> peer.awaitReachable(REACHABLE_WITHIN))) {
+        boolean lookup = network.bootstrap().stream().anyMatch(address -> address.has(MultiaddrProtocol.DNSADDR));
+        long refusalsBefore = 0;
+        while (true) {
+            Duration quietUntil = session.world().elapsed().plus(lookup ? REACHABLE_BY_DHT_WITHIN : REACHABLE_WITHIN);
+            boolean reported = false;
+            while (!session.await("reachability", () -> peer.awaitReachable(CHECK_INTERVAL))) {
+                if (!reported && session.world().elapsed().compareTo(quietUntil) >= 0) {
+                    console.note("other networks cannot reach this peer, because "
+                            + obstacle(peer, refusals(peer) > refusalsBefore) + "; retrying periodically");
+                    reported = true;
+                }
+            }
+            console.result(
+                    () -> JsonLine.event("reached").with("addrs", texts(peer.addresses())),
+                    () -> "other peers can now reach this one");
+            refusalsBefore = refusals(peer);
+            while (peer.awaitReachable(Duration.ZERO)) {
+                session.stop().within(CHECK_INTERVAL);
                 session.stop().check();
             }
         }
-        console.result(
-                () -> JsonLine.event("reached").with("addrs", texts(peer.addresses())),
-                () -> "other peers can now reach this one");
+    }
+
+    private static long refusals(Peer peer) {
+        Map<String, Long> counters = peer.status().counters();
+        return Stream.of(RelayStatus.PERMISSION_DENIED, RelayStatus.RESERVATION_REFUSED)
+                .mapToLong(status -> counters.getOrDefault("host.relay-" + status.code(), 0L))
+                .sum();
+    }
+
+    private String obstacle(Peer peer, boolean refused) {
+        String nodes = String.join(", ", texts(network.bootstrap()));
+        if (refused) {
+            return "the relay at " + nodes + " refuses it (ask its operator to allow " + peer.peerId() + ")";
+        }
+        return (peer.connections().isEmpty() ? "no bootstrap peer responds at " : "no relay was found through ")
+                + nodes;
     }
 }

@@ -134,8 +134,13 @@ final class ForwardRun implements AutoCloseable {
     }
 
     private static String unreachable(Route route, PeerException e) {
-        return "cannot use " + route.name() + " at " + route.peer().label() + ": " + e.getMessage()
-                + (e.code() == PeerException.Code.UNREACHABLE ? "; check that 'starling expose' runs there" : "");
+        return route.peer()
+                .offline(e)
+                .orElseGet(() ->
+                        "cannot use " + route.name() + " at " + route.peer().label() + ": " + e.getMessage()
+                                + (e.code() == PeerException.Code.UNREACHABLE
+                                        ? "; check that 'starling expose' runs there"
+                                        : ""));
     }
 
     /** Connects stdin and stdout to the service, until both directions have ended. */
@@ -157,7 +162,9 @@ final class ForwardRun implements AutoCloseable {
         } catch (PeerException | CommandFailed e) {
             boolean atOnce = pipe.receivedNothing() && stream.connection().isOpen();
             throw new CommandFailed(e.getMessage()
-                    + (atOnce ? "; the peer may be unable to connect to its target, which its own output shows" : ""));
+                    + (atOnce
+                            ? "; the peer may be unable to connect to its target, which its own output shows; if it is Kubo, add --keep-open"
+                            : ""));
         }
     }
 
@@ -168,8 +175,7 @@ final class ForwardRun implements AutoCloseable {
         List<Forwarding> open = new ArrayList<>();
         try {
             for (int index = 0; index < routes.size(); index++) {
-                open.add(tunnels.forward(
-                        services.get(index), routes.get(index).local().orElseThrow()));
+                open.add(bind(routes.get(index), services.get(index)));
             }
             for (int index = 0; index < routes.size(); index++) {
                 Route route = routes.get(index);
@@ -181,6 +187,14 @@ final class ForwardRun implements AutoCloseable {
             return ExitCode.DONE;
         } finally {
             open.forEach(Forwarding::close);
+        }
+    }
+
+    private Forwarding bind(Route route, RemoteService service) {
+        try {
+            return tunnels.forward(service, route.local().orElseThrow());
+        } catch (PeerException e) {
+            throw new CommandFailed(route.name() + " at " + route.peer().label() + ": " + e.getMessage());
         }
     }
 

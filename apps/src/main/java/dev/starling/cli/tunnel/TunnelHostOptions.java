@@ -29,8 +29,8 @@ final class TunnelHostOptions {
             paramLabel = "MULTIADDR",
             converter = StreamAddressConverter.class,
             order = 11,
-            description = "Address to listen on for other peers; may be repeated. Default: free ports, on loopback only"
-                    + " unless another option involves other machines.")
+            description =
+                    "Address to listen on for other peers; may be repeated. Default: free ports, on all interfaces with --mdns or a --bootstrap peer on another machine, and otherwise on loopback.")
     private List<Multiaddr> listen = new ArrayList<>();
 
     @Option(

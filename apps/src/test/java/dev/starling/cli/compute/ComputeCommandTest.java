@@ -198,7 +198,7 @@ class ComputeCommandTest {
     @Tag("system")
     void a_volunteer_without_a_way_to_find_jobs_says_so() throws InterruptedException {
         Cli.Running volunteer = new Cli().start("volunteer", "--always");
-        volunteer.until("no way to find jobs");
+        volunteer.until("only jobs on this machine");
         assertThat(volunteer.stop().err()).contains("--mdns", "--bootstrap");
     }
 

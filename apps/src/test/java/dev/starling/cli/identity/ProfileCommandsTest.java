@@ -88,12 +88,13 @@ class ProfileCommandsTest {
             '[ping];;cuont = 1'               | line 3: unknown key "cuont" in [ping]; did you mean count?
             '[pnig]'                          | line 1: unknown table [pnig]
             '[ping];relay-url = "ws://a/v1"'  | move it above the first table
-            '[ping];count = "many"'           | line 2: Invalid value for option
+            '[ping];count = "many"'           | line 2: --count must be a whole number
             '[ping];count = [1, 2]'           | line 2: count takes one value, not a list
             '[host];echo = "maybe"'           | line 2: echo must be true or false
             '[expose.ssh];taget = 22'         | line 2: unknown key "taget" in [expose.ssh]; did you mean target?
             '[[expose]];name = "ssh"'         | with single brackets
             ';;key = “a”'                     | line 3: this is not valid TOML
+            'key = "C:\\Users\\ann"'          | use single quotes
             'bootstrap = "nowhere"'           | line 1
             """)
     void a_mistake_anywhere_in_the_file_is_reported_with_its_line(String lines, String message) throws IOException {
@@ -139,6 +140,13 @@ class ProfileCommandsTest {
         assertThat(run("expose", "22", "--name", "ssh", "--allow", "bob").err())
                 .contains("no contact")
                 .doesNotContain("combined");
+    }
+
+    @Test
+    void removing_a_contact_that_the_configuration_names_is_pointed_out() throws IOException {
+        run("contacts", "add", "ann", ANN);
+        configure("[expose.ssh]\ntarget = 22\nallow = [\"Ann\"]\n");
+        assertThat(run("contacts", "remove", "ann").err()).contains("config.toml, line 3 still names ann");
     }
 
     @Test

@@ -236,6 +236,16 @@ class TunnelCommandsTest {
         }
     }
 
+    @Test
+    @Tag("system")
+    void a_peer_that_is_offline_is_named_and_the_first_connection_after_its_start_works() throws IOException {
+        assertThat(as("laptop").call("ping", "desktop").err()).contains("desktop is not online");
+        Cli.Running forward = start("laptop", "forward", "desktop", "echo", "--local", "0", "--json");
+        String line = forward.firstLine();
+        expose("echo", "\"reached\"");
+        connect(line).close();
+    }
+
     private void append(String user, String text) throws IOException {
         Files.writeString(folder.resolve(user).resolve("config.toml"), text, UTF_8, StandardOpenOption.APPEND);
     }

@@ -151,6 +151,9 @@ final class LocalSockets {
 
     private static void removeIfAbandoned(Path path) throws IOException {
         if (!isSocket(path)) {
+            if (Files.isRegularFile(path) || Files.isDirectory(path)) {
+                throw new IOException("a file or folder has that name");
+            }
             return;
         }
         try {

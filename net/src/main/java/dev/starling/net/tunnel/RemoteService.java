@@ -49,7 +49,7 @@ public final class RemoteService {
     private volatile Peer dialer;
     private @Nullable Connection checked;
     private long verifiedNs;
-    private long failedNs;
+    private long failedAttemptBeganNs;
     private @Nullable PeerException failure;
 
     private record Delegation(Identity principal, Supplier<Peer> fallback) {}
@@ -115,8 +115,9 @@ public final class RemoteService {
         long askedNs = System.nanoTime();
         lock.lock();
         try {
+            // An attempt that began before this call may have failed for a reason that no longer holds.
             PeerException shared = failure;
-            if (shared != null && failedNs - askedNs >= 0) {
+            if (shared != null && failedAttemptBeganNs - askedNs >= 0) {
                 throw new PeerException(shared.code(), String.valueOf(shared.getMessage()), shared);
             }
             return connectOrRememberFailure();
@@ -126,6 +127,7 @@ public final class RemoteService {
     }
 
     private Connection connectOrRememberFailure() {
+        long beganNs = System.nanoTime();
         try {
             Connection connection = checked;
             if (connection == null || !isCurrent(connection)) {
@@ -137,7 +139,7 @@ public final class RemoteService {
         } catch (PeerException e) {
             checked = null;
             failure = e;
-            failedNs = System.nanoTime();
+            failedAttemptBeganNs = beganNs;
             throw e;
         }
     }

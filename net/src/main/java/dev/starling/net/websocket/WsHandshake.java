@@ -140,7 +140,8 @@ public final class WsHandshake {
         return switch (status) {
             case "400", "426" ->
                 "; a proxy in front of the host has to speak HTTP/1.1 to it, and to pass on the headers Upgrade and Connection";
-            case "403", "404" ->
+            case "403" -> "; the server refuses this address or this host name, so ask its operator";
+            case "404" ->
                 "; the server has no WebSocket for this name and path (in a multiaddr, /http-path/… sets the path)";
             case "502", "503", "504" -> "; a proxy is there, and the host behind it does not answer";
             default -> "";

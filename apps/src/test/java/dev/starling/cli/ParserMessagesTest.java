@@ -1,0 +1,26 @@
+package dev.starling.cli;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import org.jspecify.annotations.NullMarked;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
+
+/** The parser's own errors name the option as it was typed, the value, and what is accepted. */
+@NullMarked
+class ParserMessagesTest {
+    @ParameterizedTest
+    @CsvSource(delimiter = '|', textBlock = """
+            simulate reputation --runs many   | --runs must be a whole number such as 10, not "many"
+            ping 127.0.0.1:1 -n 99999999999   | -n is out of range: 99999999999
+            interop trnsport                  | TEST must be one of transport, perf, kad-dht, not "trnsport"
+            host --dht maybe                  | --dht must be one of auto, server, client, off, not "maybe"
+            simulate snapshots 10             | unexpected argument "10"; this command takes only options
+            chat my room                      | unexpected argument "room"; remove it, or put quotes
+            """)
+    void a_wrong_argument_is_explained_without_java_terms(String line, String message) {
+        Cli.Result result = Cli.run(line.split(" "));
+        assertThat(result.exitCode()).isEqualTo(2);
+        assertThat(result.err()).contains(message);
+    }
+}
