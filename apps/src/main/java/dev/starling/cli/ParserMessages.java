@@ -62,9 +62,10 @@ final class ParserMessages {
 
     private static String name(ArgSpec argument, List<String> typed) {
         if (!(argument instanceof OptionSpec option)) {
-            return argument.paramLabel();
+            return "invalid " + argument.paramLabel() + ": it";
         }
         return Arrays.stream(option.names())
+                .filter(name -> name.startsWith("--"))
                 .filter(name -> typed.stream().anyMatch(word -> word.equals(name) || word.startsWith(name + "=")))
                 .findFirst()
                 .orElseGet(option::longestName);

@@ -49,6 +49,7 @@ class NonsenseValuesTest {
                         testbedOfOverlays(),
                         simulate(),
                         LabRows.all(),
+                        NodeRows.all(),
                         memberships())
                 .flatMap(rows -> rows);
     }

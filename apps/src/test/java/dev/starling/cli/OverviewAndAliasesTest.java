@@ -12,12 +12,12 @@ import org.junit.jupiter.params.provider.ValueSource;
 /** The top-level help, the aliases of commands and options, and the error for an invalid argument. */
 class OverviewAndAliasesTest {
     @Test
-    void the_overview_opens_with_examples_for_send_get_chat_and_ping() {
+    void the_overview_opens_with_examples_for_send_get_chat_and_expose() {
         List<String> lines = Cli.run("--help").lines();
         int first = lines.indexOf("Examples:") + 1;
         assertThat(lines.subList(first, first + 4))
                 .map(line -> line.strip().split(" ")[1])
-                .containsExactly("send", "get", "chat", "ping");
+                .containsExactly("send", "get", "chat", "expose");
         assertThat(first).isLessThan(lines.indexOf("Send and share files:"));
     }
 

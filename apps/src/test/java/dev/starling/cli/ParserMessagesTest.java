@@ -12,8 +12,8 @@ class ParserMessagesTest {
     @ParameterizedTest
     @CsvSource(delimiter = '|', textBlock = """
             simulate reputation --runs many   | --runs must be a whole number such as 10, not "many"
-            ping 127.0.0.1:1 -n 99999999999   | -n is out of range: 99999999999
-            interop trnsport                  | TEST must be one of transport, perf, kad-dht, not "trnsport"
+            ping 127.0.0.1:1 -n 99999999999   | --count is out of range: 99999999999
+            interop trnsport                  | invalid TEST: it must be one of transport, perf, kad-dht, not "trnsport"
             host --dht maybe                  | --dht must be one of auto, server, client, off, not "maybe"
             simulate snapshots 10             | unexpected argument "10"; this command takes only options
             chat my room                      | unexpected argument "room"; remove it, or put quotes

@@ -6,6 +6,7 @@ import dev.starling.identity.Identity;
 import dev.starling.net.discovery.DnsSettings;
 import dev.starling.net.discovery.MdnsOptions;
 import dev.starling.net.loop.NettyCheck;
+import dev.starling.net.quic.QuicTransport;
 import dev.starling.net.tcp.IoLoops;
 import dev.starling.net.tcp.LinkOptions;
 import dev.starling.net.tls.WebTlsOptions;
@@ -140,6 +141,14 @@ public final class RealWorld implements World {
     public RealWorld whenBroken(Consumer<? super Peer> listener) {
         broken = listener;
         return this;
+    }
+
+    /**
+     * Returns whether peers can use QUIC, which needs a native library for this platform and the JVM's permission to
+     * load it. The first call blocks while it loads that library.
+     */
+    public static boolean supportsQuic() {
+        return QuicTransport.isAvailable();
     }
 
     @Override

@@ -2,7 +2,7 @@ package dev.starling.cli.address;
 
 import dev.starling.cli.profile.Contacts;
 import dev.starling.peer.PeerException;
-import dev.starling.peer.Ticket;
+import dev.starling.reach.Ticket;
 import java.util.Map;
 import java.util.Optional;
 import picocli.CommandLine.TypeConversionException;

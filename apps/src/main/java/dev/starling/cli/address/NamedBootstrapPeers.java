@@ -2,7 +2,7 @@ package dev.starling.cli.address;
 
 import dev.starling.cli.profile.Contacts;
 import dev.starling.encoding.Multiaddr;
-import dev.starling.peer.Ticket;
+import dev.starling.reach.Ticket;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;

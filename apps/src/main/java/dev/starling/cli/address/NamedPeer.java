@@ -3,7 +3,7 @@ package dev.starling.cli.address;
 import dev.starling.cli.profile.Contacts;
 import dev.starling.encoding.Multiaddr;
 import dev.starling.peer.PeerException;
-import dev.starling.peer.Ticket;
+import dev.starling.reach.Ticket;
 import dev.starling.relay.RelayStatus;
 import java.util.List;
 import java.util.Optional;

@@ -4,7 +4,7 @@ import dev.starling.cli.address.ContactAware;
 import dev.starling.encoding.Cid;
 import dev.starling.encoding.PeerId;
 import dev.starling.kad.value.IpnsName;
-import dev.starling.peer.Ticket;
+import dev.starling.reach.Ticket;
 import dev.starling.text.Texts;
 import java.util.Optional;
 import picocli.CommandLine.ITypeConverter;

@@ -20,7 +20,7 @@ import picocli.CommandLine.Parameters;
 @Command(
         header = "Point this peer's IPNS name to a path.",
         description = {
-            "The name is derived from the key in --key or --state. The record is valid for 48 hours.",
+            "The name is derived from the key in --key, --state or the profile. The record lasts 48 hours.",
             "",
             "With --json {\"event\":\"provided\",\"holders\",\"name\"}."
         },

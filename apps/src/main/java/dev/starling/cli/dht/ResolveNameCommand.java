@@ -10,7 +10,7 @@ import dev.starling.cli.session.IdentityUse;
 import dev.starling.dht.DhtOptions.Mode;
 import dev.starling.encoding.PeerId;
 import dev.starling.kad.value.IpnsName;
-import dev.starling.peer.Ticket;
+import dev.starling.reach.Ticket;
 import dev.starling.text.Texts;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Command;

@@ -36,15 +36,14 @@ public final class CommonOptions {
             names = "--color",
             paramLabel = "WHEN",
             order = 103,
-            description =
-                    "When to use colour: always, never or auto (on a terminal, unless NO_COLOR is set). Default: auto.")
+            description = "Use colour always, never, or by default auto (on a terminal).")
     public ColorMode color = ColorMode.AUTO;
 
     @Option(
             names = "--config",
             paramLabel = "FILE",
             order = 104,
-            description = "Configuration file (TOML) with values for options. Default: the one of 'starling init'.")
+            description = "Read option values from this TOML file; see 'starling config'.")
     public @Nullable Path config;
 
     CommonOptions() {}

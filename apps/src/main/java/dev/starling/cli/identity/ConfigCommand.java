@@ -1,5 +1,6 @@
 package dev.starling.cli.identity;
 
+import dev.starling.cli.address.StreamAddressConverter;
 import dev.starling.cli.frame.CliCommand;
 import dev.starling.cli.frame.Console;
 import dev.starling.cli.frame.ExitCode;
@@ -10,6 +11,7 @@ import dev.starling.cli.profile.Setting;
 import dev.starling.cli.profile.Setting.Source;
 import dev.starling.cli.profile.SharedKey;
 import dev.starling.cli.profile.UserFolders;
+import dev.starling.encoding.Multiaddr;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.LinkedHashMap;
@@ -43,16 +45,17 @@ public final class ConfigCommand extends CliCommand {
     @Option(
             names = "--bootstrap",
             paramLabel = "MULTIADDR",
+            converter = StreamAddressConverter.class,
             order = 10,
             description = "Show the result as if a command were given this bootstrap peer; may be repeated.")
-    private List<String> bootstrap = new ArrayList<>();
+    private List<Multiaddr> bootstrap = new ArrayList<>();
 
     @Option(
             names = "--key",
             paramLabel = "FILE",
             order = 11,
             description = "Show the result as if a command were given this private key file.")
-    private @Nullable String key;
+    private @Nullable Path key;
 
     /**
      * Creates the command.
@@ -79,10 +82,14 @@ public final class ConfigCommand extends CliCommand {
         }
         weakestFirst.addAll(commandVariables.get());
         if (!bootstrap.isEmpty()) {
-            weakestFirst.add(new Setting(List.of("bootstrap"), bootstrap, Source.FLAG, "the flag --bootstrap"));
+            weakestFirst.add(new Setting(
+                    List.of("bootstrap"),
+                    bootstrap.stream().map(Multiaddr::toString).toList(),
+                    Source.FLAG,
+                    "the flag --bootstrap"));
         }
         if (key != null) {
-            weakestFirst.add(new Setting(List.of("key"), List.of(key), Source.FLAG, "the flag --key"));
+            weakestFirst.add(new Setting(List.of("key"), List.of(key.toString()), Source.FLAG, "the flag --key"));
         }
         weakestFirst.stream().filter(one -> !one.key().isEmpty()).forEach(one -> all.put(one.name(), one));
         all.values().forEach(setting -> print(setting, console));

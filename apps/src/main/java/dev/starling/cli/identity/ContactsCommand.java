@@ -12,7 +12,7 @@ import dev.starling.cli.profile.Contacts;
 import dev.starling.cli.profile.Setting;
 import dev.starling.cli.profile.UserFolders;
 import dev.starling.peer.PeerException;
-import dev.starling.peer.Ticket;
+import dev.starling.reach.Ticket;
 import java.util.List;
 import java.util.Map;
 import org.jspecify.annotations.Nullable;

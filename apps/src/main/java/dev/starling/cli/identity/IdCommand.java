@@ -10,7 +10,7 @@ import dev.starling.cli.frame.JsonLine;
 import dev.starling.cli.frame.QrCodeRenderer;
 import dev.starling.cli.frame.Shell;
 import dev.starling.encoding.Multiaddr;
-import dev.starling.peer.Ticket;
+import dev.starling.reach.Ticket;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;

@@ -11,7 +11,7 @@ import dev.starling.encoding.Multiaddr;
 import dev.starling.encoding.MultiaddrProtocol;
 import dev.starling.encoding.PeerId;
 import dev.starling.identity.Identity;
-import dev.starling.peer.Ticket;
+import dev.starling.reach.Ticket;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.Comparator;

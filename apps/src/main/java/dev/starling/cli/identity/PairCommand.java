@@ -15,7 +15,7 @@ import dev.starling.cli.session.HostSettings;
 import dev.starling.cli.session.IdentityUse;
 import dev.starling.encoding.Multiaddr;
 import dev.starling.peer.PeerException;
-import dev.starling.peer.Ticket;
+import dev.starling.reach.Ticket;
 import dev.starling.transfer.TransferOptions;
 import dev.starling.transfer.Transfers;
 import dev.starling.wormhole.Code;

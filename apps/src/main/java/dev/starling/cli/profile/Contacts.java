@@ -2,7 +2,7 @@ package dev.starling.cli.profile;
 
 import dev.starling.encoding.PeerId;
 import dev.starling.peer.PeerException;
-import dev.starling.peer.Ticket;
+import dev.starling.reach.Ticket;
 import dev.starling.text.Texts;
 import java.nio.file.Files;
 import java.nio.file.Path;

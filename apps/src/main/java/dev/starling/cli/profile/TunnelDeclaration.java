@@ -2,7 +2,7 @@ package dev.starling.cli.profile;
 
 import dev.starling.encoding.PeerId;
 import dev.starling.net.tunnel.TunnelAddress;
-import dev.starling.peer.Ticket;
+import dev.starling.reach.Ticket;
 import java.util.List;
 import java.util.Optional;
 import java.util.Set;

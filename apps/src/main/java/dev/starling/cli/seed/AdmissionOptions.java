@@ -6,7 +6,7 @@ import dev.starling.cli.frame.ByteSize;
 import dev.starling.cli.frame.CliCommand;
 import dev.starling.cli.profile.Contacts;
 import dev.starling.peer.PeerException;
-import dev.starling.peer.Ticket;
+import dev.starling.reach.Ticket;
 import dev.starling.relay.CircuitLimit;
 import dev.starling.relay.RelayLimits;
 import dev.starling.transfer.TransitRelay;

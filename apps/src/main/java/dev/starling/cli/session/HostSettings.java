@@ -5,6 +5,7 @@ import dev.starling.cli.frame.CliCommand;
 import dev.starling.cli.frame.CommandEnvironment;
 import dev.starling.cli.frame.CommandFailed;
 import dev.starling.cli.frame.Durations;
+import dev.starling.cli.frame.RealEnvironment;
 import dev.starling.cli.frame.Shell;
 import dev.starling.encoding.Multiaddr;
 import dev.starling.encoding.MultiaddrProtocol;
@@ -31,7 +32,7 @@ public final class HostSettings {
             split = ",",
             order = 30,
             description =
-                    "Encryption protocols to offer, separated by commas, the preferred one first: noise, tls. Default: noise,tls, but tls,noise in send, get, perf, expose and forward.")
+                    "Encryption protocols to offer, preferred first. Default: noise,tls (tls,noise in send, get, perf, expose and forward).")
     public List<String> security = KNOWN;
 
     @Option(
@@ -141,9 +142,9 @@ public final class HostSettings {
         return settings;
     }
 
-    /** Listens on a free QUIC port, which traversal of symmetric NATs needs. The command line has QUIC only for Linux. */
+    /** Listens on a free QUIC port, which traversal of symmetric NATs needs, if this platform has QUIC. */
     public static void listenOnQuic(PeerOptions options) {
-        if (System.getProperty("os.name", "").equals("Linux")) {
+        if (RealEnvironment.supportsQuic()) {
             options.listen("/ip4/0.0.0.0/udp/0/quic-v1");
         }
     }

@@ -15,7 +15,7 @@ import dev.starling.encoding.Multiaddr;
 import dev.starling.encoding.MultiaddrProtocol;
 import dev.starling.peer.Peer;
 import dev.starling.peer.PeerOptions;
-import dev.starling.peer.Ticket;
+import dev.starling.reach.Ticket;
 import dev.starling.relay.RelayStatus;
 import dev.starling.swarm.SwarmConfig;
 import java.time.Duration;

@@ -25,6 +25,7 @@ import picocli.CommandLine.TypeConversionException;
             "Uses a service of 'starling expose' or of Kubo's 'ipfs p2p listen /x/NAME'. With --local it runs until"
                     + " Ctrl-C, and reconnects when the peer restarts. Without arguments, it runs the [forward.NAME] tables of"
                     + " the configuration file.",
+            "For SSH: ssh -o ProxyCommand='starling forward desktop ssh --stdio' desktop",
             "",
             "With --stdio it exits with 0 when both sides have ended, and with 1 if the connection breaks. With --local"
                     + " and --json it prints {\"event\":\"forwarding\",\"local\",\"peer\",\"name\"}, and then the tunnel"
@@ -32,7 +33,7 @@ import picocli.CommandLine.TypeConversionException;
         },
         footer = {
             "  starling forward desktop web --local 127.0.0.1:8080",
-            "  ssh -o ProxyCommand='starling forward desktop ssh --stdio' desktop",
+            "  starling forward desktop ssh --stdio",
             "  starling forward desktop app --local unix:./app.sock"
         })
 public final class ForwardCommand extends CliCommand {
@@ -40,9 +41,8 @@ public final class ForwardCommand extends CliCommand {
             index = "0",
             arity = "0..1",
             paramLabel = "PEER",
-            converter = NamedPeer.Converter.class,
             description = "The peer that exposes the service: a contact name, a ticket, a peer id or a multiaddr.")
-    private @Nullable NamedPeer peer;
+    private @Nullable String peer;
 
     @Parameters(index = "1", arity = "0..1", paramLabel = "NAME", description = "The name of the service.")
     private @Nullable String name;
@@ -82,7 +82,7 @@ public final class ForwardCommand extends CliCommand {
     @Override
     public int run(Console console) {
         settings.check(this);
-        List<Route> routes = peer == null ? declared() : List.of(fromArguments(peer));
+        List<Route> routes = peer == null ? declared() : List.of(fromArguments(named(peer)));
         for (Route route : routes) {
             NamedPeer to = route.peer();
             if (to.needsLookup()
@@ -96,6 +96,20 @@ public final class ForwardCommand extends CliCommand {
         }
         try (ForwardRun run = new ForwardRun(this, console, settings, network, routes)) {
             return stdio ? run.pipe(keepOpen) : run.listen();
+        }
+    }
+
+    private NamedPeer.Converter converter() {
+        NamedPeer.Converter converter = new NamedPeer.Converter();
+        converter.environment(shell().environment());
+        return converter;
+    }
+
+    private NamedPeer named(String text) {
+        try {
+            return converter().convert(text);
+        } catch (TypeConversionException e) {
+            throw usage("invalid PEER: " + e.getMessage());
         }
     }
 
@@ -137,11 +151,9 @@ public final class ForwardCommand extends CliCommand {
     }
 
     private Route fromTable(DeclaredTunnels.Table table) {
-        NamedPeer.Converter converter = new NamedPeer.Converter();
-        converter.environment(shell().environment());
         try {
             return new Route(
-                    table.required("peer", converter::convert),
+                    table.required("peer", converter()::convert),
                     serviceName(table.text("name").orElse(table.name())),
                     Optional.of(table.address("local")));
         } catch (TypeConversionException e) {

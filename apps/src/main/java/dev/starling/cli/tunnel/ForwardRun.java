@@ -29,7 +29,7 @@ import dev.starling.peer.Peer;
 import dev.starling.peer.PeerException;
 import dev.starling.peer.PeerOptions;
 import dev.starling.peer.Stream;
-import dev.starling.peer.Ticket;
+import dev.starling.reach.Ticket;
 import java.io.OutputStream;
 import java.time.Duration;
 import java.util.ArrayList;

@@ -7,7 +7,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import dev.starling.cli.Cli;
 import dev.starling.cli.Json;
 import dev.starling.encoding.Multiaddr;
-import dev.starling.peer.Ticket;
+import dev.starling.reach.Ticket;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;

@@ -9,7 +9,7 @@ import dev.starling.cli.frame.ExitCode;
 import dev.starling.cli.frame.RealEnvironment;
 import dev.starling.cli.frame.Shell;
 import dev.starling.cli.profile.Configuration;
-import dev.starling.peer.Ticket;
+import dev.starling.reach.Ticket;
 import java.io.IOException;
 import java.io.InputStream;
 import java.io.OutputStream;

@@ -84,6 +84,11 @@ public final class QuicTransport implements Transport, AutoCloseable {
         return new QuicTransport(links, identity, options);
     }
 
+    /** Loads the native library if necessary, and returns whether that has succeeded. */
+    public static boolean isAvailable() {
+        return problem() == null;
+    }
+
     private static @Nullable String problem() {
         if (!NativeAccess.isEnabledFor(Quic.class)) {
             return "QUIC needs native code, which this JVM may not load; start it with --enable-native-access="

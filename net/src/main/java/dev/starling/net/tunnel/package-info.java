@@ -5,7 +5,7 @@
  * a service available at a local port. Programs that know nothing of Starling can then talk through NATs.
  *
  * <pre>{@code
- * dev.starling.peer.Ticket friend = dev.starling.peer.Ticket.of(peer);
+ * Ticket friend = Ticket.of(peer);
  * Tunnels tunnels = Tunnels.on(peer);
  * tunnels.expose("ssh", TunnelAddress.parse("127.0.0.1:22"), friend.peerId()::equals);
  * Forwarding web = tunnels.forward(friend, "web", TunnelAddress.parse("127.0.0.1:0"));

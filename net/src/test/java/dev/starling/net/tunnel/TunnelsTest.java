@@ -9,7 +9,7 @@ import dev.starling.identity.Identity;
 import dev.starling.net.RealWorld;
 import dev.starling.peer.Peer;
 import dev.starling.peer.PeerException;
-import dev.starling.peer.Ticket;
+import dev.starling.reach.Ticket;
 import dev.starling.testing.Eventually;
 import java.io.IOException;
 import java.net.InetAddress;

@@ -66,6 +66,7 @@ class ManualTest {
                     "net.tunnel",
                     "net.web",
                     "peer",
+                    "reach",
                     "rpc",
                     "sim",
                     "sockets",

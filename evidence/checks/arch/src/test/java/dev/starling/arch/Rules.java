@@ -136,8 +136,9 @@ final class Rules {
                     @Override
                     public void check(JavaClass type, ConditionEvents events) {
                         boolean sees = type.getDirectDependenciesFromSelf().stream()
-                                .anyMatch(dependency -> JavaClass.Predicates.resideInAnyPackage(packages)
-                                        .test(dependency.getTargetClass()));
+                                .map(Dependency::getTargetClass)
+                                .filter(target -> !opensNoWorld(target, root))
+                                .anyMatch(JavaClass.Predicates.resideInAnyPackage(packages));
                         if (sees) {
                             seeing.add(topLevel(type).getName());
                         }
@@ -150,6 +151,12 @@ final class Rules {
                     }
                 })
                 .allowEmptyShould(true);
+    }
+
+    /** Tunnels work on the peer that they are given, and the two helpers only handle files. None has a simulated counterpart. */
+    private static boolean opensNoWorld(JavaClass type, String root) {
+        return type.getPackageName().equals(root + ".net.tunnel")
+                || Set.of(root + ".net.FileProblems", root + ".net.OutputFile").contains(type.getName());
     }
 
     /** How many public types a package of this simple name may show. */

@@ -1,6 +1,8 @@
-package dev.starling.peer;
+package dev.starling.reach;
 
 import dev.starling.encoding.Multiaddr;
+import dev.starling.peer.Peer;
+import dev.starling.peer.PeerException;
 import dev.starling.peer.protocol.HostProtocol;
 import dev.starling.peer.protocol.PeerSearch;
 import dev.starling.peer.protocol.ProtocolHost;

@@ -1,4 +1,4 @@
-package dev.starling.peer;
+package dev.starling.reach;
 
 import dev.starling.core.Bytes;
 import dev.starling.encoding.Multiaddr;
@@ -7,6 +7,10 @@ import dev.starling.encoding.PeerId;
 import dev.starling.encoding.ProtoReader;
 import dev.starling.encoding.ProtoWriter;
 import dev.starling.identity.Hashes;
+import dev.starling.peer.Connection;
+import dev.starling.peer.Peer;
+import dev.starling.peer.PeerException;
+import dev.starling.peer.Subscription;
 import dev.starling.peer.protocol.ProtocolHost;
 import dev.starling.text.Texts;
 import java.time.Duration;

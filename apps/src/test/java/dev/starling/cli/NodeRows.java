@@ -1,0 +1,78 @@
+package dev.starling.cli;
+
+import static dev.starling.cli.NonsenseValuesTest.EMPTY;
+import static dev.starling.cli.NonsenseValuesTest.hostSettings;
+import static dev.starling.cli.NonsenseValuesTest.row;
+import static dev.starling.cli.NonsenseValuesTest.streamAddresses;
+
+import java.util.stream.Stream;
+import org.jspecify.annotations.NullMarked;
+import org.junit.jupiter.params.provider.Arguments;
+
+/** Invalid values for the profile, for tunnels, and for operating a seed. */
+@NullMarked
+final class NodeRows {
+    private NodeRows() {}
+
+    static Stream<Arguments> all() {
+        return Stream.of(
+                        EveryCommandTest.COMMANDS.stream()
+                                .map(command -> row(command + " --config " + EMPTY, "--config")),
+                        profile(),
+                        tunnels("expose 22 --name ssh --public"),
+                        tunnels("forward 127.0.0.1:9 ssh --stdio"),
+                        services(),
+                        Stream.of(
+                                row(
+                                        "expose 22 --name ssh --allow 12D3KooWnobody0000000000000000000000000000000000",
+                                        "12D3KooWnobody"),
+                                row("expose 22 --public --name -", "\"-\"", "service name"),
+                                row("forward 127.0.0.1:9 ssh --local nowhere", "nowhere", "no port")))
+                .flatMap(rows -> rows);
+    }
+
+    private static Stream<Arguments> profile() {
+        return Stream.concat(
+                Stream.of("config", "id", "pair laptop")
+                        .flatMap(start -> Stream.concat(
+                                streamAddresses(start + " --bootstrap"),
+                                Stream.of(row(start + " --key " + EMPTY, "--key")))),
+                Stream.of(
+                        row("init --timeout never", "--timeout", "never"),
+                        row("init seed.example.org", "seed.example.org", "no port"),
+                        row("id --announce nowhere", "nowhere"),
+                        row("id --state " + EMPTY, "--state"),
+                        row("pair laptop --relay-url 192.0.2.7:4000", "192.0.2.7:4000", "ws://")));
+    }
+
+    private static Stream<Arguments> tunnels(String start) {
+        return Stream.of(
+                        hostSettings(start),
+                        streamAddresses(start + " --listen"),
+                        streamAddresses(start + " --bootstrap"))
+                .flatMap(rows -> rows);
+    }
+
+    private static Stream<Arguments> services() {
+        String seed = "seed --all --listen 127.0.0.1:0 ";
+        Stream<Arguments> perService = Stream.of("--relay", "--mailbox", "--transit", "--turn")
+                .flatMap(service -> Stream.of(
+                        row(seed + service + "-allow 192.0.2.0/33", service + "-allow", "192.0.2.0/33"),
+                        row(seed + service + "-total-rate fast", service + "-total-rate", "fast")));
+        Stream<Arguments> limits = Stream.of(
+                        "--relay-max-reservations",
+                        "--relay-max-circuits",
+                        "--mailbox-max-connections",
+                        "--mailbox-max-mailboxes",
+                        "--mailbox-max-storage",
+                        "--transit-max-connections",
+                        "--turn-max-allocations")
+                .map(option -> row(seed + option + " -1", option, "-1"));
+        Stream<Arguments> others = Stream.of(
+                row(seed + "--log-level loud", "--log-level", "loud"),
+                row(seed + "--log-format xml", "--log-format", "xml"),
+                row(seed + "--metrics nowhere", "--metrics", "nowhere"),
+                row(seed + "--turn-credentials-file " + EMPTY, "--turn-credentials-file"));
+        return Stream.of(perService, limits, others).flatMap(rows -> rows);
+    }
+}
