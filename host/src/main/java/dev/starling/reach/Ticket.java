@@ -101,7 +101,7 @@ public final class Ticket {
      * Parses a ticket, a peer id, or a multiaddr that ends with a peer id. White space and the case of a ticket's
      * letters are ignored.
      *
-     * @throws PeerException with {@code BAD_ADDRESS} if the text is none of these, or if the checksum is wrong
+     * @throws PeerException with {@code BAD_ADDRESS} if the text has another form, or if the checksum is wrong
      */
     public static Ticket parse(String text) {
         if (isTicket(text)) {

@@ -26,7 +26,7 @@ public enum SharedKey {
         static final String LIBP2P =
                 "chat cursors topic ping identify call perf host find provide name compute volunteer expose forward";
 
-        /** These commands need a Starling seed, or must not work with strangers in the IPFS network. */
+        /** These commands need a Starling seed, or must not work with untrusted peers in the IPFS network. */
         static final String SEED_ONLY = "send get subscribe publish netcheck compute volunteer";
     }
 
