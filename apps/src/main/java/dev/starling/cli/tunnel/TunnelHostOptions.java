@@ -15,6 +15,8 @@ import picocli.CommandLine.Option;
 
 /** The network options of {@code expose} and {@code forward}. */
 final class TunnelHostOptions {
+    private static final int SEND_BUFFER_BYTES = 1 << 20;
+
     @Option(
             names = "--bootstrap",
             paramLabel = "MULTIADDR",
@@ -70,9 +72,19 @@ final class TunnelHostOptions {
         return nodes.stream().allMatch(address -> Scope.of(address) == Scope.THIS_MACHINE);
     }
 
+    /** A larger send buffer lets a connection's thread pass a whole socket read to the event loop at once. */
+    private static void tune(PeerOptions options) {
+        Tunnels.allowManyConnections(options);
+        options.yamux(yamux -> yamux.sending(yamux.sending()
+                .buffers(
+                        SEND_BUFFER_BYTES,
+                        yamux.sending().lowBufferBytes(),
+                        yamux.sending().totalBytesMax())));
+    }
+
     /** Listens only at the addresses of {@code --listen}, and contacts nobody. */
     void applyListeners(PeerOptions options) {
-        Tunnels.allowManyConnections(options);
+        tune(options);
         listen.forEach(address -> options.listen(address.toString()));
     }
 
@@ -91,7 +103,7 @@ final class TunnelHostOptions {
 
     /** Connects to the bootstrap peers, and starts the discovery and the port mapping that the options ask for. */
     void applyNetwork(PeerOptions options, List<Multiaddr> nodes, Console console) {
-        Tunnels.allowManyConnections(options);
+        tune(options);
         nodes.forEach(address -> options.bootstrap(address.toString()));
         options.mdns(mdns).mdnsDials(mdns).mapPorts(router.mapPorts).onPortMapping(console::note);
     }

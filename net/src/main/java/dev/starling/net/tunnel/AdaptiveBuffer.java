@@ -1,15 +1,27 @@
 package dev.starling.net.tunnel;
 
-/** A copy buffer that is large during a bulk transfer and small otherwise, because each idle connection holds two. */
-final class AdaptiveBuffer {
-    private static final int SMALL_BYTES = 2 << 10;
-    private static final int LARGE_BYTES = 256 << 10;
-    private static final int GROWTH = 4;
-    /** The number of consecutive small reads after which the buffer shrinks. */
-    private static final int SMALL_READS_MAX = 2;
+import java.util.Queue;
+import java.util.concurrent.ConcurrentLinkedQueue;
+import java.util.concurrent.Semaphore;
 
-    private byte[] bytes = new byte[SMALL_BYTES];
-    private int smallReads;
+/**
+ * A copy buffer that is large during a bulk transfer and small otherwise, because each idle connection holds two. The
+ * process has a limited number of large ones, so memory stays bounded however many connections fall idle in mid-transfer.
+ */
+final class AdaptiveBuffer implements AutoCloseable {
+    private static final int SMALL_BYTES = 2 << 10;
+    private static final int MEDIUM_BYTES = 32 << 10;
+    private static final int LARGE_BYTES = 1 << 20;
+    private static final int LARGE_MAX = 32;
+    /** The number of consecutive short reads after which a bulk transfer counts as over. */
+    private static final int SHORT_READS_MAX = 2;
+
+    private static final Semaphore LARGE_PERMITS = new Semaphore(LARGE_MAX);
+    private static final Queue<byte[]> SPARE = new ConcurrentLinkedQueue<>();
+
+    private final byte[] small = new byte[SMALL_BYTES];
+    private byte[] bytes = small;
+    private int shortReads;
 
     byte[] bytes() {
         return bytes;
@@ -17,11 +29,29 @@ final class AdaptiveBuffer {
 
     /** Adapts the size to the last read, whose data must have been consumed. */
     void used(int count) {
-        smallReads = count < SMALL_BYTES ? smallReads + 1 : 0;
-        if (count == bytes.length && count < LARGE_BYTES) {
-            bytes = new byte[Math.min(LARGE_BYTES, count * GROWTH)];
-        } else if (smallReads >= SMALL_READS_MAX && bytes.length > SMALL_BYTES) {
-            bytes = new byte[SMALL_BYTES];
+        if (bytes.length == LARGE_BYTES) {
+            shortReads = count < MEDIUM_BYTES ? shortReads + 1 : 0;
+            if (shortReads >= SHORT_READS_MAX) {
+                close();
+            }
+        } else if (count < bytes.length) {
+            bytes = small;
+        } else if (bytes.length == SMALL_BYTES) {
+            bytes = new byte[MEDIUM_BYTES];
+        } else if (LARGE_PERMITS.tryAcquire()) {
+            byte[] spare = SPARE.poll();
+            bytes = spare == null ? new byte[LARGE_BYTES] : spare;
+            shortReads = 0;
         }
+    }
+
+    /** Gives up a large buffer. */
+    @Override
+    public void close() {
+        if (bytes.length == LARGE_BYTES) {
+            SPARE.add(bytes);
+            LARGE_PERMITS.release();
+        }
+        bytes = small;
     }
 }

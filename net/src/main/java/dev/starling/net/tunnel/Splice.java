@@ -101,8 +101,7 @@ final class Splice {
     // ---- from the stream to the socket
 
     private void receive() throws InterruptedException {
-        AdaptiveBuffer buffer = new AdaptiveBuffer();
-        try {
+        try (AdaptiveBuffer buffer = new AdaptiveBuffer()) {
             for (int count = read(buffer); count >= 0; count = read(buffer)) {
                 write(ByteBuffer.wrap(buffer.bytes(), 0, count));
                 receivedBytes += count;
@@ -143,8 +142,7 @@ final class Splice {
     // ---- from the socket to the stream
 
     private void send() {
-        AdaptiveBuffer buffer = new AdaptiveBuffer();
-        try {
+        try (AdaptiveBuffer buffer = new AdaptiveBuffer()) {
             for (int count; (count = socket.read(ByteBuffer.wrap(buffer.bytes()))) >= 0; buffer.used(count)) {
                 pass(buffer.bytes(), count);
             }

@@ -12,7 +12,9 @@ public final class ChunkPool {
     /** The length of a chunk. One chunk with a frame header fills a Noise message of the maximum size. */
     public static final int BYTES = 64 << 10;
 
-    private static final int SPARE_MAX = 32;
+    /** A process whose readers often lag by a whole window can keep more, which would otherwise become garbage. */
+    private static final int SPARE_MAX = Math.max(1, Integer.getInteger("starling.spareChunks", 32));
+
     private static final BlockingQueue<byte[]> SPARE = new ArrayBlockingQueue<>(SPARE_MAX);
 
     private ChunkPool() {}
