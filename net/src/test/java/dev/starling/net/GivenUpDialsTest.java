@@ -106,7 +106,7 @@ class GivenUpDialsTest {
                         // Whom it leaves alone for a while, since a dial has failed before it was given up.
                         || path.contains(".machine.dialer.")
                         // What it says of itself, once for each kind of neighbour.
-                        || path.contains(".self.addresses.told")
+                        || path.contains(".self.addresses.advertisements")
                         || path.contains(".records.opened")
                         || path.contains(".streamHost.verified")
                         || path.contains(".loops"));
