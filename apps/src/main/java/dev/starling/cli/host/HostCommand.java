@@ -67,7 +67,7 @@ public final class HostCommand extends CliCommand {
             converter = StreamAddressConverter.class,
             order = 10,
             description = "Address to listen on; port 0 picks a free port; may be repeated. Default: " + LOOPBACK
-                    + ", with --mdns," + " --bootstrap or --map-ports " + ALL_INTERFACES + ".")
+                    + ", or " + ALL_INTERFACES + " with --mdns, --map-ports or a --bootstrap peer on another machine.")
     private List<Multiaddr> listen = new ArrayList<>();
 
     @Option(

@@ -197,7 +197,7 @@ final class ExposeRun {
                     () -> JsonLine.event("reached").with("addrs", texts(peer.addresses())),
                     () -> "other peers can now reach this one");
             refusalsBefore = refusals(peer);
-            while (peer.awaitReachable(Duration.ZERO)) {
+            while (session.await("reachability", () -> peer.awaitReachable(CHECK_INTERVAL))) {
                 session.stop().within(CHECK_INTERVAL);
                 session.stop().check();
             }

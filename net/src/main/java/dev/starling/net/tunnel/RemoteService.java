@@ -31,9 +31,9 @@ public final class RemoteService {
     private static final Duration DIRECT_WAIT_IF_LIMITED = Duration.ofSeconds(10);
 
     /** The time after which a connection is tested again, because a NAT or a restart may have ended it silently. */
-    private static final Duration TEST_INTERVAL = Duration.ofSeconds(10);
+    private static final Duration TEST_INTERVAL = Duration.ofSeconds(1);
 
-    private static final Duration TEST_TIMEOUT = Duration.ofSeconds(5);
+    private static final Duration TEST_TIMEOUT = Duration.ofSeconds(3);
 
     private final Peer peer;
     private final BiFunction<Peer, Duration, Connection> dial;
@@ -156,8 +156,13 @@ public final class RemoteService {
         if (System.nanoTime() - verifiedNs < TEST_INTERVAL.toNanos()) {
             return true;
         }
+        verifiedNs = System.nanoTime();
+        return responds(connection);
+    }
+
+    /** Pings a connection, and closes it if there is no answer. */
+    private static boolean responds(Connection connection) {
         try {
-            verifiedNs = System.nanoTime();
             connection.ping(TEST_TIMEOUT);
         } catch (PeerException e) {
             if (e.code() == PeerException.Code.TIMEOUT) {
@@ -169,6 +174,12 @@ public final class RemoteService {
     }
 
     private Connection establish() {
+        // A killed process ends its TCP connections, but its QUIC connections only fall silent.
+        for (Connection left : dialer.connections()) {
+            if (left.remote().equals(remote) && left.isOpen()) {
+                responds(left);
+            }
+        }
         Connection first = dial.apply(dialer, timeout);
         remote = first.remote();
         Delegation acting = delegation;

@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatExceptionOfType;
 import static org.assertj.core.api.Assertions.assertThatNoException;
 
+import dev.starling.encoding.Multiaddr;
 import dev.starling.identity.Identity;
 import dev.starling.net.RealWorld;
 import dev.starling.peer.Peer;
@@ -28,6 +29,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Random;
 import java.util.concurrent.CopyOnWriteArrayList;
+import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.atomic.AtomicLong;
 import org.jspecify.annotations.NullMarked;
 import org.junit.jupiter.api.AfterEach;
@@ -187,6 +189,53 @@ class TunnelsTest {
         client.close();
         assertReset(nearAgain);
         assertReset(farAgain);
+    }
+
+    @Test
+    void a_connection_that_has_fallen_silent_is_replaced_for_the_next_local_connection() throws IOException {
+        AtomicBoolean frozen = new AtomicBoolean();
+        ServerSocket proxy = new ServerSocket(0, 2, InetAddress.getLoopbackAddress());
+        int serverPort = server.addresses().getFirst().endpoint().orElseThrow().port();
+        try (proxy) {
+            RemoteService service = Tunnels.on(client)
+                    .service(
+                            Multiaddr.parse("/ip4/127.0.0.1/tcp/" + proxy.getLocalPort() + "/p2p/" + server.peerId()),
+                            "app");
+            Thread.startVirtualThread(() -> {
+                relay(proxy, serverPort, frozen);
+                relay(proxy, serverPort, new AtomicBoolean());
+            });
+            long first = service.connect().number();
+            frozen.set(true);
+            Eventually.holds(() -> service.connect().number() != first);
+            passOneByte(dial(Tunnels.on(client).forward(service, ANY_PORT)), accept());
+        }
+    }
+
+    /** Passes one connection on to a port, and discards its data once it is frozen. */
+    private static void relay(ServerSocket proxy, int port, AtomicBoolean frozen) {
+        try {
+            Socket near = proxy.accept();
+            Socket far = new Socket(InetAddress.getLoopbackAddress(), port);
+            Thread.startVirtualThread(() -> copy(near, far, frozen));
+            Thread.startVirtualThread(() -> copy(far, near, frozen));
+        } catch (IOException closed) {
+            // The test has ended.
+        }
+    }
+
+    private static void copy(Socket from, Socket to, AtomicBoolean frozen) {
+        byte[] block = new byte[4096];
+        try (from;
+                to) {
+            for (int count = from.getInputStream().read(block);
+                    count >= 0;
+                    count = from.getInputStream().read(block)) {
+                to.getOutputStream().write(block, 0, frozen.get() ? 0 : count);
+            }
+        } catch (IOException closed) {
+            // The other direction has ended.
+        }
     }
 
     @Test
