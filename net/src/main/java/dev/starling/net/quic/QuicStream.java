@@ -68,6 +68,9 @@ final class QuicStream extends ChannelInboundHandlerAdapter {
     private long sent;
     private long handedAt;
     private final long lostBefore;
+    /** Whether the byte that {@link #watchForStopSending} wrote is still queued in Netty. */
+    private boolean watching;
+
     private boolean finishing;
     private boolean finWritten;
     /**
@@ -263,8 +266,9 @@ final class QuicStream extends ChannelInboundHandlerAdapter {
     /** Passes to quiche what can be sent now, with the FIN on the last buffer. */
     void push(long nowNs) {
         for (ByteBuf next = out.peek(); next != null && !over; next = out.peek()) {
-            long room = room();
+            long room = watching ? 0 : room();
             if (room <= 0) {
+                watchForStopSending(next);
                 streams.markBlocked(this, nowNs);
                 return;
             }
@@ -275,9 +279,32 @@ final class QuicStream extends ChannelInboundHandlerAdapter {
                 writeToChannel(next, finishing && out.isEmpty());
             }
         }
-        if (finishing && !finWritten && !over) {
+        if (watching && !over) {
+            streams.markBlocked(this, nowNs);
+        } else if (finishing && !finWritten && !over) {
             streams.sendBareFin(this);
         }
+    }
+
+    /**
+     * Leaves one byte queued in Netty, which reports STOP_SENDING only by failing a write. After the remote peer's FIN,
+     * no RESET_STREAM can tell a blocked writer that the stream has ended. The byte does not count as an unaccepted
+     * write, because a stalled reader would then block all other streams.
+     */
+    private void watchForStopSending(ByteBuf next) {
+        if (watching || !ended || reportedCapacity() > 0) {
+            return;
+        }
+        watching = true;
+        sent++;
+        ByteBuf first = next.readRetainedSlice(1);
+        if (!next.isReadable()) {
+            out.remove().release();
+        }
+        channel.write(first).addListener(done -> {
+            watching = false;
+            taken(1, done);
+        });
     }
 
     /**
@@ -428,6 +455,7 @@ final class QuicStream extends ChannelInboundHandlerAdapter {
         ChannelFuture taking = channel.write(end ? new DefaultQuicStreamFrame(what, true) : what);
         taking.addListener(done -> {
             finished |= end;
+            streams.answered(bytes);
             taken(bytes, done);
         });
         handedAt = streams.handed();
@@ -440,7 +468,6 @@ final class QuicStream extends ChannelInboundHandlerAdapter {
     }
 
     private void taken(int bytes, Future<?> done) {
-        streams.answered(bytes);
         streams.taken(bytes, done.isSuccess() || resetHere);
         if (done.isSuccess()) {
             taken += bytes;
