@@ -252,7 +252,7 @@ class InteropCommandTest {
         variables.remove(name);
         Result result = with(variables).call("interop");
         assertThat(result.exitCode()).isEqualTo(ExitCode.FAILED);
-        assertThat(result.err()).contains(name + " is not set", "starling interop --help");
+        assertThat(result.err()).contains(name + " is not set", "starling help interop");
     }
 
     @Test
