@@ -175,8 +175,9 @@ public final class RemoteService {
 
     private Connection establish() {
         // A killed process ends its TCP connections, but its QUIC connections only fall silent.
+        PeerId known = remote;
         for (Connection left : dialer.connections()) {
-            if (left.remote().equals(remote) && left.isOpen()) {
+            if (known != null && left.remote().equals(known) && left.isOpen()) {
                 responds(left);
             }
         }
