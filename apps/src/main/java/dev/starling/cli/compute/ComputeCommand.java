@@ -115,7 +115,7 @@ public final class ComputeCommand extends CliCommand {
     private final DiscoveryOptions company = new DiscoveryOptions();
 
     @Mixin
-    private final HostSettings settings = new HostSettings().as(IdentityUse.NONE);
+    private final HostSettings settings = new HostSettings();
 
     @Option(
             names = "--cores",
@@ -237,7 +237,9 @@ public final class ComputeCommand extends CliCommand {
                     .mapToInt(endpoint -> endpoint.port())
                     .findFirst()
                     .orElse(0);
-            new SavedJobAddress(hasIdentity() ? null : session.peer().identity(), port).write(folder);
+            new SavedJobAddress(
+                            session.hasLastingIdentity() ? null : session.peer().identity(), port)
+                    .write(folder);
             units.recall(job);
             job.begin();
             String invitation = invitation(session.peer());
@@ -278,6 +280,9 @@ public final class ComputeCommand extends CliCommand {
     private HostSession session(Console console, Path folder) throws IOException {
         SavedJobAddress before = SavedJobAddress.read(folder);
         settings.identity(hasIdentity() ? null : before.identity());
+        if (before.hadLastingIdentity()) {
+            settings.as(IdentityUse.SERVER);
+        }
         try {
             return HostSession.open(shell(), console, settings, peer -> company.applyAt(before.port(), peer));
         } catch (PeerException e) {

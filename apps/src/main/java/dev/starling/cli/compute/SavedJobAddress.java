@@ -39,6 +39,11 @@ record SavedJobAddress(@Nullable Identity identity, int port) {
                 seed == null ? null : Identity.ofSeed(Bytes.fromHex(seed)), Integer.parseInt(stored.group(1)));
     }
 
+    /** Returns whether an earlier run used an identity that is stored elsewhere, such as the profile's. */
+    boolean hadLastingIdentity() {
+        return identity == null && port != 0;
+    }
+
     void write(Path folder) throws IOException {
         // A temporary file is readable only by its owner.
         Path next = Files.createTempFile(folder, FILE, ".new");

@@ -8,8 +8,10 @@ import dev.starling.cli.frame.StopSignal;
 import dev.starling.cli.frame.TlsFiles;
 import dev.starling.cli.profile.RunningCommands;
 import dev.starling.cli.profile.UserFolders;
+import dev.starling.core.Bytes;
 import dev.starling.core.Endpoint;
 import dev.starling.encoding.Multiaddr;
+import dev.starling.identity.Hashes;
 import dev.starling.identity.Identity;
 import dev.starling.peer.Peer;
 import dev.starling.peer.PeerException;
@@ -90,12 +92,15 @@ public final class PeerSession implements AutoCloseable {
         // A failed handler ends the command, unless it is a server.
         Consumer<String> problems = serves ? console::note : problem -> stop.because(new CommandFailed(problem));
         World world = shell.worlds().open(problems, () -> stop.because(broken()), TlsFiles.NONE);
-        // A seed is infrastructure with its own identity, and two peers of a group cannot share one.
-        RunningCommands claim = serves || network.key != null || state != null ? null : claimProfile(shell);
+        // Two seeds, or two peers of a group, cannot share an identity.
+        RunningCommands claim =
+                network.key != null || state != null ? null : claimProfile(shell, serves ? "seed" : "group");
         try {
             Identity identity = claim == null
                     ? shell.worlds().identity(network.key, state, world)
-                    : SharedIdentity.stored(shell).orElseGet(world::newIdentity);
+                    : SharedIdentity.stored(shell)
+                            .map(own -> serves ? seedIdentity(own) : own)
+                            .orElseGet(world::newIdentity);
             Peer peer = world.peer(identity, options -> {
                 options.listen(listen.toString())
                         .bootstrap(bootstrap)
@@ -115,13 +120,22 @@ public final class PeerSession implements AutoCloseable {
         }
     }
 
-    /** Returns the exclusive right to use the profile's identity for groups, or null. */
-    private static @Nullable RunningCommands claimProfile(Shell shell) {
+    /**
+     * Derives a seed's lasting identity from the profile's. The two must differ, because the profile's other commands
+     * connect to that seed, and a host refuses its own id.
+     */
+    private static Identity seedIdentity(Identity profile) {
+        byte[] label = Bytes.utf8("starling seed identity").toArray();
+        return Identity.ofSeed(Bytes.wrap(Hashes.hmacSha256(profile.seed().toArray(), label)));
+    }
+
+    /** Returns the exclusive right to use the profile's identity in this role, or null. */
+    private static @Nullable RunningCommands claimProfile(Shell shell, String role) {
         try {
             return UserFolders.of(shell.environment())
                     .filter(UserFolders::hasIdentity)
                     .map(RunningCommands::new)
-                    .filter(running -> running.claim("group"))
+                    .filter(running -> running.claim(role))
                     .orElse(null);
         } catch (PeerException readOnly) {
             // Another process may be using it.
