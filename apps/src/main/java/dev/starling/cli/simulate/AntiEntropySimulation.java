@@ -11,7 +11,9 @@ import picocli.CommandLine.Option;
 /** {@code starling simulate anti-entropy}. */
 @Command(
         header = "Anti-entropy: in each round, every peer synchronizes with a random partner.",
-        description = "Prints residueByRound, theoryByRound, roundsToAll, copiesPerPeer.",
+        description = "Prints the fraction of peers that still lack the item after each round (residueByRound)"
+                + " beside its prediction (theoryByRound), the rounds until all have it, and the copies sent per"
+                + " peer.",
         footer = "  starling simulate anti-entropy --mode pull --informed 0.9 --peers 10000")
 final class AntiEntropySimulation extends ExperimentSimulation {
     @Option(

@@ -10,7 +10,9 @@ import picocli.CommandLine.Option;
 /** {@code starling simulate bimodal}. */
 @Command(
         header = "Bimodal multicast: one lossy broadcast, then repair by anti-entropy.",
-        description = "Prints residueByRound, theoryByRound, roundsToAll, copiesPerPeer.",
+        description = "Prints the fraction of peers that still lack the item after each round (residueByRound)"
+                + " beside its prediction (theoryByRound), the rounds until all have it, and the copies sent per"
+                + " peer.",
         footer = "  starling simulate bimodal --loss 0.2 --offered 5 --peers 1000 --json")
 final class BimodalSimulation extends ExperimentSimulation {
     @Option(

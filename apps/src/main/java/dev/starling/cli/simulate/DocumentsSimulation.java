@@ -16,11 +16,10 @@ import picocli.CommandLine.Option;
 /** {@code starling simulate documents}. */
 @Command(
         header = "Test whether a shared document converges despite crashes and a partition.",
-        description =
-                "Random peers edit for one minute. The network splits in two after 10 s, and crashed peers restart after"
-                        + " 40 s. Prints equal, editors, missing, contradictions, togetherSeconds,"
-                        + " documentBytes, events, cpuSeconds. The exit code is 1 if the copies differ or a word is"
-                        + " missing.",
+        description = "Random peers edit for one minute. The network splits in two after 10 s, and crashed peers"
+                + " restart after 40 s. Prints how many peers end with the same content (equal), the words that"
+                + " it lacks (missing), and the time from the last edit until all agree (togetherSeconds). The"
+                + " exit code is 1 if the copies differ or a word is missing.",
         footer = "  starling simulate documents --peers 1000 --edits 1000 --loss 0.01 --seed 1")
 final class DocumentsSimulation extends Simulation {
     @Option(

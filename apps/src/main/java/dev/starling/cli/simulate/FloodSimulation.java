@@ -11,7 +11,9 @@ import picocli.CommandLine.Option;
 /** {@code starling simulate flood}. */
 @Command(
         header = "Flooding: each peer forwards to all neighbours and suppresses duplicates.",
-        description = "Prints messages, duplicates, reach (peers besides the source), reachByTtl, lastHop, treeBound.",
+        description = "Prints the messages and duplicates per flood, the peers reached besides the source (reach)"
+                + " and after each hop (reachByTtl), and how many the TTL could reach if no paths merged"
+                + " (treeBound).",
         footer = {
             "  starling simulate flood --graph regular:4 --ttl 7 --peers 10000 --json",
             "  starling simulate flood --graph regular:6 --peers 1000000 --runs 1 --cost"

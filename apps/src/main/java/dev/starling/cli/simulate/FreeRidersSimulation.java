@@ -11,7 +11,8 @@ import picocli.CommandLine.Option;
 /** {@code starling simulate freeriders}. */
 @Command(
         header = "Measure a BitTorrent-like swarm in which some peers upload nothing.",
-        description = "Prints contributorSeconds, riderSeconds, handicap.",
+        description = "Prints the mean download time of the peers that upload (contributorSeconds) and of those that"
+                + " do not (riderSeconds), and the ratio of their download rates (handicap).",
         footer = "  starling simulate freeriders --free-riders 0.3 --choking none")
 final class FreeRidersSimulation extends ExperimentSimulation {
     @Option(

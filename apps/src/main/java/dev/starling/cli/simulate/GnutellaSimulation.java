@@ -12,7 +12,8 @@ import picocli.CommandLine.Option;
 /** {@code starling simulate gnutella}. */
 @Command(
         header = "Measure searches in Gnutella 0.4, or in 0.6 with ultrapeers.",
-        description = "Prints messages and bytes by type, success, reach, firstHops, pingPongShare.",
+        description = "Prints the messages and bytes by type, the fraction of successful searches, and the peers"
+                + " that a search reaches.",
         footer = {
             "  starling simulate gnutella --version 0.4 --peers 10000 --queries 50 --pings 50",
             "  starling simulate gnutella --version 0.6 --peers 5000 --json"

@@ -10,7 +10,9 @@ import picocli.CommandLine.Option;
 /** {@code starling simulate gossip}. */
 @Command(
         header = "Gossip: an item spreads in rounds among peers that all know each other.",
-        description = "Prints infectedByRound, roundsTo999, roundsToAll, messagesPerPeer, reach.",
+        description = "Prints the fraction of peers that have the item after each round (infectedByRound) and at the"
+                + " end (reach), the rounds until 99.9 percent and all of them have it, and the messages per"
+                + " peer.",
         footer = {
             "  starling simulate gossip --mode push --fanout 1 --peers 10000 --loss 0.5 --runs 20",
             "  starling simulate gossip --mode push --fanout 3 --policy die --dead 0.3 --json"

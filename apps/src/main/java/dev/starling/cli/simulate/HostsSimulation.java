@@ -19,9 +19,8 @@ import picocli.CommandLine.Option;
 /** {@code starling simulate hosts}. */
 @Command(
         header = "Connect and ping many libp2p hosts, with complete handshakes.",
-        description =
-                "Prints connections, handshakes, pings, failed, events, cpuSeconds, heapBytesPerHost. The exit code is 1"
-                        + " if a host could not connect.",
+        description = "Prints the numbers of connections, handshakes, answered pings and failures, the CPU time, and"
+                + " the heap per host. The exit code is 1 if a host could not connect.",
         footer = "  starling simulate hosts --peers 1000 --links 2 --seed 1")
 final class HostsSimulation extends Simulation {
     private static final double KIB = 1024;
@@ -128,8 +127,8 @@ final class HostsSimulation extends Simulation {
                 line,
                 () -> String.format(
                         Locale.ROOT,
-                        "%d runs: %,d failed, mean %.1f s CPU, at most %,.0f MiB of heap",
-                        runs.size(),
+                        "%s: %,d failed, mean %.1f s CPU, at most %,.0f MiB of heap",
+                        OutcomeFormatter.runs(runs.size()),
                         failed,
                         cpu,
                         heap / KIB / KIB));

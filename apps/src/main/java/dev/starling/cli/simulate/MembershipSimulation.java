@@ -11,9 +11,8 @@ import picocli.CommandLine.Option;
 /** {@code starling simulate membership}. */
 @Command(
         header = "Measure how a membership protocol detects and repairs a mass failure.",
-        description =
-                "Prints connected, largestComponent, degree, clustering, pathLength, detectionPeriods, falsePositives for the"
-                        + " live peers at the end. Names that end in Before give the values before the failure.",
+        description = "Prints how well the live peers are connected at the end (and Before the failure), the rounds"
+                + " until a crash is detected, and how often a live peer was declared dead.",
         footer = {
             "  starling simulate membership --protocol hyparview --peers 10000 --fail 0.5",
             "  starling simulate membership --protocol swim --peers 128 --slow 0.1 --lifeguard on --heal-rounds 300 --json"

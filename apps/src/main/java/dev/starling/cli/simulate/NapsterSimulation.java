@@ -11,7 +11,8 @@ import picocli.CommandLine.Option;
 /** {@code starling simulate napster}. */
 @Command(
         header = "Measure searches at a central server that queues, refuses and may fail.",
-        description = "Prints success, successAfter, waitMs, queueMax.",
+        description = "Prints the fraction of successful searches before and after the server fails (success,"
+                + " successAfter), their mean time at the server (waitMs), and its longest queue (queueMax).",
         footer = "  starling simulate napster --rate 80 --service-rate 100 --kill-at 30")
 final class NapsterSimulation extends ExperimentSimulation {
     @Option(names = "--rate", paramLabel = "N", description = "Total number of searches per second. Default: 50.")

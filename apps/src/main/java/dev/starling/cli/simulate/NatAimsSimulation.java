@@ -29,6 +29,7 @@ final class NatAimsSimulation extends Simulation {
 
     @Override
     boolean run(Console console, Progress progress, long firstSeed, int runs) {
+        noteFixedPeers(console);
         List<TraversalTargets.Figure> all = new ArrayList<>();
         TraversalTargets.run(firstSeed, runs, progress, figure -> {
             progress.clear();

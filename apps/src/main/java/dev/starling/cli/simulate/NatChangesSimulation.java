@@ -50,6 +50,7 @@ final class NatChangesSimulation extends Simulation {
 
     @Override
     boolean run(Console console, Progress progress, long firstSeed, int runs) {
+        noteFixedPeers(console);
         String nat = kind.toLowerCase(Locale.ROOT);
         if (withinMs < 1) {
             throw new IllegalArgumentException("--within must be at least 1 ms, not " + withinMs);

@@ -78,6 +78,7 @@ final class NatMatrixSimulation extends Simulation {
 
     @Override
     boolean run(Console console, Progress progress, long firstSeed, int runs) {
+        noteFixedPeers(console);
         if (latencyMs < 0 || latencyMs > LATENCY_MS_MAX) {
             throw new IllegalArgumentException("--latency takes 0 to " + LATENCY_MS_MAX + " ms, not " + latencyMs);
         }

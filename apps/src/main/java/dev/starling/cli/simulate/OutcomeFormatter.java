@@ -76,12 +76,12 @@ final class OutcomeFormatter {
 
     /** Formats the summary as text. */
     static String text(Summary summary) {
-        StringJoiner lines = new StringJoiner("\n", summary.runs() + " runs:\n", "");
+        StringJoiner lines = new StringJoiner("\n", runs(summary.runs()) + ":\n", "");
         for (Spread spread : summary.spreads()) {
             if (spread.missing() == summary.runs() || !Double.isFinite(spread.mean())) {
                 continue;
             }
-            String missing = spread.missing() == 0 ? "" : ", not in " + spread.missing() + " runs";
+            String missing = spread.missing() == 0 ? "" : ", not in " + runs(spread.missing());
             lines.add(String.format(
                     Locale.ROOT,
                     "  %-18s mean %s (sd %s), %s..%s, half below %s, 90 %% below %s%s",
@@ -110,5 +110,9 @@ final class OutcomeFormatter {
             return String.valueOf((long) number);
         }
         return String.format(Locale.ROOT, Math.abs(number) < 0.01 ? "%.2e" : "%.4g", number);
+    }
+
+    static String runs(int count) {
+        return count + (count == 1 ? " run" : " runs");
     }
 }

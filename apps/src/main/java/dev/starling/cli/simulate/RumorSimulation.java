@@ -10,7 +10,9 @@ import picocli.CommandLine.Option;
 /** {@code starling simulate rumor}. */
 @Command(
         header = "Rumor mongering after Demers et al. 1987: peers lose interest.",
-        description = "Prints residue, traffic, tAve, tLast.",
+        description = "Prints the fraction of peers that never hear the rumor (residue), the messages per peer"
+                + " (traffic), and the mean and the highest number of rounds until a peer hears it (tAve,"
+                + " tLast).",
         footer = "  starling simulate rumor --variant pull --feedback on --counter on --k 2 --peers 1000 --runs 100")
 final class RumorSimulation extends ExperimentSimulation {
     @Option(

@@ -22,6 +22,7 @@ import picocli.CommandLine.Parameters;
             "",
             "Prints one line per run, each with its own random seed, and then a summary with the mean, sd, min, p50, p90, p99"
                     + " and max of each value. The same options and seed always give the same results, on any number of threads."
+                    + " The manual's page \"Results of the simulations\" defines the values."
         },
         footer = {
             "  starling simulate gossip --help      the options of one, and more examples",

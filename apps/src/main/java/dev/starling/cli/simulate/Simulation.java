@@ -26,7 +26,8 @@ abstract class Simulation extends CliCommand {
             names = {"--runs", "--seeds"},
             paramLabel = "N",
             order = 51,
-            description = "Number of runs, with consecutive random seeds. Default: ${DEFAULT-VALUE}; 1 with --seed.")
+            description =
+                    "Number of runs, with consecutive random seeds. Default: ${DEFAULT-VALUE}, unless --seed is given.")
     private int runs;
 
     @Option(
@@ -58,6 +59,14 @@ abstract class Simulation extends CliCommand {
 
     final int peers() {
         return peers;
+    }
+
+    /** Reports a --peers that this simulation, which always has two peers, cannot honour. */
+    final void noteFixedPeers(Console console) {
+        if (peers != 2) {
+            console.note("--peers " + peers + " has no effect, because this simulation always has two peers;"
+                    + " for more, use 'starling simulate nat-mix'");
+        }
     }
 
     final long firstSeed() {

@@ -12,9 +12,8 @@ import picocli.CommandLine.Option;
 /** {@code starling simulate snapshots}. */
 @Command(
         header = "Take and verify distributed snapshots of peers that transfer money.",
-        description =
-                "The channels lose and retransmit messages. Prints done, complete, conserved, contents, consistent, errors. The exit code"
-                        + " is 1 if there are errors.",
+        description = "The channels lose and retransmit messages. Prints how many snapshots ended (done), include"
+                + " everything (complete) and pass each of three checks. The exit code is 1 if there are errors.",
         footer = "  starling simulate snapshots --algorithm lai-yang --churn on --snapshots 3 --runs 1000 --json")
 final class SnapshotSimulation extends ExperimentSimulation {
     private static final int PAY_EVERY_MS = 20;

@@ -47,7 +47,7 @@ final class SrpClaimsSimulation extends Simulation {
             split = ",",
             description =
                     "Further network sizes, besides --peers, at which the claims \"spread\" and \"churn\" are tested: numbers of peers from 8, separated by commas;"
-                            + " 10000 needs 3 GB of heap. Default: 1024.")
+                            + " 10000 needs 6 GB of heap. Default: 1024.")
     private List<Integer> sizes = List.of();
 
     @Option(

@@ -220,8 +220,8 @@ final class SrpSimulation extends Simulation {
                 line,
                 () -> String.format(
                         Locale.ROOT,
-                        "%d runs: mean %.2f %% at 2.5 s, %.2f %% at the end (worst run %.2f %%), last after %.0f ms",
-                        runs.size(),
+                        "%s: mean %.2f %% at 2.5 s, %.2f %% at the end (worst run %.2f %%), last after %.0f ms",
+                        OutcomeFormatter.runs(runs.size()),
                         100 * early,
                         100 * late,
                         100 * worst,

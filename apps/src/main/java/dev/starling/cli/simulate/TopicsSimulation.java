@@ -20,9 +20,8 @@ import picocli.CommandLine.Option;
 /** {@code starling simulate topics}. */
 @Command(
         header = "Measure delivery, latency and traffic of a GossipSub topic.",
-        description =
-                "Prints delivered, medianMs, p99Ms, maxMs, sent, sentBytes, duplicates, virtualSeconds, cpuSeconds. Meshes have 5 s"
-                        + " to settle.",
+        description = "Prints the fraction of messages that were delivered, their latency, the traffic, and the"
+                + " duplicates. The first message is published after the meshes have had 5 s to form.",
         footer = {
             "  starling simulate topics --peers 1000 --links 30 --message 32KiB --messages 1",
             "  starling simulate topics --peers 200 --silent 0.5 --runs 5"
@@ -121,8 +120,8 @@ final class TopicsSimulation extends Simulation {
                         .with("cpuSeconds", cpu),
                 () -> String.format(
                         Locale.ROOT,
-                        "%d runs: at least %.2f %% delivered, mean %.2f s CPU",
-                        runs.size(),
+                        "%s: at least %.2f %% delivered, mean %.2f s CPU",
+                        OutcomeFormatter.runs(runs.size()),
                         100 * least,
                         cpu));
         return true;

@@ -11,9 +11,9 @@ import picocli.CommandLine.Option;
 /** {@code starling simulate tree}. */
 @Command(
         header = "Measure how a broadcast tree recovers from failures.",
-        description =
-                "One item is published right after the failure, another after the repair. Prints reach, reachHealed,"
-                        + " redundancy, lastHop, convergenceMs, controlMessages.",
+        description = "One item is published right after the failure, and another after the repair. Prints the"
+                + " fraction of peers that each reaches (reach, reachHealed), the surplus copies (redundancy),"
+                + " and the time that the repair takes (convergenceMs).",
         footer = "  starling simulate tree --protocol plumtree --peers 1000 --dead 0.1")
 final class TreeSimulation extends ExperimentSimulation {
     @Option(

@@ -11,7 +11,8 @@ import picocli.CommandLine.Option;
 /** {@code starling simulate walks}. */
 @Command(
         header = "Compare random walks, expanding rings and floods as search methods.",
-        description = "Prints success, messages and steps of each.",
+        description = "Prints for each method the fraction of successful searches, the messages per search, and the"
+                + " hops to the first result.",
         footer = "  starling simulate walks --walkers 32 --replication square-root")
 final class WalksSimulation extends ExperimentSimulation {
     @Option(
