@@ -46,7 +46,7 @@ abstract sealed class ItemContent
     }
 
     void merge(ItemContent next) {
-        throw new IllegalStateException("one unit stays one");
+        throw new IllegalStateException("this kind of content cannot be merged");
     }
 
     /** Called when the item has been integrated into a document. */

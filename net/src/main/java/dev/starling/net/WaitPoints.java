@@ -95,7 +95,7 @@ final class WaitPoints {
                     }
                     if (onEventLoop.getAsBoolean()) {
                         throw new IllegalStateException(
-                                "waiting on a peer's own loop would never end; spawn a handler and wait there");
+                                "a blocking call on the peer's event loop would deadlock; make it in a handler that World.spawn starts");
                     }
                     InterruptedException interrupted = untilChanged(seen, leftNs);
                     if (interrupted != null) {

@@ -406,7 +406,9 @@ final class SendingSession implements AutoCloseable {
             }
             try {
                 if (!Bytes.wrap(found.readExactly(ticket.length())).equals(ticket)) {
-                    throw new PeerException(PeerException.Code.PROTOCOL, "the receiver sent a wrong ticket");
+                    throw new PeerException(
+                            PeerException.Code.PROTOCOL,
+                            "the receiver did not prove that it knows the code; send again with a new code");
                 }
             } catch (PeerException unused) {
                 found.abort();

@@ -246,8 +246,9 @@ public final class ComputeCommand extends CliCommand {
             console.note("volunteers can join with  " + invitation);
             int needed = copies == null ? 2 : copies;
             if (options.cores() == 0 && needed > 1) {
-                console.note("with --cores 0 it takes " + needed
-                        + " volunteers to confirm each other's results; with --copies 1 one is enough");
+                console.note(
+                        "with --cores 0 this job needs " + needed
+                                + " volunteers, because they confirm each other's results; to accept the results of a single one, add --copies 1");
             }
             try (JobPage _ = page
                     ? page(console, new JobPage.Shown(options.name(), invitation, job, units.count(), units::name))

@@ -68,7 +68,8 @@ final class GroupOptions {
     private String secretOr(String name, CliCommand command) {
         if (secret.text != null) {
             if (secret.text.isEmpty()) {
-                throw command.usage("--secret is empty; leave it out to use the name as the secret");
+                throw command.usage(
+                        "--secret is empty; give a secret, or leave the option out to use the group's name as the secret");
             }
             return SecretFile.checked(secret.text, "--secret", command);
         }

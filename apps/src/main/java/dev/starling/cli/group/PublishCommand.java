@@ -116,7 +116,7 @@ public final class PublishCommand extends CliCommand {
             throw usage("--wait must be at least 1, not " + holders);
         }
         if (event.isEmpty()) {
-            throw usage("--event is empty; leave it out for \"message\"");
+            throw usage("--event is empty; give a label, or leave the option out to use the label \"message\"");
         }
         PublishOptions options = options();
         byte[] message = message();

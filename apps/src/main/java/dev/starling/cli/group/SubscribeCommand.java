@@ -90,7 +90,7 @@ public final class SubscribeCommand extends CliCommand {
             throw usage("--count must be at least 1, not " + count);
         }
         if (event != null && event.isEmpty()) {
-            throw usage("--event is empty; leave it out for messages under every name");
+            throw usage("--event is empty; give a label, or leave the option out to print all messages");
         }
         Endpoint listen = PeerSession.listen(network, shell().worlds());
         try (PeerSession session =

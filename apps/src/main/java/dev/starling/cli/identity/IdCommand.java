@@ -91,7 +91,8 @@ public final class IdCommand extends CliCommand {
                 () -> (withQr ? QrCodeRenderer.lines(text.toUpperCase(Locale.ROOT)) : "") + "peer id  "
                         + ticket.peerId() + "\nticket   " + console.paint().strong(text));
         if (ticket.addresses().isEmpty() && ticket.bootstrap().isEmpty()) {
-            console.note("the ticket has no address, so others need --bootstrap; add --bootstrap or --announce here");
+            console.note(
+                    "the ticket contains no address, so other peers cannot locate this one with it alone; run 'starling id' with --bootstrap or --announce");
         }
         return ExitCode.DONE;
     }

@@ -63,7 +63,7 @@ public record InteropSettings(
         boolean quic = transport.equals(QUIC);
         if (!quic
                 && variables.oneOf(legacy ? "muxer" : "MUXER", List.of("yamux")).isEmpty()) {
-            throw new IllegalStateException("oneOf has refused it");
+            throw new IllegalStateException("the value should have been rejected by oneOf");
         }
         return new InteropSettings(
                 variables.flag(legacy ? "is_dialer" : "IS_DIALER"),

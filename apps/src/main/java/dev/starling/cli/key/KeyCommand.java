@@ -160,7 +160,7 @@ public final class KeyCommand extends CliCommand {
             throw usage("missing option --out FILE: specify where to write the new key");
         }
         if (file != null) {
-            throw usage("generate reads no file; to write the key to \"" + file + "\", use --out");
+            throw usage("'key generate' takes no file argument; to write the key to \"" + file + "\", use --out");
         }
         Identity identity = Identity.generate(new SecureRandom());
         write(identity, format == null ? Format.IDENTITY : format, out);
@@ -169,7 +169,7 @@ public final class KeyCommand extends CliCommand {
 
     private void show(Console console) {
         if (out != null || format != null) {
-            throw usage("show writes no file: leave out --out and --to, or use convert");
+            throw usage("'key show' does not write a file; leave out --out and --to, or use 'key convert'");
         }
         report(console, "key", read(), null);
     }

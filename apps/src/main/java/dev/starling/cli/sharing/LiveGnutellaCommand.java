@@ -88,7 +88,8 @@ public final class LiveGnutellaCommand extends CliCommand {
         options.check(this);
         Position own = position != null ? position : connect.isEmpty() ? Position.ULTRAPEER : Position.LEAF;
         if (own == Position.LEAF && connect.isEmpty()) {
-            throw usage("a leaf needs an ultrapeer: specify one with --connect");
+            throw usage(
+                    "a node with --role leaf searches through an ultrapeer, so it needs --connect HOST:PORT with the address of one");
         }
         Multiaddr wanted = SharingOptions.listen(this, listen == null ? LISTEN : listen);
         List<Endpoint> first = connect.stream()

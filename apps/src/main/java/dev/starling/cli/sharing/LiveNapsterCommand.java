@@ -114,7 +114,7 @@ public final class LiveNapsterCommand extends CliCommand {
             String address = hub.address().toString();
             console.result(() -> JsonLine.event("listening").with("address", address), () -> "listening at " + address);
             stop.await();
-            throw new IllegalStateException("a stop is thrown");
+            throw new IllegalStateException("StopSignal.await ends only by throwing");
         }
     }
 

@@ -182,9 +182,9 @@ final class GatheredPodResults implements Crew.Hand {
         }
         if (!missing.isEmpty()) {
             int pod = missing.keySet().iterator().next();
-            throw new CommandFailed("of " + place + " runs "
-                    + missing.values().stream().mapToInt(n -> n).sum()
-                    + " are missing, of the pods " + missing.keySet() + "; add their logs, or run a missing share here:"
+            throw new CommandFailed(missing.values().stream().mapToInt(n -> n).sum() + " of " + place
+                    + " runs are missing; they belong to the pods " + missing.keySet()
+                    + ". Add their logs, or run a missing share here:"
                     + " JOB_COMPLETION_INDEX=" + pod + " starling lab share --pods " + shares.pods() + " -- "
                     + String.join(" ", shares.command()));
         }

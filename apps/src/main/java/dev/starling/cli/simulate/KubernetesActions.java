@@ -45,7 +45,7 @@ record KubernetesActions(LabCommand lab, String action, List<String> words, int 
             throw lab.usage(String.join(" ", words) + ": " + e.getMessage());
         }
         if (pods < 1 || pods > shares.runs()) {
-            throw lab.usage("--pods takes 1 to " + shares.runs() + ", as many as there are runs, not " + pods);
+            throw lab.usage("--pods takes 1 to " + shares.runs() + " (the number of runs), not " + pods);
         }
         return shares;
     }

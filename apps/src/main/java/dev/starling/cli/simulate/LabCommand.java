@@ -220,7 +220,7 @@ public final class LabCommand extends CliCommand {
         switch (action) {
             case "list" -> {
                 if (!name.isEmpty()) {
-                    throw usage("list takes no name, not \"" + name + "\"");
+                    throw usage("'lab list' takes no argument, but was given \"" + name + "\"");
                 }
                 Catalogue.CLAIMS.forEach(claim -> list(console, claim));
             }
@@ -269,7 +269,7 @@ public final class LabCommand extends CliCommand {
 
     private void compare(Console console) {
         if (!name.isEmpty()) {
-            throw usage("compare takes no name, not \"" + name + "\"");
+            throw usage("'lab compare' takes no argument, but was given \"" + name + "\"");
         }
         if (runs < 1 || runs > 10_000) {
             throw usage("--runs must be from 1 to 10000, not " + runs);
@@ -326,11 +326,11 @@ public final class LabCommand extends CliCommand {
 
     private void member(Console console) {
         if (!name.isEmpty()) {
-            throw usage("member takes no name, not \"" + name + "\"");
+            throw usage("'lab member' takes no argument, but was given \"" + name + "\"");
         }
         Endpoint at = listen == null ? new Endpoint(IpAddress.LOOPBACK, PORT) : listen.endpoint(shell().worlds());
         if (at.ip().isAny()) {
-            throw usage("--listen takes the address by which others reach this machine, not " + at);
+            throw usage("--listen must be the specific address at which other members reach this machine, not " + at);
         }
         List<Endpoint> others = cluster.stream()
                 .map(address -> address.endpoint(shell().worlds()))

@@ -30,7 +30,7 @@ final class OutcomeFormatter {
     /** Formats the summary as JSON: the means under the values' names, then their distributions. */
     static JsonLine summary(Summary summary) {
         JsonLine line = JsonLine.event("summary").with("runs", summary.runs());
-        summary.spreads().forEach(spread -> line.with(spread.name(), spread.mean()));
+        summary.spreads().forEach(spread -> line.with(meanName(spread), spread.mean()));
         summary.rows().forEach(line::with);
         within(line, "sd", summary, Spread::sd);
         within(line, "min", summary, Spread::min);
@@ -43,6 +43,11 @@ final class OutcomeFormatter {
                 missing -> summary.spreads().stream()
                         .filter(spread -> spread.missing() > 0)
                         .forEach(spread -> missing.with(spread.name(), spread.missing())));
+    }
+
+    /** Returns the field for a mean. The summary's field "missing" counts the runs that lack a value. */
+    private static String meanName(Spread spread) {
+        return spread.name().equals("missing") ? "missingMean" : spread.name();
     }
 
     private static void within(JsonLine line, String name, Summary summary, ToDoubleFunction<Spread> number) {

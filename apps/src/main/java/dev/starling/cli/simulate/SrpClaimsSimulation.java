@@ -103,7 +103,8 @@ final class SrpClaimsSimulation extends Simulation {
 
     private boolean flock(int count, Console console, Progress progress, long seed) {
         if (only != null || !sizes.isEmpty()) {
-            throw new IllegalArgumentException("--flock runs alone; leave out --only and --sizes");
+            throw new IllegalArgumentException(
+                    "--flock replaces the other experiments, so it cannot be combined with --only or --sizes");
         }
         FigureTable table = new FigureTable(console, progress);
         SrpClaims.flock(count, seed, progress, table);

@@ -71,7 +71,7 @@ final class WorkerPool implements AutoCloseable {
             throw e;
         }
         return new CommandFailed(
-                "a cluster needs Hazelcast, which was taken out of this package: put its jar back into lib");
+                "--cluster needs the Hazelcast library, but its jar is missing from the folder lib of this installation; reinstall Starling");
     }
 
     Crew crew() {

@@ -187,7 +187,7 @@ final class OverlayOptions {
             return once ? 1 : simulated ? SIMULATED_ROUNDS : 0;
         }
         if (once) {
-            throw command.usage("--rounds cannot be combined with --once, which is one round");
+            throw command.usage("--rounds cannot be combined with --once, which runs a single round; leave out one");
         }
         if (rounds < 1 || rounds > ROUNDS_MAX) {
             throw command.usage("--rounds takes 1 to " + ROUNDS_MAX + ", not " + rounds);

@@ -50,7 +50,7 @@ final class TestbedConsole {
     void run(LiveTestbed shown, BooleanSupplier another) {
         overlay = null;
         testbed = shown;
-        console.note("up; type help, or end with Ctrl-C");
+        console.note("the testbed is running; type help for its commands, or press Ctrl-C to stop");
         if (!reading) {
             reading = true;
             Thread.ofVirtual().name("testbed stdin").start(this::read);
@@ -87,7 +87,7 @@ final class TestbedConsole {
                 }
             }
             if (!quit) {
-                console.note("no more commands; end with Ctrl-C");
+                console.note("stdin has ended, so no more commands are read; press Ctrl-C to stop");
             }
         } catch (IOException e) {
             console.note("cannot read stdin any more: " + FileErrors.text(e));

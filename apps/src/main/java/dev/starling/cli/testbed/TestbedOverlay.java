@@ -116,7 +116,7 @@ final class TestbedOverlay {
 
     private void rounds(OverlayJob job) {
         if ((!run.simulated() || run.page().isPresent()) && !run.once()) {
-            console.note("up; type help, or end with Ctrl-C");
+            console.note("the testbed is running; type help for its commands, or press Ctrl-C to stop");
             Thread.ofVirtual().name("testbed stdin").start(this::read);
         }
         for (int number = 1; !quit && (run.rounds() == 0 || number <= run.rounds()); number++) {

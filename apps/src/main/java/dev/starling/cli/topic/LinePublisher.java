@@ -151,12 +151,13 @@ final class LinePublisher {
         if (undelivered > 0) {
             throw new CommandFailed(
                     undelivered == lines
-                            ? (lines == 1 ? "the message has" : "all " + lines + " messages have") + " reached nobody: "
+                            ? (lines == 1 ? "the message was" : "the " + lines + " messages were") + " not delivered: "
                                     + (alone
-                                            ? "nobody else came into the topic " + topic.name() + " "
+                                            ? "no other peer joined the topic " + topic.name() + " "
                                                     + TopicCommand.within(timeout)
+                                                    + "; check --bootstrap, or wait longer with --timeout"
                                             : "see above")
-                            : undelivered + " of " + lines + " messages have reached nobody");
+                            : undelivered + " of " + lines + " messages were not delivered");
         }
         boolean arrived = session.await("arrival", this::isAnswered);
         if (!arrived) {

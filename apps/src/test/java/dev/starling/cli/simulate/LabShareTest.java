@@ -86,7 +86,7 @@ class LabShareTest {
         assertThat(gathered.exitCode()).isEqualTo(1);
         assertThat(gathered.out()).isEmpty();
         assertThat(gathered.err())
-                .contains("of 7 runs 2 are missing, of the pods [1]")
+                .contains("2 of 7 runs are missing; they belong to the pods [1]")
                 .contains("JOB_COMPLETION_INDEX=1 starling lab share --pods 3 -- " + GOSSIP);
     }
 

@@ -89,7 +89,7 @@ class TestbedCommandsTest {
     void the_end_of_stdin_leaves_it_up_until_ctrl_c(String world) throws Exception {
         Running running = new Cli().reads("ping 0 1\n").start("testbed", "--peers", "2", "--no-page", world);
         running.until("0 -> 1: ");
-        running.until("no more commands; end with Ctrl-C");
+        running.until("no more commands are read; press Ctrl-C to stop");
         Result result = running.stop();
         assertThat(result.exitCode()).isEqualTo(130);
         assertThat(result.err()).doesNotContain("internal error");
@@ -101,7 +101,7 @@ class TestbedCommandsTest {
         try (PipedOutputStream keyboard = new PipedOutputStream();
                 PipedInputStream stdin = new PipedInputStream(keyboard)) {
             Running running = new Cli().reads(stdin).start("testbed", "--peers", "2", "--simulated");
-            running.until("up; type help");
+            running.until("running; type help");
             keyboard.write("add\n".getBytes(StandardCharsets.UTF_8));
             keyboard.flush();
             running.until("added peer 2");

@@ -83,7 +83,7 @@ class TopicCommandTest {
         assertThat(alone.exitCode()).isEqualTo(1);
         assertThat(alone.lines().getFirst()).isEqualTo("{\"event\":\"joined\",\"topic\":\"elsewhere\",\"peers\":0}");
         assertThat(alone.err())
-                .contains("the message has reached nobody: nobody else came into the topic elsewhere within 300 ms");
+                .contains("the message was not delivered: no other peer joined the topic elsewhere within 300 ms");
     }
 
     @Test

@@ -156,7 +156,8 @@ public final class QuicTransport implements Transport, AutoCloseable {
         return QuicAddress.of(address)
                 .orElseThrow(() -> new PeerException(
                         PeerException.Code.BAD_ADDRESS,
-                        "no QUIC at " + address + ": it needs /ip4|ip6/ADDRESS/udp/PORT/quic-v1"));
+                        "cannot use QUIC at " + address
+                                + ": expected /ip4/ADDRESS/udp/PORT/quic-v1, or the same with /ip6"));
     }
 
     @Override

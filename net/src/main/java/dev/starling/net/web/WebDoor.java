@@ -231,7 +231,7 @@ public final class WebDoor implements AutoCloseable {
 
     private static void respond(HttpExchange request, WebAnswer answer) throws IOException {
         if (!(answer instanceof WebAnswer.Content(int status, String type, byte[] body))) {
-            throw new IllegalStateException("streams of events are not served here");
+            throw new IllegalStateException("this server does not support server-sent events");
         }
         Map<String, String> headers = new LinkedHashMap<>(HEADERS);
         headers.put("Content-Type", type);

@@ -242,7 +242,7 @@ public final class Job implements AutoCloseable {
             for (WorkFrame frame = frames.read(); frame != null; frame = frames.read()) {
                 if (frame instanceof WorkFrame.ProgramRequest) {
                     if (given) {
-                        throw new IllegalArgumentException("the program is wanted twice");
+                        throw new IllegalArgumentException("the volunteer requested the program twice");
                     }
                     given = true;
                     frames.send(new WorkFrame.Program(Bytes.wrap(program)));

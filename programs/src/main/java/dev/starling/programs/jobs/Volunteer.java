@@ -199,7 +199,7 @@ public final class Volunteer implements AutoCloseable {
         if (job.refused.isEmpty()) {
             frames.send(new WorkFrame.ProgramRequest());
             if (!(frames.read() instanceof WorkFrame.Program program) || !job.takes(program.bytes())) {
-                throw new IllegalArgumentException("another program than was announced");
+                throw new IllegalArgumentException("the received program differs from the announced one");
             }
         }
         if (!known) {

@@ -79,8 +79,9 @@ final class WorkCodec {
                 frame(RETURN, out.number(1, m.unit()).number(2, m.why().ordinal()));
             case WorkMessage.Drop m -> frame(DROP, out.number(1, m.unit()));
             case WorkMessage.Thanks m -> frame(THANKS, out.number(1, m.unit()).number(2, m.credit()));
-            case WorkMessage.Lease m -> throw new IllegalArgumentException("a lease goes with its input");
-            case WorkMessage.Result m -> throw new IllegalArgumentException("a result goes as it is");
+            case WorkMessage.Lease m ->
+                throw new IllegalArgumentException("a lease must be encoded together with its input");
+            case WorkMessage.Result m -> throw new IllegalArgumentException("a result is sent without this encoding");
         };
     }
 

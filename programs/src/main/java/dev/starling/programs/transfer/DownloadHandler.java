@@ -102,7 +102,7 @@ final class DownloadHandler implements ByteLink.Handler {
             case TransferOutput.Done o -> end(link, new Ending.Complete());
             case TransferOutput.Busy o -> end(link, new Ending.Busy(o.retrySeconds()));
             case TransferOutput.Failed o -> end(link, new Ending.Broken(o.reason()));
-            case TransferOutput.Serve o -> throw new IllegalStateException("a download serves nothing");
+            case TransferOutput.Serve o -> throw new IllegalStateException("a download does not serve content");
         }
     }
 

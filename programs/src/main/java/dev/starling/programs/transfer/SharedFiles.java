@@ -222,7 +222,7 @@ public final class SharedFiles implements ServedFiles, Library, AutoCloseable {
 
     @Override
     public byte[] content(long file, long from, int length) {
-        throw new IllegalStateException("what is on a disk is read beside the loop");
+        throw new IllegalStateException("a file on disk must not be read on the event loop");
     }
 
     @Override

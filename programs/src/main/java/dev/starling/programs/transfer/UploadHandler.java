@@ -117,8 +117,9 @@ public final class UploadHandler implements ByteLink.Handler {
             }
             case TransferOutput.Done o -> link.finish();
             case TransferOutput.Failed o -> link.abort();
-            case TransferOutput.Content o -> throw new IllegalStateException("an upload gets no content");
-            case TransferOutput.Busy o -> throw new IllegalStateException("an upload is not told to wait");
+            case TransferOutput.Content o -> throw new IllegalStateException("an upload does not receive content");
+            case TransferOutput.Busy o ->
+                throw new IllegalStateException("an upload cannot be queued by the downloader");
         }
     }
 
