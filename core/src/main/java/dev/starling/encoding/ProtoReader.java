@@ -1,6 +1,8 @@
 package dev.starling.encoding;
 
 import dev.starling.core.Bytes;
+import java.nio.ByteBuffer;
+import java.util.function.LongConsumer;
 
 /**
  * Reads a message in the protobuf wire format (protobuf.dev, Encoding) field by field, without a schema:
@@ -55,6 +57,16 @@ public final class ProtoReader {
     /** Returns a reader for {@code message}. */
     public static ProtoReader of(Bytes message) {
         return of(message.shared());
+    }
+
+    /**
+     * Returns a reader for the remaining bytes of a buffer that has an accessible array. The bytes are not copied, and the buffer's
+     * position does not change.
+     */
+    @SuppressWarnings("ByteBufferBackingArray") // The array's offset is taken into account.
+    public static ProtoReader over(ByteBuffer message) {
+        int from = message.arrayOffset() + message.position();
+        return new ProtoReader(message.array(), from, from + message.remaining());
     }
 
     /**
@@ -154,6 +166,27 @@ public final class ProtoReader {
         ProtoReader nested = new ProtoReader(data, at, at + length);
         at += length;
         return nested;
+    }
+
+    /** Returns the current field's bytes as a buffer that shares the message's array and whose position is 0. */
+    public ByteBuffer view() {
+        beginValue(BYTES);
+        int length = length(end - at);
+        ByteBuffer value = ByteBuffer.wrap(data).slice(at, length);
+        at += length;
+        return value;
+    }
+
+    /** Reads one occurrence of a repeated varint field, which holds one number or, if it is packed, any count of them. */
+    public void numbers(LongConsumer each) {
+        if (wireType != BYTES) {
+            each.accept(number());
+            return;
+        }
+        ProtoReader packed = message();
+        while (packed.at < packed.end) {
+            each.accept(packed.varint());
+        }
     }
 
     /** Skips the current field. */
