@@ -132,7 +132,7 @@ public final class DownloadFolder implements Store {
         }
     }
 
-    private void refuseIfThere() {
+    void refuseIfThere() {
         if (exists()) {
             throw new PeerException(
                     PeerException.Code.STORAGE,

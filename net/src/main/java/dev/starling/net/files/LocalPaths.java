@@ -32,8 +32,8 @@ final class LocalPaths {
     private static final class Folder extends Node {
         /** The children by their remote names. If a file and a folder have the same name, this holds the folder. */
         final Map<String, Node> children = new HashMap<>();
-        /** The last number that was tried for each local name in use, by {@link NameRules#key}. */
-        final Map<String, Integer> taken = new HashMap<>();
+
+        final FolderNames names = new FolderNames();
 
         Folder(String name) {
             super(name);
@@ -94,7 +94,7 @@ final class LocalPaths {
                 parent = known;
                 continue;
             }
-            String name = claim(parent, element);
+            String name = parent.names.claim(element, rules);
             local.append(name);
             if (!name.equals(element)) {
                 renames.add(SafeNames.renamed(entry.path().substring(0, foreignEnd), local.toString()));
@@ -108,22 +108,6 @@ final class LocalPaths {
             }
         }
         return entry.path().contentEquals(local) ? entry.path() : local.toString();
-    }
-
-    private String claim(Folder parent, String element) {
-        String wanted = SafeNames.element(element, rules);
-        String key = rules.key(wanted);
-        Integer last = parent.taken.putIfAbsent(key, 1);
-        if (last == null) {
-            return wanted;
-        }
-        for (int number = last + 1; ; number++) {
-            String name = SafeNames.numbered(wanted, number, SafeNames.LENGTH_MAX);
-            if (parent.taken.putIfAbsent(rules.key(name), 1) == null) {
-                parent.taken.put(key, number);
-                return name;
-            }
-        }
     }
 
     /** Returns the path of an entry, given the path of the listing's folder or single file. */

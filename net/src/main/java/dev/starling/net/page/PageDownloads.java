@@ -1,5 +1,6 @@
 package dev.starling.net.page;
 
+import dev.starling.net.http.ByteRange;
 import dev.starling.net.http.HttpExchange;
 import dev.starling.net.page.FilePage.Listener;
 import dev.starling.net.page.FilePage.Visitor;
@@ -17,8 +18,6 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.function.LongConsumer;
-import java.util.regex.Matcher;
-import java.util.regex.Pattern;
 import java.util.zip.Deflater;
 import java.util.zip.ZipEntry;
 import java.util.zip.ZipOutputStream;
@@ -30,12 +29,9 @@ final class PageDownloads {
     /** The number of files that the page lists. The zip archive contains all of them. */
     private static final int SHOWN_MAX = 1000;
 
-    private static final Pattern RANGE = Pattern.compile("bytes=([0-9]{0,18})-([0-9]{0,18})");
     private static final String ZIP = "all.zip";
 
     private record File(Listing.Entry entry, long at) {}
-
-    private record ByteRange(long from, long to) {}
 
     private final @Nullable Contents contents;
     private final Listener watch;
@@ -112,17 +108,17 @@ final class PageDownloads {
         // Ranges are for GET alone (RFC 9110 §14.2).
         boolean same = exchange.method().equals("GET")
                 && exchange.header("if-range").map(version::equals).orElse(true);
-        ByteRange part = same ? parseRange(exchange.header("range").orElse(""), bytes) : new ByteRange(0, bytes);
+        ByteRange part = same ? ByteRange.parse(exchange.header("range").orElse(""), bytes) : new ByteRange(0, bytes);
         if (part == null) {
             headers.put("Content-Range", "bytes */" + bytes);
             exchange.respond(416, headers, new byte[0]);
             return;
         }
-        boolean whole = part.from == 0 && part.to == bytes;
+        boolean whole = part.from() == 0 && part.to() == bytes;
         if (!whole) {
-            headers.put("Content-Range", "bytes " + part.from + "-" + (part.to - 1) + "/" + bytes);
+            headers.put("Content-Range", "bytes " + part.from() + "-" + (part.to() - 1) + "/" + bytes);
         }
-        OutputStream out = exchange.respond(whole ? 200 : 206, headers, part.to - part.from);
+        OutputStream out = exchange.respond(whole ? 200 : 206, headers, part.to() - part.from());
         if (exchange.method().equals("HEAD")) {
             return;
         }
@@ -131,32 +127,14 @@ final class PageDownloads {
         copy(
                 all,
                 file.entry,
-                file.at + part.from,
-                part.to - part.from,
+                file.at + part.from(),
+                part.to() - part.from(),
                 out,
-                done -> person.has(number, part.from, Math.min(part.from + done, part.to - 1), bytes));
-        if (exchange.awaitDelivery() && person.has(number, part.from, part.to, bytes)) {
+                done -> person.has(number, part.from(), Math.min(part.from() + done, part.to() - 1), bytes));
+        if (exchange.awaitDelivery() && person.has(number, part.from(), part.to(), bytes)) {
             watch.downloaded(file.entry.path(), bytes, person.address);
             reportIfComplete(person);
         }
-    }
-
-    /**
-     * Parses a Range header. Returns null if the range is unsatisfiable, and the whole file if the header is invalid or
-     * has several ranges.
-     */
-    private static @Nullable ByteRange parseRange(String range, long bytes) {
-        Matcher wanted = RANGE.matcher(range);
-        if (!wanted.matches() || (wanted.group(1).isEmpty() && wanted.group(2).isEmpty())) {
-            return new ByteRange(0, bytes);
-        }
-        if (wanted.group(1).isEmpty()) {
-            long last = Long.parseLong(wanted.group(2));
-            return last == 0 ? null : new ByteRange(Math.max(0, bytes - last), bytes);
-        }
-        long from = Long.parseLong(wanted.group(1));
-        long to = wanted.group(2).isEmpty() ? bytes : Math.min(bytes, Long.parseLong(wanted.group(2)) + 1);
-        return from >= to ? null : new ByteRange(from, to);
     }
 
     /**

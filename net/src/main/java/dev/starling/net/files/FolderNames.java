@@ -1,0 +1,27 @@
+package dev.starling.net.files;
+
+import java.util.HashMap;
+import java.util.Map;
+
+/** Gives the entries of one folder local names that are valid and distinct. The result depends only on the order of the calls. */
+final class FolderNames {
+    /** The last number that was tried for each local name in use, by {@link NameRules#key}. */
+    private final Map<String, Integer> taken = new HashMap<>();
+
+    /** Returns the local name for one element of a remote peer's path. */
+    String claim(String element, NameRules rules) {
+        String wanted = SafeNames.element(element, rules);
+        String key = rules.key(wanted);
+        Integer last = taken.putIfAbsent(key, 1);
+        if (last == null) {
+            return wanted;
+        }
+        for (int number = last + 1; ; number++) {
+            String name = SafeNames.numbered(wanted, number, SafeNames.LENGTH_MAX);
+            if (taken.putIfAbsent(rules.key(name), 1) == null) {
+                taken.put(key, number);
+                return name;
+            }
+        }
+    }
+}
