@@ -21,6 +21,7 @@ module dev.starling.host {
     exports dev.starling.peer.host;
     exports dev.starling.peer.http to
             dev.starling.apps,
+            dev.starling.ipfs,
             dev.starling.net,
             dev.starling.programs,
             dev.starling.services;

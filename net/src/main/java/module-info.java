@@ -2,6 +2,7 @@
 @SuppressWarnings("module") // The targets of the qualified exports are compiled later.
 module dev.starling.net {
     requires static transitive org.jspecify;
+    requires transitive dev.starling.ipfs;
     requires transitive dev.starling.peer;
     requires io.netty.buffer;
     requires io.netty.common;
@@ -18,6 +19,8 @@ module dev.starling.net {
 
     exports dev.starling.net;
     exports dev.starling.net.files;
+    exports dev.starling.net.ipfs to
+            dev.starling.apps;
     exports dev.starling.net.page to
             dev.starling.apps;
     exports dev.starling.net.tunnel;

@@ -334,6 +334,17 @@ public final class CounterCatalog {
                             "events",
                             "Pairs that this wormhole transit relay joined, and connections that it refused (full, refused)"),
                     counter(
+                            "host.bitswap-EVENT",
+                            "bitswap.events",
+                            "events",
+                            "Blocks sent and received, blocks that were corrupt or duplicates, sources that fell sile"
+                                    + "nt, were hedged or distrusted, dropped wants, and failures of streams, gateways and routers"),
+                    counter(
+                            "host.ipfs-EVENT",
+                            "ipfs.events",
+                            "events",
+                            "Served files that changed (file-changed), and failures of the block store and of announcements"),
+                    counter(
                             "host.rpc-CODE",
                             "rpc.errors",
                             "calls",

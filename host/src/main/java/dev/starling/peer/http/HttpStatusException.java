@@ -6,12 +6,18 @@ import java.io.IOException;
 public final class HttpStatusException extends IOException {
     private static final long serialVersionUID = 1;
 
+    private final int status;
     private final byte[] body;
 
     /** Creates an exception with the status code and the beginning of the response body. */
     public HttpStatusException(int status, byte[] body) {
         super("status " + status);
+        this.status = status;
         this.body = body.clone();
+    }
+
+    public int status() {
+        return status;
     }
 
     /** Returns the beginning of the response's body, which may be empty. */

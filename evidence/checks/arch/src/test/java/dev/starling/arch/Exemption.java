@@ -83,6 +83,8 @@ record Exemption(String name, Forbidden forbidden, String reason) {
             socketTypes("sockets.StreamServerSocket"),
             socketTypes("sockets.StreamSocket"),
             socketTypes("http.JdkExchange"),
+            socketTypes("ipfs.ContentChannel"),
+            socketTypes("ipfs.Ipfs"),
             counts("Resources"),
             counts("ConnectionScope"),
             counts("StreamScope"),

@@ -61,6 +61,7 @@ class ManualTest {
                     "document",
                     "documents",
                     "http",
+                    "ipfs",
                     "net",
                     "net.files",
                     "net.tunnel",

@@ -37,6 +37,7 @@ final class ModulesTest {
             Map.entry("micrometer", Set.of("host", "micrometer.core")),
             Map.entry("documents", Set.of("host")),
             Map.entry("transfer", Set.of("host", "tools.jackson.core")),
+            Map.entry("ipfs", Set.of("host", "tools.jackson.core")),
             Map.entry("services", Set.of("host", "tools.jackson.core", "jdk.httpserver")),
             Map.entry(
                     "protocols",
@@ -116,6 +117,9 @@ final class ModulesTest {
             return ANNOTATIONS.contains(required) || listed.contains(shortName(required));
         }
         Room room = room(module).orElseThrow();
+        if (required.equals(PREFIX + "ipfs")) {
+            return room.mayImport().contains(Room.PEER);
+        }
         if (required.startsWith(PREFIX)) {
             return room(required).filter(room.mayImport()::contains).isPresent();
         }

@@ -46,12 +46,12 @@ enum Room {
         this.libraries = List.of(libraries);
     }
 
-    /** The modules {@code documents} and {@code transfer} span two layers: state machines, and the API that runs them on a peer. */
+    /** The modules {@code documents}, {@code transfer} and {@code ipfs} span two layers: state machines, and the API that runs them on a peer. */
     private static List<String> packagesOf(String layer) {
-        List<String> featureApis = List.of("documents", "transfer");
+        List<String> featureApis = List.of("documents", "transfer", "ipfs");
         return switch (layer) {
             case "protocols" ->
-                Stream.of("nat", "srp", "libp2p", "bittorrent", "snapshot", "documents", "transfer")
+                Stream.of("nat", "srp", "libp2p", "bittorrent", "snapshot", "documents", "transfer", "ipfs")
                         .flatMap(module -> Sources.packages(module).stream())
                         .filter(name -> !featureApis.contains(name))
                         .toList();

@@ -1,0 +1,259 @@
+package dev.starling.bitswap;
+
+import dev.starling.bitswap.BitswapMessage.Entry;
+import dev.starling.bitswap.BitswapMessage.Kind;
+import dev.starling.core.Bytes;
+import dev.starling.core.Env;
+import dev.starling.core.Machine;
+import dev.starling.encoding.Multihash;
+import dev.starling.encoding.PeerId;
+import java.util.ArrayList;
+import java.util.Collection;
+import java.util.Comparator;
+import java.util.HashMap;
+import java.util.HashSet;
+import java.util.Iterator;
+import java.util.LinkedHashMap;
+import java.util.LinkedHashSet;
+import java.util.List;
+import java.util.Map;
+import java.util.NavigableSet;
+import java.util.Objects;
+import java.util.SequencedSet;
+import java.util.Set;
+import java.util.TreeSet;
+
+/**
+ * The Bitswap server. It keeps a bounded wantlist for each peer, and serves the peers in turn. The driver reads blocks only when this
+ * machine starts a job, which it does only while the peer's stream has room. A want for a missing block stays until the block is added.
+ */
+public final class ServeMachine implements Machine<ServeMachine.Input, ServeMachine.Output> {
+    private static final int JOB_ENTRIES_MAX = 128;
+
+    /** An input of the server. */
+    public sealed interface Input {
+        /** A peer has sent a wantlist. */
+        record Wantlist(PeerId peer, List<Entry> entries, boolean full) implements Input {}
+
+        /**
+         * A job has ended.
+         *
+         * @param handled the number of the job's first entries that were looked up; the others return to the queue
+         * @param missing the hashes among those that the store lacks
+         * @param bytes the size of the response, which now waits in the peer's stream
+         */
+        record JobDone(long job, int handled, Set<Multihash> missing, int bytes) implements Input {}
+
+        /** The response of a job has left the stream, or was lost with it. */
+        record Drained(PeerId peer, int bytes) implements Input {}
+
+        /** The store has gained blocks. */
+        record Added(Collection<Multihash> hashes) implements Input {}
+
+        /** The last connection to a peer has closed. */
+        record Disconnected(PeerId peer) implements Input {}
+    }
+
+    /** An output of the server. */
+    public sealed interface Output {
+        /** Asks the driver to answer the entries in order, until one message is full, and then to report {@link Input.JobDone}. */
+        record Job(long job, PeerId peer, List<Entry> entries) implements Output {}
+
+        /** A want was dropped because the peer's wantlist is full. */
+        record WantDropped(PeerId peer) implements Output {}
+    }
+
+    private record Want(Entry entry, long sequence) {
+        static final Comparator<Want> URGENT_FIRST = (a, b) -> a.entry.priority() == b.entry.priority()
+                ? Long.compare(a.sequence, b.sequence)
+                : Integer.compare(b.entry.priority(), a.entry.priority());
+
+        Bytes key() {
+            return entry.cid().hash().bytes();
+        }
+    }
+
+    private record RunningJob(Ledger ledger, List<Want> wants) {}
+
+    /** The wants of one peer. Each is in the queue, in a running job, or among the missing. */
+    private static final class Ledger {
+        final PeerId peer;
+        final Map<Bytes, Want> wants = new HashMap<>();
+        final NavigableSet<Want> queue = new TreeSet<>(Want.URGENT_FIRST);
+        final SequencedSet<Bytes> missing = new LinkedHashSet<>();
+        /** Whether the store has gained blocks during the running job, which may have looked too early. */
+        boolean stale;
+
+        boolean busy;
+
+        Ledger(PeerId peer) {
+            this.peer = peer;
+        }
+
+        void remove(Bytes key) {
+            Want want = wants.remove(key);
+            if (want != null) {
+                queue.remove(want);
+                missing.remove(key);
+            }
+        }
+
+        void clear() {
+            wants.clear();
+            queue.clear();
+            missing.clear();
+        }
+    }
+
+    private final BitswapConfig config;
+    private final Map<PeerId, Ledger> ledgers = new LinkedHashMap<>();
+    private final SequencedSet<Ledger> waiting = new LinkedHashSet<>();
+    private final Map<Long, RunningJob> jobs = new HashMap<>();
+    /** This outlives a ledger, because a stream reports its end after the disconnection. */
+    private final Map<PeerId, Integer> backlogs = new HashMap<>();
+
+    private long backlogBytes;
+    private long sequence;
+
+    public ServeMachine(BitswapConfig config) {
+        this.config = config;
+    }
+
+    @Override
+    public void handle(Input input, Env<? super Output> env) {
+        switch (input) {
+            case Input.Wantlist list -> update(list, env);
+            case Input.JobDone done -> finish(done);
+            case Input.Drained(PeerId peer, int bytes) -> addBacklog(peer, -bytes);
+            case Input.Added(Collection<Multihash> hashes) -> retry(hashes);
+            case Input.Disconnected(PeerId peer) -> {
+                Ledger ledger = ledgers.remove(peer);
+                if (ledger != null) {
+                    ledger.clear();
+                    waiting.remove(ledger);
+                }
+            }
+        }
+        startJobs(env);
+    }
+
+    private void update(Input.Wantlist list, Env<? super Output> env) {
+        Ledger ledger = ledgers.computeIfAbsent(list.peer(), Ledger::new);
+        if (list.full()) {
+            ledger.clear();
+        }
+        for (Entry entry : list.entries()) {
+            Want want = new Want(entry, sequence++);
+            Bytes key = want.key();
+            Want earlier = ledger.wants.get(key);
+            if (entry.kind() == Kind.CANCEL) {
+                ledger.remove(key);
+            } else if (earlier == null || ledger.missing.contains(key) || isUpgrade(earlier.entry(), entry)) {
+                ledger.remove(key);
+                add(ledger, want, env);
+            }
+        }
+        enqueue(ledger);
+    }
+
+    private static boolean isUpgrade(Entry earlier, Entry later) {
+        return earlier.kind() == Kind.WANT_HAVE && (later.kind() == Kind.WANT_BLOCK || later.sendDontHave());
+    }
+
+    /** A full list first loses its oldest want for a missing block, so that such wants cannot shut out those that can be served. */
+    private void add(Ledger ledger, Want want, Env<? super Output> env) {
+        if (ledger.wants.size() >= config.wantsPerPeerMax()) {
+            env.out(new Output.WantDropped(ledger.peer));
+            if (ledger.missing.isEmpty()) {
+                return;
+            }
+            ledger.remove(ledger.missing.getFirst());
+        }
+        ledger.wants.put(want.key(), want);
+        ledger.queue.add(want);
+    }
+
+    private void finish(Input.JobDone done) {
+        RunningJob job = Objects.requireNonNull(jobs.remove(done.job()));
+        Ledger ledger = job.ledger();
+        for (int index = 0; index < job.wants().size(); index++) {
+            Want want = job.wants().get(index);
+            Bytes key = want.key();
+            if (!want.equals(ledger.wants.get(key))) {
+                continue; // The peer has cancelled or replaced it.
+            }
+            boolean lacking = done.missing().contains(want.entry().cid().hash());
+            if (index >= done.handled()) {
+                ledger.queue.add(want);
+            } else if (!lacking) {
+                ledger.wants.remove(key);
+            } else if (ledger.stale) {
+                requeueSilently(ledger, want);
+            } else {
+                ledger.missing.add(key);
+            }
+        }
+        ledger.busy = false;
+        ledger.stale = false;
+        addBacklog(ledger.peer, done.bytes());
+        enqueue(ledger);
+    }
+
+    private void retry(Collection<Multihash> hashes) {
+        Set<Bytes> keys = new HashSet<>();
+        hashes.forEach(hash -> keys.add(hash.bytes()));
+        for (Ledger ledger : ledgers.values()) {
+            ledger.stale = ledger.busy;
+            List<Bytes> found = keys.size() == 1
+                    ? keys.stream().filter(ledger.missing::contains).toList()
+                    : ledger.missing.stream().filter(keys::contains).toList();
+            for (Bytes key : found) {
+                ledger.missing.remove(key);
+                requeueSilently(ledger, Objects.requireNonNull(ledger.wants.get(key)));
+            }
+            enqueue(ledger);
+        }
+    }
+
+    /** The peer has had its DONT_HAVE, and does not get a second one. */
+    private static void requeueSilently(Ledger ledger, Want want) {
+        Entry entry = want.entry();
+        Want again = new Want(new Entry(entry.cid(), entry.kind(), entry.priority(), false), want.sequence());
+        ledger.wants.put(again.key(), again);
+        ledger.queue.add(again);
+    }
+
+    private void addBacklog(PeerId peer, int bytes) {
+        backlogBytes += bytes;
+        if (backlogs.merge(peer, bytes, Integer::sum) == 0) {
+            backlogs.remove(peer);
+        }
+    }
+
+    private void enqueue(Ledger ledger) {
+        if (!ledger.busy && !ledger.queue.isEmpty()) {
+            waiting.add(ledger);
+        }
+    }
+
+    private void startJobs(Env<? super Output> env) {
+        Iterator<Ledger> turn = waiting.iterator();
+        while (turn.hasNext() && jobs.size() < config.jobsMax() && backlogBytes < config.backlogBytes()) {
+            Ledger ledger = turn.next();
+            if (ledger.queue.isEmpty()) {
+                turn.remove();
+            } else if (backlogs.getOrDefault(ledger.peer, 0) < config.backlogPerPeerBytes()) {
+                turn.remove();
+                List<Want> wants = new ArrayList<>();
+                while (wants.size() < JOB_ENTRIES_MAX && !ledger.queue.isEmpty()) {
+                    wants.add(ledger.queue.removeFirst());
+                }
+                ledger.busy = true;
+                long job = sequence++;
+                jobs.put(job, new RunningJob(ledger, wants));
+                env.out(new Output.Job(
+                        job, ledger.peer, wants.stream().map(Want::entry).toList()));
+            }
+        }
+    }
+}

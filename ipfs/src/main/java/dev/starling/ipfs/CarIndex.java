@@ -1,0 +1,57 @@
+package dev.starling.ipfs;
+
+import dev.starling.encoding.Cid;
+import dev.starling.ipld.CarReader;
+import dev.starling.peer.PeerException;
+import java.io.BufferedInputStream;
+import java.io.IOException;
+import java.io.InputStream;
+import java.nio.ByteBuffer;
+import java.util.ArrayList;
+import java.util.List;
+
+/**
+ * The verified blocks of a CAR file, as positions in that file.
+ *
+ * @param roots the roots that the header names, of which there is at least one
+ */
+record CarIndex(List<Cid> roots, List<Placement> placements) {
+    /** Reads and hashes the whole file. */
+    static CarIndex of(Source.File file) {
+        try {
+            CarReader reader = new CarReader(new BufferedInputStream(stream(file), 256 << 10));
+            if (reader.roots().isEmpty()) {
+                throw new IllegalArgumentException("its header names no root");
+            }
+            List<Placement> placements = new ArrayList<>();
+            for (CarReader.Section section = reader.next(); section != null; section = reader.next()) {
+                int bytes = section.block().remaining();
+                placements.add(new Placement.InFile(section.cid().hash(), file, section.offset(), bytes, bytes));
+            }
+            return new CarIndex(reader.roots(), placements);
+        } catch (IOException | IllegalArgumentException e) {
+            throw new PeerException(
+                    PeerException.Code.PROTOCOL, file.name() + " is not a valid CAR file: " + e.getMessage(), e);
+        }
+    }
+
+    private static InputStream stream(Source.File file) {
+        return new InputStream() {
+            private long position;
+
+            @Override
+            public int read() {
+                byte[] one = new byte[1];
+                return read(one, 0, 1) < 0 ? -1 : one[0] & 0xff;
+            }
+
+            @Override
+            public int read(byte[] into, int offset, int length) {
+                int bytes = (int) Math.min(length, file.bytes() - position);
+                file.read(position, ByteBuffer.wrap(into).slice(offset, bytes));
+                position += bytes;
+                return bytes == 0 && length > 0 ? -1 : bytes;
+            }
+        };
+    }
+}

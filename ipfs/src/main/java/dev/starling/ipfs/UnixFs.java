@@ -1,0 +1,280 @@
+package dev.starling.ipfs;
+
+import dev.starling.core.Bytes;
+import dev.starling.encoding.Cid;
+import dev.starling.ipfs.exchange.Session;
+import dev.starling.ipld.Blocks;
+import dev.starling.ipld.Link;
+import dev.starling.peer.PeerException;
+import dev.starling.unixfs.Hamt;
+import dev.starling.unixfs.UnixFsCodec;
+import dev.starling.unixfs.UnixFsNode;
+import java.nio.ByteBuffer;
+import java.util.ArrayList;
+import java.util.Comparator;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Optional;
+import java.util.Set;
+import java.util.function.Consumer;
+import java.util.function.IntConsumer;
+import org.jspecify.annotations.Nullable;
+
+/** Reads the paths and directories of untrusted content through one session, and enforces the limits. Not thread-safe. */
+final class UnixFs implements AutoCloseable {
+    /** A file may have this many blocks, and one more for every {@link #BYTES_PER_BLOCK_MIN} bytes of its content. */
+    private static final long FREE_BLOCKS = 65_536;
+
+    private static final int BYTES_PER_BLOCK_MIN = 256;
+    /** The size to expect of a full shard. */
+    private static final int SHARD_BYTES = 16 << 10;
+
+    final Session session;
+    final DagLimits limits;
+    private long shardCount;
+    private long blocks;
+    private long contentBytes;
+
+    UnixFs(Session session, DagLimits limits) {
+        this.session = session;
+        this.limits = limits;
+    }
+
+    static boolean isValidName(String name) {
+        return !name.isEmpty() && !name.equals(".") && !name.equals("..") && name.indexOf('/') < 0;
+    }
+
+    static PeerException invalid(Cid cid, @Nullable String reason) {
+        return new PeerException(PeerException.Code.PROTOCOL, "the block " + cid + " is not valid UnixFS: " + reason);
+    }
+
+    private static PeerException notFound(String message) {
+        return new PeerException(PeerException.Code.NOT_FOUND, message);
+    }
+
+    static PeerException tooLarge(String message) {
+        return new PeerException(PeerException.Code.TOO_LARGE, message);
+    }
+
+    UnixFsNode decode(Cid cid, ByteBuffer block) {
+        UnixFsNode node;
+        try {
+            node = UnixFsCodec.decode(cid, block);
+        } catch (IllegalArgumentException e) {
+            throw invalid(cid, e.getMessage());
+        }
+        checkLinks(cid, node.links().size());
+        return node;
+    }
+
+    UnixFsNode fetch(Link link) {
+        return decode(link.cid(), session.get(link.cid(), link.dagBytes()));
+    }
+
+    void checkLinks(Cid cid, int links) {
+        if (links > limits.linksMax()) {
+            throw tooLarge(
+                    "the block " + cid + " has " + links + " links, more than the limit of " + limits.linksMax());
+        }
+    }
+
+    void checkDepth(long depth) {
+        if (depth > limits.depthMax()) {
+            throw tooLarge("the content is nested more deeply than the limit of " + limits.depthMax() + " levels");
+        }
+    }
+
+    void checkEntries(long entries) {
+        if (entries > limits.entriesMax()) {
+            throw tooLarge(
+                    "the content has at least " + entries + " entries, more than the limit of " + limits.entriesMax());
+        }
+    }
+
+    void checkBytes(long bytes) {
+        if (bytes > limits.bytesMax()) {
+            throw tooLarge("the content has at least " + bytes + " bytes, more than the limit of " + limits.bytesMax());
+        }
+    }
+
+    /** Counts a block below a file's root. A few blocks that link each other many times could otherwise keep the reader busy for days. */
+    void countFileBlock(int bytes) {
+        contentBytes += bytes;
+        if (++blocks > FREE_BLOCKS + contentBytes / BYTES_PER_BLOCK_MIN) {
+            throw tooLarge("the content is split into too many tiny blocks: " + blocks + " blocks hold only "
+                    + contentBytes + " bytes");
+        }
+    }
+
+    /** Follows a path from its CID, and returns the link to its last entry. Symbolic links are not followed. */
+    Link resolve(IpfsPath path) {
+        checkDepth(path.segments().size());
+        IpfsPath walked = IpfsPath.of(path.cid().orElseThrow());
+        Link link = new Link(path.cid().orElseThrow(), Bytes.EMPTY, 0);
+        for (String segment : path.segments()) {
+            Bytes name = Bytes.utf8(segment);
+            Optional<Link> next = switch (fetch(link)) {
+                case UnixFsNode.Directory(List<Link> links) ->
+                    links.stream().filter(one -> one.name().equals(name)).findFirst();
+                case UnixFsNode.Shard shard -> findInShards(link.cid(), shard, name);
+                case UnixFsNode.File file ->
+                    throw notFound(walked + " is a file, so it has no entry \"" + segment + "\"");
+                case UnixFsNode.Symlink symlink ->
+                    throw notFound(walked + " is a symbolic link, which paths do not follow");
+            };
+            if (next.isEmpty()) {
+                throw notFound(walked + " has no entry \"" + segment + "\"");
+            }
+            link = next.get();
+            walked = walked.resolve(segment);
+        }
+        return link;
+    }
+
+    private Optional<Link> findInShards(Cid cid, UnixFsNode.Shard top, Bytes name) {
+        long hash = Hamt.hash(name);
+        UnixFsNode.Shard shard = top;
+        for (int usedBits = 0; ; ) {
+            checkShardLevel(cid, usedBits, shard);
+            Bytes prefix = Hamt.prefix(Hamt.bucket(hash, usedBits, shard.fanout()), shard.fanout());
+            Link link = shard.links().stream()
+                    .filter(one -> one.name().slice(0, prefix.length()).equals(prefix))
+                    .findFirst()
+                    .orElse(null);
+            if (link == null || link.name().length() > prefix.length()) {
+                return Optional.ofNullable(link).filter(one -> one.name().equals(Bytes.concat(prefix, name)));
+            }
+            usedBits += Hamt.bits(shard.fanout());
+            shard = asShard(link.cid(), fetch(link));
+        }
+    }
+
+    private static void checkShardLevel(Cid cid, int usedBits, UnixFsNode.Shard shard) {
+        if (usedBits + Hamt.bits(shard.fanout()) > Long.SIZE) {
+            throw invalid(cid, "its shards are nested more deeply than the 64 bits of a name's hash allow");
+        }
+    }
+
+    private static UnixFsNode.Shard asShard(Cid cid, UnixFsNode node) {
+        if (node instanceof UnixFsNode.Shard shard) {
+            return shard;
+        }
+        throw invalid(cid, "a sharded directory links it as a shard, but it has another type");
+    }
+
+    /** Returns the root of a file, or fails with {@code UNSUPPORTED} if the entry is not a file. */
+    UnixFsNode.File file(IpfsPath path, Link link) {
+        UnixFsNode node = fetch(link);
+        if (node instanceof UnixFsNode.File file) {
+            return file;
+        }
+        throw new PeerException(
+                PeerException.Code.UNSUPPORTED,
+                path + (node instanceof UnixFsNode.Symlink ? " is a symbolic link" : " is a directory")
+                        + ", not a file");
+    }
+
+    /** Returns the types and sizes of entries. A raw block is a file of the size that its link claims, so it is not fetched. */
+    List<IpfsEntry> describe(List<Link> links) {
+        IpfsEntry[] entries = new IpfsEntry[links.size()];
+        for (int next = 0; next < entries.length || !session.isIdle(); ) {
+            if (next == entries.length || !session.hasRoom()) {
+                session.deliverNext();
+                continue;
+            }
+            int index = next++;
+            Link link = links.get(index);
+            String name = link.name().text();
+            if (link.cid().codec() == Cid.RAW && link.dagBytes() > 0 && link.dagBytes() <= Blocks.BYTES_MAX) {
+                entries[index] = new IpfsEntry(name, link.cid(), IpfsEntry.Type.FILE, link.dagBytes(), "");
+            } else {
+                session.request(
+                        link.cid(),
+                        link.dagBytes(),
+                        /* keep= */ true,
+                        block -> entries[index] = IpfsEntry.of(name, link.cid(), decode(link.cid(), block)));
+            }
+        }
+        return List.of(entries);
+    }
+
+    /** Returns the entries of a directory, or fails with {@code UNSUPPORTED} if the node is not a directory. */
+    List<Link> entries(IpfsPath path, Link link) {
+        UnixFsNode node = fetch(link);
+        if (node instanceof UnixFsNode.File || node instanceof UnixFsNode.Symlink) {
+            throw new PeerException(PeerException.Code.UNSUPPORTED, path + " is not a directory");
+        }
+        List<List<Link>> result = new ArrayList<>(1);
+        long[] count = {0};
+        readDirectory(link.cid(), node, more -> checkEntries(count[0] += more), result::add);
+        while (result.isEmpty()) {
+            session.deliverNext();
+        }
+        return result.getFirst();
+    }
+
+    /**
+     * Collects the entries of a directory. The shards of a sharded one are requested together, so {@code done} may run in a later callback
+     * of the session.
+     *
+     * @param counter is given the number of links of each block before they are used, and throws if there are too many
+     */
+    void readDirectory(Cid cid, UnixFsNode node, IntConsumer counter, Consumer<List<Link>> done) {
+        if (node instanceof UnixFsNode.Shard shard) {
+            new ShardReader(cid, counter, done).add(shard, 0);
+        } else {
+            counter.accept(node.links().size());
+            done.accept(node.links());
+        }
+    }
+
+    private final class ShardReader {
+        private final Cid directory;
+        private final IntConsumer counter;
+        private final Consumer<List<Link>> done;
+        private final List<Link> entries = new ArrayList<>();
+        private final Set<Bytes> shards = new HashSet<>();
+        private int open = 1;
+
+        ShardReader(Cid directory, IntConsumer counter, Consumer<List<Link>> done) {
+            this.directory = directory;
+            this.counter = counter;
+            this.done = done;
+        }
+
+        void add(UnixFsNode.Shard shard, int usedBits) {
+            checkShardLevel(directory, usedBits, shard);
+            int prefix = Hamt.prefixLength(shard.fanout());
+            int nextBits = usedBits + Hamt.bits(shard.fanout());
+            counter.accept((int) shard.links().stream()
+                    .filter(link -> link.name().length() > prefix)
+                    .count());
+            for (Link link : shard.links()) {
+                if (link.name().length() > prefix) {
+                    entries.add(link.named(link.name().slice(prefix, link.name().length())));
+                } else if (shards.add(link.cid().hash().bytes())) {
+                    checkEntries(++shardCount);
+                    open++;
+                    // The size of a link includes the entries, which are not fetched here.
+                    session.request(
+                            link.cid(),
+                            Math.min(link.dagBytes(), SHARD_BYTES),
+                            /* keep= */ true,
+                            block -> add(asShard(link.cid(), decode(link.cid(), block)), nextBits));
+                } else {
+                    throw invalid(directory, "it links the shard " + link.cid() + " twice");
+                }
+            }
+            if (--open == 0) {
+                entries.sort(Comparator.comparing(Link::name)
+                        .thenComparing(link -> link.cid().bytes()));
+                done.accept(entries);
+            }
+        }
+    }
+
+    @Override
+    public void close() {
+        session.close();
+    }
+}

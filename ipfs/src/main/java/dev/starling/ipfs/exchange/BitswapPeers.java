@@ -1,0 +1,118 @@
+package dev.starling.ipfs.exchange;
+
+import dev.starling.bitswap.BitswapVersion;
+import dev.starling.encoding.PeerId;
+import dev.starling.peer.protocol.HostConnection;
+import dev.starling.peer.protocol.ProtocolHost;
+import java.util.ArrayList;
+import java.util.Arrays;
+import java.util.Comparator;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.function.BiConsumer;
+import org.jspecify.annotations.Nullable;
+
+/** The connected peers, and the connection on which each gets its Bitswap messages. Confined to the host's event loop. */
+final class BitswapPeers {
+    /** A relayed connection with a smaller quota serves only for hole punching. Kubo and Helia use no limited connection at all. */
+    private static final long RELAY_BYTES_MIN = 16 << 20;
+
+    private static final class State {
+        final List<HostConnection> connections = new ArrayList<>(1);
+
+        @Nullable
+        BitswapVersion version;
+
+        @Nullable
+        OutboundStreams streams;
+    }
+
+    private final ProtocolHost host;
+    private final Map<PeerId, State> peers = new LinkedHashMap<>();
+    private final BiConsumer<PeerId, Boolean> availability;
+
+    /** Creates an instance that reports when a peer becomes usable or unusable. Both are reported if its connection is replaced. */
+    BitswapPeers(ProtocolHost host, BiConsumer<PeerId, Boolean> availability) {
+        this.host = host;
+        this.availability = availability;
+    }
+
+    /**
+     * Notes a connection, and chooses the peer's best one.
+     *
+     * @param used the version of a stream that the peer has opened, which may happen before identify has finished
+     */
+    void update(HostConnection connection, @Nullable BitswapVersion used) {
+        if (!connection.isOpen()) {
+            return;
+        }
+        State state = peers.computeIfAbsent(connection.remote(), peer -> new State());
+        if (!state.connections.contains(connection)) {
+            state.connections.add(connection);
+        }
+        if (state.version == null) {
+            state.version = Arrays.stream(BitswapVersion.values())
+                    .filter(version -> connection.speaks(version.protocol()))
+                    .findFirst()
+                    .orElse(used);
+        }
+        choose(connection.remote(), state);
+    }
+
+    void remove(PeerId peer) {
+        State state = peers.remove(peer);
+        if (state != null && state.streams != null) {
+            availability.accept(peer, false);
+        }
+    }
+
+    /** Returns the streams to a peer, unless it has no usable connection. */
+    Optional<OutboundStreams> streams(PeerId peer) {
+        State state = peers.get(peer);
+        if (state != null && state.streams != null && !state.streams.connection.isOpen()) {
+            choose(peer, state);
+        }
+        return Optional.ofNullable(state == null ? null : state.streams);
+    }
+
+    /** Explains why a connected peer is not asked for blocks, or returns empty if it is asked or not connected. */
+    Optional<String> obstacle(PeerId peer) {
+        State state = peers.get(peer);
+        if (state == null || state.streams != null) {
+            return Optional.empty();
+        }
+        return Optional.of(
+                state.connections.stream().anyMatch(BitswapPeers::isUsable)
+                        ? "it does not support Bitswap"
+                        : "it is reachable only through a relay with a small quota, and hole punching has not succeeded");
+    }
+
+    private void choose(PeerId peer, State state) {
+        state.connections.removeIf(connection -> !connection.isOpen());
+        OutboundStreams before = state.streams;
+        boolean alive = before != null && before.connection.isOpen();
+        HostConnection best = state.connections.stream()
+                .filter(BitswapPeers::isUsable)
+                .min(Comparator.comparing(HostConnection::relayed))
+                .orElse(null);
+        if (before != null && alive && (best == null || best.relayed() || !before.connection.relayed())) {
+            return;
+        }
+        state.streams = best == null || state.version == null ? null : new OutboundStreams(host, best, state.version);
+        if (before != null && !alive) {
+            availability.accept(peer, false);
+        }
+        if (state.streams != null && !alive) {
+            availability.accept(peer, true);
+        }
+    }
+
+    private static boolean isUsable(HostConnection connection) {
+        return connection
+                .limit()
+                .map(limit -> limit.bytesLeft().orElse(Long.MAX_VALUE) >= RELAY_BYTES_MIN)
+                .orElse(true);
+    }
+}

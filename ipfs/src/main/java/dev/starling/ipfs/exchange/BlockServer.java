@@ -1,0 +1,108 @@
+package dev.starling.ipfs.exchange;
+
+import dev.starling.bitswap.BitswapCodec;
+import dev.starling.bitswap.BitswapConfig;
+import dev.starling.bitswap.BitswapMessage;
+import dev.starling.bitswap.BitswapMessage.Entry;
+import dev.starling.bitswap.BitswapMessage.Payload;
+import dev.starling.bitswap.BitswapMessage.Presence;
+import dev.starling.bitswap.ServeMachine;
+import dev.starling.bitswap.ServeMachine.Input;
+import dev.starling.bitswap.ServeMachine.Output;
+import dev.starling.encoding.Multihash;
+import dev.starling.encoding.PeerId;
+import dev.starling.peer.link.LoopEnv;
+import dev.starling.peer.protocol.ProtocolHost;
+import java.nio.ByteBuffer;
+import java.util.ArrayList;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Optional;
+import java.util.Set;
+import java.util.function.Function;
+
+/** Drives the {@link ServeMachine} on the host's event loop. Each job reads and verifies its blocks on a thread of its own. */
+final class BlockServer {
+    /** A message takes no further block once it has this size, so it stays below the limit of 4 MiB. */
+    private static final int MESSAGE_BYTES = 512 << 10;
+    /** A want-have for a block of at most this size gets the block, as in Kubo. */
+    private static final int SMALL_BLOCK_BYTES = 1024;
+
+    private final ProtocolHost host;
+    private final LocalBlocks blocks;
+    private final Function<PeerId, Optional<OutboundStreams>> streams;
+    private final ServeMachine machine = new ServeMachine(BitswapConfig.DEFAULT);
+    private final LoopEnv<Output> env;
+
+    BlockServer(ProtocolHost host, LocalBlocks blocks, Function<PeerId, Optional<OutboundStreams>> streams) {
+        this.host = host;
+        this.blocks = blocks;
+        this.streams = streams;
+        env = new LoopEnv<>(host.home(), this::perform);
+    }
+
+    /** Call this on the host's event loop. */
+    void handle(Input input) {
+        machine.handle(input, env.now());
+    }
+
+    private void post(Input input) {
+        host.home().execute(() -> handle(input));
+    }
+
+    private void perform(Output output) {
+        switch (output) {
+            case Output.WantDropped dropped -> host.count("bitswap-want-dropped");
+            case Output.Job job ->
+                streams.apply(job.peer())
+                        .ifPresentOrElse(
+                                out -> host.apart("bitswap response", () -> run(job, out)),
+                                () -> post(new Input.JobDone(
+                                        job.job(), job.entries().size(), Set.of(), 0)));
+        }
+    }
+
+    private void run(Output.Job job, OutboundStreams out) {
+        Input.JobDone done = new Input.JobDone(job.job(), job.entries().size(), Set.of(), 0);
+        List<ByteBuffer> pieces = List.of();
+        try {
+            List<Payload> payloads = new ArrayList<>();
+            List<Presence> presences = new ArrayList<>();
+            Set<Multihash> missing = new HashSet<>();
+            int handled = 0;
+            for (int bytes = 0; handled < job.entries().size() && bytes < MESSAGE_BYTES; handled++) {
+                bytes += answer(job.entries().get(handled), payloads, presences, missing);
+            }
+            pieces = BitswapCodec.encode(BitswapMessage.response(payloads, presences), out.version);
+            int size = pieces.stream().mapToInt(ByteBuffer::remaining).sum();
+            done = new Input.JobDone(job.job(), handled, missing, size);
+        } finally {
+            // A store that throws must not cost the server one of its job slots.
+            post(done);
+        }
+        int sent = done.bytes();
+        if (sent > 0) {
+            out.send(pieces, () -> post(new Input.Drained(job.peer(), sent)));
+        }
+    }
+
+    /** Returns the number of block bytes that it has added. */
+    private int answer(Entry entry, List<Payload> payloads, List<Presence> presences, Set<Multihash> missing) {
+        Multihash hash = entry.cid().hash();
+        if (entry.kind() == BitswapMessage.Kind.WANT_HAVE && blocks.size(hash) > SMALL_BLOCK_BYTES) {
+            presences.add(new Presence(entry.cid(), true));
+            return 0;
+        }
+        ByteBuffer block = hash.code() == Multihash.IDENTITY ? null : blocks.read(hash);
+        if (block != null) {
+            payloads.add(Payload.of(entry.cid(), block));
+            host.count("bitswap-block-sent");
+            return block.remaining();
+        }
+        missing.add(hash);
+        if (entry.sendDontHave()) {
+            presences.add(new Presence(entry.cid(), false));
+        }
+        return 0;
+    }
+}

@@ -1,0 +1,207 @@
+package dev.starling.ipfs.exchange;
+
+import dev.starling.core.IpAddress;
+import dev.starling.delegated.ProviderRecord;
+import dev.starling.dht.Dht;
+import dev.starling.dht.Quest;
+import dev.starling.encoding.Cid;
+import dev.starling.encoding.Multihash;
+import dev.starling.encoding.PeerId;
+import dev.starling.kad.KadNews;
+import dev.starling.kad.wire.KadPeer;
+import dev.starling.peer.PeerException;
+import dev.starling.peer.protocol.HostConnection;
+import dev.starling.peer.protocol.ProtocolHost;
+import dev.starling.peerstore.PeerBook;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.HashSet;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.SequencedMap;
+import java.util.Set;
+import java.util.function.Consumer;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Finds the providers of one session in the DHT and at delegated routers, and connects to them. The client then asks them like any other
+ * connected peer. Confined to the host's event loop.
+ */
+final class ProviderSearch {
+    private static final Duration DIAL_TIMEOUT = Duration.ofSeconds(20);
+    private static final int DIALS_MAX = 8;
+    private static final int PROVIDERS_MAX = 64;
+    private static final int LOOKUPS_MAX = 3;
+    private static final int RESPONSE_BYTES_MAX = 1 << 20;
+    private static final int PROBLEMS_SHOWN_MAX = 3;
+
+    private final ProtocolHost host;
+    private final @Nullable Dht dht;
+    private final List<WebService> routers;
+    private final Consumer<WebService> gateways;
+    private final Map<Multihash, Quest<?>> lookups = new LinkedHashMap<>();
+    private final Set<String> routerRequests = new HashSet<>();
+    /** The result of the last dial of each provider: the reason of its failure, or an empty string. */
+    private final Map<PeerId, String> providers = new LinkedHashMap<>();
+    /** The dials that wait for a slot. A provider that is reported again with more addresses replaces its entry. */
+    private final SequencedMap<PeerId, Runnable> waitingDials = new LinkedHashMap<>();
+    /** The latest failure of the DHT and of each router. */
+    private final Map<String, String> failures = new LinkedHashMap<>();
+
+    private int dials;
+    private boolean closed;
+
+    ProviderSearch(ProtocolHost host, @Nullable Dht dht, List<WebService> routers, Consumer<WebService> gateways) {
+        this.host = host;
+        this.dht = dht;
+        this.routers = routers;
+        this.gateways = gateways;
+    }
+
+    /** Starts the lookups for a CID that are not running already. */
+    void start(Cid cid) {
+        if (dht != null && lookups.size() < LOOKUPS_MAX && !lookups.containsKey(cid.hash())) {
+            lookUp(dht, cid.hash());
+        }
+        for (WebService router : routers) {
+            String path = "/routing/v1/providers/" + cid.toV1();
+            if (routerRequests.size() < LOOKUPS_MAX * routers.size() && routerRequests.add(router.base() + path)) {
+                host.apart("ipfs router request", () -> ask(router, path));
+            }
+        }
+    }
+
+    void close() {
+        closed = true;
+        waitingDials.clear();
+        List.copyOf(lookups.values()).forEach(Quest::cancel);
+    }
+
+    private void lookUp(Dht table, Multihash hash) {
+        Quest<List<KadPeer>> lookup = table.providers(hash);
+        lookups.put(hash, lookup);
+        lookup.onNews(news -> {
+            if (news instanceof KadNews.Provider(KadPeer peer)) {
+                found(peer.id(), () -> host.apart("ipfs provider dial", () -> connect(table, peer)));
+            }
+        });
+        lookup.result()
+                .toCompletionStage()
+                .whenComplete((found, thrown) -> host.home().execute(() -> {
+                    lookups.remove(hash);
+                    Throwable cause = thrown == null || thrown instanceof PeerException ? thrown : thrown.getCause();
+                    if (cause instanceof PeerException failure && failure.code() != PeerException.Code.NOT_FOUND) {
+                        failures.put("", "the DHT lookup failed: " + failure.getMessage());
+                    } else {
+                        failures.remove("");
+                    }
+                }));
+    }
+
+    private void connect(Dht table, KadPeer peer) {
+        String failure = "";
+        try {
+            table.connect(peer, DIAL_TIMEOUT);
+        } catch (PeerException e) {
+            failure = String.valueOf(e.getMessage());
+        }
+        String result = failure;
+        host.home().execute(() -> dialed(peer.id(), result));
+    }
+
+    private void ask(WebService router, String path) {
+        Runnable outcome;
+        try {
+            byte[] body = router.get(path, RESPONSE_BYTES_MAX);
+            List<ProviderRecord> records = body == null ? List.of() : ProviderRecord.decode(body);
+            outcome = () -> {
+                failures.remove(router.base());
+                records.forEach(record -> use(router, record));
+            };
+        } catch (PeerException | IllegalArgumentException e) {
+            host.count("bitswap-router-failed");
+            outcome = () -> failures.put(router.base(), "the router " + router.name() + " failed: " + e.getMessage());
+        }
+        host.home().execute(outcome);
+        host.home().execute(() -> routerRequests.remove(router.base() + path));
+    }
+
+    /** Only a router in a private network may name private addresses. */
+    private void use(WebService router, ProviderRecord record) {
+        if (closed) {
+            return;
+        }
+        record.gateways().stream()
+                .findFirst()
+                .ifPresent(url -> gateways.accept(new WebService(router.http(), url, router.local())));
+        if (record.addresses().isEmpty() && !record.gateways().isEmpty()) {
+            return;
+        }
+        IpAddress source = router.local() ? IpAddress.LOOPBACK : PeerBook.ANYBODY.orElseThrow();
+        found(
+                record.peer(),
+                () -> host.connectUntrusted(
+                        record.peer(), record.addresses(), source, DIAL_TIMEOUT, new ProtocolHost.Answer() {
+                            @Override
+                            public void connected(HostConnection connection) {
+                                dialed(record.peer(), "");
+                            }
+
+                            @Override
+                            public void failed(PeerException cause) {
+                                dialed(record.peer(), String.valueOf(cause.getMessage()));
+                            }
+                        }));
+    }
+
+    private void found(PeerId peer, Runnable dial) {
+        if (closed || peer.equals(host.identity().peerId())) {
+            return;
+        }
+        if (providers.size() >= PROVIDERS_MAX && !providers.containsKey(peer)) {
+            // Records of peers that have left must not hide the others for ever.
+            providers.values().removeIf(failure -> !failure.isEmpty());
+        }
+        if (providers.size() < PROVIDERS_MAX || providers.containsKey(peer)) {
+            providers.putIfAbsent(peer, "");
+            waitingDials.put(peer, dial);
+            startDials();
+        }
+    }
+
+    private void dialed(PeerId peer, String failure) {
+        dials--;
+        providers.replace(peer, failure);
+        startDials();
+    }
+
+    private void startDials() {
+        while (dials < DIALS_MAX && !waitingDials.isEmpty()) {
+            dials++;
+            waitingDials.pollFirstEntry().getValue().run();
+        }
+    }
+
+    /** Returns the results so far, as clauses for an error message. */
+    List<String> findings(BitswapPeers peers) {
+        List<String> findings = new ArrayList<>(failures.values());
+        if (dht == null && routers.isEmpty()) {
+            findings.add("no DHT or router is configured for finding providers");
+        } else if (providers.isEmpty() && failures.isEmpty()) {
+            findings.add("no provider was found" + (dht == null ? " at the routers" : " in the DHT"));
+        } else if (!providers.isEmpty()) {
+            findings.add(providers.size() == 1 ? "1 provider was found" : providers.size() + " providers were found");
+        }
+        providers.entrySet().stream()
+                .flatMap(provider -> peers
+                        .obstacle(provider.getKey())
+                        .map(reason -> provider.getKey() + " is not asked, because " + reason)
+                        .or(() -> Optional.of(provider.getValue()).filter(failure -> !failure.isEmpty()))
+                        .stream())
+                .limit(PROBLEMS_SHOWN_MAX)
+                .forEach(findings::add);
+        return findings;
+    }
+}

@@ -1,0 +1,16 @@
+package dev.starling.ipfs.exchange;
+
+import dev.starling.dht.Dht;
+import dev.starling.peer.link.LinkDriver;
+import java.net.URI;
+import java.util.List;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * The sources of providers and blocks other than the connected peers.
+ *
+ * @param http the HTTP client, which is present if there are routers or gateways
+ * @param routers the base URLs of delegated routers
+ * @param gateways the base URLs of trustless gateways
+ */
+public record Routing(@Nullable Dht dht, @Nullable LinkDriver http, List<URI> routers, List<URI> gateways) {}

@@ -1,0 +1,77 @@
+package dev.starling.ipld;
+
+import dev.starling.core.Bytes;
+import dev.starling.encoding.Cid;
+import dev.starling.encoding.ProtoReader;
+import dev.starling.encoding.ProtoWriter;
+import java.nio.ByteBuffer;
+import java.util.ArrayList;
+import java.util.List;
+
+/**
+ * A node in the dag-pb codec (ipld.io/specs/codecs/dag-pb/spec).
+ *
+ * @param data a view into the block, which is empty if the node has no data
+ */
+public record DagPb(List<Link> links, ByteBuffer data) {
+    private static final int DATA = 1;
+    private static final int LINKS = 2;
+    private static final int HASH = 1;
+    private static final int NAME = 2;
+    private static final int TSIZE = 3;
+    private static final int CID_BYTES_MAX = 192;
+
+    /** Decodes a block as strictly as the specification demands. Like Kubo, it accepts the data before the links, and unsorted links. */
+    public static DagPb decode(ByteBuffer block) {
+        List<Link> links = new ArrayList<>();
+        ByteBuffer data = null;
+        boolean linksClosed = false;
+        ProtoReader in = ProtoReader.over(block);
+        while (in.next()) {
+            if (in.field() == DATA && data == null) {
+                data = in.view();
+                linksClosed = !links.isEmpty();
+            } else if (in.field() == LINKS && !linksClosed) {
+                links.add(decodeLink(in.message()));
+            } else {
+                throw new IllegalArgumentException("the dag-pb node has an unknown or repeated field " + in.field());
+            }
+        }
+        return new DagPb(links, data == null ? ByteBuffer.allocate(0) : data);
+    }
+
+    private static Link decodeLink(ProtoReader in) {
+        Cid cid = null;
+        Bytes name = Bytes.EMPTY;
+        long dagBytes = 0;
+        for (int previous = 0; in.next(); previous = in.field()) {
+            if (in.field() <= previous) {
+                throw new IllegalArgumentException("field " + in.field() + " of a dag-pb link is out of order");
+            }
+            switch (in.field()) {
+                case HASH -> cid = Cid.of(in.bytes(CID_BYTES_MAX));
+                case NAME -> name = in.bytes(Blocks.BYTES_MAX);
+                case TSIZE -> dagBytes = in.number();
+                default -> throw new IllegalArgumentException("a dag-pb link has the unknown field " + in.field());
+            }
+        }
+        if (cid == null) {
+            throw new IllegalArgumentException("a dag-pb link has no CID");
+        }
+        return new Link(cid, name, dagBytes < 0 ? Long.MAX_VALUE : dagBytes);
+    }
+
+    /** Encodes a node as Kubo does: the links come first, and each has all three fields, even an empty name. */
+    public static ByteBuffer encode(List<Link> links, byte[] data) {
+        ProtoWriter out = new ProtoWriter();
+        for (Link link : links) {
+            out.message(
+                    LINKS,
+                    new ProtoWriter()
+                            .bytes(HASH, link.cid().bytes())
+                            .bytes(NAME, link.name())
+                            .number(TSIZE, link.dagBytes()));
+        }
+        return ByteBuffer.wrap(out.bytes(DATA, data).toArray());
+    }
+}

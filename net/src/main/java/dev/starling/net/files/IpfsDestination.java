@@ -1,0 +1,255 @@
+package dev.starling.net.files;
+
+import static java.nio.file.LinkOption.NOFOLLOW_LINKS;
+
+import dev.starling.encoding.Cid;
+import dev.starling.ipfs.Destination;
+import dev.starling.net.FileProblems;
+import dev.starling.peer.PeerException;
+import dev.starling.transfer.Listing;
+import java.io.IOException;
+import java.io.UncheckedIOException;
+import java.nio.ByteBuffer;
+import java.nio.file.Files;
+import java.nio.file.InvalidPathException;
+import java.nio.file.Path;
+import java.nio.file.StandardOpenOption;
+import java.nio.file.attribute.BasicFileAttributes;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Objects;
+import java.util.Optional;
+import java.util.Set;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Saves IPFS content with the working files and the name mapping of all other downloads. Symbolic links are created last, so nothing is
+ * written through one.
+ */
+final class IpfsDestination implements Destination {
+    private record PendingLink(DiskItem link, String target) {}
+
+    private final DownloadFolder download;
+    private final List<String> renamed = new ArrayList<>();
+    private final List<PendingLink> links = new ArrayList<>();
+    private @Nullable Attempt attempt;
+
+    /** The resources of a download that has begun. */
+    private record Attempt(WorkingFiles files, FileChannelCache channels, NameRules rules) {}
+
+    IpfsDestination(DownloadFolder download) {
+        this.download = download;
+    }
+
+    @Override
+    public Item begin(Cid root) {
+        if (attempt != null) {
+            throw new IllegalStateException("this destination is being written");
+        }
+        download.refuseIfThere();
+        Path target = download.target();
+        // The CID stands for the whole listing, and the content of the files is verified against it when the download
+        // resumes.
+        Listing identity = Listing.file(root.toV1().toString(), 0, 0, 0);
+        try {
+            WorkingFiles files = new WorkingFiles(target, identity, identity.pieceBytes());
+            attempt = new Attempt(
+                    files,
+                    new FileChannelCache(Set.of(
+                            StandardOpenOption.CREATE,
+                            StandardOpenOption.READ,
+                            StandardOpenOption.WRITE,
+                            NOFOLLOW_LINKS)),
+                    NameRules.probe(Objects.requireNonNull(target.getParent())));
+            if (files.present().isEmpty()) {
+                // Another download replaces working files whose record has no piece.
+                files.add(0);
+            }
+        } catch (IOException e) {
+            throw DownloadFolder.cannotWrite(target, e);
+        }
+        renamed.clear();
+        links.clear();
+        return new DiskItem(null, "", "");
+    }
+
+    private Attempt attempt() {
+        return Objects.requireNonNull(attempt, "the download has not begun");
+    }
+
+    @Override
+    public long capacityBytes() {
+        return download.free().orElse(Long.MAX_VALUE);
+    }
+
+    @Override
+    public Changes commit() {
+        List<String> leftOut = new ArrayList<>();
+        for (PendingLink link : links) {
+            createLink(link)
+                    .ifPresent(reason -> leftOut.add(
+                            "the link \"" + link.link().relative(true) + "\" to \"" + link.target() + "\" " + reason));
+        }
+        Attempt current = attempt();
+        try {
+            current.channels().close();
+            current.files().publish(current.files().data(), download.target());
+        } catch (IOException e) {
+            throw DownloadFolder.cannotWrite(download.target(), e);
+        }
+        attempt = null;
+        return new Changes(List.copyOf(renamed), leftOut);
+    }
+
+    /**
+     * Creates a link, or returns why not. A target may have {@code ..} only at its beginning, where it passes through real folders of the
+     * download, so no chain of links leaves the download.
+     */
+    private Optional<String> createLink(PendingLink link) {
+        List<String> elements = new ArrayList<>();
+        int up = 0;
+        boolean descended = false;
+        for (String element : link.target().split("/", -1)) {
+            if (element.equals("..") && descended) {
+                return Optional.of("could lead out of the folder");
+            }
+            up += element.equals("..") ? 1 : 0;
+            boolean name = !element.isEmpty() && !element.equals(".") && !element.equals("..");
+            descended |= name;
+            elements.add(name ? SafeNames.element(element, attempt().rules()) : element);
+        }
+        if (link.target().isEmpty() || link.target().startsWith("/") || up >= link.link().depth) {
+            return Optional.of("leads out of the folder");
+        }
+        Path path = link.link().path();
+        try {
+            // An attempt that was killed while it created the links has left some of them.
+            Files.deleteIfExists(path);
+            Files.createSymbolicLink(path, path.getFileSystem().getPath(String.join("/", elements)));
+            return Optional.empty();
+        } catch (IOException e) {
+            return Optional.of("cannot be created: " + FileProblems.text(e));
+        } catch (UnsupportedOperationException | InvalidPathException e) {
+            return Optional.of("cannot be created on this file system");
+        }
+    }
+
+    @Override
+    public void abort(boolean resumable) {
+        Attempt current = attempt;
+        attempt = null;
+        if (current == null) {
+            return;
+        }
+        try (WorkingFiles files = current.files()) {
+            current.channels().close();
+            if (!resumable && !files.isResumed()) {
+                WorkingFiles.deleteTree(files.data());
+            }
+        } catch (IOException | UncheckedIOException ignored) {
+            // The caller reports the failure that ended the download, and the next attempt finds what is left.
+        }
+    }
+
+    /** An item holds only its own names, because a download may have a million of them. */
+    private final class DiskItem implements Item {
+        private final @Nullable DiskItem parent;
+        private final String foreignName;
+        private final String localName;
+        private final int depth;
+        private @Nullable FolderNames names;
+
+        DiskItem(@Nullable DiskItem parent, String foreignName, String localName) {
+            this.parent = parent;
+            this.foreignName = foreignName;
+            this.localName = localName;
+            depth = parent == null ? 0 : parent.depth + 1;
+        }
+
+        Path path() {
+            return parent == null ? attempt().files().data() : parent.path().resolve(localName);
+        }
+
+        String relative(boolean foreign) {
+            String name = foreign ? foreignName : localName;
+            return parent == null || depth == 1 ? name : parent.relative(foreign) + "/" + name;
+        }
+
+        @Override
+        public void createDirectory() {
+            names = new FolderNames();
+            Path path = path();
+            try {
+                if (!attempt().files().isResumed() || !Files.isDirectory(path, NOFOLLOW_LINKS)) {
+                    Files.createDirectory(path);
+                }
+            } catch (IOException e) {
+                throw DownloadFolder.cannotWrite(path, e);
+            }
+        }
+
+        @Override
+        public Item child(String name) {
+            if (names == null || name.isEmpty() || name.equals(".") || name.equals("..") || name.contains("/")) {
+                throw new IllegalArgumentException("\"" + name + "\" does not name an entry of a directory");
+            }
+            String local = names.claim(name, attempt().rules());
+            DiskItem child = new DiskItem(this, name, local.equals(name) ? name : local);
+            if (!local.equals(name) || name.indexOf('\uFFFD') >= 0) {
+                renamed.add(
+                        local.equals(name)
+                                ? "a name that may not be valid UTF-8 is saved as \"" + child.relative(false) + "\""
+                                : SafeNames.renamed(child.relative(true), child.relative(false)));
+            }
+            return child;
+        }
+
+        @Override
+        public void write(long offset, ByteBuffer data) {
+            use(channel -> {
+                if (SparseWrites.write(channel, offset, data.slice())) {
+                    // The last byte gives the file its length.
+                    channel.write(data.slice(data.limit() - 1, 1), offset + data.remaining() - 1);
+                }
+            });
+        }
+
+        @Override
+        public long earlierBytes() {
+            try {
+                BasicFileAttributes attributes = attempt().files().isResumed()
+                        ? Files.readAttributes(path(), BasicFileAttributes.class, NOFOLLOW_LINKS)
+                        : null;
+                return attributes != null && attributes.isRegularFile() ? attributes.size() : -1;
+            } catch (IOException absent) {
+                return -1;
+            }
+        }
+
+        @Override
+        public void read(long offset, ByteBuffer into) {
+            use(channel -> SparseWrites.read(channel, offset, into.slice()));
+            into.position(into.limit());
+        }
+
+        private void use(FileChannelCache.Operation operation) {
+            Path path = path();
+            try {
+                attempt().channels().use(path, operation);
+            } catch (IOException e) {
+                throw DownloadFolder.cannotWrite(path, e);
+            }
+        }
+
+        @Override
+        public void createSymlink(String target) {
+            if (parent == null) {
+                throw new PeerException(
+                        PeerException.Code.UNSUPPORTED,
+                        "the content is only a symbolic link to \"" + target
+                                + "\", which is not saved because it leads out of the download");
+            }
+            links.add(new PendingLink(this, target));
+        }
+    }
+}

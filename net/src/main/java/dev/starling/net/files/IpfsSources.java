@@ -1,0 +1,148 @@
+package dev.starling.net.files;
+
+import static java.nio.file.LinkOption.NOFOLLOW_LINKS;
+
+import dev.starling.core.Bytes;
+import dev.starling.ipfs.Source;
+import dev.starling.net.FileProblems;
+import dev.starling.peer.PeerException;
+import java.io.IOException;
+import java.net.URLDecoder;
+import java.nio.ByteBuffer;
+import java.nio.channels.FileChannel;
+import java.nio.charset.StandardCharsets;
+import java.nio.file.DirectoryIteratorException;
+import java.nio.file.DirectoryStream;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.nio.file.attribute.BasicFileAttributes;
+import java.util.Map;
+import java.util.Objects;
+import java.util.TreeMap;
+import java.util.function.Predicate;
+
+/** Presents files and folders as content for IPFS. */
+final class IpfsSources {
+    private IpfsSources() {}
+
+    static Source of(Path path, Predicate<Path> includesHidden) {
+        try {
+            BasicFileAttributes attributes = Files.readAttributes(path, BasicFileAttributes.class, NOFOLLOW_LINKS);
+            if (attributes.isSymbolicLink()) {
+                return new Source.Symlink(target(path));
+            }
+            if (attributes.isDirectory()) {
+                return (Source.Directory) () -> entries(path, includesHidden);
+            }
+            return regularFile(path, attributes);
+        } catch (IOException e) {
+            throw cannotRead(path, e);
+        }
+    }
+
+    static Source.File file(Path path) {
+        try {
+            return regularFile(path, Files.readAttributes(path, BasicFileAttributes.class));
+        } catch (IOException e) {
+            throw cannotRead(path, e);
+        }
+    }
+
+    private static Source.File regularFile(Path path, BasicFileAttributes attributes) throws IOException {
+        if (!attributes.isRegularFile()) {
+            throw new PeerException(
+                    PeerException.Code.STORAGE,
+                    path
+                            + (attributes.isDirectory()
+                                    ? " is a folder, not a file"
+                                    : " is a device, pipe or socket, which cannot be served"));
+        }
+        return new DiskFile(path, FileStamp.of(path));
+    }
+
+    private static Bytes target(Path link) throws IOException {
+        String target = Files.readSymbolicLink(link).toString();
+        if (target.indexOf('\uFFFD') >= 0) {
+            throw new IOException("the target of this link is not valid in the locale's encoding");
+        }
+        return Bytes.utf8(target.replace(link.getFileSystem().getSeparator(), "/"));
+    }
+
+    private static Map<Bytes, Source> entries(Path folder, Predicate<Path> includesHidden) {
+        Map<Bytes, Source> entries = new TreeMap<>();
+        try (DirectoryStream<Path> all = Files.newDirectoryStream(folder)) {
+            for (Path entry : all) {
+                Bytes name = name(entry);
+                if (name.at(0) != '.' || includesHidden.test(entry)) {
+                    entries.put(name, of(entry, includesHidden));
+                }
+            }
+        } catch (IOException e) {
+            throw cannotRead(folder, e);
+        } catch (DirectoryIteratorException e) {
+            throw cannotRead(folder, Objects.requireNonNull(e.getCause()));
+        }
+        return entries;
+    }
+
+    /** Kubo uses the bytes of a name. If Java cannot decode them, only the path's URI still has them. */
+    private static Bytes name(Path entry) {
+        String name = String.valueOf(entry.getFileName());
+        if (name.indexOf('\uFFFD') < 0 || !entry.getFileSystem().getSeparator().equals("/")) {
+            return Bytes.utf8(name);
+        }
+        String escaped = entry.toUri().getRawPath().replaceFirst("/$", "");
+        String last = escaped.substring(escaped.lastIndexOf('/') + 1).replace("+", "%2B");
+        return Bytes.wrap(URLDecoder.decode(last, StandardCharsets.ISO_8859_1).getBytes(StandardCharsets.ISO_8859_1));
+    }
+
+    private static PeerException cannotRead(Path path, IOException e) {
+        if (Thread.currentThread().isInterrupted()) {
+            return new PeerException(
+                    PeerException.Code.INTERRUPTED, "reading " + path + " was interrupted", new InterruptedException());
+        }
+        return new PeerException(PeerException.Code.STORAGE, "cannot read " + path + ": " + FileProblems.text(e), e);
+    }
+
+    /** Each read opens the file again, which costs little beside hashing a block, and holds no descriptors for a large tree. */
+    private record DiskFile(Path path, FileStamp stamp) implements Source.File {
+        @Override
+        public String name() {
+            return path.toString();
+        }
+
+        @Override
+        public long bytes() {
+            return stamp.bytes();
+        }
+
+        @Override
+        public void read(long offset, ByteBuffer into) {
+            try (FileChannel channel = FileChannel.open(path)) {
+                for (long position = offset; into.hasRemaining(); ) {
+                    int count = channel.read(into, position);
+                    if (count < 0) {
+                        throw new PeerException(
+                                PeerException.Code.STORAGE, path + " has become shorter since it was first read");
+                    }
+                    position += count;
+                }
+            } catch (IOException e) {
+                throw cannotRead(path, e);
+            }
+        }
+
+        @Override
+        public void checkUnchanged() {
+            try {
+                if (!FileStamp.of(path).hasSameContent(stamp)) {
+                    throw new PeerException(
+                            PeerException.Code.STORAGE,
+                            path + " has changed while it was read; add it when it no longer changes");
+                }
+            } catch (IOException e) {
+                throw cannotRead(path, e);
+            }
+        }
+    }
+}

@@ -1,0 +1,150 @@
+package dev.starling.net.files;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+
+import dev.starling.core.Bytes;
+import dev.starling.encoding.Cid;
+import dev.starling.ipfs.BlockStore;
+import dev.starling.ipfs.DagLimits;
+import dev.starling.ipfs.Destination;
+import dev.starling.ipfs.GetResult;
+import dev.starling.ipfs.ImportProfile;
+import dev.starling.ipfs.Ipfs;
+import dev.starling.ipfs.IpfsOptions;
+import dev.starling.ipfs.IpfsPath;
+import dev.starling.ipfs.Source;
+import dev.starling.net.RealWorld;
+import dev.starling.peer.World;
+import java.io.ByteArrayInputStream;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.Arrays;
+import java.util.List;
+import java.util.Map;
+import java.util.Random;
+import java.util.concurrent.CopyOnWriteArrayList;
+import java.util.stream.Stream;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+
+/** IPFS content on the disk. */
+class IpfsFilesTest {
+    private static final IpfsOptions LOCAL = IpfsOptions.defaults().withoutDht().timeout(Duration.ofMillis(1));
+
+    private final World world = RealWorld.open();
+    private final Ipfs ipfs = start(LOCAL);
+
+    @TempDir
+    private Path folder;
+
+    private Ipfs start(IpfsOptions options) {
+        return Ipfs.on(world.peer(peer -> peer.srp(false).listenByDefault(false)), options);
+    }
+
+    @AfterEach
+    void close() {
+        world.close();
+    }
+
+    private static Source link(String target) {
+        return new Source.Symlink(Bytes.utf8(target));
+    }
+
+    private static Source text(String content) {
+        return Source.file(Bytes.utf8(content).toArray());
+    }
+
+    @Test
+    void a_saved_tree_has_its_cid_again_and_hidden_entries_are_left_out() throws IOException {
+        Cid root = ipfs.add(Source.directory(Map.of(
+                "zeros", Source.file(new byte[(1 << 20) + 40_000]),
+                "empty", text(""),
+                "sub", Source.directory(Map.of("up", link("../zeros"), "dangling", link("no/such"))))));
+        Path target = folder.resolve("tree");
+        GetResult result = ipfs.get(IpfsPath.of(root), IpfsFiles.destination(target));
+        assertThat(result.changes()).isEqualTo(new Destination.Changes(List.of(), List.of()));
+        assertThat(folder.toFile().list()).containsExactly("tree");
+        Files.writeString(target.resolve("sub/.hidden"), "x");
+        assertThat(ipfs.add(IpfsFiles.source(target))).isEqualTo(root);
+        assertThat(ipfs.add(IpfsFiles.source(target, hidden -> true))).isNotEqualTo(root);
+        assertThatThrownBy(() -> ipfs.get(IpfsPath.of(root), IpfsFiles.destination(target)))
+                .hasMessageContaining("exists, and is not replaced");
+    }
+
+    @Test
+    void links_that_could_leave_the_folder_are_left_out_and_names_are_mapped() {
+        Cid root = ipfs.add(Source.directory(Map.of(
+                "absolute",
+                link("/etc"),
+                "above",
+                link("../x"),
+                "here",
+                link("."),
+                "through",
+                link("here/.."),
+                "a\0b",
+                text("1"),
+                "a_b",
+                text("2"),
+                "n".repeat(300),
+                text("3"))));
+        Path target = folder.resolve("tree");
+        Destination.Changes changes =
+                ipfs.get(IpfsPath.of(root), IpfsFiles.destination(target)).changes();
+        assertThat(target.toFile().list()).containsExactlyInAnyOrder("here", "a_b", "a_b (2)", "n".repeat(255));
+        assertThat(changes.renamed()).hasSize(3);
+        assertThat(changes.leftOut()).hasSize(3).contains("the link \"above\" to \"../x\" leads out of the folder");
+    }
+
+    @Test
+    void a_changed_file_is_not_read_and_a_download_resumes_from_its_part() throws IOException {
+        byte[] content = new byte[700_000];
+        new Random(1).nextBytes(content);
+        Path file = Files.write(folder.resolve("file"), content);
+        IpfsPath path = IpfsPath.of(ipfs.add(IpfsFiles.source(file), ImportProfile.UNIXFS_V0_2015));
+        Path target = folder.resolve("copy");
+        Files.write(file, Arrays.copyOf(content, 600_000));
+        assertThatThrownBy(() -> ipfs.get(path, IpfsFiles.destination(target))).hasMessageContaining("did not arrive");
+        assertThat(target).doesNotExist();
+        assertThatThrownBy(() -> ipfs.get(IpfsPath.of(ipfs.add(text("other"))), IpfsFiles.destination(target)))
+                .hasMessageContaining("belongs to another download");
+
+        Files.write(file, content);
+        assertThat(ipfs.get(path, IpfsFiles.destination(target)).progress().resumedBytes())
+                .isEqualTo(512 << 10);
+        assertThat(Files.mismatch(file, target)).isEqualTo(-1);
+    }
+
+    @Test
+    void refused_content_leaves_nothing_behind() {
+        Ipfs strict = start(LOCAL.limits(DagLimits.DEFAULT.bytesMax(5)));
+        Cid root = strict.add(Source.directory(Map.of("a", text("1234"), "b", text("5678"))));
+        assertThatThrownBy(() -> strict.get(IpfsPath.of(root), IpfsFiles.destination(folder.resolve("tree"))))
+                .hasMessageContaining("limit of 5");
+        assertThat(folder).isEmptyDirectory();
+    }
+
+    @Test
+    void pins_survive_a_restart_and_a_damaged_block_is_reported() throws IOException {
+        Cid cid;
+        try (BlockStore store = IpfsFiles.store(folder, 1 << 20)) {
+            cid = start(LOCAL.store(store))
+                    .add(new ByteArrayInputStream(new byte[] {1, 2, 3}), ImportProfile.UNIXFS_V1_2025);
+            assertThatThrownBy(() -> IpfsFiles.store(folder, 1)).hasMessageContaining("another peer has it open");
+        }
+        List<String> warnings = new CopyOnWriteArrayList<>();
+        try (BlockStore store = IpfsFiles.store(folder, 0);
+                Stream<Path> files = Files.walk(folder.resolve("blocks"))) {
+            Ipfs again = start(LOCAL.store(store).onWarning(warnings::add));
+            assertThat(store.pins()).containsExactly(cid);
+            assertThat(again.block(IpfsPath.of(cid)).hex()).isEqualTo("010203");
+            Files.writeString(files.filter(Files::isRegularFile).findFirst().orElseThrow(), "bad");
+            assertThatThrownBy(() -> again.block(IpfsPath.of(cid))).hasMessageContaining("did not arrive");
+            assertThat(warnings).singleElement().asString().contains("damaged the block " + cid);
+        }
+    }
+}
