@@ -16,12 +16,16 @@ import java.util.List;
  * @param roots the roots that the header names, of which there is at least one
  */
 record CarIndex(List<Cid> roots, List<Placement> placements) {
+    /** Each root is walked and indexed separately. */
+    private static final int ROOTS_MAX = 256;
+
     /** Reads and hashes the whole file. */
     static CarIndex of(Source.File file) {
         try {
             CarReader reader = new CarReader(new BufferedInputStream(stream(file), 256 << 10));
-            if (reader.roots().isEmpty()) {
-                throw new IllegalArgumentException("its header names no root");
+            if (reader.roots().isEmpty() || reader.roots().size() > ROOTS_MAX) {
+                throw new IllegalArgumentException(
+                        "its header names " + reader.roots().size() + " roots, not 1 to " + ROOTS_MAX);
             }
             List<Placement> placements = new ArrayList<>();
             for (CarReader.Section section = reader.next(); section != null; section = reader.next()) {

@@ -28,6 +28,9 @@ public interface Destination {
         /** Returns the current size of a file that an earlier attempt has left, or -1 if there is none. */
         long earlierBytes();
 
+        /** Shortens a file that an earlier attempt has left. */
+        void truncate(long bytes);
+
         /** Fills a buffer with what has been written. Bytes that have not been written read as zeros. */
         void read(long offset, ByteBuffer into);
 

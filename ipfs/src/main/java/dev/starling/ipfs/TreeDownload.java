@@ -189,11 +189,21 @@ final class TreeDownload {
         if (present) {
             resumedBytes += content.remaining();
         } else {
+            trim(visit.item(), content.remaining());
             visit.item().write(0, content.slice());
         }
         written.remember(visit.link().cid(), visit.item(), 0, content.remaining());
         doneBytes += content.remaining();
         files++;
+    }
+
+    /** Removes what an earlier attempt's file has beyond its true size, and returns the size of the rest, or -1. */
+    private static long trim(Destination.Item file, long bytes) {
+        long earlierBytes = file.earlierBytes();
+        if (earlierBytes > bytes) {
+            file.truncate(bytes);
+        }
+        return Math.min(earlierBytes, bytes);
     }
 
     private void readDirectory(Visit visit, UnixFsNode node) {
@@ -259,7 +269,7 @@ final class TreeDownload {
                     }
                 });
         walk.begin(file.cid(), file.bytes());
-        openFiles.add(new OpenFile(walk, file.item(), file.item().earlierBytes()));
+        openFiles.add(new OpenFile(walk, file.item(), trim(file.item(), file.bytes())));
     }
 
     private void startPiece(OpenFile file, FileWalk.Piece piece) {

@@ -67,6 +67,11 @@ final class MemoryDestination implements Destination {
         }
 
         @Override
+        public void truncate(long bytes) {
+            files.put(path, Arrays.copyOf(files.get(path), (int) bytes));
+        }
+
+        @Override
         public void read(long offset, ByteBuffer into) {
             into.put(files.get(path), (int) offset, into.remaining());
         }

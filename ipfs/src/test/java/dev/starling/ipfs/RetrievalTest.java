@@ -9,6 +9,7 @@ import dev.starling.dht.DhtOptions;
 import dev.starling.encoding.Cid;
 import dev.starling.peer.Peer;
 import dev.starling.peer.PeerException;
+import dev.starling.peer.Stream;
 import java.io.ByteArrayOutputStream;
 import java.io.IOException;
 import java.nio.ByteBuffer;
@@ -19,6 +20,7 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.HashSet;
+import java.util.HexFormat;
 import java.util.List;
 import java.util.Map;
 import java.util.Random;
@@ -130,6 +132,7 @@ class RetrievalTest extends SimulatedPeers {
         assertThat(counted(peer, "bitswap-corrupt")).isZero();
 
         content[CHUNK] ^= 1;
+        saved.files.put("", Arrays.copyOf(saved.files.get(""), 4 * CHUNK));
         saved.files.get("")[5] ^= 1;
         assertThat(ipfs.get(path, saved).progress().resumedBytes()).isEqualTo(CHUNK);
         assertThat(saved.files.get("")).isEqualTo(content);
@@ -223,6 +226,19 @@ class RetrievalTest extends SimulatedPeers {
         assertFails(PeerException.Code.TIMEOUT, "does not have it", () -> cat(ipfs, files.get(1)));
         assertThat(ipfs.remove(pinned)).isTrue();
         assertThat(store.pinnedBytes()).isZero();
+    }
+
+    @Test
+    void malformed_messages_reset_their_stream_and_keep_no_memory() throws IOException {
+        IpfsPath path = IpfsPath.of(serving.add(Source.file(new byte[] {1})));
+        for (int round = 0; round < 3; round++) {
+            Stream stream = peer.open(provider.addresses().getFirst(), "/ipfs/bitswap/1.2.0");
+            // An invalid message, and then the length prefix of one with 4 MiB.
+            stream.write(HexFormat.of().parseHex("01ff80808002"));
+            assertFails(PeerException.Code.RESET, "", stream::read);
+        }
+        assertThat(counted(provider, "bitswap-malformed")).isEqualTo(3);
+        assertThat(cat(start(peer, DIRECT, provider), path)).containsExactly(1);
     }
 
     @Test

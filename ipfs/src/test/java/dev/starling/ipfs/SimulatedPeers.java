@@ -33,7 +33,8 @@ abstract class SimulatedPeers {
     static Ipfs start(Peer peer, IpfsOptions options, Peer... others) {
         Ipfs ipfs = Ipfs.on(peer, options);
         for (Peer other : others) {
-            ipfs.addProvider(other.addresses().getFirst()).await(TIMEOUT).orElseThrow();
+            assertThat(ipfs.addProvider(other.addresses().getFirst()).await(TIMEOUT))
+                    .isPresent();
         }
         return ipfs;
     }

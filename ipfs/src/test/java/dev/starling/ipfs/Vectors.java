@@ -158,7 +158,7 @@ final class Vectors {
                 return size;
             }
 
-            /** The importer reads from the beginning of a page. */
+            // The importer reads from the beginning of a page.
             @Override
             public void read(long offset, ByteBuffer into) {
                 for (long page = offset / PAGE; into.hasRemaining(); page++) {

@@ -33,6 +33,7 @@ final class InboundStream implements StreamUse.Result<Boolean>, BitswapStream.Ob
     private @Nullable OpenedStream stream;
     private int incompleteBytes;
     private long reportedNs;
+    private boolean over;
 
     InboundStream(
             Exchange exchange,
@@ -55,7 +56,8 @@ final class InboundStream implements StreamUse.Result<Boolean>, BitswapStream.Ob
 
     @Override
     public boolean admits(int messageBytes) {
-        boolean admitted = memory.begin(connection.remote(), messageBytes);
+        // The machine finishes its input even if an earlier message of it has ended the stream.
+        boolean admitted = !over && memory.begin(connection.remote(), messageBytes);
         incompleteBytes = admitted ? messageBytes : 0;
         return admitted;
     }
@@ -115,6 +117,7 @@ final class InboundStream implements StreamUse.Result<Boolean>, BitswapStream.Ob
 
     @Override
     public void ended(String code, String reason) {
+        over = true;
         releaseIncomplete();
         if (code.equals("malformed") || code.equals("no-memory") || code.equals("stalled")) {
             host.count("bitswap-" + code);

@@ -22,7 +22,9 @@ record WebService(LinkDriver http, String base, boolean local) {
     private static final Pattern LOCAL_NAME =
             Pattern.compile("(?i)[^.]+|.*\\.(localhost|local|localdomain|lan|home|internal|home\\.arpa)");
     // The HTTP client reuses a connection only for the same filter object.
+    @SuppressWarnings("UnnecessaryLambda")
     private static final Predicate<IpAddress> ANY = ip -> true;
+
     private static final Predicate<IpAddress> PUBLIC = WebService::isPublic;
 
     /** Returns a service that the user has configured. */
@@ -34,7 +36,9 @@ record WebService(LinkDriver http, String base, boolean local) {
         } catch (IllegalArgumentException name) {
             local = LOCAL_NAME.matcher(host).matches();
         }
-        return new WebService(http, url.toString().replaceFirst("/+$", ""), local);
+        // Kubo redirects requests for "localhost" to a subdomain, which only browsers resolve reliably.
+        String base = url.toString().replaceFirst("^http://localhost(?=[:/]|$)", "http://127.0.0.1");
+        return new WebService(http, base.replaceFirst("/+$", ""), local);
     }
 
     private static boolean isPublic(IpAddress address) {

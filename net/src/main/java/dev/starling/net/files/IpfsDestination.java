@@ -227,6 +227,11 @@ final class IpfsDestination implements Destination {
         }
 
         @Override
+        public void truncate(long bytes) {
+            use(channel -> channel.truncate(bytes));
+        }
+
+        @Override
         public void read(long offset, ByteBuffer into) {
             use(channel -> SparseWrites.read(channel, offset, into.slice()));
             into.position(into.limit());

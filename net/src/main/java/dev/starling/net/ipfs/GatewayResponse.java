@@ -92,9 +92,7 @@ final class GatewayResponse {
                 "Cache-Control",
                 requested.cid().isPresent() ? "public, max-age=29030400, immutable" : "public, max-age=60");
         header("Vary", "Accept");
-        String accept = exchange.header("accept").orElse("");
-        String format = target.query()
-                .getOrDefault("format", accept.startsWith(RAW) ? "raw" : accept.startsWith(CAR) ? "car" : "");
+        String format = format();
         if (!isolated && exchange.hasHeader("service-worker")) {
             fail(403, "A service worker would control all roots of this origin.");
         } else if (format.equals("raw")) {
@@ -115,6 +113,13 @@ final class GatewayResponse {
                             entry.target().getBytes(StandardCharsets.UTF_8));
             }
         }
+    }
+
+    /** Returns the name of the requested verifiable format, or an empty string for a request that a browser would render. */
+    String format() {
+        String accept = exchange.header("accept").orElse("");
+        return target.query()
+                .getOrDefault("format", accept.startsWith(RAW) ? "raw" : accept.startsWith(CAR) ? "car" : "");
     }
 
     private void block(IpfsPath path) throws IOException {

@@ -93,7 +93,10 @@ public final class IpfsGateway implements AutoCloseable {
                 response.text(400, "The path is not valid: " + e.getMessage());
                 return;
             }
-            Optional<String> origin = host.matches("localhost(:[0-9]+)?") ? origin(path, host) : Optional.empty();
+            Optional<String> origin =
+                    host.matches("localhost(:[0-9]+)?") && response.format().isEmpty()
+                            ? origin(path, host)
+                            : Optional.empty();
             if (origin.isPresent()) {
                 response.redirect(origin.get()
                         + GatewayResponse.encoded(path, target.path().endsWith("/")));
@@ -107,8 +110,6 @@ public final class IpfsGateway implements AutoCloseable {
         if (!guard.allowsHost(gatewayHost)) {
             throw new HttpException(403, "this gateway answers only to IP addresses and local names");
         }
-        // A sandboxed page has the origin "null". The browser does not let it read the response, because no CORS header
-        // allows that.
         if (exchange.hasHeader("origin")
                 && !guard.allowsOrigin(exchange.header("origin").orElse(""), host)) {
             throw new HttpException(403, "other sites may not use this gateway");
