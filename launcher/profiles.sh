@@ -2,7 +2,7 @@
 # Chooses the AOT cache, the set of jars and the JVM argument files (launcher/jvm/NAME.args) for each kind of command.
 
 # The JVM maps a whole cache before it starts, so each kind of command has its own.
-readonly CACHES='version texts ping streams codes files general'
+readonly CACHES='version texts ping streams codes files ipfs general'
 
 use() { # use CACHE JARS ARGUMENT_FILE…
   cache=$1 jars=$2
@@ -46,6 +46,8 @@ select_profile() { # select_profile ARGUMENT…
       ;;
     'torrent '*' get '*) use files host streams ciphers late-optimization torrent dial ;;
     'torrent '*) use files host streams ciphers late-optimization torrent ;;
+    'ipfs '*' --only-hash '*) use ipfs host streams ciphers late-optimization ipfs ;;
+    'ipfs '*) use ipfs host server streams ciphers late-optimization ipfs dial bulk ;;
     'testbed '*) use general standard testbed native-curves ;;
     'simulate '* | 'lab '*) use general cluster simulation native-curves ;;
     'seed '*) use general metrics server native-curves ;;
@@ -71,6 +73,7 @@ select_training() { # select_training CACHE
     streams) use streams standard late-optimization ciphers dial bulk ;;
     codes) use codes host no-profiles dial bulk jdk-sockets transfer ;;
     files) use files host late-optimization ciphers dial bulk ;;
+    ipfs) use ipfs host late-optimization ciphers dial bulk ;;
     general) use general standard ;;
     *) return 1 ;;
   esac

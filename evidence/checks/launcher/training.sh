@@ -108,6 +108,7 @@ ping --color never ping /ip4/127.0.0.1/tcp/1
 streams ping /ip4/127.0.0.1/udp/1/quic-v1
 streams perf
 files torrent get
+ipfs ipfs get
 codes get
 COMMANDS
 }

@@ -41,6 +41,8 @@ module dev.starling.apps {
             info.picocli;
     opens dev.starling.cli.interop to
             info.picocli;
+    opens dev.starling.cli.ipfs to
+            info.picocli;
     opens dev.starling.cli.key to
             info.picocli;
     opens dev.starling.cli.netcheck to

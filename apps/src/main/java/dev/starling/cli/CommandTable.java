@@ -22,6 +22,7 @@ import dev.starling.cli.identity.IdCommand;
 import dev.starling.cli.identity.InitCommand;
 import dev.starling.cli.identity.PairCommand;
 import dev.starling.cli.interop.InteropCommand;
+import dev.starling.cli.ipfs.IpfsCommand;
 import dev.starling.cli.key.KeyCommand;
 import dev.starling.cli.netcheck.NetcheckCommand;
 import dev.starling.cli.seed.SeedCommand;
@@ -53,6 +54,7 @@ final class CommandTable {
                     new Commands.Entry("send", SendCommand::new),
                     new Commands.Entry("get", GetCommand::new, List.of("receive")),
                     new Commands.Entry("torrent", TorrentCommand::new),
+                    new Commands.Entry("ipfs", IpfsCommand::new),
                     new Commands.Entry("tracker", TrackerCommand::new),
                     new Commands.Entry("gnutella", LiveGnutellaCommand::new),
                     new Commands.Entry("napster", LiveNapsterCommand::new)),

@@ -26,6 +26,7 @@ import java.util.Arrays;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.Random;
 import java.util.concurrent.BlockingQueue;
 import java.util.concurrent.LinkedBlockingQueue;
 import java.util.concurrent.TimeUnit;
@@ -51,6 +52,7 @@ final class Training {
     private static final Pattern MAILBOX = Pattern.compile("\"(ws://[^\"]+)\"");
     private static final Pattern TRANSIT = Pattern.compile("\"(tcp:[^\"]+)\"");
     private static final Pattern CODE = Pattern.compile("\"code\":\"([^\"]+)\"");
+    private static final Pattern CID = Pattern.compile("\"cid\":\"([^\"]+)\"");
     private static final Pattern TEXT = Pattern.compile("\"(text)\"");
     private static final Pattern MULTIADDR = Pattern.compile("\"(/ip4/[^\"]+)\"");
     private static final Pattern INVITATION = Pattern.compile("--bootstrap (/ip4/\\S+)\\s");
@@ -61,6 +63,7 @@ final class Training {
 
     private static final int BULK_BYTES = 64 << 20;
     private static final int SAMPLE_BYTES = 4 << 20;
+    private static final int SMALL_FILES = 1000;
 
     private final BlockingQueue<StopSignal> stops = new LinkedBlockingQueue<>();
 
@@ -85,6 +88,7 @@ final class Training {
                 case "streams" -> training.hosts(BULK);
                 case "codes" -> training.codes();
                 case "files" -> training.torrents();
+                case "ipfs" -> training.ipfs();
                 default -> training.others();
             }
         } catch (InterruptedException e) {
@@ -246,6 +250,41 @@ final class Training {
                 awaitOutput(
                         background(threads, own, "torrent", "get", "--output", got.toString(), "--peer", peer),
                         RECEIVED);
+            }
+        } finally {
+            end(threads);
+            remove(folder);
+        }
+    }
+
+    /** Adds and downloads a folder with a large file and many small ones. */
+    private void ipfs() throws InterruptedException, IOException {
+        Path folder = Files.createTempDirectory("starling");
+        List<Thread> threads = new ArrayList<>();
+        try {
+            Path site = Files.createDirectory(folder.resolve("site"));
+            byte[] film = new byte[BULK_BYTES];
+            // Equal blocks would be transferred only once.
+            new Random(1).nextBytes(film);
+            Files.write(site.resolve("film"), film);
+            for (int page = 0; page < SMALL_FILES; page++) {
+                Files.writeString(site.resolve("page" + page), "page " + page);
+            }
+            ByteArrayOutputStream added = background(
+                    threads, "ipfs", "add", site.toString(), "--no-dht", "--listen", "/ip4/127.0.0.1/tcp/0", "--json");
+            for (String address : awaitOutput(added, MULTIADDR)) {
+                String cid = awaitOutput(added, CID).getFirst();
+                command(
+                        "",
+                        "ipfs",
+                        "get",
+                        cid,
+                        "--output",
+                        folder.resolve("got").toString(),
+                        "--peer",
+                        address);
+                command("", "ipfs", "ls", cid, "--peer", address);
+                command("", "ipfs", "cat", cid + "/film", "--length", LITTLE, "--peer", address);
             }
         } finally {
             end(threads);

@@ -48,6 +48,7 @@ class NonsenseValuesTest {
                         testbed(),
                         testbedOfOverlays(),
                         simulate(),
+                        IpfsRows.all(),
                         LabRows.all(),
                         NodeRows.all(),
                         memberships())

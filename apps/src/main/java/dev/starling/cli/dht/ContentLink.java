@@ -6,7 +6,7 @@ import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 
 /** Parses IPFS and IPNS links: {@code ipfs://…}, {@code /ipfs/…/}, a gateway URL, or a bare id. */
-final class ContentLink {
+public final class ContentLink {
     private static final String CONTENT = "/ipfs/";
     private static final String KIND = "(?<kind>ip[fn]s)";
     private static final String PATH = "(?<path>(?:/[^?#]*)?)(?:[?#].*)?";
@@ -19,7 +19,7 @@ final class ContentLink {
     private ContentLink() {}
 
     /** Converts a link to {@code /ipfs/…} or {@code /ipns/…}, without a query, a fragment or a final slash. Other text stays. */
-    static String path(String text) {
+    public static String path(String text) {
         String path = text;
         Matcher link = SCHEME_LINK.matcher(text);
         if (link.matches()
@@ -45,7 +45,7 @@ final class ContentLink {
         int end = id.indexOf('/');
         if (!isContent(path) && id.matches("[^:]*[/.].*") && !id.matches("[A-Za-z0-9]{30,}/.*")) {
             throw new IllegalArgumentException(
-                    "it looks like the name of a file; compute the file's CID first, for example with 'ipfs add --only-hash FILE'");
+                    "it looks like the name of a file; compute the file's CID first, for example with 'starling ipfs add --only-hash FILE'");
         }
         if (end > 0) {
             throw new IllegalArgumentException(

@@ -14,7 +14,7 @@ import java.util.Optional;
 import picocli.CommandLine.Option;
 
 /** The options that select a DHT and its bootstrap peers. */
-final class DhtJoinOptions {
+public final class DhtJoinOptions {
     @Option(
             names = "--bootstrap",
             paramLabel = "MULTIADDR",
@@ -29,14 +29,14 @@ final class DhtJoinOptions {
             description = "Use a DHT whose nodes have private addresses, such as 127.0.0.1 or 10.0.0.7.")
     private boolean privateAddresses;
 
-    DhtJoinOptions() {}
+    public DhtJoinOptions() {}
 
-    List<Multiaddr> bootstrap() {
+    public List<Multiaddr> bootstrap() {
         return bootstrap;
     }
 
     /** Rejects options with which the DHT cannot be joined. */
-    void check(CliCommand command, HostSettings settings) {
+    public void check(CliCommand command, HostSettings settings) {
         if (bootstrap.isEmpty() && settings.state() == null) {
             throw command.usage("missing option --bootstrap MULTIADDR: specify a DHT node, such as"
                     + " /dnsaddr/bootstrap.libp2p.io for the IPFS network");
@@ -50,18 +50,18 @@ final class DhtJoinOptions {
         }
     }
 
-    void apply(PeerOptions options) {
+    public void apply(PeerOptions options) {
         bootstrap.forEach(address -> options.bootstrap(address.toString()));
     }
 
-    DhtOptions network() {
+    public DhtOptions network() {
         return privateAddresses ? DhtOptions.nearby() : DhtOptions.open();
     }
 
     /**
      * Returns the default listen address: loopback if all bootstrap peers are on loopback, otherwise all interfaces.
      */
-    String listening() {
+    public String listening() {
         boolean here = !bootstrap.isEmpty()
                 && bootstrap.stream()
                         .allMatch(address -> address.endpoint()

@@ -31,7 +31,7 @@ import picocli.CommandLine.TypeConversionException;
         header = "Announce in the DHT that this peer provides a CID.",
         description = {
             "Stores a provider record on the DHT nodes closest to the CID, and republishes it every 22 hours until Ctrl-C."
-                    + " Records expire after 48 hours. The content itself is not served.",
+                    + " Records expire after 48 hours. The content itself is not served; 'starling ipfs add' does both.",
             "",
             "With --json {\"event\":\"provided\",\"holders\"}: the number of nodes that store the record."
         },

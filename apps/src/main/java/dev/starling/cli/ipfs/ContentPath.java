@@ -1,0 +1,52 @@
+package dev.starling.cli.ipfs;
+
+import dev.starling.cli.dht.ContentLink;
+import dev.starling.cli.frame.CliCommand;
+import dev.starling.ipfs.IpfsPath;
+import dev.starling.peer.http.UrlText;
+import dev.starling.text.Texts;
+import java.net.URLDecoder;
+import java.nio.charset.StandardCharsets;
+import org.jspecify.annotations.Nullable;
+import picocli.CommandLine.ITypeConverter;
+import picocli.CommandLine.TypeConversionException;
+
+/** Parses a CID with an optional path, an {@code /ipfs/} or {@code /ipns/} path, an {@code ipfs://} link or a gateway URL. */
+final class ContentPath implements ITypeConverter<IpfsPath> {
+    static final String DESCRIPTION = "CID[/PATH], /ipfs/…, /ipns/…, ipfs://… or the URL of a gateway.";
+
+    ContentPath() {}
+
+    /** The argument is checked here, because picocli would report only that it is missing and hide other errors. */
+    static IpfsPath required(@Nullable IpfsPath path, CliCommand command) {
+        if (path == null) {
+            throw command.usage("missing argument CONTENT: specify a CID such as bafybei…, or a path or link with one");
+        }
+        return path;
+    }
+
+    @Override
+    public IpfsPath convert(String text) {
+        // Every character of a file name below the CID counts, also a final full stop.
+        String stripped = Texts.stripped(text);
+        String bare =
+                ContentLink.path(stripped).matches("(?s)(/ip[fn]s/)?\\w[^/:]*/.+") ? stripped : Texts.pasted(text);
+        String path = ContentLink.path(bare);
+        try {
+            boolean url = bare.matches("(?s)[A-Za-z]+://.*");
+            if (url && !path.startsWith("/")) {
+                throw new IllegalArgumentException("the URL has neither /ipfs/CID nor /ipns/NAME");
+            }
+            return IpfsPath.parse(url ? decoded(path) : path);
+        } catch (IllegalArgumentException e) {
+            throw new TypeConversionException("\"" + UrlText.redact(bare)
+                    + "\" is not a CID (such as bafybei…) or a path with one: " + e.getMessage());
+        }
+    }
+
+    /** A percent sign that begins no escape is taken literally, as in browsers. */
+    private static String decoded(String path) {
+        return URLDecoder.decode(
+                path.replaceAll("%(?![0-9A-Fa-f]{2})", "%25").replace("+", "%2B"), StandardCharsets.UTF_8);
+    }
+}

@@ -1,0 +1,124 @@
+package dev.starling.cli.ipfs;
+
+import dev.starling.cli.frame.ByteSize;
+import dev.starling.cli.frame.CliCommand;
+import dev.starling.ipfs.BlockStore;
+import dev.starling.ipfs.DagLimits;
+import dev.starling.net.files.IpfsFiles;
+import dev.starling.peer.http.UrlText;
+import dev.starling.text.Texts;
+import java.net.URI;
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.List;
+import org.jspecify.annotations.Nullable;
+import picocli.CommandLine.ITypeConverter;
+import picocli.CommandLine.Mixin;
+import picocli.CommandLine.Option;
+import picocli.CommandLine.TypeConversionException;
+
+/** The options of the commands that fetch content. */
+final class FetchOptions {
+    private static final long STORE_BYTES = 1L << 30;
+
+    @Mixin
+    final NetworkOptions network = new NetworkOptions();
+
+    @Option(
+            names = "--delegated-router",
+            paramLabel = "URL",
+            converter = BaseUrl.class,
+            order = 14,
+            description = "HTTP server that names providers, such as https://delegated-ipfs.dev; may be repeated.")
+    List<URI> routers = new ArrayList<>();
+
+    @Option(
+            names = "--gateway",
+            paramLabel = "URL",
+            converter = BaseUrl.class,
+            order = 15,
+            description =
+                    "Trustless HTTP gateway to fetch blocks from, which are verified like all others; may be repeated.")
+    List<URI> gateways = new ArrayList<>();
+
+    @Option(
+            names = "--max-size",
+            paramLabel = "BYTES",
+            converter = ByteSize.class,
+            order = 16,
+            description = "Refuse content that is larger than this. Default: 1024GiB.")
+    private @Nullable Long bytesMax;
+
+    @Option(
+            names = "--max-entries",
+            paramLabel = "N",
+            order = 17,
+            description = "Refuse content with more files, folders and links than this. Default: 1000000.")
+    private @Nullable Integer entriesMax;
+
+    @Option(
+            names = "--cache-size",
+            paramLabel = "BYTES",
+            converter = ByteSize.class,
+            order = 18,
+            description = "Size of the block cache. Default: 1GiB in the --state folder, or else 16MiB in memory.")
+    private @Nullable Long cacheBytes;
+
+    void check(CliCommand command) {
+        if (bytesMax != null && bytesMax < 1) {
+            throw command.usage("--max-size must be at least 1 byte, not " + bytesMax);
+        }
+        if (entriesMax != null && entriesMax < 1) {
+            throw command.usage("--max-entries must be at least 1, not " + entriesMax);
+        }
+        if (network.hasOnlyDirectPeers()) {
+            network.ignoreConfiguredNetwork(command);
+        }
+        network.check(command);
+        if (!findsProviders()
+                && network.peers.isEmpty()
+                && network.dht.bootstrap().isEmpty()
+                && network.listen.isEmpty()
+                && network.settings.state() == null) {
+            throw command.usage(
+                    "missing option: specify where to fetch from, with --peer MULTIADDR, --gateway URL, or --bootstrap"
+                            + " MULTIADDR with a DHT node, such as /dnsaddr/bootstrap.libp2p.io for the IPFS network");
+        }
+    }
+
+    /** Returns whether there is a source of content besides the peers that the user has named. */
+    boolean findsProviders() {
+        return network.usesDht() || !routers.isEmpty() || !gateways.isEmpty();
+    }
+
+    DagLimits limits() {
+        DagLimits limits = bytesMax == null ? DagLimits.DEFAULT : DagLimits.DEFAULT.bytesMax(bytesMax);
+        return entriesMax == null ? limits : limits.entriesMax(entriesMax);
+    }
+
+    BlockStore openStore() {
+        Path state = network.settings.state();
+        return state == null
+                ? BlockStore.inMemory(cacheBytes == null ? IpfsSession.MEMORY_CACHE_BYTES : cacheBytes)
+                : IpfsFiles.store(state.resolve("ipfs"), cacheBytes == null ? STORE_BYTES : cacheBytes);
+    }
+
+    /** Parses the URL of an HTTP service. */
+    static final class BaseUrl implements ITypeConverter<URI> {
+        BaseUrl() {}
+
+        @Override
+        public URI convert(String text) {
+            String bare = Texts.pasted(text);
+            try {
+                if (bare.matches("(?i)https?://[^/?#]+[^?#]*")) {
+                    return UrlText.toUri(bare.replaceFirst("(/ipfs|/routing/v1)/?$", ""));
+                }
+            } catch (IllegalArgumentException malformed) {
+                // The message below applies.
+            }
+            throw new TypeConversionException(
+                    "\"" + UrlText.redact(bare) + "\" is not a base URL such as https://example.org");
+        }
+    }
+}

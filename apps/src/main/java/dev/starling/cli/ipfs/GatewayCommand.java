@@ -1,0 +1,81 @@
+package dev.starling.cli.ipfs;
+
+import dev.starling.cli.frame.CliCommand;
+import dev.starling.cli.frame.CommandFailed;
+import dev.starling.cli.frame.Console;
+import dev.starling.cli.frame.ExitCode;
+import dev.starling.cli.frame.JsonLine;
+import dev.starling.cli.frame.Shell;
+import dev.starling.core.IpAddress;
+import dev.starling.net.ipfs.IpfsGateway;
+import java.io.IOException;
+import picocli.CommandLine.Command;
+import picocli.CommandLine.Mixin;
+import picocli.CommandLine.Option;
+
+/** {@code starling ipfs gateway}. */
+@Command(
+        header = "Open IPFS content in a browser, through a local gateway.",
+        description = {
+            "Serves /ipfs/CID and /ipns/NAME read-only over HTTP until Ctrl-C. Each root has its own origin, CID.ipfs.localhost.",
+            "",
+            "With --json {\"event\":\"gateway\",\"url\",\"port\"}."
+        },
+        footer = {
+            "  starling ipfs gateway --bootstrap /dnsaddr/bootstrap.libp2p.io",
+            "  starling ipfs gateway --port 8081 --state gateway-state --peer /ip4/192.0.2.7/tcp/4001"
+        })
+public final class GatewayCommand extends CliCommand {
+    @Option(
+            names = "--port",
+            paramLabel = "PORT",
+            order = 1,
+            description = "TCP port for HTTP; 0 picks a free port. Default: 8080.")
+    private int port = 8080;
+
+    @Option(
+            names = "--bind",
+            paramLabel = "IP",
+            order = 2,
+            description = "Address for HTTP; 0.0.0.0 lets other machines use the gateway. Default: 127.0.0.1.")
+    private String bind = "127.0.0.1";
+
+    @Mixin
+    private final FetchOptions fetch = new FetchOptions();
+
+    public GatewayCommand(Shell shell) {
+        super(shell);
+    }
+
+    @Override
+    public int run(Console console) {
+        if (port < 0 || port > 65_535) {
+            throw usage("--port must be between 0 and 65535, not " + port);
+        }
+        IpAddress address;
+        try {
+            address = IpAddress.parse(bind);
+        } catch (IllegalArgumentException e) {
+            throw usage("--bind must be an IP address such as 127.0.0.1, not \"" + bind + "\"");
+        }
+        fetch.check(this);
+        try (IpfsSession session = IpfsSession.forFetching(this, console, fetch, /* lasting= */ true);
+                IpfsGateway gateway = IpfsGateway.open(session.ipfs(), bind, port, console::note)) {
+            boolean local = address.equals(IpAddress.LOOPBACK) || address.isAny();
+            String url = "http://" + (local ? "localhost" : address.v4() ? address : "[" + address + "]") + ":"
+                    + gateway.port();
+            if (!address.isLoopback()) {
+                console.note("every machine that reaches this port can make this peer fetch and cache any content");
+            }
+            console.result(
+                    () -> JsonLine.event("gateway").with("url", url).with("port", gateway.port()),
+                    () -> "gateway at " + console.paint().strong(url + "/ipfs/CID") + "\n"
+                            + console.paint().faint("(press Ctrl-C to stop)"));
+            session.host().stop().await();
+            return ExitCode.DONE;
+        } catch (IOException e) {
+            throw new CommandFailed("cannot listen on " + bind + ", port " + port + ": " + e.getMessage()
+                    + "; choose another with --port");
+        }
+    }
+}

@@ -1,0 +1,59 @@
+package dev.starling.cli.ipfs;
+
+import dev.starling.cli.frame.CliCommand;
+import dev.starling.cli.frame.Console;
+import dev.starling.cli.frame.Shell;
+import dev.starling.cli.transfer.Destination;
+import dev.starling.ipfs.IpfsPath;
+import java.nio.file.Path;
+import org.jspecify.annotations.Nullable;
+import picocli.CommandLine.Command;
+import picocli.CommandLine.Mixin;
+import picocli.CommandLine.Option;
+import picocli.CommandLine.Parameters;
+
+/** {@code starling ipfs get}. */
+@Command(
+        header = "Download a file or folder.",
+        description = {
+            "Fetches from several providers at once. Run the same command again to resume. Links that lead out of the folder are left out,"
+                    + " with exit code 1.",
+            "",
+            "With --json {\"event\":\"received\",\"cid\",\"path\",\"bytes\",\"files\",\"keptBytes\",\"leftOut\"}."
+        },
+        footer = {
+            "  starling ipfs get " + IpfsCommand.EXAMPLE + " --bootstrap /dnsaddr/bootstrap.libp2p.io",
+            "  starling ipfs get ipfs://" + IpfsCommand.EXAMPLE + " --output photo.jpg --peer /ip4/192.0.2.7/tcp/4001"
+        })
+public final class GetContentCommand extends CliCommand {
+    @Parameters(
+            arity = "0..1",
+            paramLabel = "CONTENT",
+            converter = ContentPath.class,
+            description = ContentPath.DESCRIPTION)
+    private @Nullable IpfsPath content;
+
+    @Option(
+            names = {"-o", "--output"},
+            paramLabel = "PATH",
+            order = 1,
+            description = "Folder to save in, or a new name. Default: the current folder.")
+    private @Nullable String output;
+
+    @Mixin
+    private final FetchOptions fetch = new FetchOptions();
+
+    public GetContentCommand(Shell shell) {
+        super(shell);
+    }
+
+    @Override
+    public int run(Console console) {
+        IpfsPath path = ContentPath.required(content, this);
+        fetch.check(this);
+        Path target = ContentDownload.target(shell(), Destination.of(shell(), output, this::usage), path);
+        try (IpfsSession session = IpfsSession.forFetching(this, console, fetch, /* lasting= */ false)) {
+            return ContentDownload.run(shell(), console, session, path, target);
+        }
+    }
+}

@@ -1,0 +1,86 @@
+package dev.starling.cli.ipfs;
+
+import dev.starling.cli.frame.CliCommand;
+import dev.starling.cli.frame.CommandFailed;
+import dev.starling.cli.frame.Console;
+import dev.starling.cli.frame.ExitCode;
+import dev.starling.cli.frame.JsonLine;
+import dev.starling.cli.frame.Shell;
+import dev.starling.cli.transfer.Destination;
+import dev.starling.encoding.Cid;
+import dev.starling.ipfs.IpfsPath;
+import dev.starling.ipfs.Source;
+import dev.starling.net.files.IpfsFiles;
+import java.nio.file.Path;
+import java.util.List;
+import org.jspecify.annotations.Nullable;
+import picocli.CommandLine.Command;
+import picocli.CommandLine.Mixin;
+import picocli.CommandLine.Option;
+import picocli.CommandLine.Parameters;
+
+/** {@code starling ipfs import}. */
+@Command(
+        header = "Verify a CAR file, and serve or unpack it.",
+        description = {
+            "Checks every block and that the content is complete. It then announces and serves the file in place until Ctrl-C, like 'add'.",
+            "",
+            "With --json {\"event\":\"added\",\"cid\"} for each root, then the events of 'add' or 'get'."
+        },
+        footer = {
+            "  starling ipfs import site.car --bootstrap /dnsaddr/bootstrap.libp2p.io",
+            "  starling ipfs import site.car --output site"
+        })
+public final class ImportCommand extends CliCommand {
+    @Parameters(arity = "0..1", paramLabel = "FILE", description = "A CAR file of version 1 or 2.")
+    private @Nullable Path file;
+
+    @Option(
+            names = {"-o", "--output"},
+            paramLabel = "PATH",
+            order = 1,
+            description = "Unpack the files into this folder or under this new name, and exit.")
+    private @Nullable String output;
+
+    @Mixin
+    private final NetworkOptions network = new NetworkOptions();
+
+    public ImportCommand(Shell shell) {
+        super(shell);
+    }
+
+    @Override
+    public int run(Console console) {
+        if (file == null) {
+            throw usage("missing argument FILE: specify a CAR file");
+        }
+        Destination destination = output == null ? null : Destination.of(shell(), output, this::usage);
+        if (destination == null) {
+            network.check(this);
+        }
+        Source.File car = IpfsFiles.file(file);
+        try (IpfsSession session = destination == null
+                ? IpfsSession.forServing(this, console, network)
+                : IpfsSession.offline(this, console)) {
+            List<Cid> roots = session.await(() -> session.ipfs().importCar(car));
+            roots.forEach(root -> console.result(
+                    () -> JsonLine.event("added").with("cid", root.toString()),
+                    () -> "added " + console.paint().strong(root.toString())));
+            if (destination == null) {
+                session.serve(roots);
+                return ExitCode.DONE;
+            }
+            if (roots.size() > 1 && !destination.folder()) {
+                throw new CommandFailed(file + " has " + roots.size()
+                        + " roots; end --output with a slash to unpack them into a folder");
+            }
+            int exitCode = ExitCode.DONE;
+            for (Cid root : roots) {
+                Path target = ContentDownload.target(shell(), destination, IpfsPath.of(root));
+                exitCode =
+                        Math.max(exitCode, ContentDownload.run(shell(), console, session, IpfsPath.of(root), target));
+            }
+            return exitCode;
+        }
+    }
+}

@@ -1,0 +1,234 @@
+package dev.starling.cli.ipfs;
+
+import dev.starling.cli.frame.CliCommand;
+import dev.starling.cli.frame.CommandFailed;
+import dev.starling.cli.frame.Console;
+import dev.starling.cli.frame.Durations;
+import dev.starling.cli.frame.JsonLine;
+import dev.starling.cli.frame.Output;
+import dev.starling.cli.frame.TlsFiles;
+import dev.starling.cli.session.HostSession;
+import dev.starling.cli.session.HostSettings;
+import dev.starling.cli.session.IdentityUse;
+import dev.starling.dht.Dht;
+import dev.starling.dht.DhtOptions;
+import dev.starling.encoding.Cid;
+import dev.starling.encoding.Multiaddr;
+import dev.starling.ipfs.BlockStore;
+import dev.starling.ipfs.Ipfs;
+import dev.starling.ipfs.IpfsOptions;
+import dev.starling.peer.Connection;
+import dev.starling.peer.Peer;
+import dev.starling.peer.PeerException;
+import dev.starling.peer.Pending;
+import java.io.IOException;
+import java.time.Duration;
+import java.util.List;
+import java.util.Objects;
+import java.util.Optional;
+import java.util.concurrent.atomic.AtomicInteger;
+import java.util.function.Supplier;
+import java.util.stream.Collectors;
+import org.jspecify.annotations.Nullable;
+
+/** A command's host with IPFS running on it. */
+final class IpfsSession implements AutoCloseable {
+    static final long MEMORY_CACHE_BYTES = 16 << 20;
+
+    private static final Duration SEARCH_TIMEOUT = Duration.ofMinutes(1);
+
+    /** A blocking operation that writes to a stream. */
+    interface Writing<T> {
+        T run() throws IOException;
+    }
+
+    private final HostSession host;
+    private final Console console;
+    private final NetworkOptions network;
+    private @Nullable BlockStore store;
+    private @Nullable Ipfs ipfs;
+
+    private IpfsSession(HostSession host, Console console, NetworkOptions network) {
+        this.host = host;
+        this.console = console;
+        this.network = network;
+    }
+
+    /** Opens a host that serves content. The options must have been checked. */
+    static IpfsSession forServing(CliCommand command, Console console, NetworkOptions network) {
+        IpfsSession session = open(command, console, network, /* serves= */ true);
+        return session.start(
+                () -> session.options(DhtOptions.Mode.AUTO).store(BlockStore.inMemory(0)), /* needsPeer= */ false);
+    }
+
+    /**
+     * Opens a host that fetches content, under a new identity unless the user names one. The options must have been checked.
+     *
+     * @param lasting whether the command runs until it is stopped, so that it can wait for its peers
+     */
+    static IpfsSession forFetching(CliCommand command, Console console, FetchOptions fetch, boolean lasting) {
+        NetworkOptions network = fetch.network;
+        network.settings.as(IdentityUse.NONE);
+        IpfsSession session = open(command, console, network, /* serves= */ false);
+        boolean patient = fetch.findsProviders() && !command.given().contains("--timeout");
+        Supplier<IpfsOptions> options = () -> {
+            BlockStore store = fetch.openStore();
+            session.store = store;
+            IpfsOptions chosen = session.options(DhtOptions.Mode.CLIENT)
+                    .store(store)
+                    .limits(fetch.limits())
+                    .timeout(patient ? SEARCH_TIMEOUT : network.settings.timeout());
+            return fetch.routers.isEmpty() && fetch.gateways.isEmpty()
+                    ? chosen
+                    : chosen.http(session.host.world().links(), fetch.routers, fetch.gateways);
+        };
+        return session.start(options, !lasting && !fetch.findsProviders() && network.settings.state() == null);
+    }
+
+    /** Opens a host without any connection, for a command that works on local files. */
+    static IpfsSession offline(CliCommand command, Console console) {
+        NetworkOptions none = new NetworkOptions();
+        none.settings.as(IdentityUse.NONE);
+        IpfsSession session = open(command, console, none, /* serves= */ false);
+        return session.start(
+                () -> session.options(DhtOptions.Mode.CLIENT).store(BlockStore.inMemory(0)), /* needsPeer= */ false);
+    }
+
+    private static IpfsSession open(CliCommand command, Console console, NetworkOptions network, boolean serves) {
+        HostSettings settings = network.settings;
+        HostSession host = HostSession.serving(
+                command.shell(),
+                console,
+                settings,
+                new TlsFiles(null, null, settings.trust),
+                options -> network.apply(options, serves));
+        return new IpfsSession(host, console, network);
+    }
+
+    private IpfsOptions options(DhtOptions.Mode mode) {
+        IpfsOptions options = IpfsOptions.defaults().onWarning(console::note);
+        return network.usesDht()
+                ? options.dht(Dht.on(host.peer(), network.dht.network().mode(mode)))
+                : options.withoutDht();
+    }
+
+    private IpfsSession start(Supplier<IpfsOptions> options, boolean needsPeer) {
+        try {
+            ipfs = Ipfs.on(host.peer(), options.get());
+            connect(needsPeer);
+            return this;
+        } catch (RuntimeException | Error e) {
+            close();
+            throw e;
+        }
+    }
+
+    /** Dials all named peers at once. If they are the only source, the command fails as soon as all dials have failed. */
+    private void connect(boolean needsPeer) {
+        Pending<Boolean> reached = host.world().pending();
+        AtomicInteger open = new AtomicInteger(network.peers.size());
+        for (Multiaddr address : network.peers) {
+            Pending<Connection> dial = ipfs().addProvider(address);
+            host.world().spawn("dial", () -> {
+                try {
+                    dial.await(Duration.ofMinutes(1)).ifPresent(connection -> reached.complete(true));
+                } catch (PeerException e) {
+                    if (open.decrementAndGet() == 0 && needsPeer) {
+                        reached.fail(e);
+                    } else if (e.code() != PeerException.Code.INTERRUPTED && e.code() != PeerException.Code.CLOSED) {
+                        console.note(String.valueOf(e.getMessage()));
+                    }
+                }
+            });
+        }
+        Duration timeout = network.settings.timeout();
+        if (needsPeer
+                && !network.peers.isEmpty()
+                && host.await("connect", () -> reached.await(timeout)).isEmpty()) {
+            throw new CommandFailed("no connection to "
+                    + network.peers.stream().map(Multiaddr::toString).collect(Collectors.joining(" or ")) + " within "
+                    + Durations.text(timeout) + "; check the address, or wait longer with --timeout");
+        }
+    }
+
+    HostSession host() {
+        return host;
+    }
+
+    Ipfs ipfs() {
+        return Objects.requireNonNull(ipfs);
+    }
+
+    /** Runs an operation so that Ctrl-C ends the wait, and adds the option that helps to its errors. */
+    <T> T await(Writing<T> operation) {
+        try {
+            return host.await("ipfs", () -> {
+                try {
+                    return operation.run();
+                } catch (IOException e) {
+                    throw Output.failure(e);
+                }
+            });
+        } catch (PeerException e) {
+            String message = String.valueOf(e.getMessage());
+            throw new CommandFailed(message + advice(e.code(), message));
+        }
+    }
+
+    private String advice(PeerException.Code code, String message) {
+        if (code == PeerException.Code.TIMEOUT) {
+            return network.usesDht()
+                    ? ". Check that a provider is online, or wait longer with --timeout"
+                    : ". Name a provider with --peer, search the DHT with --bootstrap, or wait longer with --timeout";
+        }
+        if (code == PeerException.Code.UNSUPPORTED && message.endsWith("without a DHT")) {
+            return "; give --bootstrap with a DHT node, and omit --no-dht";
+        }
+        if (code == PeerException.Code.TOO_LARGE && message.contains(" entries, more than")) {
+            return "; --max-entries raises the limit";
+        }
+        return code == PeerException.Code.TOO_LARGE && message.contains(" bytes, more than")
+                ? "; --max-size raises the limit"
+                : "";
+    }
+
+    /** Prints the host's addresses and the announcements of its content, and blocks until the command is stopped. */
+    void serve(List<Cid> roots) {
+        Peer peer = host.peer();
+        List<String> addresses =
+                peer.addresses().stream().map(Multiaddr::toString).toList();
+        console.result(
+                () -> JsonLine.event("listening")
+                        .with("peerId", peer.peerId().toString())
+                        .with("addrs", addresses),
+                () -> "serving at\n  " + String.join("\n  ", addresses) + "\n"
+                        + console.paint().faint("(press Ctrl-C to stop)"));
+        if (network.usesDht()) {
+            roots.forEach(this::reportAnnouncement);
+        } else if (!network.noDht) {
+            console.note(
+                    "the content is not announced, so others need one of these addresses for --peer; to announce it, add"
+                            + " --bootstrap with a DHT node, such as /dnsaddr/bootstrap.libp2p.io");
+        }
+        host.stop().await();
+    }
+
+    private void reportAnnouncement(Cid root) {
+        Pending<Integer> announced = ipfs().announced(root);
+        Optional<Integer> holders = Optional.empty();
+        while (holders.isEmpty()) {
+            holders = host.await("announce", () -> announced.await(Duration.ofHours(1)));
+        }
+        int nodes = holders.get();
+        console.result(
+                () -> JsonLine.event("provided").with("cid", root.toString()).with("holders", nodes),
+                () -> "announced " + root + " to " + nodes + (nodes == 1 ? " DHT node" : " DHT nodes"));
+    }
+
+    @Override
+    public void close() {
+        try (BlockStore _ = store) {
+            host.close();
+        }
+    }
+}

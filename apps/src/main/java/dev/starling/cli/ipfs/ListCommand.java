@@ -1,0 +1,91 @@
+package dev.starling.cli.ipfs;
+
+import dev.starling.cli.frame.CliCommand;
+import dev.starling.cli.frame.Console;
+import dev.starling.cli.frame.ExitCode;
+import dev.starling.cli.frame.JsonLine;
+import dev.starling.cli.frame.Shell;
+import dev.starling.cli.frame.TerminalText;
+import dev.starling.ipfs.Ipfs;
+import dev.starling.ipfs.IpfsEntry;
+import dev.starling.ipfs.IpfsPath;
+import java.util.Locale;
+import org.jspecify.annotations.Nullable;
+import picocli.CommandLine.Command;
+import picocli.CommandLine.Mixin;
+import picocli.CommandLine.Option;
+import picocli.CommandLine.Parameters;
+
+/** {@code starling ipfs ls}. */
+@Command(
+        header = "List a folder.",
+        description = {
+            "Prints the CID, the size and the name of each entry.",
+            "",
+            "With --json {\"event\":\"entry\",\"name\",\"cid\",\"type\",\"bytes\",\"target\"}; the type is file, directory or symlink."
+        },
+        footer =
+                "  starling ipfs ls /ipns/k51qzi5uqu5dlvj2baxnqndepeb86cbk3ng7n3i46uzyxzyqj2xjonzllnv0v8 --bootstrap /dnsaddr/bootstrap.libp2p.io")
+public final class ListCommand extends CliCommand {
+    @Parameters(
+            arity = "0..1",
+            paramLabel = "CONTENT",
+            converter = ContentPath.class,
+            description = ContentPath.DESCRIPTION)
+    private @Nullable IpfsPath content;
+
+    @Option(
+            names = "--names-only",
+            order = 1,
+            description = "Print only CIDs and names, for which the entries need not be fetched.")
+    private boolean namesOnly;
+
+    @Mixin
+    private final FetchOptions fetch = new FetchOptions();
+
+    public ListCommand(Shell shell) {
+        super(shell);
+    }
+
+    @Override
+    public int run(Console console) {
+        IpfsPath given = ContentPath.required(content, this);
+        fetch.check(this);
+        try (IpfsSession session = IpfsSession.forFetching(this, console, fetch, /* lasting= */ false)) {
+            Ipfs ipfs = session.ipfs();
+            IpfsPath path = session.await(() -> ipfs.resolveName(given));
+            IpfsEntry top = session.await(() -> ipfs.stat(path));
+            if (top.type() != IpfsEntry.Type.DIRECTORY) {
+                print(top, console);
+            } else if (namesOnly) {
+                session.await(() -> ipfs.links(path))
+                        .forEach(link -> console.result(
+                                () -> JsonLine.event("entry")
+                                        .with("name", link.name())
+                                        .with("cid", link.cid().toString()),
+                                () -> link.cid() + "  " + TerminalText.inline(link.name())));
+            } else {
+                session.await(() -> ipfs.list(path)).forEach(entry -> print(entry, console));
+            }
+            return ExitCode.DONE;
+        }
+    }
+
+    private static void print(IpfsEntry entry, Console console) {
+        String size = entry.type() == IpfsEntry.Type.FILE ? Long.toString(entry.bytes()) : "-";
+        String suffix = switch (entry.type()) {
+            case FILE -> "";
+            case DIRECTORY -> "/";
+            case SYMLINK -> " -> " + entry.target();
+        };
+        console.result(
+                () -> JsonLine.event("entry")
+                        .with("name", entry.name())
+                        .with("cid", entry.cid().toString())
+                        .with("type", entry.type().name().toLowerCase(Locale.ROOT))
+                        .with("bytes", entry.bytes())
+                        .with("target", entry.target()),
+                () -> entry.cid() + " ".repeat(Math.max(2, 13 - size.length())) + size + "  "
+                        + TerminalText.inline(entry.name() + suffix));
+    }
+}

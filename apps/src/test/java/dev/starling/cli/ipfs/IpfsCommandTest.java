@@ -1,0 +1,122 @@
+package dev.starling.cli.ipfs;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import dev.starling.cli.Cli;
+import dev.starling.cli.frame.ExitCode;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.List;
+import java.util.Map;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
+
+class IpfsCommandTest {
+    private static final String HELLO = "bafkreifzjut3te2nhyekklss27nh3k72ysco7y32koao5eei66wof36n5e";
+
+    @TempDir
+    private Path folder;
+
+    private String site() throws IOException {
+        Path site = Files.createDirectory(folder.resolve("site"));
+        Files.writeString(site.resolve("hello world.txt"), "hello world");
+        Files.writeString(site.resolve(".hidden"), "x");
+        return site.toString();
+    }
+
+    private static String field(String json, String name) {
+        return json.replaceFirst("(?s).*?\"" + name + "\":\\[?\"([^\"]*)\".*", "$1");
+    }
+
+    @Test
+    void a_folder_is_added_listed_read_and_downloaded() throws Exception {
+        Cli.Running add =
+                new Cli().start("ipfs", "add", site(), "--no-dht", "--listen", "/ip4/127.0.0.1/tcp/0", "--json");
+        try {
+            String events = add.until("\"addrs\"");
+            String cid = field(events, "cid");
+            String peer = field(events, "addrs");
+            assertThat(events).startsWith("{\"event\":\"added\",\"cid\":\"bafybei");
+            assertThat(add.notes()).contains("1 hidden entry is left out");
+            assertThat(Cli.run("ipfs", "ls", cid, "--peer", peer).lines())
+                    .containsExactly(HELLO + "           11  hello world.txt");
+            assertThat(Cli.run(
+                                    "ipfs",
+                                    "cat",
+                                    "ipfs://" + cid + "/hello%20world.txt",
+                                    "--offset",
+                                    "6",
+                                    "--length",
+                                    "3",
+                                    "--peer",
+                                    peer)
+                            .out())
+                    .isEqualTo("wor");
+            Cli.Result get = Cli.run(
+                    "ipfs", "get", cid, "--output", folder.resolve("copy").toString(), "--peer", peer, "--json");
+            assertThat(get.out()).contains("\"event\":\"received\"", "\"bytes\":11");
+            assertThat(folder.resolve("copy/hello world.txt")).hasContent("hello world");
+        } finally {
+            add.stop();
+        }
+    }
+
+    @Test
+    @Tag("system")
+    void a_car_file_is_unpacked_and_a_link_that_is_left_out_sets_the_exit_code() throws IOException {
+        String site = site();
+        Files.createSymbolicLink(Path.of(site, "outside"), Path.of("../elsewhere"));
+        String car = folder.resolve("site.car").toString();
+        String cid = Cli.run("ipfs", "add", site, "--only-hash", "--profile", "unixfs-v0-2015")
+                .out()
+                .strip();
+        assertThat(Cli.run("ipfs", "add", site, "--car", car, "--profile", "unixfs-v0-2015")
+                        .out())
+                .contains("exported " + cid);
+        assertThat(Cli.run("ipfs", "add", site, "--car", car).err()).contains("exists, and is not replaced");
+        Cli.Result unpacked = Cli.run("ipfs", "import", car, "--output", folder + "/");
+        assertThat(unpacked.exitCode()).isEqualTo(ExitCode.FAILED);
+        assertThat(unpacked.err()).contains("left out: the link \"outside\"");
+        assertThat(folder.resolve(cid).resolve("hello world.txt")).hasContent("hello world");
+    }
+
+    @Test
+    void the_shared_bootstrap_setting_applies_unless_the_dht_is_off() {
+        Map<String, String> configured = Map.of("STARLING_BOOTSTRAP", "/ip4/127.0.0.1/tcp/9");
+        assertThat(new Cli().variables(configured).call("ipfs", "ls", HELLO).err())
+                .contains("add --private");
+        assertThat(new Cli()
+                        .variables(configured)
+                        .call("ipfs", "ls", HELLO, "--no-dht")
+                        .err())
+                .contains("specify where to fetch from");
+    }
+
+    @ParameterizedTest
+    @ValueSource(
+            strings = {
+                "CID/a b",
+                " /ipfs/CID/a b/ ",
+                "ipfs://CID/a%20b?x=1",
+                "https://ipfs.io/ipfs/CID/a%20b#top",
+                "http://CID.ipfs.localhost:8080/a%20b"
+            })
+    void all_forms_of_a_path_are_accepted(String form) {
+        assertThat(new ContentPath().convert(form.replace("CID", HELLO))).hasToString("/ipfs/" + HELLO + "/a b");
+    }
+
+    @ParameterizedTest
+    @ValueSource(strings = {"add", "get", "cat", "ls", "export", "import", "gateway"})
+    void the_help_of_an_action_is_one_screen_and_its_examples_are_its_own(String action) {
+        List<String> help = Cli.run("ipfs", action, "--help").lines();
+        assertThat(help).hasSizeLessThanOrEqualTo(45);
+        assertThat(help)
+                .filteredOn(line -> line.startsWith("  starling "))
+                .isNotEmpty()
+                .allMatch(line -> line.startsWith("  starling ipfs " + action + " "));
+    }
+}
