@@ -27,6 +27,8 @@ import org.junit.jupiter.params.provider.ValueSource;
 /** The importer gives Kubo's CIDs, and CAR files have Kubo's bytes. */
 class ImportTest extends SimulatedPeers {
     private static final Set<String> LARGE = Set.of(
+            "file-zeros",
+            "file-1m-less",
             "file-174-chunks",
             "file-174-chunks-more",
             "file-348-chunks-more",

@@ -26,6 +26,7 @@ import java.util.Map;
 import java.util.Random;
 import java.util.Set;
 import java.util.stream.IntStream;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** Content moves between simulated peers. */
@@ -67,6 +68,7 @@ class RetrievalTest extends SimulatedPeers {
     }
 
     @Test
+    @Tag("slow")
     void a_sharded_directory_of_many_files_takes_few_round_trips() {
         IpfsPath many =
                 IpfsPath.of(serving.add(Vectors.named("dir-sharded-mixed"))).resolve("many");
@@ -164,6 +166,7 @@ class RetrievalTest extends SimulatedPeers {
     }
 
     @Test
+    @Tag("slow")
     void two_providers_share_a_download_and_one_finishes_when_the_other_crashes() {
         byte[] content = randomBytes(12 * CHUNK);
         Peer second = newPeer();

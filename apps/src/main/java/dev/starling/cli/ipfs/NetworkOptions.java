@@ -27,9 +27,9 @@ final class NetworkOptions {
     @Option(
             names = "--peer",
             paramLabel = "MULTIADDR",
-            converter = StreamAddressConverter.class,
+            converter = PeerAddressConverter.class,
             order = 9,
-            description = "Peer to connect to directly; may be repeated.")
+            description = "Peer to connect to; with --bootstrap, its id is enough. May be repeated.")
     List<Multiaddr> peers = new ArrayList<>();
 
     @Option(
