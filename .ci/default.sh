@@ -24,6 +24,7 @@ step 300 evidence/interop/libp2p/official/run --quick
 step 300 evidence/interop/libp2p/http/run
 step 300 evidence/interop/rust-libp2p/run
 step 600 evidence/interop/kubo/run
+step 300 evidence/interop/ipfs/run --quick
 step 300 evidence/interop/yjs/beside --quick
 step 600 evidence/interop/wormhole/run --quick
 step 600 evidence/interop/bittorrent/run --quick

@@ -30,6 +30,8 @@ step 300 evidence/interop/rust-libp2p/run
 step 300 evidence/interop/mdns/run
 step 600 evidence/interop/kubo/run
 step 600 evidence/interop/kubo/tunnels
+step 600 evidence/interop/ipfs/run
+step 900 evidence/interop/ipfs/homes
 step 600 evidence/interop/yjs/beside
 step 300 third-party/yjs/run
 step 600 evidence/interop/wormhole/run
