@@ -1,5 +1,7 @@
 package dev.starling.ipfs;
 
+import dev.starling.peer.PeerException;
+
 /**
  * The limits for untrusted content. An operation that exceeds one fails with {@link PeerException.Code#TOO_LARGE}. Blocks and subtrees count
  * as often as they are linked. Instances are immutable and thread-safe.

@@ -1,6 +1,7 @@
 package dev.starling.ipfs;
 
 import dev.starling.encoding.Cid;
+import dev.starling.peer.PeerException;
 import java.nio.ByteBuffer;
 import java.util.List;
 

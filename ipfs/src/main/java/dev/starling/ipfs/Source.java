@@ -1,6 +1,7 @@
 package dev.starling.ipfs;
 
 import dev.starling.core.Bytes;
+import dev.starling.peer.PeerException;
 import java.nio.ByteBuffer;
 import java.util.Collections;
 import java.util.Map;

@@ -10,6 +10,7 @@ import dev.starling.encoding.Cid;
 import dev.starling.peer.Peer;
 import dev.starling.peer.PeerException;
 import dev.starling.peer.Stream;
+import dev.starling.sim.SimulatedWorld;
 import java.io.ByteArrayOutputStream;
 import java.io.IOException;
 import java.nio.ByteBuffer;
@@ -180,6 +181,27 @@ class RetrievalTest extends SimulatedPeers {
         ipfs.get(path, saved, progress -> providers.add(progress.providers()));
         assertThat(saved.files.get("")).isEqualTo(content);
         assertThat(providers).contains(2);
+    }
+
+    @Test
+    @Tag("slow")
+    void a_download_fills_a_link_of_100_mbit_with_a_round_trip_of_80_ms() throws IOException {
+        try (SimulatedWorld far = SimulatedWorld.seeded(1)
+                .latency(Duration.ofMillis(40), Duration.ofMillis(40))
+                .bandwidth(100_000_000, 1_000_000)) {
+            List<Peer> ends = far.peers(2, options -> options.srp(false).listen("/ip4/0.0.0.0/tcp/4001"));
+            IpfsPath path = IpfsPath.of(Ipfs.on(ends.getFirst(), DIRECT).add(Source.file(randomBytes(32 << 20))));
+            List<Duration> arrivals = new ArrayList<>();
+            start(ends.getLast(), DIRECT, ends.getFirst()).copy(path, 0, Long.MAX_VALUE, new ByteArrayOutputStream(0) {
+                @Override
+                public synchronized void write(byte[] block, int offset, int length) {
+                    arrivals.add(far.elapsed());
+                }
+            });
+            double bitsPerSecond =
+                    8.0 * (20 << 20) / arrivals.get(31).minus(arrivals.get(11)).toMillis() * 1000;
+            assertThat(bitsPerSecond).isGreaterThan(85e6);
+        }
     }
 
     @Test
