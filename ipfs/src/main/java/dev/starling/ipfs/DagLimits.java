@@ -7,7 +7,8 @@ import dev.starling.peer.PeerException;
  * as often as they are linked. Instances are immutable and thread-safe.
  *
  * @param bytesMax the size of all files of one download, range or CAR file
- * @param entriesMax the number of files, directories and links of one download or listing
+ * @param entriesMax the number of files, directories and links of one download or listing. It also bounds the total length of their paths,
+ *     and the number of small blocks in a pin or a CAR file
  * @param depthMax the nesting of directories, and that of the blocks of one file
  * @param linksMax the number of links in one block
  */

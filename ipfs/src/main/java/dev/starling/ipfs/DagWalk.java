@@ -76,6 +76,7 @@ final class DagWalk {
             if (block != null) {
                 totalBytes += block.remaining();
                 fs.checkBytes(totalBytes);
+                fs.checkDistinctBlocks(visited.size(), totalBytes);
                 if (step.cid.hash().code() != Multihash.IDENTITY) {
                     visitor.accept(step.cid, block);
                 }

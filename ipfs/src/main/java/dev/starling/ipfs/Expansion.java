@@ -10,9 +10,13 @@ final class Expansion {
     /** Sums stop growing here, so that they cannot overflow. */
     private static final long HUGE = Long.MAX_VALUE / 2;
 
-    private List<Expansion> children = List.of();
+    /** An entry of a directory, with the length of its name. */
+    record Child(int nameBytes, Expansion expansion) {}
+
+    private List<Child> children = List.of();
     private long bytes;
     private long entries;
+    private long pathBytes;
     private int height;
     private boolean summed;
 
@@ -20,8 +24,17 @@ final class Expansion {
         bytes = Math.min(fileBytes, HUGE);
     }
 
-    void setDirectory(List<Expansion> entryExpansions) {
-        children = entryExpansions;
+    void setSymlink(int targetBytes) {
+        pathBytes = targetBytes;
+    }
+
+    void setDirectory(List<Child> directoryEntries) {
+        children = directoryEntries;
+    }
+
+    /** Returns the total length of the paths of all entries, relative to this node, and of the targets of all links. */
+    long pathBytes() {
+        return pathBytes;
     }
 
     long bytes() {
@@ -39,10 +52,15 @@ final class Expansion {
             return;
         }
         summed = true;
-        for (Expansion child : children) {
+        for (Child entry : children) {
+            Expansion child = entry.expansion();
             child.sum(depth + 1, fs);
             bytes = add(bytes, child.bytes);
             entries = add(entries, child.entries + 1);
+            // The name and a slash begin the path of the child and of every entry below it.
+            long prefixBytes = entry.nameBytes() + 1L;
+            long allPrefixes = Math.min(child.entries + 1, HUGE / prefixBytes) * prefixBytes;
+            pathBytes = add(pathBytes, add(child.pathBytes, allPrefixes));
             height = Math.max(height, child.height + 1);
         }
     }

@@ -30,11 +30,17 @@ final class TreeDownload {
     /** The space that a file system needs for an entry, however small it is. */
     private static final int ENTRY_BYTES = 4096;
 
-    /** The expansion is null after the survey. */
+    /**
+     * An entry that has yet to be read.
+     *
+     * @param pathBytes the length of its path below the root
+     * @param expansion null after the survey
+     */
     private record Visit(
             Link link,
             Destination.Item item,
             int depth,
+            long pathBytes,
             @Nullable Expansion expansion) {}
 
     private record LargeFile(Cid cid, long bytes, Destination.Item item) {}
@@ -54,6 +60,7 @@ final class TreeDownload {
 
     private boolean surveying = true;
     private long entries;
+    private long pathBytes;
     private long totalBytes;
     private long estimatedBytes;
     private long doneBytes;
@@ -68,10 +75,11 @@ final class TreeDownload {
 
     GetProgress run(Link root, Destination.Item top) {
         Expansion whole = new Expansion();
-        visits.add(new Visit(root, top, 0, whole));
+        visits.add(new Visit(root, top, 0, 0, whole));
         drain();
         whole.sum(0, fs);
         entries = whole.entries();
+        pathBytes = whole.pathBytes();
         totalBytes = whole.bytes();
         checkLimits();
         distinct.clear();
@@ -91,6 +99,7 @@ final class TreeDownload {
     private void checkLimits() {
         fs.checkEntries(entries);
         fs.checkBytes(totalBytes);
+        fs.checkPathBytes(pathBytes);
         long neededBytes = totalBytes + entries * ENTRY_BYTES;
         if (neededBytes > capacityBytes) {
             throw UnixFs.tooLarge("the content needs at least " + neededBytes + " bytes, but only " + capacityBytes
@@ -161,7 +170,7 @@ final class TreeDownload {
             fs.session.keep(cid.hash(), block);
         }
         switch (node) {
-            case UnixFsNode.Symlink(Bytes target) -> visit.item().createSymlink(target.text());
+            case UnixFsNode.Symlink(Bytes target) -> saveSymlink(visit, target);
             case UnixFsNode.Directory directory -> readDirectory(visit, node);
             case UnixFsNode.Shard shard -> readDirectory(visit, node);
             case UnixFsNode.File file -> {
@@ -173,6 +182,16 @@ final class TreeDownload {
                 }
             }
         }
+    }
+
+    private void saveSymlink(Visit visit, Bytes target) {
+        Expansion expansion = visit.expansion();
+        if (expansion != null) {
+            expansion.setSymlink(target.length());
+            pathBytes += target.length();
+            checkLimits();
+        }
+        visit.item().createSymlink(target.text());
     }
 
     private void countFile(Visit visit, long bytes) {
@@ -228,9 +247,15 @@ final class TreeDownload {
                                 + "\", which does not name a file in its directory");
             }
         }
+        if (surveying) {
+            pathBytes += links.stream()
+                    .mapToLong(link -> childPathBytes(directory, link))
+                    .sum();
+            checkLimits();
+        }
         directory.item().createDirectory();
         List<Visit> next = new ArrayList<>(links.size());
-        List<Expansion> expansions = new ArrayList<>();
+        List<Expansion.Child> expansions = new ArrayList<>();
         for (Link link : links) {
             Destination.Item item = directory.item().child(link.name().text());
             Expansion fresh = surveying ? new Expansion() : null;
@@ -238,12 +263,12 @@ final class TreeDownload {
                     ? null
                     : distinct.putIfAbsent(link.cid().toV1().bytes(), fresh);
             if (known == null) {
-                next.add(new Visit(link, item, directory.depth() + 1, fresh));
+                next.add(new Visit(link, item, directory.depth() + 1, childPathBytes(directory, link), fresh));
             } else {
-                repeats.add(new Visit(link, item, directory.depth() + 1, null));
+                repeats.add(new Visit(link, item, directory.depth() + 1, childPathBytes(directory, link), null));
             }
             if (fresh != null) {
-                expansions.add(known == null ? fresh : known);
+                expansions.add(new Expansion.Child(link.name().length(), known == null ? fresh : known));
             }
         }
         Expansion own = directory.expansion();
@@ -251,6 +276,10 @@ final class TreeDownload {
             own.setDirectory(expansions);
         }
         next.reversed().forEach(visits::addFirst);
+    }
+
+    private static long childPathBytes(Visit directory, Link link) {
+        return directory.pathBytes() + link.name().length() + 1;
     }
 
     // ---- large files

@@ -26,12 +26,19 @@ final class UnixFs implements AutoCloseable {
     private static final long FREE_BLOCKS = 65_536;
 
     private static final int BYTES_PER_BLOCK_MIN = 256;
+    /** Paths and link targets stay in memory. They may have this average length at the largest number of entries. */
+    private static final long PATH_BYTES_PER_ENTRY = 256;
+    /** A low limit on the entries does not reduce the limit on their paths below this. */
+    private static final long PATH_BYTES_MIN = 16 << 20;
+    /** A DAG may have one distinct block for this many bytes, in addition to those of its entries. */
+    private static final int BYTES_PER_DISTINCT_BLOCK = 16 << 10;
     /** The size to expect of a full shard. */
     private static final int SHARD_BYTES = 16 << 10;
 
     final Session session;
     final DagLimits limits;
     private long shardCount;
+    private long listedBytes;
     private long blocks;
     private long contentBytes;
 
@@ -88,6 +95,29 @@ final class UnixFs implements AutoCloseable {
         if (entries > limits.entriesMax()) {
             throw tooLarge(
                     "the content has at least " + entries + " entries, more than the limit of " + limits.entriesMax());
+        }
+    }
+
+    /** Checks the total length of paths and link targets. */
+    void checkPathBytes(long bytes) {
+        long bytesMax = Math.max(PATH_BYTES_MIN, PATH_BYTES_PER_ENTRY * limits.entriesMax());
+        if (bytes > bytesMax) {
+            throw tooLarge("the paths and link targets of the content are longer than the " + bytesMax
+                    + " bytes that a limit of " + limits.entriesMax() + " entries allows");
+        }
+    }
+
+    private void countListed(Bytes nameOrTarget) {
+        listedBytes += nameOrTarget.length();
+        checkPathBytes(listedBytes);
+    }
+
+    /** Checks the number of blocks that a traversal has to remember, which hold {@code bytes} together. */
+    void checkDistinctBlocks(long count, long bytes) {
+        // Shards can add up to one block for each entry, and the inner nodes of a file come before its content.
+        if (count > 2L * limits.entriesMax() + limits.depthMax() + bytes / BYTES_PER_DISTINCT_BLOCK) {
+            throw tooLarge("the content has " + count + " blocks in only " + bytes
+                    + " bytes, which is more than a limit of " + limits.entriesMax() + " entries allows");
         }
     }
 
@@ -192,7 +222,13 @@ final class UnixFs implements AutoCloseable {
                         link.cid(),
                         link.dagBytes(),
                         /* keep= */ true,
-                        block -> entries[index] = IpfsEntry.of(name, link.cid(), decode(link.cid(), block)));
+                        block -> {
+                            UnixFsNode node = decode(link.cid(), block);
+                            if (node instanceof UnixFsNode.Symlink(Bytes target)) {
+                                countListed(target);
+                            }
+                            entries[index] = IpfsEntry.of(name, link.cid(), node);
+                        });
             }
         }
         return List.of(entries);
@@ -251,7 +287,9 @@ final class UnixFs implements AutoCloseable {
                     .count());
             for (Link link : shard.links()) {
                 if (link.name().length() > prefix) {
-                    entries.add(link.named(link.name().slice(prefix, link.name().length())));
+                    Bytes name = link.name().slice(prefix, link.name().length());
+                    countListed(name);
+                    entries.add(link.named(name));
                 } else if (shards.add(link.cid().hash().bytes())) {
                     checkEntries(++shardCount);
                     open++;

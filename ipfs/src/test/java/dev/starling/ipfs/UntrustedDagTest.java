@@ -82,6 +82,57 @@ class UntrustedDagTest extends SimulatedPeers {
         assertThat(saved.directories).hasSizeLessThan(200);
     }
 
+    /** Returns a directory that contains the entry 2^levels times. */
+    private Link doubled(Link entry, int levels) {
+        Link link = dag.directory(entry);
+        for (int level = 0; level < levels; level++) {
+            link = dag.directory(named("a", link), named("b", link));
+        }
+        return link;
+    }
+
+    private Link symlink(int targetBytes) {
+        return dag.node(new ProtoWriter().number(1, 4).text(2, "t".repeat(targetBytes)), List.of());
+    }
+
+    @Test
+    void repeated_long_names_and_link_targets_are_refused_before_they_fill_the_memory() {
+        Link names = doubled(named("n".repeat(100_000), dag.raw("x")), 12);
+        Link prefixes = dag.directory(named("n".repeat(100_000), doubled(named("f", dag.raw("x")), 12)));
+        Link targets = doubled(named("link", symlink(4096)), 16);
+        for (Link root : List.of(names, prefixes, targets)) {
+            assertFails(TOO_LARGE, "longer than the 256000000 bytes", () -> get(root));
+        }
+        assertThat(saved.directories).hasSizeLessThan(50);
+    }
+
+    @Test
+    void the_link_targets_of_a_listing_are_limited() {
+        Link link = symlink(4096);
+        IpfsPath path = IpfsPath.of(dag.directory(IntStream.range(0, 4097)
+                        .mapToObj(n -> named("l" + n, link))
+                        .toArray(Link[]::new))
+                .cid());
+        assertFails(
+                TOO_LARGE,
+                "longer than the 16777216 bytes",
+                () -> holder(DagLimits.DEFAULT.entriesMax(5000)).list(path));
+    }
+
+    @Test
+    void the_small_blocks_of_a_pin_are_limited() {
+        IpfsPath path = IpfsPath.of(dag.directory(IntStream.range(0, 20)
+                        .mapToObj(n -> named("f" + n, dag.raw("x" + n)))
+                        .toArray(Link[]::new))
+                .cid());
+        assertFails(
+                TOO_LARGE,
+                "has 13 blocks",
+                () -> holder(new DagLimits(1 << 20, 5, 2, 100)).pin(path));
+        assertThat(holder(DagLimits.DEFAULT.entriesMax(20)).pin(path))
+                .isEqualTo(path.cid().orElseThrow());
+    }
+
     @Test
     void repeated_files_count_against_the_free_space() {
         Link file = dag.raw("x".repeat(100_000));

@@ -184,7 +184,8 @@ final class IpfsSession implements AutoCloseable {
         if (code == PeerException.Code.UNSUPPORTED && message.endsWith("without a DHT")) {
             return "; give --bootstrap with a DHT node, and omit --no-dht";
         }
-        if (code == PeerException.Code.TOO_LARGE && message.contains(" entries, more than")) {
+        if (code == PeerException.Code.TOO_LARGE
+                && (message.contains(" entries, more than") || message.endsWith(" entries allows"))) {
             return "; --max-entries raises the limit";
         }
         return code == PeerException.Code.TOO_LARGE && message.contains(" bytes, more than")
