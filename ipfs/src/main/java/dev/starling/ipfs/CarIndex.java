@@ -1,6 +1,7 @@
 package dev.starling.ipfs;
 
 import dev.starling.encoding.Cid;
+import dev.starling.encoding.Multihash;
 import dev.starling.ipld.CarReader;
 import dev.starling.peer.PeerException;
 import java.io.BufferedInputStream;
@@ -8,12 +9,17 @@ import java.io.IOException;
 import java.io.InputStream;
 import java.nio.ByteBuffer;
 import java.util.ArrayList;
+import java.util.LinkedHashMap;
 import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+import java.util.function.Function;
 
 /**
  * The verified blocks of a CAR file, as positions in that file.
  *
- * @param roots the roots that the header names, of which there is at least one
+ * @param roots the distinct roots that the header names, of which there is at least one
  */
 record CarIndex(List<Cid> roots, List<Placement> placements) {
     /** Each root is walked and indexed separately. */
@@ -32,11 +38,36 @@ record CarIndex(List<Cid> roots, List<Placement> placements) {
                 int bytes = section.block().remaining();
                 placements.add(new Placement.InFile(section.cid().hash(), file, section.offset(), bytes, bytes));
             }
-            return new CarIndex(reader.roots(), placements);
+            return new CarIndex(reader.roots().stream().distinct().toList(), placements);
         } catch (IOException | IllegalArgumentException e) {
             throw new PeerException(
                     PeerException.Code.PROTOCOL, file.name() + " is not a valid CAR file: " + e.getMessage(), e);
         }
+    }
+
+    /**
+     * Returns the blocks with which each root is served: those that it reaches. The first root also gets those that no root reaches.
+     *
+     * @param reached returns the hashes of a root's DAG
+     */
+    Map<Cid, List<Placement>> byRoot(Function<Cid, Set<Multihash>> reached) {
+        Map<Multihash, Placement> byHash = new LinkedHashMap<>();
+        placements.forEach(placement -> byHash.putIfAbsent(placement.hash(), placement));
+        Map<Multihash, Placement> unreached = new LinkedHashMap<>(byHash);
+        Map<Cid, List<Placement>> byRoot = new LinkedHashMap<>();
+        for (Cid root : roots.reversed()) {
+            List<Placement> own = new ArrayList<>();
+            for (Multihash hash : reached.apply(root)) {
+                unreached.remove(hash);
+                // The file need not contain the empty block.
+                Optional.ofNullable(byHash.get(hash)).ifPresent(own::add);
+            }
+            if (root.equals(roots.getFirst())) {
+                own.addAll(unreached.values());
+            }
+            byRoot.put(root, own);
+        }
+        return byRoot;
     }
 
     private static InputStream stream(Source.File file) {

@@ -4,6 +4,7 @@ import dev.starling.core.Bytes;
 import dev.starling.dht.Dht;
 import dev.starling.encoding.Cid;
 import dev.starling.encoding.Multiaddr;
+import dev.starling.encoding.Multihash;
 import dev.starling.ipfs.exchange.Exchange;
 import dev.starling.ipfs.exchange.Routing;
 import dev.starling.ipld.Blocks;
@@ -23,8 +24,11 @@ import java.io.UncheckedIOException;
 import java.nio.ByteBuffer;
 import java.nio.channels.SeekableByteChannel;
 import java.time.Duration;
+import java.util.LinkedHashSet;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
+import java.util.Set;
 import java.util.concurrent.locks.ReentrantLock;
 import java.util.function.BiFunction;
 import java.util.function.Consumer;
@@ -170,21 +174,21 @@ public final class Ipfs {
         CarIndex index = CarIndex.of(car);
         OwnBlocks candidate = new OwnBlocks(host, BlockStore.inMemory(0), warning -> {});
         candidate.place(index.roots().getFirst(), index.placements());
-        for (Cid root : index.roots()) {
+        Map<Cid, List<Placement>> byRoot = index.byRoot(root -> {
+            Set<Multihash> reached = new LinkedHashSet<>();
             try (UnixFs fs =
                     new UnixFs(exchange.open(root, timeout, (hash, block) -> {}).offline(candidate), limits)) {
-                DagWalk.run(fs, new Link(root, Bytes.EMPTY, 0), (cid, block) -> {});
+                DagWalk.run(fs, new Link(root, Bytes.EMPTY, 0), (cid, block) -> reached.add(cid.hash()));
             } catch (PeerException e) {
                 throw e.code() == PeerException.Code.NOT_FOUND
                         ? new PeerException(
                                 PeerException.Code.PROTOCOL, car.name() + " is incomplete: " + e.getMessage(), e)
                         : e;
             }
-        }
-        for (Cid root : index.roots()) {
-            exchange.added(blocks.place(root, index.placements()));
-            announcer.announce(root);
-        }
+            return reached;
+        });
+        byRoot.forEach((root, placements) -> exchange.added(blocks.place(root, placements)));
+        index.roots().forEach(announcer::announce);
         return index.roots();
     }
 

@@ -7,6 +7,7 @@ import dev.starling.core.Bytes;
 import dev.starling.dht.Dht;
 import dev.starling.dht.DhtOptions;
 import dev.starling.encoding.Cid;
+import dev.starling.ipld.Link;
 import dev.starling.peer.Peer;
 import dev.starling.peer.PeerException;
 import dev.starling.peer.Stream;
@@ -26,6 +27,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Random;
 import java.util.Set;
+import java.util.stream.Collectors;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
@@ -84,6 +86,43 @@ class RetrievalTest extends SimulatedPeers {
                 .first()
                 .extracting(IpfsEntry::name, IpfsEntry::type)
                 .containsExactly("empty", IpfsEntry.Type.DIRECTORY);
+    }
+
+    @Test
+    void the_roots_of_large_subtrees_are_fetched_many_at_a_time() {
+        HandmadeDag dag = new HandmadeDag();
+        Link root = dag.directory(IntStream.range(0, 100)
+                .mapToObj(n -> new Link(
+                        dag.directory(HandmadeDag.named("f" + n, dag.raw("x"))).cid(), Bytes.utf8("d" + n), 1L << 30))
+                .toArray(Link[]::new));
+        Peer holder = newPeer();
+        Ipfs.on(holder, DIRECT.store(dag.store()));
+        Ipfs ipfs = start(peer, DIRECT, holder);
+        Duration began = world.elapsed();
+        assertThat(ipfs.list(IpfsPath.of(root.cid()))).hasSize(100);
+        assertThat(world.elapsed().minus(began)).isLessThan(Duration.ofMillis(500));
+    }
+
+    @Test
+    void each_root_of_a_car_file_is_served_with_its_own_blocks() throws IOException {
+        HandmadeDag dag = new HandmadeDag();
+        Link first = dag.raw("first");
+        Cid second = dag.raw("second").cid();
+        Cid unreached = dag.raw("unreached").cid();
+        byte[] car = dag.car(first);
+        ByteArrayOutputStream file = new ByteArrayOutputStream();
+        // This header names three roots, of which one repeats. The sections follow the original header.
+        String roots = List.of(first.cid(), second, second).stream()
+                .map(root -> "d82a582500" + root.bytes().hex())
+                .collect(Collectors.joining());
+        file.write(HexFormat.of().parseHex("8c01a265726f6f747383" + roots + "6776657273696f6e01"));
+        file.write(car, car[0] + 1, car.length - car[0] - 1);
+
+        assertThat(serving.importCar(Source.file(file.toByteArray()))).containsExactly(first.cid(), second);
+        assertThat(cat(serving, IpfsPath.of(unreached))).asString().isEqualTo("unreached");
+        serving.remove(second);
+        assertThat(cat(serving, IpfsPath.of(first.cid()))).asString().isEqualTo("first");
+        assertFails(PeerException.Code.TIMEOUT, "did not arrive", () -> cat(serving, IpfsPath.of(second)));
     }
 
     @Test

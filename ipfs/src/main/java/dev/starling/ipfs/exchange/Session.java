@@ -35,6 +35,8 @@ public final class Session implements AutoCloseable {
 
     private static final long BATCH_BYTES = 1 << 20;
     private static final int UNKNOWN_BYTES = 256 << 10;
+    /** The size to expect of a directory or an inner node of a file. */
+    private static final int INNER_NODE_BYTES = 32 << 10;
 
     private record Request(Cid cid, int expectedBytes, boolean keep, Consumer<ByteBuffer> callback) {}
 
@@ -107,6 +109,10 @@ public final class Session implements AutoCloseable {
 
     /** Returns the size to expect of a block whose subtree or content is said to have the given size, where 0 means unknown. */
     public static int expectedBytes(long claimedBytes) {
+        if (claimedBytes > Blocks.BYTES_MAX) {
+            // No leaf is this large. Expecting a full block would allow only a few such requests in each round trip.
+            return INNER_NODE_BYTES;
+        }
         return claimedBytes <= 0 ? UNKNOWN_BYTES : Math.clamp(claimedBytes, 256, 1 << 20);
     }
 
