@@ -13,10 +13,14 @@ import java.io.ByteArrayOutputStream;
 import java.io.IOException;
 import java.io.OutputStream;
 import java.nio.charset.StandardCharsets;
+import java.util.Comparator;
 import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Locale;
 import java.util.Map;
 import java.util.Optional;
 import java.util.stream.Collectors;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /** The response to one request of the gateway. */
@@ -24,6 +28,14 @@ final class GatewayResponse {
     private static final String RAW = "application/vnd.ipld.raw";
     private static final String CAR = "application/vnd.ipld.car";
     private static final String INDEX = "index.html";
+    /** The media types that select a format. A client that asks for one must not mistake the content itself for it. */
+    private static final Map<String, String> FORMATS = Map.ofEntries(
+            Map.entry(RAW, "raw"),
+            Map.entry(CAR, "car"),
+            Map.entry("application/x-tar", "tar"),
+            Map.entry("application/vnd.ipld.dag-json", "dag-json"),
+            Map.entry("application/vnd.ipld.dag-cbor", "dag-cbor"),
+            Map.entry("application/vnd.ipfs.ipns-record", "ipns-record"));
 
     private final Ipfs ipfs;
     private final HttpExchange exchange;
@@ -100,7 +112,7 @@ final class GatewayResponse {
         } else if (format.equals("car")) {
             car(resolved);
         } else if (!format.isEmpty()) {
-            fail(400, "The format must be raw or car.");
+            fail(400, "The format must be raw or car, not \"" + format + "\".");
         } else {
             IpfsEntry entry = ipfs.stat(resolved);
             switch (entry.type()) {
@@ -115,11 +127,27 @@ final class GatewayResponse {
         }
     }
 
-    /** Returns the name of the requested verifiable format, or an empty string for a request that a browser would render. */
+    /** Returns the name of the requested format, or an empty string for the content itself. The query takes precedence over Accept. */
     String format() {
-        String accept = exchange.header("accept").orElse("");
         return target.query()
-                .getOrDefault("format", accept.startsWith(RAW) ? "raw" : accept.startsWith(CAR) ? "car" : "");
+                .getOrDefault(
+                        "format",
+                        acceptedFormat()
+                                .map(type -> FORMATS.get(type.getFirst()))
+                                .orElse(""));
+    }
+
+    /** Returns the media type and the parameters of the first format in the Accept header, and prefers one that is supported. */
+    private Optional<List<String>> acceptedFormat() {
+        return exchange.head().tokens("accept").stream()
+                .map(type -> List.of(type.toLowerCase(Locale.ROOT).split("\\s*;\\s*", -1)))
+                .filter(type -> FORMATS.containsKey(type.getFirst()))
+                .filter(type -> type.stream().noneMatch(parameter -> parameter.matches("q=0(\\.0*)?")))
+                .min(Comparator.comparing(type -> !isSupported(type)));
+    }
+
+    private static boolean isSupported(List<String> type) {
+        return type.getFirst().equals(RAW) || (type.getFirst().equals(CAR) && !type.contains("version=2"));
     }
 
     private void block(IpfsPath path) throws IOException {
@@ -139,7 +167,14 @@ final class GatewayResponse {
                     "This gateway exports only whole DAGs; request the CID without a path, dag-scope or entity-bytes.");
             return;
         }
+        boolean versionTwo =
+                acceptedFormat().filter(type -> type.contains("version=2")).isPresent();
+        if (!target.query().getOrDefault("car-version", versionTwo ? "2" : "1").equals("1")) {
+            fail(400, "This gateway writes only CAR files of version 1.");
+            return;
+        }
         ipfs.block(path);
+        header("ETag", "\"" + path.lastElement() + ".car\"");
         header("Content-Type", CAR + "; version=1; order=dfs; dups=n");
         header("Content-Disposition", "attachment; filename=\"" + path.lastElement() + ".car\"");
         begun = true;
@@ -154,8 +189,13 @@ final class GatewayResponse {
     private void directory(IpfsPath requested, IpfsPath resolved, IpfsEntry entry) throws IOException {
         if (!target.path().endsWith("/")) {
             // A relative location cannot name another host, whatever the path contains.
-            String last = target.path().substring(target.path().lastIndexOf('/') + 1);
-            redirect("./" + DirectoryPage.encoded(last) + "/");
+            // The client resolves it against the path that it has sent, in which %2F does not separate elements.
+            String sent = exchange.target().split("\\?", 2)[0];
+            String last = RequestTarget.parse(sent.substring(sent.lastIndexOf('/') + 1))
+                    .path();
+            redirect("./"
+                    + Stream.of(last.split("/", -1)).map(DirectoryPage::encoded).collect(Collectors.joining("/"))
+                    + "/");
             return;
         }
         IpfsPath index = resolved.resolve(INDEX);

@@ -50,7 +50,9 @@ class IpfsGatewayTest {
                         "film.mp4", Source.file(film),
                         "<b>& ?", text("plain"),
                         "noextension", text("<!DOCTYPE html><p>"),
-                        "site", Source.directory(Map.of("index.html", text("home"))))),
+                        "site",
+                                Source.directory(
+                                        Map.of("index.html", text("home"), "sub", Source.directory(Map.of()))))),
                 ImportProfile.UNIXFS_V0_2015);
         gateway = IpfsGateway.open(ipfs, "127.0.0.1", 0, problem -> {});
     }
@@ -106,10 +108,28 @@ class IpfsGatewayTest {
     @Test
     void directories_show_their_index_or_an_escaped_listing() throws IOException {
         assertThat(get("/site?a=1")).startsWith("HTTP/1.1 301").contains("Location: ./site/?a=1");
+        assertThat(get("/site%2Fsub")).contains("Location: ./site/sub/");
         assertThat(get("/site/")).contains("Content-Type: text/html").endsWith("home");
         assertThat(get("/"))
                 .contains("href=\"./%3Cb%3E%26%20%3F\"", "&lt;b&gt;&amp; ?")
                 .doesNotContain("<b>");
+    }
+
+    @Test
+    void the_accept_header_selects_a_format_at_any_position() throws IOException {
+        assertThat(get("/", "Accept: text/html, Application/vnd.ipld.raw;q=0.9"))
+                .contains("Content-Type: application/vnd.ipld.raw");
+        assertThat(get("/", "Accept: application/vnd.ipld.raw;q=0, text/html")).contains("Content-Type: text/html");
+        assertThat(get("/", "Accept: application/x-tar, application/vnd.ipld.car; version=1"))
+                .contains("Content-Type: application/vnd.ipld.car; version=1", "ETag: \"" + root + ".car\"");
+        assertThat(get("/?format=raw", "Accept: application/x-tar")).startsWith("HTTP/1.1 200");
+    }
+
+    @Test
+    void a_format_that_is_not_supported_is_refused_and_not_replaced() throws IOException {
+        assertThat(get("/film.mp4", "Accept: application/x-tar")).startsWith("HTTP/1.1 400");
+        assertThat(get("/", "Accept: application/vnd.ipld.car;version=2")).startsWith("HTTP/1.1 400");
+        assertThat(get("/?format=car&car-version=2")).startsWith("HTTP/1.1 400");
     }
 
     @Test
