@@ -11,6 +11,7 @@ import dev.starling.cli.frame.Shell;
 import java.nio.file.Path;
 import java.util.Collections;
 import java.util.List;
+import java.util.Map;
 import java.util.Objects;
 import picocli.CommandLine;
 import picocli.CommandLine.Help.Column;
@@ -49,7 +50,21 @@ final class CommandModel {
 
     /** Builds the model of one command under the name by which it was invoked. */
     static CommandLine of(String called, CliCommand command, Shell shell) {
-        return configure(new CommandLine(command, new Factory(shell)).setCommandName(called), shell);
+        CommandLine line = new CommandLine(command, new Factory(shell)).setCommandName(called);
+        CommandSpec model = line.getCommandSpec();
+        Map<String, String> descriptions = command.optionDescriptions();
+        if (!descriptions.isEmpty()) {
+            // Every option is added again, which preserves their sequence.
+            for (OptionSpec option : List.copyOf(model.options())) {
+                String description = descriptions.get(option.longestName());
+                model.remove(option);
+                model.addOption(
+                        description == null
+                                ? option
+                                : option.toBuilder().description(description).build());
+            }
+        }
+        return configure(line, shell);
     }
 
     /** Creates converters, and gives the environment to those that look up contacts. */

@@ -1,5 +1,6 @@
 package dev.starling.cli;
 
+import dev.starling.cli.frame.CliCommand;
 import dev.starling.cli.frame.HelpLayout;
 import java.io.PrintWriter;
 import java.io.StringWriter;
@@ -75,8 +76,9 @@ final class ShortHelp {
         return text;
     }
 
-    private static boolean fits(String text) {
-        return text.lines().count() <= LINES_MAX;
+    private boolean fits(String text) {
+        CliCommand command = line.getCommand();
+        return text.lines().count() <= command.helpLinesMax().orElse(LINES_MAX);
     }
 
     private String optionList(Help help) {

@@ -3,7 +3,9 @@ package dev.starling.cli.frame;
 import dev.starling.cli.profile.Configuration;
 import java.nio.file.Path;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
+import java.util.OptionalInt;
 import java.util.Set;
 import java.util.function.Supplier;
 import java.util.stream.Stream;
@@ -52,6 +54,16 @@ public abstract class CliCommand {
 
     /** Removes from the help whatever does not apply to the given arguments. */
     public void narrowHelp(CommandSpec whole) {}
+
+    /** Returns the descriptions, by option name, that replace those of shared options which behave differently in this command. */
+    public Map<String, String> optionDescriptions() {
+        return Map.of();
+    }
+
+    /** Returns the number of lines to which {@code --help} is shortened, if this command has a limit of its own. */
+    public OptionalInt helpLinesMax() {
+        return OptionalInt.empty();
+    }
 
     public final Shell shell() {
         return shell;

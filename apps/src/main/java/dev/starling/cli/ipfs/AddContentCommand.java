@@ -1,6 +1,5 @@
 package dev.starling.cli.ipfs;
 
-import dev.starling.cli.frame.CliCommand;
 import dev.starling.cli.frame.Console;
 import dev.starling.cli.frame.ExitCode;
 import dev.starling.cli.frame.JsonLine;
@@ -37,7 +36,7 @@ import picocli.CommandLine.TypeConversionException;
             "  starling ipfs add film.mp4 --no-dht --listen /ip4/0.0.0.0/tcp/4001",
             "  starling ipfs add site --only-hash --profile unixfs-v0-2015"
         })
-public final class AddContentCommand extends CliCommand {
+public final class AddContentCommand extends IpfsAction {
     @Parameters(arity = "0..1", paramLabel = "PATH", description = "The file or folder to add.")
     private @Nullable Path path;
 
@@ -62,7 +61,7 @@ public final class AddContentCommand extends CliCommand {
     private final NetworkOptions network = new NetworkOptions();
 
     public AddContentCommand(Shell shell) {
-        super(shell);
+        super(shell, /* fetches= */ false);
     }
 
     @Override

@@ -1,7 +1,6 @@
 package dev.starling.cli.ipfs;
 
 import dev.starling.cli.frame.ByteSize;
-import dev.starling.cli.frame.CliCommand;
 import dev.starling.cli.frame.Console;
 import dev.starling.cli.frame.ExitCode;
 import dev.starling.cli.frame.Shell;
@@ -22,7 +21,7 @@ import picocli.CommandLine.Parameters;
             "  starling ipfs cat " + IpfsCommand.EXAMPLE + " --bootstrap /dnsaddr/bootstrap.libp2p.io > photo.jpg",
             "  starling ipfs cat " + IpfsCommand.EXAMPLE + " --offset 1KiB --length 100 --peer /ip4/192.0.2.7/tcp/4001"
         })
-public final class CatCommand extends CliCommand {
+public final class CatCommand extends IpfsAction {
     @Parameters(
             arity = "0..1",
             paramLabel = "CONTENT",
@@ -50,7 +49,7 @@ public final class CatCommand extends CliCommand {
     private final FetchOptions fetch = new FetchOptions();
 
     public CatCommand(Shell shell) {
-        super(shell);
+        super(shell, /* fetches= */ true);
     }
 
     @Override

@@ -1,6 +1,5 @@
 package dev.starling.cli.ipfs;
 
-import dev.starling.cli.frame.CliCommand;
 import dev.starling.cli.frame.Console;
 import dev.starling.cli.frame.ExitCode;
 import dev.starling.cli.frame.Shell;
@@ -25,7 +24,7 @@ import picocli.CommandLine.Parameters;
         },
         footer = "  starling ipfs export " + IpfsCommand.EXAMPLE
                 + " --output photo.car --bootstrap /dnsaddr/bootstrap.libp2p.io")
-public final class ExportCommand extends CliCommand {
+public final class ExportCommand extends IpfsAction {
     @Parameters(
             arity = "0..1",
             paramLabel = "CONTENT",
@@ -44,7 +43,7 @@ public final class ExportCommand extends CliCommand {
     private final FetchOptions fetch = new FetchOptions();
 
     public ExportCommand(Shell shell) {
-        super(shell);
+        super(shell, /* fetches= */ true);
     }
 
     @Override

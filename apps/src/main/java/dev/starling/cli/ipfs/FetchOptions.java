@@ -53,7 +53,7 @@ final class FetchOptions {
             names = "--max-entries",
             paramLabel = "N",
             order = 17,
-            description = "Refuse content with more files, folders and links than this. Default: 1000000.")
+            description = "Refuse content with more files, folders and links. Default: 1000000.")
     private @Nullable Integer entriesMax;
 
     @Option(

@@ -1,6 +1,5 @@
 package dev.starling.cli.ipfs;
 
-import dev.starling.cli.frame.CliCommand;
 import dev.starling.cli.frame.CommandFailed;
 import dev.starling.cli.frame.Console;
 import dev.starling.cli.frame.ExitCode;
@@ -25,7 +24,7 @@ import picocli.CommandLine.Option;
             "  starling ipfs gateway --bootstrap /dnsaddr/bootstrap.libp2p.io",
             "  starling ipfs gateway --port 8081 --state gateway-state --peer /ip4/192.0.2.7/tcp/4001"
         })
-public final class GatewayCommand extends CliCommand {
+public final class GatewayCommand extends IpfsAction {
     @Option(
             names = "--port",
             paramLabel = "PORT",
@@ -44,7 +43,7 @@ public final class GatewayCommand extends CliCommand {
     private final FetchOptions fetch = new FetchOptions();
 
     public GatewayCommand(Shell shell) {
-        super(shell);
+        super(shell, /* fetches= */ true);
     }
 
     @Override

@@ -1,6 +1,5 @@
 package dev.starling.cli.ipfs;
 
-import dev.starling.cli.frame.CliCommand;
 import dev.starling.cli.frame.Console;
 import dev.starling.cli.frame.Shell;
 import dev.starling.cli.transfer.Destination;
@@ -25,7 +24,7 @@ import picocli.CommandLine.Parameters;
             "  starling ipfs get " + IpfsCommand.EXAMPLE + " --bootstrap /dnsaddr/bootstrap.libp2p.io",
             "  starling ipfs get ipfs://" + IpfsCommand.EXAMPLE + " --output photo.jpg --peer /ip4/192.0.2.7/tcp/4001"
         })
-public final class GetContentCommand extends CliCommand {
+public final class GetContentCommand extends IpfsAction {
     @Parameters(
             arity = "0..1",
             paramLabel = "CONTENT",
@@ -44,7 +43,7 @@ public final class GetContentCommand extends CliCommand {
     private final FetchOptions fetch = new FetchOptions();
 
     public GetContentCommand(Shell shell) {
-        super(shell);
+        super(shell, /* fetches= */ true);
     }
 
     @Override

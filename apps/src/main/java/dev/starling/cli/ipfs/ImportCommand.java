@@ -1,6 +1,5 @@
 package dev.starling.cli.ipfs;
 
-import dev.starling.cli.frame.CliCommand;
 import dev.starling.cli.frame.CommandFailed;
 import dev.starling.cli.frame.Console;
 import dev.starling.cli.frame.ExitCode;
@@ -31,7 +30,7 @@ import picocli.CommandLine.Parameters;
             "  starling ipfs import site.car --bootstrap /dnsaddr/bootstrap.libp2p.io",
             "  starling ipfs import site.car --output site"
         })
-public final class ImportCommand extends CliCommand {
+public final class ImportCommand extends IpfsAction {
     @Parameters(arity = "0..1", paramLabel = "FILE", description = "A CAR file of version 1 or 2.")
     private @Nullable Path file;
 
@@ -46,7 +45,7 @@ public final class ImportCommand extends CliCommand {
     private final NetworkOptions network = new NetworkOptions();
 
     public ImportCommand(Shell shell) {
-        super(shell);
+        super(shell, /* fetches= */ false);
     }
 
     @Override

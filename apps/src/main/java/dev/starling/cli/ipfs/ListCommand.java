@@ -1,6 +1,5 @@
 package dev.starling.cli.ipfs;
 
-import dev.starling.cli.frame.CliCommand;
 import dev.starling.cli.frame.Console;
 import dev.starling.cli.frame.ExitCode;
 import dev.starling.cli.frame.JsonLine;
@@ -26,7 +25,7 @@ import picocli.CommandLine.Parameters;
         },
         footer =
                 "  starling ipfs ls /ipns/k51qzi5uqu5dlvj2baxnqndepeb86cbk3ng7n3i46uzyxzyqj2xjonzllnv0v8 --bootstrap /dnsaddr/bootstrap.libp2p.io")
-public final class ListCommand extends CliCommand {
+public final class ListCommand extends IpfsAction {
     @Parameters(
             arity = "0..1",
             paramLabel = "CONTENT",
@@ -44,7 +43,7 @@ public final class ListCommand extends CliCommand {
     private final FetchOptions fetch = new FetchOptions();
 
     public ListCommand(Shell shell) {
-        super(shell);
+        super(shell, /* fetches= */ true);
     }
 
     @Override

@@ -113,10 +113,26 @@ class IpfsCommandTest {
     @ValueSource(strings = {"add", "get", "cat", "ls", "export", "import", "gateway"})
     void the_help_of_an_action_is_one_screen_and_its_examples_are_its_own(String action) {
         List<String> help = Cli.run("ipfs", action, "--help").lines();
-        assertThat(help).hasSizeLessThanOrEqualTo(45);
+        assertThat(help).hasSizeLessThanOrEqualTo(41);
         assertThat(help)
                 .filteredOn(line -> line.startsWith("  starling "))
                 .isNotEmpty()
                 .allMatch(line -> line.startsWith("  starling ipfs " + action + " "));
+    }
+
+    @ParameterizedTest
+    @ValueSource(strings = {"add", "get", "cat", "ls", "export", "import", "gateway"})
+    void the_help_states_the_defaults_of_the_action(String action) {
+        String help = Cli.run("help", "ipfs", action).out().replaceAll("\\s+", " ");
+        boolean serves = action.equals("add") || action.equals("import");
+        assertThat(help)
+                .contains("preferred first. Default: tls,noise.")
+                .contains(serves ? "the identity is that of 'starling init'" : "the identity is new in each run");
+    }
+
+    @Test
+    void options_with_a_description_of_their_own_take_their_values() {
+        assertThat(Cli.run("ipfs", "ls", HELLO, "--security", "tls,rot13").err())
+                .contains("unknown protocol \"rot13\"");
     }
 }
