@@ -42,7 +42,7 @@ public interface Destination {
     /**
      * The differences between the content and what was saved.
      *
-     * @param renamed a sentence for each entry that has another name
+     * @param renamed a sentence for each entry that has another name, and for each link that has another target
      * @param leftOut a sentence for each entry that was not saved
      */
     record Changes(List<String> renamed, List<String> leftOut) {}

@@ -125,7 +125,12 @@ final class IpfsDestination implements Destination {
         try {
             // An attempt that was killed while it created the links has left some of them.
             Files.deleteIfExists(path);
-            Files.createSymbolicLink(path, path.getFileSystem().getPath(String.join("/", elements)));
+            String local = String.join("/", elements);
+            Files.createSymbolicLink(path, path.getFileSystem().getPath(local));
+            if (!local.equals(link.target()) || local.indexOf('\uFFFD') >= 0) {
+                renamed.add("the link \"" + link.link().relative(false) + "\" points to \"" + local
+                        + "\", because its target is not a valid name here");
+            }
             return Optional.empty();
         } catch (IOException e) {
             return Optional.of("cannot be created: " + FileProblems.text(e));

@@ -101,6 +101,15 @@ class IpfsFilesTest {
     }
 
     @Test
+    void a_link_whose_target_is_changed_is_reported() {
+        Cid root = ipfs.add(Source.directory(Map.of("link", link("a\0b"))));
+        assertThat(ipfs.get(IpfsPath.of(root), IpfsFiles.destination(folder.resolve("tree")))
+                        .changes()
+                        .renamed())
+                .containsExactly("the link \"link\" points to \"a_b\", because its target is not a valid name here");
+    }
+
+    @Test
     void a_changed_file_is_not_read_and_a_download_resumes_from_its_part() throws IOException {
         byte[] content = new byte[700_000];
         new Random(1).nextBytes(content);
