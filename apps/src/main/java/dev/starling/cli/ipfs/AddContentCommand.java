@@ -88,8 +88,9 @@ public final class AddContentCommand extends IpfsAction {
                     + " is a symbolic link, so only the link is added; for its content, give the path of its target");
         }
         ImportProfile chosen = profile == null ? ImportProfile.UNIXFS_V1_2025 : profile;
-        try (IpfsSession session =
-                serves ? IpfsSession.forServing(this, console, network) : IpfsSession.offline(this, console)) {
+        try (IpfsSession session = serves
+                ? IpfsSession.forServing(this, console, network, LimitOptions.OWN_FILES)
+                : IpfsSession.offline(this, console, LimitOptions.OWN_FILES)) {
             Cid root = session.await(() -> onlyHash
                     ? session.ipfs().hash(source, chosen)
                     : session.ipfs().add(source, chosen));

@@ -3,7 +3,6 @@ package dev.starling.cli.ipfs;
 import dev.starling.cli.frame.ByteSize;
 import dev.starling.cli.frame.CliCommand;
 import dev.starling.ipfs.BlockStore;
-import dev.starling.ipfs.DagLimits;
 import dev.starling.net.files.IpfsFiles;
 import dev.starling.peer.http.UrlText;
 import dev.starling.text.Texts;
@@ -41,20 +40,8 @@ final class FetchOptions {
                     "Trustless HTTP gateway to fetch blocks from, which are verified like all others; may be repeated.")
     List<URI> gateways = new ArrayList<>();
 
-    @Option(
-            names = "--max-size",
-            paramLabel = "BYTES",
-            converter = ByteSize.class,
-            order = 16,
-            description = "Refuse content that is larger than this. Default: 1024GiB.")
-    private @Nullable Long bytesMax;
-
-    @Option(
-            names = "--max-entries",
-            paramLabel = "N",
-            order = 17,
-            description = "Refuse content with more files, folders and links. Default: 1000000.")
-    private @Nullable Integer entriesMax;
+    @Mixin
+    final LimitOptions limits = new LimitOptions();
 
     @Option(
             names = "--cache-size",
@@ -65,12 +52,7 @@ final class FetchOptions {
     private @Nullable Long cacheBytes;
 
     void check(CliCommand command) {
-        if (bytesMax != null && bytesMax < 1) {
-            throw command.usage("--max-size must be at least 1 byte, not " + bytesMax);
-        }
-        if (entriesMax != null && entriesMax < 1) {
-            throw command.usage("--max-entries must be at least 1, not " + entriesMax);
-        }
+        limits.check(command);
         if (network.hasOnlyDirectPeers()) {
             network.ignoreConfiguredNetwork(command);
         }
@@ -89,11 +71,6 @@ final class FetchOptions {
     /** Returns whether there is a source of content besides the peers that the user has named. */
     boolean findsProviders() {
         return network.usesDht() || !routers.isEmpty() || !gateways.isEmpty();
-    }
-
-    DagLimits limits() {
-        DagLimits limits = bytesMax == null ? DagLimits.DEFAULT : DagLimits.DEFAULT.bytesMax(bytesMax);
-        return entriesMax == null ? limits : limits.entriesMax(entriesMax);
     }
 
     BlockStore openStore() {

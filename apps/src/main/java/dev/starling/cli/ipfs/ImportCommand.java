@@ -44,6 +44,9 @@ public final class ImportCommand extends IpfsAction {
     @Mixin
     private final NetworkOptions network = new NetworkOptions();
 
+    @Mixin
+    private final LimitOptions limits = new LimitOptions();
+
     public ImportCommand(Shell shell) {
         super(shell, /* fetches= */ false);
     }
@@ -53,14 +56,15 @@ public final class ImportCommand extends IpfsAction {
         if (file == null) {
             throw usage("missing argument FILE: specify a CAR file");
         }
+        limits.check(this);
         Destination destination = output == null ? null : Destination.of(shell(), output, this::usage);
         if (destination == null) {
             network.check(this);
         }
         Source.File car = IpfsFiles.file(file);
         try (IpfsSession session = destination == null
-                ? IpfsSession.forServing(this, console, network)
-                : IpfsSession.offline(this, console)) {
+                ? IpfsSession.forServing(this, console, network, limits.chosen())
+                : IpfsSession.offline(this, console, limits.chosen())) {
             List<Cid> roots = session.await(() -> session.ipfs().importCar(car));
             roots.forEach(root -> console.result(
                     () -> JsonLine.event("added").with("cid", root.toString()),

@@ -15,6 +15,7 @@ import dev.starling.dht.DhtOptions;
 import dev.starling.encoding.Cid;
 import dev.starling.encoding.Multiaddr;
 import dev.starling.ipfs.BlockStore;
+import dev.starling.ipfs.DagLimits;
 import dev.starling.ipfs.Ipfs;
 import dev.starling.ipfs.IpfsOptions;
 import dev.starling.peer.Connection;
@@ -36,6 +37,8 @@ final class IpfsSession implements AutoCloseable {
     static final long MEMORY_CACHE_BYTES = 16 << 20;
 
     private static final Duration SEARCH_TIMEOUT = Duration.ofMinutes(1);
+    /** Without a network, a block that the local files lack will never arrive. */
+    private static final Duration OFFLINE_TIMEOUT = Duration.ofMillis(1);
 
     /** A blocking operation that writes to a stream. */
     interface Writing<T> {
@@ -47,6 +50,7 @@ final class IpfsSession implements AutoCloseable {
     private final NetworkOptions network;
     private @Nullable BlockStore store;
     private @Nullable Ipfs ipfs;
+    private boolean offline;
 
     private IpfsSession(HostSession host, Console console, NetworkOptions network) {
         this.host = host;
@@ -55,10 +59,13 @@ final class IpfsSession implements AutoCloseable {
     }
 
     /** Opens a host that serves content. The options must have been checked. */
-    static IpfsSession forServing(CliCommand command, Console console, NetworkOptions network) {
+    static IpfsSession forServing(CliCommand command, Console console, NetworkOptions network, DagLimits limits) {
         IpfsSession session = open(command, console, network, /* serves= */ true);
         return session.start(
-                () -> session.options(DhtOptions.Mode.AUTO).store(BlockStore.inMemory(0)), /* needsPeer= */ false);
+                () -> session.options(DhtOptions.Mode.AUTO)
+                        .store(BlockStore.inMemory(0))
+                        .limits(limits),
+                /* needsPeer= */ false);
     }
 
     /**
@@ -70,14 +77,14 @@ final class IpfsSession implements AutoCloseable {
         NetworkOptions network = fetch.network;
         network.settings.as(IdentityUse.NONE);
         IpfsSession session = open(command, console, network, /* serves= */ false);
-        boolean patient = fetch.findsProviders() && !command.given().contains("--timeout");
+        boolean searches = fetch.findsProviders() && !command.given().contains("--timeout");
         Supplier<IpfsOptions> options = () -> {
             BlockStore store = fetch.openStore();
             session.store = store;
             IpfsOptions chosen = session.options(DhtOptions.Mode.CLIENT)
                     .store(store)
-                    .limits(fetch.limits())
-                    .timeout(patient ? SEARCH_TIMEOUT : network.settings.timeout());
+                    .limits(fetch.limits.chosen())
+                    .timeout(searches ? SEARCH_TIMEOUT : network.settings.timeout());
             return fetch.routers.isEmpty() && fetch.gateways.isEmpty()
                     ? chosen
                     : chosen.http(session.host.world().links(), fetch.routers, fetch.gateways);
@@ -86,12 +93,17 @@ final class IpfsSession implements AutoCloseable {
     }
 
     /** Opens a host without any connection, for a command that works on local files. */
-    static IpfsSession offline(CliCommand command, Console console) {
+    static IpfsSession offline(CliCommand command, Console console, DagLimits limits) {
         NetworkOptions none = new NetworkOptions();
         none.settings.as(IdentityUse.NONE);
         IpfsSession session = open(command, console, none, /* serves= */ false);
+        session.offline = true;
         return session.start(
-                () -> session.options(DhtOptions.Mode.CLIENT).store(BlockStore.inMemory(0)), /* needsPeer= */ false);
+                () -> session.options(DhtOptions.Mode.CLIENT)
+                        .store(BlockStore.inMemory(0))
+                        .limits(limits)
+                        .timeout(OFFLINE_TIMEOUT),
+                /* needsPeer= */ false);
     }
 
     private static IpfsSession open(CliCommand command, Console console, NetworkOptions network, boolean serves) {
@@ -170,6 +182,10 @@ final class IpfsSession implements AutoCloseable {
                 }
             });
         } catch (PeerException e) {
+            if (offline && e.code() == PeerException.Code.TIMEOUT) {
+                throw new CommandFailed(
+                        "a file has changed or become unreadable since it was hashed; run the command again");
+            }
             String message = String.valueOf(e.getMessage());
             throw new CommandFailed(message + advice(e.code(), message));
         }

@@ -78,6 +78,9 @@ class IpfsCommandTest {
                         .out())
                 .contains("exported " + cid);
         assertThat(Cli.run("ipfs", "add", site, "--car", car).err()).contains("exists, and is not replaced");
+        assertThat(Cli.run("ipfs", "import", car, "--output", folder + "/", "--max-entries", "1")
+                        .err())
+                .contains("more than the limit of 1; --max-entries raises the limit");
         Cli.Result unpacked = Cli.run("ipfs", "import", car, "--output", folder + "/");
         assertThat(unpacked.exitCode()).isEqualTo(ExitCode.FAILED);
         assertThat(unpacked.err()).contains("left out: the link \"outside\"");

@@ -1,0 +1,43 @@
+package dev.starling.cli.ipfs;
+
+import dev.starling.cli.frame.ByteSize;
+import dev.starling.cli.frame.CliCommand;
+import dev.starling.ipfs.DagLimits;
+import org.jspecify.annotations.Nullable;
+import picocli.CommandLine.Option;
+
+/** The options of the commands that read untrusted content. */
+final class LimitOptions {
+    /** The user's own files are trusted, so their size and number are not limited. */
+    static final DagLimits OWN_FILES =
+            DagLimits.DEFAULT.bytesMax(Long.MAX_VALUE).entriesMax(Integer.MAX_VALUE);
+
+    @Option(
+            names = "--max-size",
+            paramLabel = "BYTES",
+            converter = ByteSize.class,
+            order = 16,
+            description = "Refuse content that is larger than this. Default: 1024GiB.")
+    private @Nullable Long bytesMax;
+
+    @Option(
+            names = "--max-entries",
+            paramLabel = "N",
+            order = 17,
+            description = "Refuse content with more files, folders and links. Default: 1000000.")
+    private @Nullable Integer entriesMax;
+
+    void check(CliCommand command) {
+        if (bytesMax != null && bytesMax < 1) {
+            throw command.usage("--max-size must be at least 1 byte, not " + bytesMax);
+        }
+        if (entriesMax != null && entriesMax < 1) {
+            throw command.usage("--max-entries must be at least 1, not " + entriesMax);
+        }
+    }
+
+    DagLimits chosen() {
+        DagLimits limits = bytesMax == null ? DagLimits.DEFAULT : DagLimits.DEFAULT.bytesMax(bytesMax);
+        return entriesMax == null ? limits : limits.entriesMax(entriesMax);
+    }
+}
