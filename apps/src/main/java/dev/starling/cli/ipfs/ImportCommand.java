@@ -1,6 +1,5 @@
 package dev.starling.cli.ipfs;
 
-import dev.starling.cli.frame.CliCommand;
 import dev.starling.cli.frame.CommandFailed;
 import dev.starling.cli.frame.Console;
 import dev.starling.cli.frame.ExitCode;
@@ -31,7 +30,7 @@ import picocli.CommandLine.Parameters;
             "  starling ipfs import site.car --bootstrap /dnsaddr/bootstrap.libp2p.io",
             "  starling ipfs import site.car --output site"
         })
-public final class ImportCommand extends CliCommand {
+public final class ImportCommand extends IpfsAction {
     @Parameters(arity = "0..1", paramLabel = "FILE", description = "A CAR file of version 1 or 2.")
     private @Nullable Path file;
 
@@ -45,8 +44,11 @@ public final class ImportCommand extends CliCommand {
     @Mixin
     private final NetworkOptions network = new NetworkOptions();
 
+    @Mixin
+    private final LimitOptions limits = new LimitOptions();
+
     public ImportCommand(Shell shell) {
-        super(shell);
+        super(shell, /* fetches= */ false);
     }
 
     @Override
@@ -54,14 +56,15 @@ public final class ImportCommand extends CliCommand {
         if (file == null) {
             throw usage("missing argument FILE: specify a CAR file");
         }
+        limits.check(this);
         Destination destination = output == null ? null : Destination.of(shell(), output, this::usage);
         if (destination == null) {
             network.check(this);
         }
         Source.File car = IpfsFiles.file(file);
         try (IpfsSession session = destination == null
-                ? IpfsSession.forServing(this, console, network)
-                : IpfsSession.offline(this, console)) {
+                ? IpfsSession.forServing(this, console, network, limits.chosen())
+                : IpfsSession.offline(this, console, limits.chosen())) {
             List<Cid> roots = session.await(() -> session.ipfs().importCar(car));
             roots.forEach(root -> console.result(
                     () -> JsonLine.event("added").with("cid", root.toString()),
