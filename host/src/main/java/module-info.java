@@ -28,6 +28,9 @@ module dev.starling.host {
             dev.starling.documents,
             dev.starling.net;
     exports dev.starling.peer.link;
+    exports dev.starling.peer.listen to
+            dev.starling.apps,
+            dev.starling.net;
     exports dev.starling.peer.mdns to
             dev.starling.net,
             dev.starling.simulator;

@@ -69,6 +69,8 @@ final class NodeRows {
                         "--turn-max-allocations")
                 .map(option -> row(seed + option + " -1", option, "-1"));
         Stream<Arguments> others = Stream.of(
+                row("seed --relay-quic 4001", "--relay-quic", "--relay"),
+                row(seed + "--relay-quic 65536", "--relay-quic", "65536"),
                 row(seed + "--log-level loud", "--log-level", "loud"),
                 row(seed + "--log-format xml", "--log-format", "xml"),
                 row(seed + "--metrics nowhere", "--metrics", "nowhere"),

@@ -102,7 +102,8 @@ public final class PeerOptions {
     /**
      * Sets whether a peer that has libp2p bootstrap peers but no libp2p {@link #listen} address listens on a free port.
      * The default is true, because only a peer that listens can be reached through a relay and get direct connections
-     * through NATs. If all bootstrap peers are on this machine, the port is on loopback.
+     * through NATs. If all bootstrap peers are on this machine, the port is on loopback. On the real network, the peer
+     * also listens on IPv6 and QUIC where it can; its TCP addresses come first.
      */
     public PeerOptions listenByDefault(boolean value) {
         listensByDefault = value;

@@ -8,6 +8,7 @@ import dev.starling.encoding.PeerId;
 import dev.starling.identity.Identity;
 import dev.starling.net.http.ProxySettings;
 import dev.starling.net.quic.QuicTransport;
+import dev.starling.net.tcp.InterfaceAddresses;
 import dev.starling.net.tcp.SocketLinkDriver;
 import dev.starling.net.web.TextClient;
 import dev.starling.peer.PeerException;
@@ -21,22 +22,25 @@ import dev.starling.peer.link.Resolving;
 import dev.starling.peer.link.TextLink;
 import dev.starling.peer.link.Transport;
 import dev.starling.peer.link.WebQuestion;
+import dev.starling.peer.listen.OnDemandListener;
 import dev.starling.peer.proxy.ProxyDialer;
 import java.net.URI;
 import java.util.Optional;
 import java.util.SortedMap;
+import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.function.Consumer;
 import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 
 /**
- * All transports of a peer in the real world: TCP, WebSocket and QUIC. QUIC is loaded only for its first address. If it
+ * All transports of a peer in the real world: TCP, WebSocket and QUIC. QUIC is loaded only for its first use. If it
  * is not available on this machine, that is logged once and the peer continues without it.
  */
-final class RealLinkDriver implements LinkDriver, ProxyDialer {
+final class RealLinkDriver implements LinkDriver, ProxyDialer, OnDemandListener {
     private final SocketLinkDriver sockets;
     private final Identity identity;
     private final int inboundStreams;
+    private final AtomicBoolean quicReported = new AtomicBoolean();
     private @Nullable QuicTransport quic;
     private @Nullable PeerException quicFailure;
     private boolean closed;
@@ -65,7 +69,6 @@ final class RealLinkDriver implements LinkDriver, ProxyDialer {
                 made = QuicTransport.open(sockets, identity, inboundStreams);
             } catch (PeerException missing) {
                 quicFailure = missing;
-                log().log(System.Logger.Level.INFO, "QUIC addresses are left out: " + missing.getMessage());
                 throw missing;
             }
             quic = made;
@@ -95,6 +98,9 @@ final class RealLinkDriver implements LinkDriver, ProxyDialer {
         try {
             return quic().dials(address);
         } catch (PeerException missing) {
+            if (missing.code() == PeerException.Code.UNSUPPORTED && !quicReported.getAndSet(true)) {
+                inform("QUIC addresses are left out: " + missing.getMessage());
+            }
             return false;
         }
     }
@@ -109,6 +115,26 @@ final class RealLinkDriver implements LinkDriver, ProxyDialer {
     @Override
     public Listening listen(Multiaddr address, LinkAcceptor acceptor) {
         return QuicTransport.isQuic(address) ? quic().listen(address, acceptor) : sockets.listen(address, acceptor);
+    }
+
+    @Override
+    public Listening listenOnDemand(Multiaddr address, LinkAcceptor acceptor) {
+        if (!QuicTransport.isQuic(address)) {
+            return sockets.listen(address, acceptor);
+        }
+        // The caller reports it if there is no QUIC.
+        quicReported.set(true);
+        return quic().listenOnDemand(address, acceptor);
+    }
+
+    @Override
+    public boolean hasIpv6() {
+        return InterfaceAddresses.own().stream().anyMatch(ip -> !ip.v4());
+    }
+
+    @Override
+    public void inform(String message) {
+        log().log(System.Logger.Level.INFO, message);
     }
 
     /** One of a transport's dial methods. */

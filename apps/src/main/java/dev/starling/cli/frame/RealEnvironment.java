@@ -48,11 +48,6 @@ public final class RealEnvironment implements CommandEnvironment {
         this.prepared = prepared;
     }
 
-    /** See {@link RealWorld#supportsQuic}. */
-    public static boolean supportsQuic() {
-        return RealWorld.supportsQuic();
-    }
-
     /** Starts preloading the network stack, for a command that opens a host at once. */
     public static RealEnvironment withPreloading() {
         return new RealEnvironment(NetworkPreloader.begin(RealWorld::open)::await);

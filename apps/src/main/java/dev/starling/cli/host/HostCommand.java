@@ -20,6 +20,7 @@ import dev.starling.encoding.Multiaddr;
 import dev.starling.peer.Peer;
 import dev.starling.peer.Perf;
 import dev.starling.peer.Stream;
+import dev.starling.peer.listen.OptionalListeners;
 import dev.starling.topics.Gossip;
 import java.nio.file.Path;
 import java.util.ArrayList;
@@ -67,7 +68,8 @@ public final class HostCommand extends CliCommand {
             converter = StreamAddressConverter.class,
             order = 10,
             description = "Address to listen on; port 0 picks a free port; may be repeated. Default: " + LOOPBACK
-                    + ", or " + ALL_INTERFACES + " with --mdns, --map-ports or a --bootstrap peer on another machine.")
+                    + ", or " + ALL_INTERFACES + " with --mdns, --map-ports or a --bootstrap peer on another machine;"
+                    + " in both cases also QUIC and IPv6.")
     private List<Multiaddr> listen = new ArrayList<>();
 
     @Option(
@@ -160,20 +162,14 @@ public final class HostCommand extends CliCommand {
                 mdns || !router.mapPorts.isZero() || bootstrap.stream().anyMatch(address -> !isLoopback(address));
         List<Multiaddr> addresses =
                 listen.isEmpty() ? List.of(Multiaddr.parse(everywhere ? ALL_INTERFACES : LOOPBACK)) : listen;
-        if (certificateKey != null && certificate == null) {
-            throw usage("--certificate-key requires --certificate");
-        }
-        if (topics.contains("")) {
-            throw usage("--topic is empty; specify the topic's name");
-        }
-        if (!announced.isEmpty() && listen.isEmpty()) {
-            console.note("--announce without --listen: this host listens on a random port, to which "
-                    + announced.getFirst() + " will not lead; name the port that is forwarded with --listen");
-        }
+        checkOptions(console);
         TlsFiles files = new TlsFiles(certificate, certificateKey, settings.trust);
         HostEventPrinter events = new HostEventPrinter(console);
         try (HostSession session = HostSession.serving(shell(), console, settings, files, o -> {
                     addresses.forEach(address -> o.listen(address.toString()));
+                    if (listen.isEmpty()) {
+                        o.protocol(quicAndIpv6(addresses.getFirst(), console));
+                    }
                     announced.forEach(address -> o.announce(address.toString()));
                     bootstrap.forEach(address -> o.bootstrap(address.toString()));
                     o.mapPorts(router.mapPorts).onPortMapping(console::note);
@@ -213,6 +209,23 @@ public final class HostCommand extends CliCommand {
             }
             return ExitCode.DONE;
         }
+    }
+
+    private void checkOptions(Console console) {
+        if (certificateKey != null && certificate == null) {
+            throw usage("--certificate-key requires --certificate");
+        }
+        if (topics.contains("")) {
+            throw usage("--topic is empty; specify the topic's name");
+        }
+        if (!announced.isEmpty() && listen.isEmpty()) {
+            console.note("--announce without --listen: this host listens on a random port, to which "
+                    + announced.getFirst() + " will not lead; name the port that is forwarded with --listen");
+        }
+    }
+
+    private static OptionalListeners quicAndIpv6(Multiaddr tcp, Console console) {
+        return new OptionalListeners(OptionalListeners.beside(tcp.endpoint().orElseThrow(), 0), console::note);
     }
 
     private static boolean isLoopback(Multiaddr address) {

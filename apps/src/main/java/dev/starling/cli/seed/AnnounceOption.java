@@ -7,6 +7,7 @@ import dev.starling.core.IpAddress;
 import dev.starling.encoding.Multiaddr;
 import dev.starling.encoding.MultiaddrProtocol;
 import dev.starling.peer.Peer;
+import dev.starling.peer.listen.OptionalListeners;
 import dev.starling.text.Texts;
 import java.util.List;
 import java.util.Optional;
@@ -55,12 +56,16 @@ final class AnnounceOption {
         return Optional.of(ip);
     }
 
-    /** The libp2p listeners of a peer at the announced address, without the peer id. */
+    /** The libp2p listeners of a peer at the announced address, without the peer id. They have the family of {@code --listen}. */
     static List<Multiaddr> listeners(Peer peer, IpAddress announced) {
+        boolean v4 = peer.localEndpoint().ip().v4();
         return peer.addresses().stream()
                 .filter(address -> !address.has(MultiaddrProtocol.P2P_CIRCUIT))
-                .flatMap(address -> address.endpoint().stream())
-                .map(bound -> Multiaddr.of(new Endpoint(announced, bound.port()), "tcp"))
+                .flatMap(address -> address.endpoint().stream()
+                        .filter(bound -> bound.ip().v4() == v4)
+                        .map(bound -> address.has(MultiaddrProtocol.QUIC_V1)
+                                ? OptionalListeners.quic(announced, bound.port())
+                                : Multiaddr.of(new Endpoint(announced, bound.port()), "tcp")))
                 .distinct()
                 .toList();
     }

@@ -160,6 +160,7 @@ public final class SeedCommand extends CliCommand {
             relay.enable();
             wormhole.enable();
         }
+        relay.checkQuic(this);
         long userRate = relay.bytesPerSecond();
         return new ServiceSettings(
                 operations.level(),
@@ -220,7 +221,7 @@ public final class SeedCommand extends CliCommand {
             if (log.isEnabled()) {
                 options.onConnection(supervisor.metrics.connections);
             }
-            relayService.ifPresent(service -> RelayOptions.apply(options, plan.listen, service));
+            relayService.ifPresent(service -> relay.apply(options, plan.listen, service, console));
         })) {
             Started started = start(session, plan, relayService, supervisor);
             PeerStatusLine status = new PeerStatusLine("seed", session.world(), session.peer());

@@ -4,14 +4,15 @@ import dev.starling.cli.address.PeerAddressConverter;
 import dev.starling.cli.frame.CliCommand;
 import dev.starling.cli.frame.CommandEnvironment;
 import dev.starling.cli.frame.CommandFailed;
+import dev.starling.cli.frame.Console;
 import dev.starling.cli.frame.Durations;
-import dev.starling.cli.frame.RealEnvironment;
 import dev.starling.cli.frame.Shell;
 import dev.starling.encoding.Multiaddr;
 import dev.starling.encoding.MultiaddrProtocol;
 import dev.starling.encoding.PeerId;
 import dev.starling.identity.Identity;
 import dev.starling.peer.PeerOptions;
+import dev.starling.peer.listen.OptionalListeners;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -142,11 +143,9 @@ public final class HostSettings {
         return settings;
     }
 
-    /** Listens on a free QUIC port, which traversal of symmetric NATs needs, if this platform has QUIC. */
-    public static void listenOnQuic(PeerOptions options) {
-        if (RealEnvironment.supportsQuic()) {
-            options.listen("/ip4/0.0.0.0/udp/0/quic-v1");
-        }
+    /** Listens on a free QUIC port, which traversal of symmetric NATs needs, or prints why that is impossible. */
+    public static void listenOnQuic(PeerOptions options, Console console) {
+        options.protocol(new OptionalListeners(List.of(Multiaddr.parse("/ip4/0.0.0.0/udp/0/quic-v1")), console::note));
     }
 
     /** Returns the state folder, or null. */

@@ -115,7 +115,8 @@ public final class GetCommand extends CliCommand {
     }
 
     private Offered get(Code wanted, Destination destination, Console console) {
-        try (HostSession session = HostSession.open(shell(), console, settings, place::apply);
+        try (HostSession session =
+                        HostSession.open(shell(), console, settings, host -> place.applyToHost(host, console));
                 Getting getting =
                         Transfers.on(session.peer()).get(wanted, options -> place.apply(options, this, console))) {
             Offered offered = session.await("the sender", getting::offered);

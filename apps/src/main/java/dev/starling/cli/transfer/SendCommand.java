@@ -153,7 +153,8 @@ public final class SendCommand extends CliCommand {
                     code == null ? newCode() : new Code(code),
                     receivers);
         }
-        try (HostSession session = HostSession.open(shell(), console, settings, place::apply)) {
+        try (HostSession session =
+                HostSession.open(shell(), console, settings, host -> place.applyToHost(host, console))) {
             Transfers transfers = Transfers.on(session.peer());
             try (Sending sending = given == null
                     ? transfers.send(message, options -> set(options, console))

@@ -100,12 +100,12 @@ final class TransferServerOptions {
     }
 
     /** Configures the underlying host. */
-    void apply(PeerOptions options) {
+    void applyToHost(PeerOptions options, Console console) {
         if (!noListen) {
             options.listen("/ip4/0.0.0.0/tcp/0");
         }
         if (!bootstrap.isEmpty()) {
-            HostSettings.listenOnQuic(options);
+            HostSettings.listenOnQuic(options, console);
         }
         bootstrap.forEach(address -> options.bootstrap(address.toString()));
     }

@@ -104,7 +104,7 @@ public final class ExposeCommand extends CliCommand {
         network.applyListeners(options);
         if (options.reservesRelays()) {
             if (!network.hasListenAddress()) {
-                network.applyFreePorts(options, network.bootstrap());
+                network.applyFreePorts(options, network.bootstrap(), console);
             }
             network.applyNetwork(options, network.bootstrap(), console);
         }

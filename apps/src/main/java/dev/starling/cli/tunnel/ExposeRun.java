@@ -170,7 +170,7 @@ final class ExposeRun {
     private Peer takeOver() {
         Peer peer = session.addPeer(session.peer().identity(), options -> {
             allowManyCallers(options);
-            network.applyFreePorts(options, network.bootstrap());
+            network.applyFreePorts(options, network.bootstrap(), console);
             network.applyNetwork(options, network.bootstrap(), console);
         });
         session.services().serveOn(peer);

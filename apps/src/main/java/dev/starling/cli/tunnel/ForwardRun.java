@@ -101,7 +101,7 @@ final class ForwardRun implements AutoCloseable {
                     contacted.add(route.peer().address());
                 }
             }
-            network.applyFreePorts(options, contacted);
+            network.applyFreePorts(options, contacted, console);
         }
         network.applyNetwork(options, bootstrap, console);
     }

@@ -89,7 +89,7 @@ final class TunnelHostOptions {
     }
 
     /** Listens at free ports, which hole punching needs. */
-    void applyFreePorts(PeerOptions options, List<Multiaddr> nodes) {
+    void applyFreePorts(PeerOptions options, List<Multiaddr> nodes, Console console) {
         if (!listen.isEmpty()) {
             // A second peer of this process stays on the interfaces that the user chose.
             listen.forEach(address -> options.listen(address.toString().replaceFirst("/(tcp|udp)/[0-9]+", "/$1/0")));
@@ -97,7 +97,7 @@ final class TunnelHostOptions {
             options.listen("/ip4/127.0.0.1/tcp/0");
         } else {
             options.listen("/ip4/0.0.0.0/tcp/0");
-            HostSettings.listenOnQuic(options);
+            HostSettings.listenOnQuic(options, console);
         }
     }
 

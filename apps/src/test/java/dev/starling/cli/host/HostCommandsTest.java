@@ -280,7 +280,11 @@ class HostCommandsTest {
         String outside = "/ip4/203.0.113.7/tcp/4001";
         Running behindNat = new Cli().start("host", "--announce", outside, "--json");
         List<?> addresses = (List<?>) Json.object(behindNat.firstLine()).get("addrs");
-        assertThat(addresses).as("where it listens").hasSize(1);
+        assertThat(addresses.toString())
+                .as("where it listens")
+                .startsWith("[/ip4/127.0.0.1/tcp/")
+                .contains("/quic-v1")
+                .doesNotContain(outside);
         Result told = Cli.run("identify", (String) addresses.getFirst());
         assertThat(told.out()).contains(outside);
         assertThat(behindNat.stop().err()).contains("--announce without --listen");

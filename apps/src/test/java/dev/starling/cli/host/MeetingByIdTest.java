@@ -43,6 +43,19 @@ class MeetingByIdTest {
     }
 
     @Test
+    void a_seed_relays_over_quic_unless_that_is_turned_off() throws Exception {
+        List<?> addresses = (List<?>) Json.object(seed.firstLine()).get("relay");
+        String quic = (String) addresses.getLast();
+        assertThat(quic).contains("/quic-v1/");
+        Result result = Cli.run("ping", peerId, "--bootstrap", quic, "-n", "1");
+        assertThat(result.exitCode()).as(result.err()).isZero();
+
+        Running other = new Cli().start("seed", "--listen", "127.0.0.1:0", "--relay", "--relay-quic", "off", "--json");
+        assertThat(other.firstLine()).contains("/tcp/").doesNotContain("quic");
+        other.stop();
+    }
+
+    @Test
     void a_peer_id_is_enough_to_ping_and_the_way_is_told() {
         Result result = Cli.run("ping", peerId, "--bootstrap", relay, "-n", "2", "--interval", "10ms", "--json");
         assertThat(result.exitCode()).as(result.err()).isZero();

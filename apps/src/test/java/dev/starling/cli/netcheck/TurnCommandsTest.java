@@ -102,7 +102,9 @@ class TurnCommandsTest {
         for (String service : List.of("addrs", "relay", "stun", "turn", "mailbox", "transit")) {
             assertThat(String.valueOf(said.get(service))).contains("192.0.2.7").doesNotContain("127.0.0.1");
         }
-        assertThat(String.valueOf(said.get("relay"))).contains("/p2p/" + said.get("libp2pPeerId"));
+        assertThat(String.valueOf(said.get("relay")))
+                .startsWith("[/ip4/192.0.2.7/tcp/")
+                .contains("/quic-v1/p2p/" + said.get("libp2pPeerId"));
         seed.stop();
     }
 

@@ -176,6 +176,16 @@ public final class CounterCatalog {
                             "handshakes",
                             "Inbound QUIC handshakes that were refused"),
                     counter(
+                            "links.quic-resets-sent",
+                            "links.quic.resets",
+                            "packets",
+                            "Stateless resets that were sent for packets of unknown QUIC connections"),
+                    counter(
+                            "links.quic-migrations",
+                            "links.quic.migrations",
+                            "events",
+                            "Changes of the client's address on accepted QUIC connections"),
+                    counter(
                             "net.socket.sent",
                             "udp.sent.datagrams",
                             "datagrams",

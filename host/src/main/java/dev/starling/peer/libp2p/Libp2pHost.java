@@ -22,6 +22,8 @@ import dev.starling.peer.link.LinkDriver;
 import dev.starling.peer.link.LinkLoop;
 import dev.starling.peer.link.Listening;
 import dev.starling.peer.link.LocalDiscovery;
+import dev.starling.peer.listen.OnDemandListener;
+import dev.starling.peer.listen.OptionalListeners;
 import dev.starling.peer.protocol.DatagramDoor;
 import dev.starling.peer.protocol.HostProtocol;
 import dev.starling.peer.protocol.ProtocolHost;
@@ -143,7 +145,11 @@ public final class Libp2pHost implements AutoCloseable {
         for (Multiaddr address : options.peerOptions().streamAddresses()) {
             hostAddresses.add(links.listen(address, swarm::incoming));
         }
-        options.peerOptions().defaultStreamAddresses().forEach(this::listenIfPossible);
+        if (driver.links() instanceof OnDemandListener world) {
+            ListenerSetup.of(options.peerOptions(), world).forEach(optional -> listenIfPossible(optional, world));
+        } else {
+            options.peerOptions().defaultStreamAddresses().forEach(this::listenIfPossible);
+        }
         hostAddresses.bind();
         List<Multiaddr> bound = hostAddresses.bound();
         links.home().execute(() -> {
@@ -154,6 +160,20 @@ public final class Libp2pHost implements AutoCloseable {
             LocalDiscovery activeDiscovery = links.discover(options.identity().peerId(), swarm::onMdnsEvent);
             activeDiscovery.addresses(bound);
             discovery = activeDiscovery;
+        }
+    }
+
+    private void listenIfPossible(OptionalListeners optional, OnDemandListener world) {
+        // A path delay wraps the links of the registry's listeners only.
+        boolean onDemand = options.peerOptions().pathDelay() == null;
+        int failed = optional.open(
+                world,
+                address -> hostAddresses.add(
+                        onDemand
+                                ? world.listenOnDemand(address, swarm::incoming)
+                                : links.listen(address, swarm::incoming)));
+        for (int i = 0; i < failed; i++) {
+            count("default-listener-failed");
         }
     }
 

@@ -11,12 +11,16 @@ import io.netty.handler.codec.quic.QuicStreamChannel;
 import io.netty.handler.codec.quic.QuicStreamType;
 import java.io.ByteArrayOutputStream;
 import java.nio.ByteBuffer;
+import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
 /**
  * Repeats, as stream data, each FIN that was sent without data, because quiche may fail to retransmit a bare FIN but
  * always retransmits data. A notice is a stream id and a final size of eight bytes each. Notices travel on the single
  * unidirectional stream that Starling allows.
+ *
+ * <p>Two notices with negative stream ids carry the halves of the sender's stateless reset token. Netty can send only one
+ * token for all connections as a transport parameter, and quiche ignores the tokens of later connection ids.
  */
 final class FinNotices {
     /**
@@ -27,6 +31,8 @@ final class FinNotices {
     static final int WINDOW_BYTES = 64 << 10;
 
     private static final int NOTICE_BYTES = 2 * Long.BYTES;
+    private static final long TOKEN_FIRST_HALF = -1;
+    private static final long TOKEN_SECOND_HALF = -2;
     /** The batching delay. Nearly all FINs arrive without help. */
     private static final long BATCH_DELAY_NS = 100_000_000L;
 
@@ -45,20 +51,31 @@ final class FinNotices {
         this.channel = channel;
     }
 
-    static void read(QuicStreamChannel theirs, Listener listener) {
+    static void read(QuicStreamChannel theirs, Listener listener, Consumer<byte[]> resetToken) {
         theirs.pipeline().addLast(new ChannelInboundHandlerAdapter() {
             private final ByteBuffer notice = ByteBuffer.allocate(NOTICE_BYTES);
+            private long firstHalf;
 
             @Override
             public void channelRead(ChannelHandlerContext context, Object message) {
                 ByteBuf in = (ByteBuf) message;
                 while (in.isReadable()) {
                     if (!notice.put(in.readByte()).hasRemaining()) {
-                        listener.endsAt(notice.getLong(0), notice.getLong(Long.BYTES));
+                        received(notice.getLong(0), notice.getLong(Long.BYTES));
                         notice.clear();
                     }
                 }
                 in.release();
+            }
+
+            private void received(long id, long value) {
+                if (id == TOKEN_FIRST_HALF) {
+                    firstHalf = value;
+                } else if (id == TOKEN_SECOND_HALF) {
+                    resetToken.accept(pair(firstHalf, value));
+                } else {
+                    listener.endsAt(id, value);
+                }
             }
 
             // A reset means that the remote peer sends no more notices.
@@ -73,12 +90,19 @@ final class FinNotices {
     void add(long ended, long bytes, long nowNs) {
         boolean taken = stream != null || channel.peerAllowedStreams(QuicStreamType.UNIDIRECTIONAL) == STREAMS;
         if (taken && batch.size() < WINDOW_BYTES) {
-            batch.writeBytes(ByteBuffer.allocate(NOTICE_BYTES)
-                    .putLong(ended)
-                    .putLong(bytes)
-                    .array());
+            batch.writeBytes(pair(ended, bytes));
             deadlineNs = Math.min(deadlineNs, nowNs + BATCH_DELAY_NS);
         }
+    }
+
+    void addResetToken(byte[] token, long nowNs) {
+        ByteBuffer halves = ByteBuffer.wrap(token);
+        add(TOKEN_FIRST_HALF, halves.getLong(), nowNs);
+        add(TOKEN_SECOND_HALF, halves.getLong(), nowNs);
+    }
+
+    private static byte[] pair(long first, long second) {
+        return ByteBuffer.allocate(NOTICE_BYTES).putLong(first).putLong(second).array();
     }
 
     boolean isEmpty() {

@@ -27,6 +27,16 @@ final class KeepAlive {
     /** The number of checks per idle timeout. */
     private static final int CHECKS_PER_TIMEOUT = 6;
 
+    /**
+     * The number of input bursts between two checks from which a dialed connection is busy. If a busy connection falls
+     * silent, the dialer's address may have changed, which the listener learns only from the dialer's next packet.
+     */
+    private static final int BUSY_BURSTS = 32;
+
+    private static final long BUSY_PERIOD_NS = 1_000_000_000L;
+
+    private final ActivePath path;
+    private final boolean dialed;
     private final LinkLoop loop;
     private final QuicChannel channel;
     private final LinkLoop.Timer timer;
@@ -38,6 +48,8 @@ final class KeepAlive {
     private final int quietMax;
 
     private int quiet;
+    private int bursts;
+    private boolean busy;
     private long received = -1;
 
     /**
@@ -45,7 +57,9 @@ final class KeepAlive {
      *
      * @param idle the connection's idle timeout
      */
-    KeepAlive(LinkLoop loop, QuicChannel channel, Duration idle, boolean dialed) {
+    KeepAlive(LinkLoop loop, QuicChannel channel, ActivePath path, Duration idle, boolean dialed) {
+        this.path = path;
+        this.dialed = dialed;
         this.loop = loop;
         this.channel = channel;
         periodNs = idle.toNanos() / CHECKS_PER_TIMEOUT;
@@ -54,22 +68,34 @@ final class KeepAlive {
         timer.at(loop.nowNs() + periodNs);
     }
 
+    /** Counts a burst of input. */
+    void countActivity() {
+        if (dialed && !busy && ++bursts == BUSY_BURSTS) {
+            busy = true;
+            timer.at(loop.nowNs() + Math.min(periodNs, BUSY_PERIOD_NS));
+        }
+    }
+
     private void check() {
-        QuicConnectionPathStats now =
-                channel.isActive() ? channel.collectPathStats(0).getNow() : null;
+        QuicConnectionPathStats now = path.stats();
         if (now == null) {
             return;
         }
         quiet = now.recv() == received ? quiet + 1 : 0;
-        if (quiet >= quietMax && channel.peerAllowedStreams(QuicStreamType.BIDIRECTIONAL) > 0) {
+        if (quiet >= (busy ? 1 : quietMax) && ping()) {
             quiet = 0;
-            ping();
+            busy = false;
         }
         received = now.recv();
-        timer.at(loop.nowNs() + periodNs);
+        bursts = 0;
+        timer.at(loop.nowNs() + (busy ? Math.min(periodNs, BUSY_PERIOD_NS) : periodNs));
     }
 
-    private void ping() {
+    /** Sends a ping, unless the remote peer allows no further stream. */
+    boolean ping() {
+        if (channel.peerAllowedStreams(QuicStreamType.BIDIRECTIONAL) == 0) {
+            return false;
+        }
         QuicStreamChannel stream = channel.createStream(QuicStreamType.BIDIRECTIONAL, new ResponseHandler())
                 .getNow();
         if (stream != null) {
@@ -79,6 +105,7 @@ final class KeepAlive {
             out.writeCharSequence(PING_PROPOSAL, StandardCharsets.US_ASCII);
             stream.write(out.writeBytes(noise));
         }
+        return true;
     }
 
     void stop() {

@@ -8,17 +8,13 @@ import io.netty.channel.socket.DatagramPacket;
 import io.netty.util.collection.LongObjectHashMap;
 import io.netty.util.collection.LongObjectMap;
 import java.net.InetSocketAddress;
-import java.util.HashMap;
-import java.util.HashSet;
-import java.util.List;
-import java.util.Map;
-import java.util.Set;
+import java.util.ArrayDeque;
 import org.jspecify.annotations.Nullable;
 
 /**
  * The first inbound handler of a UDP socket. Netty has separate codecs for accepted and dialed connections, and each
  * consumes every packet that it receives, so this handler routes packets by connection id. All local ids have
- * {@link #ID_BYTES} bytes.
+ * {@link #ID_BYTES} bytes. The codecs may be installed only when the first client arrives.
  */
 final class PacketDemultiplexer extends ChannelInboundHandlerAdapter {
     /** The length that quinn uses too. It is enough for one socket, and a shorter id leaves more room for data. */
@@ -29,34 +25,47 @@ final class PacketDemultiplexer extends ChannelInboundHandlerAdapter {
      */
     private static final int INITIAL_BYTES_MIN = 1200;
 
-    private static final int LONG_HEADER = 0x80;
-    private static final int LONG_TYPE = 0x30;
-    private static final int SHORT_ID_AT = 1;
-    private static final int LONG_ID_LENGTH_AT = 5;
-    private static final int LONG_ID_AT = 6;
+    /** The number of Initial packets that are kept while the native library is loading. Clients repeat the others. */
+    private static final int EARLY_PACKETS_MAX = 64;
 
-    /** RFC 9000 §10.3: a stateless reset looks like a packet of a connection, and ends with a token. */
-    private static final int RESET_BYTES_MIN = 21;
-
-    private static final int TOKEN_BYTES = 16;
     private static final int SHORT_HEADER = 0x40;
 
     private final QuicSocket socket;
-    private final RetryTokens tokens;
     /** The local connection ids of dialed connections. */
     private final LongObjectMap<Boolean> dialed = new LongObjectHashMap<>();
-    /** The local ids of established dialed connections, by remote address. */
-    private final Map<InetSocketAddress, Set<Long>> established = new HashMap<>();
-    /** The server codec, if the socket listens. The client codec follows it in the pipeline. */
+
+    private final ArrayDeque<DatagramPacket> early = new ArrayDeque<>(0);
+    /** The server codec, if it is installed. The client codec follows it in the pipeline. */
     private @Nullable ChannelHandlerContext accepting;
 
-    PacketDemultiplexer(QuicSocket socket, RetryTokens tokens) {
+    private @Nullable RetryTokens tokens;
+    private long currentId;
+
+    PacketDemultiplexer(QuicSocket socket) {
         this.socket = socket;
-        this.tokens = tokens;
     }
 
-    void accepting(ChannelHandlerContext codec) {
-        accepting = codec;
+    /** Appends the server codec to the pipeline. {@link #installClient} must follow. */
+    void installServer(ChannelHandler codec, RetryTokens retryTokens) {
+        socket.channel.pipeline().addLast(codec);
+        accepting = socket.channel.pipeline().context(codec);
+        tokens = retryTokens;
+    }
+
+    /** Appends the client codec to the pipeline, and delivers the packets that have waited for the codecs. */
+    void installClient(ChannelHandler codec) {
+        socket.channel.pipeline().addLast(codec);
+        if (!early.isEmpty()) {
+            ChannelHandlerContext context = context();
+            for (DatagramPacket next = early.poll(); next != null; next = early.poll()) {
+                route(context, next);
+            }
+            channelReadComplete(context);
+        }
+    }
+
+    private ChannelHandlerContext context() {
+        return socket.channel.pipeline().context(this);
     }
 
     /** Allocates the id for a new dialed connection. */
@@ -69,78 +78,144 @@ final class PacketDemultiplexer extends ChannelInboundHandlerAdapter {
         }
     }
 
-    /** Records that a dialed connection is established. */
-    void markEstablished(long id, InetSocketAddress to) {
-        established.computeIfAbsent(to, first -> new HashSet<>()).add(id);
+    void forget(long id) {
+        dialed.remove(id);
     }
 
-    void forget(long id, InetSocketAddress to) {
-        dialed.remove(id);
-        established.computeIfPresent(to, (same, ids) -> ids.remove(id) && ids.isEmpty() ? null : ids);
+    /** Returns the destination connection id of the packet that the server codec is processing. */
+    long currentId() {
+        return currentId;
     }
 
     @Override
     public void channelRead(ChannelHandlerContext context, Object message) {
         DatagramPacket packet = (DatagramPacket) message;
+        socket.transport.counts().bytesIn.add(packet.content().readableBytes());
+        route(context, packet);
+    }
+
+    private void route(ChannelHandlerContext context, DatagramPacket packet) {
         ByteBuf in = packet.content();
-        ChannelHandlerContext listener = accepting;
-        socket.received(in.readableBytes());
-        ChannelHandlerContext beforeDialing = listener == null ? context : listener;
-        if (isForDialedConnection(in)) {
-            beforeDialing.fireChannelRead(packet);
-            return;
+        socket.beginBurst();
+        if (PacketHeader.hasLocalId(in)) {
+            currentId = PacketHeader.destinationId(in);
+            if (dialed.containsKey(currentId)) {
+                beforeClient(context).fireChannelRead(packet);
+                return;
+            }
         }
-        offerAsReset(beforeDialing, packet);
-        if (listener == null || isUndersizedInitial(in)) {
+        if (PacketHeader.isLong(in)) {
+            routeHandshake(context, packet);
+        } else {
+            routeShort(context, packet);
+        }
+    }
+
+    private ChannelHandlerContext beforeClient(ChannelHandlerContext context) {
+        ChannelHandlerContext server = accepting;
+        return server == null ? context : server;
+    }
+
+    private void routeHandshake(ChannelHandlerContext context, DatagramPacket packet) {
+        ByteBuf in = packet.content();
+        boolean opens = PacketHeader.opensConnection(in);
+        RetryTokens retryTokens = tokens;
+        if (opens && in.readableBytes() < INITIAL_BYTES_MIN) {
+            // A response would amplify traffic (RFC 9000 §14.1 and §5.2.2).
             packet.release();
-        } else if (!retryUnknownToken(context, packet)) {
-            context.fireChannelRead(packet);
+        } else if (retryTokens != null) {
+            if (!retryUnknownToken(context, packet, retryTokens)) {
+                deliverHandshake(context, packet);
+            }
+        } else if (opens && socket.isAccepting() && early.size() < EARLY_PACKETS_MAX) {
+            // The packet is a slice of a much larger buffer.
+            early.add(packet.copy());
+            packet.release();
+            socket.loadCodecs();
+        } else {
+            packet.release();
         }
     }
 
     /**
-     * Offers a packet's trailing token to the connections dialed to its sender. After a restart, go-libp2p and
-     * rust-libp2p send a stateless reset with a random connection id, which Netty would drop. quiche knows the valid
-     * tokens.
+     * Delivers a client's handshake packets, and lets the server codec send before the next packet. quiche completes the
+     * handshake only when it sends, and until then discards the client's first data, which often shares the datagram.
      */
-    private void offerAsReset(ChannelHandlerContext beforeDialing, DatagramPacket packet) {
+    private void deliverHandshake(ChannelHandlerContext context, DatagramPacket packet) {
         ByteBuf in = packet.content();
-        if (established.isEmpty()
-                || in.readableBytes() < RESET_BYTES_MIN
-                || (in.getByte(in.readerIndex()) & LONG_HEADER) != 0) {
-            return;
+        int handshakeBytes = PacketHeader.handshakeBytes(in);
+        int rest = in.readableBytes() - handshakeBytes;
+        DatagramPacket data = null;
+        // Padding behind an Initial packet has no local connection id.
+        ByteBuf tail = in.slice(in.readerIndex() + handshakeBytes, rest);
+        if (PacketHeader.hasLocalId(in)
+                && PacketHeader.hasLocalId(tail)
+                && PacketHeader.destinationId(tail) == currentId) {
+            data = packet.replace(tail.retain());
+            in.writerIndex(in.writerIndex() - rest);
         }
-        for (long id : List.copyOf(established.getOrDefault(packet.sender(), Set.of()))) {
-            ByteBuf shown = beforeDialing.alloc().directBuffer(1 + ID_BYTES + 2 * TOKEN_BYTES);
-            shown.writeByte(SHORT_HEADER).writeLong(id).writeZero(TOKEN_BYTES);
-            shown.writeBytes(in, in.writerIndex() - TOKEN_BYTES, TOKEN_BYTES);
-            beforeDialing.fireChannelRead(new DatagramPacket(shown, packet.recipient(), packet.sender()));
+        context.fireChannelRead(packet);
+        context.fireChannelReadComplete();
+        if (data != null) {
+            context.fireChannelRead(data);
         }
     }
 
-    private boolean isForDialedConnection(ByteBuf in) {
-        int at = in.readerIndex();
-        int length = in.readableBytes();
-        if (length < LONG_ID_AT + ID_BYTES) {
-            return false;
+    private void routeShort(ChannelHandlerContext context, DatagramPacket packet) {
+        ByteBuf in = packet.content();
+        if (accepting != null) {
+            // The codec consumes a packet's bytes if it knows the connection id, even if they cannot be decrypted.
+            int before = in.readerIndex();
+            context.fireChannelRead(socket.aliases.inbound(packet.retain()));
+            if (in.readerIndex() != before || !in.isDirect()) {
+                packet.release();
+                return;
+            }
         }
-        if ((in.getByte(at) & LONG_HEADER) == 0) {
-            return dialed.containsKey(in.getLong(at + SHORT_ID_AT));
+        if (in.readableBytes() >= StatelessResets.RECEIVED_BYTES_MIN && !isReset(context, packet) && socket.listens()) {
+            socket.resets.respond(context, in, packet.sender());
         }
-        return in.getByte(at + LONG_ID_LENGTH_AT) == ID_BYTES && dialed.containsKey(in.getLong(at + LONG_ID_AT));
+        packet.release();
     }
 
     /**
-     * Tests for an undersized Initial packet or an undersized packet of another version, whose response would amplify
-     * traffic (RFC 9000 §14.1 and §5.2.2).
+     * Offers the end of a packet with an unknown connection id, as a stateless reset token, to the connections with its
+     * sender. quiche knows the token of a dialed connection if the server has sent one as a transport parameter.
      */
-    private static boolean isUndersizedInitial(ByteBuf in) {
-        int at = in.readerIndex();
-        int length = in.readableBytes();
-        if (length == 0 || length >= INITIAL_BYTES_MIN || (in.getByte(at) & LONG_HEADER) == 0) {
-            return false;
+    private boolean isReset(ChannelHandlerContext context, DatagramPacket packet) {
+        boolean reset = false;
+        for (QuicLink link : socket.linksWith(packet.sender())) {
+            byte[] token = StatelessResets.trailer(packet.content());
+            if (link.resetIfToken(token)) {
+                reset = true;
+            } else if (link.isDialed()) {
+                inject(context, link.localId(), packet.sender(), token);
+            }
         }
-        return length < LONG_ID_AT || in.getInt(at + 1) != InitialPacket.VERSION_1 || (in.getByte(at) & LONG_TYPE) == 0;
+        return reset;
+    }
+
+    /**
+     * Makes Netty examine a dialed connection. Netty notices the end of the handshake only when a packet arrives, which
+     * would cost a round trip. It must not be called within a burst.
+     */
+    void poll(long id, InetSocketAddress remote) {
+        byte[] noToken = new byte[StatelessResets.TOKEN_BYTES];
+        socket.loop.random().nextBytes(noToken);
+        ChannelHandlerContext context = context();
+        socket.beginBurst();
+        inject(context, id, remote, noToken);
+        channelReadComplete(context);
+    }
+
+    /** Delivers a packet that cannot be decrypted to a dialed connection. */
+    private void inject(ChannelHandlerContext context, long id, InetSocketAddress sender, byte[] trailer) {
+        ByteBuf packet = context.alloc().directBuffer(1 + ID_BYTES + 2 * StatelessResets.TOKEN_BYTES);
+        packet.writeByte(SHORT_HEADER)
+                .writeLong(id)
+                .writeZero(StatelessResets.TOKEN_BYTES)
+                .writeBytes(trailer);
+        beforeClient(context).fireChannelRead(new DatagramPacket(packet, socket.channel.localAddress(), sender));
     }
 
     /**
@@ -148,18 +223,17 @@ final class PacketDemultiplexer extends ChannelInboundHandlerAdapter {
      * the packet. quinn caches tokens by server name, and rust-libp2p uses the same name for all peers, so a client may
      * present another server's token.
      */
-    private boolean retryUnknownToken(ChannelHandlerContext context, DatagramPacket packet) {
-        ByteBuf in = packet.content();
-        InitialPacket first = InitialPacket.of(in);
+    private boolean retryUnknownToken(ChannelHandlerContext context, DatagramPacket packet, RetryTokens retryTokens) {
+        InitialPacket first = InitialPacket.of(packet.content());
         if (first == null
                 || !first.token().isReadable()
-                || tokens.isValid(first.token(), packet.sender(), socket.loop.nowNs())) {
+                || retryTokens.isValid(first.token(), packet.sender(), socket.loop.nowNs())) {
             return false;
         }
         byte[] id = new byte[ID_BYTES];
         socket.loop.random().nextBytes(id);
         ByteBuf out = context.alloc().directBuffer();
-        tokens.retry(out, first, id, packet.sender(), socket.loop.nowNs());
+        retryTokens.retry(out, first, id, packet.sender(), socket.loop.nowNs());
         context.writeAndFlush(new DatagramPacket(out, packet.sender()));
         packet.release();
         return true;
@@ -171,9 +245,9 @@ final class PacketDemultiplexer extends ChannelInboundHandlerAdapter {
         socket.answering(true);
         socket.endOfBurst();
         context.fireChannelReadComplete();
-        ChannelHandlerContext listener = accepting;
-        if (listener != null) {
-            listener.fireChannelReadComplete();
+        ChannelHandlerContext server = accepting;
+        if (server != null) {
+            server.fireChannelReadComplete();
         }
         socket.answering(false);
     }
@@ -184,13 +258,9 @@ final class PacketDemultiplexer extends ChannelInboundHandlerAdapter {
         socket.failed(cause);
     }
 
-    /** Builds the socket's pipeline, with this handler before the codecs. */
-    void install(ChannelHandler dialing, @Nullable ChannelHandler listening) {
-        socket.channel.pipeline().addLast(socket.sender, this);
-        if (listening != null) {
-            socket.channel.pipeline().addLast(listening);
-            accepting(socket.channel.pipeline().context(listening));
-        }
-        socket.channel.pipeline().addLast(dialing);
+    @Override
+    public void handlerRemoved(ChannelHandlerContext context) {
+        early.forEach(DatagramPacket::release);
+        early.clear();
     }
 }

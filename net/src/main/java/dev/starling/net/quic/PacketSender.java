@@ -7,10 +7,13 @@ import io.netty.channel.ChannelOutboundHandlerAdapter;
 import io.netty.channel.ChannelPromise;
 import io.netty.channel.socket.DatagramPacket;
 import io.netty.channel.unix.SegmentedDatagramPacket;
+import io.netty.util.collection.LongObjectHashMap;
+import io.netty.util.collection.LongObjectMap;
 import java.net.InetSocketAddress;
 import java.util.Arrays;
 import java.util.HashMap;
 import java.util.Map;
+import java.util.OptionalLong;
 import java.util.concurrent.RejectedExecutionException;
 import java.util.concurrent.TimeUnit;
 import org.jspecify.annotations.Nullable;
@@ -46,6 +49,9 @@ final class PacketSender extends ChannelOutboundHandlerAdapter {
     private long bytes;
     /** The pending bare FINs by destination. */
     private final Map<InetSocketAddress, PendingFins> pendingFins = new HashMap<>();
+
+    /** The dials whose handshake packets are held back, by local connection id. */
+    private final LongObjectMap<OutboundHandshake> handshakes = new LongObjectHashMap<>();
 
     /**
      * The bare FINs pending for one destination. They are sent before other data, so a large packet shows that they
@@ -115,19 +121,52 @@ final class PacketSender extends ChannelOutboundHandlerAdapter {
         return pending;
     }
 
+    /** Passes the datagrams of a dial's handshake to its handler instead of sending them. */
+    void intercept(long id, OutboundHandshake handshake) {
+        handshakes.put(id, handshake);
+    }
+
+    void stopIntercepting(long id) {
+        handshakes.remove(id);
+    }
+
+    /** Sends a datagram that was held back or is repeated. */
+    void send(byte[] datagram, InetSocketAddress to) {
+        if (socket.channel.isActive()) {
+            socket.transport.counts().bytesOut.add(datagram.length);
+            ByteBuf content =
+                    socket.channel.alloc().directBuffer(datagram.length).writeBytes(datagram);
+            socket.channel.pipeline().context(this).writeAndFlush(new DatagramPacket(content, to));
+        }
+    }
+
     void forget(InetSocketAddress to) {
         pendingFins.remove(to);
     }
 
     @Override
     public void write(ChannelHandlerContext context, Object message, ChannelPromise promise) {
-        DatagramPacket packet = (DatagramPacket) message;
+        DatagramPacket packet = socket.aliases.outbound((DatagramPacket) message);
+        if (!handshakes.isEmpty() && isHeld(packet)) {
+            packet.release();
+            promise.trySuccess();
+            return;
+        }
         bytes += packet.content().readableBytes();
         socket.transport.counts().bytesOut.add(packet.content().readableBytes());
         if (!pendingFins.isEmpty()) {
             copy(packet);
         }
-        context.write(message, promise);
+        context.write(packet, promise);
+    }
+
+    private boolean isHeld(DatagramPacket packet) {
+        OptionalLong id = PacketHeader.sourceId(packet.content());
+        OutboundHandshake handshake = id.isPresent() ? handshakes.get(id.getAsLong()) : null;
+        if (handshake != null) {
+            handshake.hold(packet);
+        }
+        return handshake != null;
     }
 
     private void copy(DatagramPacket packet) {
@@ -169,9 +208,7 @@ final class PacketSender extends ChannelOutboundHandlerAdapter {
         }
         Runnable sending = () -> {
             if (socket.channel.isActive()) {
-                ByteBuf content =
-                        socket.channel.alloc().directBuffer(copy.bytes().length).writeBytes(copy.bytes());
-                socket.channel.pipeline().context(this).writeAndFlush(new DatagramPacket(content, copy.to()));
+                send(copy.bytes(), copy.to());
                 scheduleCopies(copy, times - 1, gapNs, GAP_GROWTH * gapNs);
             }
         };

@@ -5,7 +5,6 @@ import dev.starling.net.tcp.LinkFault;
 import dev.starling.peer.link.Dialing;
 import dev.starling.peer.link.LinkAcceptor;
 import dev.starling.peer.link.LinkLoop;
-import io.netty.handler.codec.quic.QuicChannel;
 import java.util.concurrent.atomic.AtomicReference;
 import org.jspecify.annotations.Nullable;
 
@@ -27,7 +26,7 @@ final class QuicDialAttempt implements Dialing {
     private final LinkAcceptor acceptor;
     private final Failure failure;
     private final AtomicReference<State> state = new AtomicReference<>(State.DIALING);
-    private volatile @Nullable QuicChannel channel;
+    private volatile @Nullable Runnable closing;
 
     QuicDialAttempt(QuicTransport transport, Multiaddr address, LinkAcceptor acceptor, Failure failure) {
         this.transport = transport;
@@ -44,9 +43,12 @@ final class QuicDialAttempt implements Dialing {
         return state.get() != State.DIALING;
     }
 
-    /** Sets the attempt's channel. Called on its loop. */
-    void setChannel(QuicChannel made) {
-        channel = made;
+    /** Sets the action that closes the attempt's connection, and runs it if the attempt has been cancelled already. */
+    void onCancel(Runnable close) {
+        closing = close;
+        if (state.get() == State.OVER) {
+            close.run();
+        }
     }
 
     /** Marks the handshake as complete. Returns false if the attempt was cancelled or has failed. */
@@ -71,9 +73,9 @@ final class QuicDialAttempt implements Dialing {
     @Override
     public void cancel() {
         if (state.compareAndSet(State.DIALING, State.OVER)) {
-            QuicChannel tried = channel;
-            if (tried != null) {
-                tried.close();
+            Runnable close = closing;
+            if (close != null) {
+                close.run();
             }
         } else {
             state.compareAndSet(State.FAILING, State.OVER);

@@ -11,12 +11,13 @@ import dev.starling.secure.Secured;
 import dev.starling.swarm.ConnectionMachine;
 import dev.starling.swarm.ConnectionSetup;
 import dev.starling.swarm.ConnectionStack;
-import io.netty.buffer.ByteBuf;
 import io.netty.buffer.Unpooled;
 import io.netty.channel.ChannelHandlerContext;
 import io.netty.channel.ChannelInboundHandlerAdapter;
 import io.netty.handler.codec.quic.QuicChannel;
 import io.netty.handler.codec.quic.QuicConnectionCloseEvent;
+import io.netty.handler.codec.quic.QuicConnectionPathStats;
+import io.netty.handler.codec.quic.QuicPathEvent;
 import io.netty.handler.codec.quic.QuicStreamChannel;
 import io.netty.handler.codec.quic.QuicStreamLimitChangedEvent;
 import io.netty.handler.codec.quic.QuicStreamType;
@@ -24,6 +25,9 @@ import io.netty.util.ReferenceCountUtil;
 import java.net.InetSocketAddress;
 import java.nio.ByteBuffer;
 import java.nio.charset.StandardCharsets;
+import java.security.MessageDigest;
+import java.util.Optional;
+import java.util.concurrent.TimeUnit;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -34,13 +38,27 @@ final class QuicLink extends ChannelInboundHandlerAdapter implements SecuredLink
     /** The value of {@code Connection.muxer}. libp2p has no protocol id for a transport's native multiplexing. */
     private static final String MUXER = "/quic-v1";
 
+    /** An alias lasts for a ping, a probe timeout and the probe's acknowledgement, with a margin for losses. */
+    private static final int ALIAS_ROUND_TRIPS = 12;
+
+    private static final long ALIAS_NS_MIN = 500_000_000L;
+
     private static final ByteBuffer POLL_SIGNAL = ByteBuffer.allocate(1).asReadOnlyBuffer();
 
     private final QuicSocket socket;
     private final QuicChannel channel;
     private final Secured remote;
-    private final InetSocketAddress remoteSocket;
+    private final long localId;
+    private final ActivePath path;
+    /** The remote address of the handshake. */
     private final Multiaddr remoteAddress;
+    /** The current remote address. */
+    private InetSocketAddress remoteSocket;
+    /** The handshake of a dialed connection, until its final flight is sent. */
+    private @Nullable OutboundHandshake unconfirmed;
+    /** The token of the remote peer's stateless resets, if it has sent one as a notice. */
+    private byte @Nullable [] resetToken;
+
     private @Nullable LinkHandler handler;
     private @Nullable QuicStreams streams;
     private @Nullable KeepAlive keepAlive;
@@ -54,7 +72,9 @@ final class QuicLink extends ChannelInboundHandlerAdapter implements SecuredLink
     private @Nullable LinkFault ending;
     private String endReason = "";
 
-    QuicLink(QuicSocket socket, QuicChannel channel, Secured remote, InetSocketAddress remoteSocket) {
+    QuicLink(QuicSocket socket, QuicChannel channel, Secured remote, InetSocketAddress remoteSocket, long localId) {
+        this.localId = localId;
+        path = new ActivePath(channel);
         this.socket = socket;
         this.channel = channel;
         this.remote = remote;
@@ -70,11 +90,16 @@ final class QuicLink extends ChannelInboundHandlerAdapter implements SecuredLink
         return socket.transport.options();
     }
 
-    /** Starts the link and obtains its handler from the acceptor. */
-    void begin(LinkAcceptor acceptor, boolean dialed) {
-        this.dialed = dialed;
+    /**
+     * Starts the link and obtains its handler from the acceptor.
+     *
+     * @param handshake null for an accepted connection
+     */
+    void begin(LinkAcceptor acceptor, @Nullable OutboundHandshake handshake) {
+        dialed = handshake != null;
+        unconfirmed = handshake;
         counts().open.increment();
-        keepAlive = new KeepAlive(socket.loop, channel, options().idle(), dialed);
+        keepAlive = new KeepAlive(socket.loop, channel, path, options().idle(), dialed);
         try {
             handler = acceptor.accepted(this);
         } catch (RuntimeException | Error e) {
@@ -104,7 +129,47 @@ final class QuicLink extends ChannelInboundHandlerAdapter implements SecuredLink
         return remoteAddress;
     }
 
+    ActivePath path() {
+        return path;
+    }
+
+    boolean isDialed() {
+        return dialed;
+    }
+
+    /** Returns the connection id to which the remote peer sends, unless it has changed to a later one. */
+    long localId() {
+        return localId;
+    }
+
+    /** Returns the token with which this side would reset the connection. Only a listening socket sends resets. */
+    Optional<byte[]> ownResetToken() {
+        return socket.listens() ? Optional.of(socket.resets.token(localId)) : Optional.empty();
+    }
+
+    /** Lets the remote peer complete its handshake, because the host uses the connection. */
+    void confirm() {
+        OutboundHandshake handshake = unconfirmed;
+        if (handshake != null) {
+            unconfirmed = null;
+            handshake.confirm();
+        }
+    }
+
     // ---- events
+
+    /** Closes the connection if this is the remote peer's stateless reset token, and returns whether it is. */
+    boolean resetIfToken(byte[] token) {
+        if (resetToken == null || !MessageDigest.isEqual(resetToken, token)) {
+            return false;
+        }
+        if (streams != null) {
+            streams.readAll();
+            notifyHandler();
+        }
+        end(LinkFault.RESET, "the remote peer has restarted or has closed the connection (stateless reset)", "");
+        return true;
+    }
 
     /**
      * Returns the id of the remote peer's first stream. The lowest bit of an id identifies the initiator (RFC 9000
@@ -175,6 +240,9 @@ final class QuicLink extends ChannelInboundHandlerAdapter implements SecuredLink
         if (current == null || present == null || !reading || inactive || ending == LinkFault.ABORTED) {
             return;
         }
+        if (keepAlive != null) {
+            keepAlive.countActivity();
+        }
         try {
             current.received(POLL_SIGNAL.duplicate());
             current.pause();
@@ -197,7 +265,7 @@ final class QuicLink extends ChannelInboundHandlerAdapter implements SecuredLink
                 return;
             }
             noticeStreamOpen = true;
-            FinNotices.read(stream, present::endsAt);
+            FinNotices.read(stream, present::endsAt, token -> resetToken = token);
         } else {
             present.accepted(stream);
         }
@@ -216,6 +284,37 @@ final class QuicLink extends ChannelInboundHandlerAdapter implements SecuredLink
                     close.isApplicationClose(), Integer.toUnsignedLong(close.error()), reason(close)));
         } else if (event instanceof QuicStreamLimitChangedEvent) {
             scheduleNotification();
+        } else if (event instanceof QuicPathEvent.PeerMigrated migrated) {
+            senderOf(migrated).ifPresent(this::migrate);
+        }
+    }
+
+    /** Returns the sender of the current packet if the event names it. Netty's events have the port's bytes swapped. */
+    private Optional<InetSocketAddress> senderOf(QuicPathEvent event) {
+        int port = event.remote().getPort();
+        return channel.remoteSocketAddress() instanceof InetSocketAddress sender
+                        && sender.getAddress().equals(event.remote().getAddress())
+                        && (sender.getPort() == port || sender.getPort() == Character.reverseBytes((char) port))
+                ? Optional.of(sender)
+                : Optional.empty();
+    }
+
+    /** Handles a validated change of the client's address. See {@link PathAliases}. */
+    private void migrate(InetSocketAddress to) {
+        InetSocketAddress from = remoteSocket;
+        if (to.equals(from) || socket.aliases.isAliased(to)) {
+            return;
+        }
+        remoteSocket = to;
+        socket.migrated(this, from);
+        socket.aliases.add(from, to);
+        QuicConnectionPathStats now = path.stats();
+        long aliasNs = ALIAS_NS_MIN + ALIAS_ROUND_TRIPS * (now == null ? 0 : now.rtt());
+        socket.loop.io().schedule(() -> socket.aliases.remove(from, to), aliasNs, TimeUnit.NANOSECONDS);
+        KeepAlive pinger = keepAlive;
+        if (pinger != null) {
+            // quiche changes its path only for a packet from the client.
+            afterBurst(pinger::ping);
         }
     }
 
@@ -261,6 +360,7 @@ final class QuicLink extends ChannelInboundHandlerAdapter implements SecuredLink
 
     @Override
     public void finish() {
+        confirm();
         end(LinkFault.FINISHED, "both sides have finished", "");
     }
 
@@ -278,10 +378,12 @@ final class QuicLink extends ChannelInboundHandlerAdapter implements SecuredLink
         if (ending == null) {
             ending = fault;
             endReason = reason;
-            ByteBuf text = closeReason.isEmpty()
-                    ? Unpooled.EMPTY_BUFFER
-                    : Unpooled.copiedBuffer(closeReason, StandardCharsets.UTF_8);
-            socket.close(channel, text);
+            OutboundHandshake handshake = unconfirmed;
+            if (handshake != null && handshake.isHolding()) {
+                socket.close(handshake::abandon);
+            } else {
+                socket.close(() -> channel.close(true, 0, Unpooled.copiedBuffer(closeReason, StandardCharsets.UTF_8)));
+            }
         }
     }
 

@@ -9,6 +9,9 @@ import java.util.List;
 record QuicListener(QuicTransport transport, QuicSocket socket, QuicAddress wanted) implements Listening {
     @Override
     public List<Multiaddr> addresses() {
+        if (!socket.channel.isOpen()) {
+            return List.of();
+        }
         int port = socket.channel.localAddress() == null
                 ? wanted.port()
                 : socket.channel.localAddress().getPort();

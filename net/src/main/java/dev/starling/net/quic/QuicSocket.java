@@ -1,19 +1,15 @@
 package dev.starling.net.quic;
 
-import dev.starling.core.IpAddress;
 import dev.starling.encoding.Multiaddr;
 import dev.starling.net.loop.DriverLoop;
 import dev.starling.net.loop.EventLoops;
 import dev.starling.net.tcp.LinkFault;
 import dev.starling.peer.link.LinkAcceptor;
 import dev.starling.secure.Secured;
-import io.netty.buffer.ByteBuf;
-import io.netty.buffer.Unpooled;
 import io.netty.channel.AdaptiveRecvByteBufAllocator;
 import io.netty.channel.ChannelFuture;
 import io.netty.channel.ChannelHandler;
 import io.netty.channel.ChannelHandlerContext;
-import io.netty.channel.ChannelInboundHandlerAdapter;
 import io.netty.channel.ChannelInitializer;
 import io.netty.channel.ChannelOption;
 import io.netty.channel.FixedRecvByteBufAllocator;
@@ -24,24 +20,21 @@ import io.netty.channel.socket.DatagramChannel;
 import io.netty.handler.codec.quic.EpollQuicUtils;
 import io.netty.handler.codec.quic.QuicChannel;
 import io.netty.handler.codec.quic.QuicChannelOption;
-import io.netty.handler.codec.quic.QuicClientCodecBuilder;
-import io.netty.handler.codec.quic.QuicCodecBuilder;
 import io.netty.handler.codec.quic.QuicConnectionAddress;
-import io.netty.handler.codec.quic.QuicServerCodecBuilder;
 import io.netty.handler.codec.quic.SegmentedDatagramPacketAllocator;
 import io.netty.util.concurrent.Future;
 import java.io.IOException;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
 import java.nio.ByteBuffer;
-import java.nio.charset.StandardCharsets;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
+import java.util.LinkedHashMap;
 import java.util.LinkedHashSet;
 import java.util.List;
-import java.util.Optional;
+import java.util.Map;
+import java.util.Objects;
 import java.util.Set;
-import java.util.concurrent.TimeUnit;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -52,32 +45,24 @@ final class QuicSocket {
     /** The read buffers of streams, which stay small for streams with little data. */
     static final RecvByteBufAllocator READ_BUFFERS = new AdaptiveRecvByteBufAllocator(512, 2048, 64 << 10);
 
-    /**
-     * The UDP payload that every IPv6 path carries: 1280 bytes minus the IPv6 and UDP headers (RFC 8200 §5). quiche can
-     * discover a larger MTU, but then occasionally loses a FIN.
-     */
-    static final int PACKET_BYTES = 1232;
-
-    /** The UDP payload of a 1500-byte Ethernet frame. */
-    private static final int RECEIVED_BYTES_MAX = 1452;
-
     /** The size of one buffer for UDP segmentation or receive offload. */
     private static final int BURST_BYTES = 64 << 10;
 
     private static final int SEGMENTS_MAX = 53;
     private static final int SOCKET_BUFFER_BYTES = 4 << 20;
-    private static final int REFUSED = 2;
 
     final QuicTransport transport;
     final DriverLoop loop;
     final DatagramChannel channel;
-    private final RetryTokens tokens;
-    private final PacketDemultiplexer demultiplexer;
+    final PathAliases aliases = new PathAliases();
+    final StatelessResets resets;
+    final PacketDemultiplexer demultiplexer;
     final PacketSender sender;
-    private final HandshakeLimiter handshakeLimiter;
     private final @Nullable LinkAcceptor acceptor;
     private final SegmentedDatagramPacketAllocator segments;
-    private final Set<QuicLink> links = new LinkedHashSet<>();
+    /** The established connections by remote address. */
+    private final Map<InetSocketAddress, List<QuicLink>> links = new LinkedHashMap<>();
+
     private final ArrayDeque<QuicStream> pendingReads = new ArrayDeque<>();
     private final ArrayDeque<QuicLink> pendingNotifications = new ArrayDeque<>();
     /** The links that are blocked by congestion or flow control. */
@@ -85,6 +70,8 @@ final class QuicSocket {
 
     private final List<Runnable> deferred = new ArrayList<>();
 
+    private @Nullable QuicTls tls;
+    private boolean loading;
     private int bursts;
     private boolean inBurst;
     private long sentBefore;
@@ -103,10 +90,9 @@ final class QuicSocket {
         this.loop = loop;
         this.channel = channel;
         this.acceptor = acceptor;
-        tokens = new RetryTokens(loop.random());
-        demultiplexer = new PacketDemultiplexer(this, tokens);
+        resets = new StatelessResets(this);
+        demultiplexer = new PacketDemultiplexer(this);
         sender = new PacketSender(this);
-        handshakeLimiter = new HandshakeLimiter(transport.options(), tokens, loop::nowNs);
         accepting = acceptor != null;
         channel.config().setAllocator(EventLoops.buffers());
         channel.config().setOption(ChannelOption.SO_RCVBUF, SOCKET_BUFFER_BYTES);
@@ -120,54 +106,77 @@ final class QuicSocket {
         }
     }
 
-    /** Binds the socket and blocks, so it must not be called on an event loop. Returns the failure, or null. */
+    /**
+     * Binds the socket and blocks, so it must not be called on an event loop. Returns the failure, or null.
+     *
+     * @param loaded the TLS context, or null if the native library is to be loaded for the first connection
+     */
     @Nullable
-    Throwable bind(InetSocketAddress at) {
+    Throwable bind(InetSocketAddress at, @Nullable QuicTls loaded) {
+        channel.pipeline().addLast(sender, demultiplexer);
         ChannelFuture registered = loop.io().register(channel).awaitUninterruptibly();
         if (!registered.isSuccess()) {
             return registered.cause();
         }
-        Future<?> ready = loop.io().submit(this::addCodecs).awaitUninterruptibly();
-        if (!ready.isSuccess()) {
-            return ready.cause();
+        if (loaded != null) {
+            Future<?> ready = loop.io().submit(() -> addCodecs(loaded)).awaitUninterruptibly();
+            if (!ready.isSuccess()) {
+                return ready.cause();
+            }
         }
         return channel.bind(at).awaitUninterruptibly().cause();
     }
 
-    private void addCodecs() {
-        QuicTls tls = transport.tls();
-        ChannelHandler dialing = limited(new QuicClientCodecBuilder())
-                .sslEngineProvider(to -> tls.clientEngine(to.alloc()))
-                .build();
-        ChannelHandler listening = acceptor == null
-                ? null
-                : limited(new QuicServerCodecBuilder())
-                        .sslEngineProvider(from -> tls.serverEngine(from.alloc(), loop.random()))
-                        .tokenHandler(handshakeLimiter)
-                        .handler(new ChannelInitializer<QuicChannel>() {
-                            @Override
-                            protected void initChannel(QuicChannel from) {
-                                prepare(from);
-                                from.pipeline().addLast(new InboundHandshake(acceptor));
-                            }
-                        })
-                        .build();
-        demultiplexer.install(dialing, listening);
+    /** Loads the native library on another thread, and then adds the codecs. If that fails, the socket closes. */
+    void loadCodecs() {
+        if (!loading) {
+            loading = true;
+            transport
+                    .loadedTls()
+                    .whenComplete((loaded, failure) -> loop.execute(() -> {
+                        if (failure == null) {
+                            addCodecs(loaded);
+                        } else {
+                            transport.failed("stopped listening for QUIC at " + channel.localAddress(), failure);
+                            stopAccepting();
+                        }
+                    }));
+        }
     }
 
-    private <B extends QuicCodecBuilder<B>> B limited(B codec) {
-        QuicOptions options = transport.options();
-        return codec.localConnectionIdLength(PacketDemultiplexer.ID_BYTES)
-                .maxIdleTimeout(options.idle().toMillis(), TimeUnit.MILLISECONDS)
-                .initialMaxData(options.connectionBytes())
-                .initialMaxStreamDataBidirectionalLocal(options.streamBytes())
-                .initialMaxStreamDataBidirectionalRemote(options.streamBytes())
-                .initialMaxStreamsBidirectional(options.inboundStreams())
-                .initialMaxStreamsUnidirectional(FinNotices.STREAMS)
-                .initialMaxStreamDataUnidirectional(FinNotices.WINDOW_BYTES)
-                .maxRecvUdpPayloadSize(RECEIVED_BYTES_MAX)
-                .maxSendUdpPayloadSize(PACKET_BYTES)
-                .activeMigration(false);
+    private void addCodecs(QuicTls loaded) {
+        if (tls != null || !channel.isOpen()) {
+            return;
+        }
+        tls = loaded;
+        LinkAcceptor served = acceptor;
+        if (served != null) {
+            RetryTokens tokens = new RetryTokens(loop.random());
+            HandshakeLimiter limiter = new HandshakeLimiter(transport.options(), tokens, loop::nowNs);
+            ChannelHandler connections = new ChannelInitializer<QuicChannel>() {
+                @Override
+                protected void initChannel(QuicChannel from) {
+                    prepare(from);
+                    from.pipeline().addLast(new InboundHandshake(QuicSocket.this, limiter, served));
+                }
+            };
+            demultiplexer.installServer(QuicCodecs.server(this, loaded, limiter, connections), tokens);
+        }
+        demultiplexer.installClient(QuicCodecs.client(transport.options(), loaded));
+    }
+
+    /** Returns the TLS context of a socket that has its codecs. */
+    QuicTls tls() {
+        return Objects.requireNonNull(tls);
+    }
+
+    boolean listens() {
+        return acceptor != null;
+    }
+
+    /** Thread-safe. */
+    boolean isAccepting() {
+        return accepting;
     }
 
     private void prepare(QuicChannel connection) {
@@ -177,7 +186,8 @@ final class QuicSocket {
 
     // ---- outbound connections
 
-    void dial(QuicDialAttempt dialing, InetSocketAddress to) {
+    void dial(QuicDialAttempt dialing, InetSocketAddress to, QuicTls loaded) {
+        addCodecs(loaded);
         long id = demultiplexer.newId();
         Future<QuicChannel> connecting = QuicChannel.newBootstrap(channel)
                 .option(ChannelOption.CONNECT_TIMEOUT_MILLIS, (int)
@@ -187,12 +197,11 @@ final class QuicSocket {
                     protected void initChannel(QuicChannel connection) {
                         prepare(connection);
                         connection.closeFuture().addListener(closed -> {
-                            demultiplexer.forget(id, to);
-                            transport.tls().forget(connection.sslEngine());
+                            demultiplexer.forget(id);
+                            loaded.forget(connection.sslEngine());
                             closeIfUnused();
                         });
-                        connection.pipeline().addLast(new OutboundHandshake(dialing, to, id));
-                        dialing.setChannel(connection);
+                        connection.pipeline().addLast(new OutboundHandshake(QuicSocket.this, dialing, to, id));
                     }
                 })
                 .localConnectionAddress(new QuicConnectionAddress(ByteBuffer.allocate(PacketDemultiplexer.ID_BYTES)
@@ -207,149 +216,50 @@ final class QuicSocket {
         });
     }
 
-    /** The handler of an outbound connection during its handshake. */
-    private final class OutboundHandshake extends ChannelInboundHandlerAdapter {
-        private final QuicDialAttempt dialing;
-        private final InetSocketAddress to;
-        private final long id;
+    // ---- established connections
 
-        OutboundHandshake(QuicDialAttempt dialing, InetSocketAddress to, long id) {
-            this.id = id;
-            this.dialing = dialing;
-            this.to = to;
-        }
-
-        @Override
-        public void channelActive(ChannelHandlerContext context) {
-            QuicChannel connection = (QuicChannel) context.channel();
-            Optional<Secured> remote = transport.tls().authenticatedPeer(connection.sslEngine());
-            if (remote.isEmpty()) {
-                dialing.failed(LinkFault.TLS, "the remote peer presented no certificate");
-                close(connection, Unpooled.EMPTY_BUFFER);
-            } else if (dialing.connected()) {
-                transport.counts().dialed.increment();
-                demultiplexer.markEstablished(id, to);
-                established(context, connection, remote.get(), to).begin(dialing.acceptor(), true);
-            } else {
-                close(connection, Unpooled.EMPTY_BUFFER);
-            }
-        }
-
-        @Override
-        public void exceptionCaught(ChannelHandlerContext context, Throwable cause) {
-            dialing.failed(LinkFault.of(cause), LinkFault.explain(cause));
-        }
-
-        @Override
-        public void channelInactive(ChannelHandlerContext context) {
-            dialing.failed(LinkFault.RESET, "the other side closed the connection during the handshake");
-        }
-    }
-
-    /**
-     * Closes a connection after the responses to the current burst have been sent. Without the final handshake flight,
-     * the remote peer could not decrypt CONNECTION_CLOSE and would wait for its idle timeout.
-     */
-    void close(QuicChannel connection, ByteBuf reason) {
+    /** Runs the closing of a connection after the responses to the current burst have been sent. */
+    void close(Runnable closing) {
         if (inBurst) {
-            loop.io().execute(() -> connection.close(true, 0, reason));
+            loop.io().execute(closing);
         } else {
-            connection.close(true, 0, reason);
+            closing.run();
         }
     }
 
-    private QuicLink established(
-            ChannelHandlerContext context, QuicChannel connection, Secured remote, InetSocketAddress at) {
-        QuicLink link = new QuicLink(this, connection, remote, at);
-        links.add(link);
+    /** Replaces the handler of a completed handshake by a link. */
+    QuicLink established(ChannelHandlerContext context, Secured remote, InetSocketAddress at, long localId) {
+        QuicLink link = new QuicLink(this, (QuicChannel) context.channel(), remote, at, localId);
+        add(link);
         context.pipeline().replace(context.handler(), null, link);
         return link;
     }
 
-    // ---- inbound connections
+    private void add(QuicLink link) {
+        links.computeIfAbsent(link.remote(), first -> new ArrayList<>(1)).add(link);
+    }
 
-    /** The handler of an inbound connection during its handshake. */
-    private final class InboundHandshake extends ChannelInboundHandlerAdapter {
-        private final LinkAcceptor served;
-        private @Nullable IpAddress counted;
-        private @Nullable InetSocketAddress from;
-        private @Nullable Future<?> end;
+    private void remove(QuicLink link, InetSocketAddress at) {
+        links.computeIfPresent(at, (same, all) -> all.remove(link) && all.isEmpty() ? null : all);
+        sender.forget(at);
+    }
 
-        InboundHandshake(LinkAcceptor served) {
-            this.served = served;
-        }
+    /** Records that a link's remote address has changed. */
+    void migrated(QuicLink link, InetSocketAddress from) {
+        remove(link, from);
+        add(link);
+        transport.migrated();
+    }
 
-        @Override
-        public void channelRegistered(ChannelHandlerContext context) {
-            QuicChannel connection = (QuicChannel) context.channel();
-            if (!(connection.remoteSocketAddress() instanceof InetSocketAddress address)) {
-                connection.close();
-                return;
-            }
-            from = address;
-            connection.closeFuture().addListener(closed -> closed(connection));
-            IpAddress ip = IpAddress.of(address.getAddress().getAddress());
-            if (!accepting || !handshakeLimiter.tryAdmit(ip)) {
-                transport.refused();
-                connection.close(false, REFUSED, Unpooled.EMPTY_BUFFER);
-                return;
-            }
-            counted = ip;
-            long ms = transport.options().handshake().toMillis();
-            end = loop.io().schedule(() -> connection.close(false, 0, text("too slow")), ms, TimeUnit.MILLISECONDS);
-        }
-
-        private static ByteBuf text(String reason) {
-            return Unpooled.copiedBuffer(reason, StandardCharsets.US_ASCII);
-        }
-
-        @Override
-        public void channelActive(ChannelHandlerContext context) {
-            QuicChannel connection = (QuicChannel) context.channel();
-            InetSocketAddress at = from;
-            endHandshake();
-            Optional<Secured> remote = transport.tls().authenticatedPeer(connection.sslEngine());
-            if (remote.isEmpty() || at == null) {
-                connection.close(true, 0, text("no certificate"));
-                return;
-            }
-            transport.counts().accepted.increment();
-            established(context, connection, remote.get(), at).begin(served, false);
-        }
-
-        private void endHandshake() {
-            IpAddress ip = counted;
-            if (ip != null) {
-                handshakeLimiter.release(ip);
-                counted = null;
-            }
-            Future<?> timer = end;
-            if (timer != null) {
-                timer.cancel(false);
-            }
-        }
-
-        @Override
-        public void exceptionCaught(ChannelHandlerContext context, Throwable cause) {
-            // The handshake has failed, which closes the connection.
-        }
-
-        /** Cleans up after the channel. A channel that never became active fires no inactive event. */
-        private void closed(QuicChannel connection) {
-            transport.tls().forget(connection.sslEngine());
-            if (counted != null) {
-                transport.refused();
-            }
-            endHandshake();
-        }
+    List<QuicLink> linksWith(InetSocketAddress remote) {
+        return List.copyOf(links.getOrDefault(remote, List.of()));
     }
 
     // ---- input
 
-    void received(int bytes) {
+    void beginBurst() {
         inBurst = true;
         sentBefore = sender.bytes();
-        transport.counts().bytesIn.add(bytes);
     }
 
     /** Returns the bytes sent on all connections since the last packet arrived. */
@@ -465,8 +375,7 @@ final class QuicSocket {
     // ---- closing
 
     void remove(QuicLink link) {
-        links.remove(link);
-        sender.forget(link.remote());
+        remove(link, link.remote());
         blocked.remove(link);
         closeIfUnused();
     }
@@ -491,6 +400,6 @@ final class QuicSocket {
 
     void abortAll() {
         accepting = false;
-        Set.copyOf(links).forEach(QuicLink::abort);
+        links.values().stream().flatMap(List::stream).toList().forEach(QuicLink::abort);
     }
 }

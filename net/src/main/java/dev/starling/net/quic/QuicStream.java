@@ -68,8 +68,7 @@ final class QuicStream extends ChannelInboundHandlerAdapter {
     private long sent;
     private long handedAt;
     private final long lostBefore;
-    /** Whether the byte that {@link #watchForStopSending} wrote is still queued in Netty. */
-    private boolean watching;
+    private final StopSendingWatch stopWatch;
 
     private boolean finishing;
     private boolean finWritten;
@@ -98,6 +97,7 @@ final class QuicStream extends ChannelInboundHandlerAdapter {
     QuicStream(QuicStreams streams, QuicStreamChannel channel) {
         this.streams = streams;
         this.channel = channel;
+        stopWatch = new StopSendingWatch(channel);
         number = channel.streamId();
         handedAt = streams.handed();
         lostBefore = streams.lostPackets();
@@ -266,9 +266,11 @@ final class QuicStream extends ChannelInboundHandlerAdapter {
     /** Passes to quiche what can be sent now, with the FIN on the last buffer. */
     void push(long nowNs) {
         for (ByteBuf next = out.peek(); next != null && !over; next = out.peek()) {
-            long room = watching ? 0 : room();
+            long room = stopWatch.isWatching() ? 0 : room();
             if (room <= 0) {
-                watchForStopSending(next);
+                if (ended || stopWatch.isStalled(sent, nowNs)) {
+                    watchForStopSending();
+                }
                 streams.markBlocked(this, nowNs);
                 return;
             }
@@ -279,32 +281,38 @@ final class QuicStream extends ChannelInboundHandlerAdapter {
                 writeToChannel(next, finishing && out.isEmpty());
             }
         }
-        if (watching && !over) {
+        if (stopWatch.isWatching() && !over) {
             streams.markBlocked(this, nowNs);
         } else if (finishing && !finWritten && !over) {
             streams.sendBareFin(this);
         }
     }
 
-    /**
-     * Leaves one byte queued in Netty, which reports STOP_SENDING only by failing a write. After the remote peer's FIN,
-     * no RESET_STREAM can tell a blocked writer that the stream has ended. The byte does not count as an unaccepted
-     * write, because a stalled reader would then block all other streams.
-     */
-    private void watchForStopSending(ByteBuf next) {
-        if (watching || !ended || reportedCapacity() > 0) {
+    boolean hasBulkOutput() {
+        ByteBuf next = out.peek();
+        return next != null && (out.size() > 2 || next.readableBytes() > QuicCodecs.PACKET_BYTES);
+    }
+
+    /** Checks for STOP_SENDING, because quiche forgets it when the FIN is read. Returns whether the read must wait. */
+    boolean beforeRead() {
+        if (!over) {
+            stopWatch.recheck();
+            watchForStopSending();
+        }
+        return isFinQueued();
+    }
+
+    private void watchForStopSending() {
+        ByteBuf next = out.peek();
+        if (next == null || stopWatch.isWatching() || reportedCapacity() > 0) {
             return;
         }
-        watching = true;
         sent++;
         ByteBuf first = next.readRetainedSlice(1);
         if (!next.isReadable()) {
             out.remove().release();
         }
-        channel.write(first).addListener(done -> {
-            watching = false;
-            taken(1, done);
-        });
+        stopWatch.watch(first, done -> taken(1, done));
     }
 
     /**
@@ -430,7 +438,7 @@ final class QuicStream extends ChannelInboundHandlerAdapter {
         pendingFin = packets;
     }
 
-    boolean isFinQueued() {
+    private boolean isFinQueued() {
         if (finQueued) {
             return true;
         }

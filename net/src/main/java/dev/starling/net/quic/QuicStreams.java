@@ -17,6 +17,7 @@ import io.netty.util.concurrent.Future;
 import java.nio.ByteBuffer;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
+import java.util.Comparator;
 import java.util.LinkedHashMap;
 import java.util.LinkedHashSet;
 import java.util.List;
@@ -79,6 +80,7 @@ final class QuicStreams implements Multiplexer {
     private long taken;
     private long undelivered;
     private long resetCode;
+    private boolean used;
     private boolean goingAway;
     private @Nullable RemoteClose remoteClose;
     private boolean closed;
@@ -96,8 +98,8 @@ final class QuicStreams implements Multiplexer {
         this.link = link;
         this.channel = channel;
         this.limits = limits;
-        quiescence = new QuiescenceDetector(channel);
-        capacity = new SendCapacity(channel);
+        quiescence = new QuiescenceDetector(link.path());
+        capacity = new SendCapacity(channel, link.path());
         unconfirmedFins = new UnconfirmedFins(capacity, quiescence);
         notices = new FinNotices(channel);
         earlyNotices = new EarlyFinNotices(link.theirFirstStream(), options().inboundStreams());
@@ -290,7 +292,7 @@ final class QuicStreams implements Multiplexer {
                 .setAllowHalfClosure(true)
                 .setAutoRead(false)
                 .setRecvByteBufAllocator(() -> new ReadDeferringAllocator(
-                        (RecvByteBufAllocator.ExtendedHandle) QuicSocket.READ_BUFFERS.newHandle(), made::isFinQueued));
+                        (RecvByteBufAllocator.ExtendedHandle) QuicSocket.READ_BUFFERS.newHandle(), made::beforeRead));
         stream.pipeline().addLast(made);
         all.put(made.number, made);
         return made;
@@ -319,7 +321,9 @@ final class QuicStreams implements Multiplexer {
                     .orElse(waitingFins.getFirst());
             capacity.measure(asked::probeCapacity);
         }
-        List<QuicStream> again = List.copyOf(blocked);
+        List<QuicStream> again = new ArrayList<>(blocked);
+        // A short message, such as a ping, goes before the streams that would take all of the capacity.
+        again.sort(Comparator.comparing(QuicStream::hasBulkOutput));
         blocked.clear();
         again.forEach(stream -> stream.push(nowNs));
         if (!waitingFins.isEmpty()) {
@@ -329,8 +333,13 @@ final class QuicStreams implements Multiplexer {
 
     void closedByRemote(RemoteClose how) {
         remoteClose = how;
-        all.values().forEach(QuicStream::readAll);
+        readAll();
         link.scheduleNotification();
+    }
+
+    /** Takes all received data from quiche, because the connection is ending. */
+    void readAll() {
+        all.values().forEach(QuicStream::readAll);
     }
 
     void release() {
@@ -414,7 +423,18 @@ final class QuicStreams implements Multiplexer {
             env.out(new MuxOutput.Refused(token, MuxOutput.Refusal.TOO_MANY_WAITING));
         } else {
             tokens.add(token);
+            beginUse(env.nowNs());
             openWaiting(env);
+        }
+    }
+
+    /** The host opens a stream, for identify, on every connection that it keeps. */
+    private void beginUse(long nowNs) {
+        if (!used) {
+            used = true;
+            link.confirm();
+            link.ownResetToken().ifPresent(token -> notices.addResetToken(token, nowNs));
+            notices.send(nowNs);
         }
     }
 
@@ -440,7 +460,9 @@ final class QuicStreams implements Multiplexer {
         goingAway = true;
         tokens.forEach(token -> env.out(new MuxOutput.Refused(token, MuxOutput.Refusal.GONE_AWAY)));
         tokens.clear();
-        if (code != MuxCode.NORMAL) {
+        if (code == MuxCode.NORMAL) {
+            link.confirm();
+        } else {
             close(MuxEnd.CLOSED_HERE, "closed by this side", env);
         }
     }

@@ -20,6 +20,7 @@ import java.io.ByteArrayInputStream;
 import java.net.Socket;
 import java.security.Principal;
 import java.security.PrivateKey;
+import java.security.SecureRandom;
 import java.security.cert.CertificateException;
 import java.security.cert.CertificateFactory;
 import java.security.cert.X509Certificate;
@@ -61,13 +62,13 @@ final class QuicTls {
     private final Map<SSLEngine, PublicKey> verifiedKeys = new ConcurrentHashMap<>();
 
     /**
-     * Creates the certificate. Called on the loop.
+     * Creates the certificate.
      *
-     * @param loop provides the time and randomness
+     * @param loop provides the time
      */
     QuicTls(Identity identity, LinkLoop loop) {
         clock = loop;
-        HostCertificate own = HostCertificate.p256(identity, loop.random(), loop.epochMs());
+        HostCertificate own = HostCertificate.p256(identity, new SecureRandom(), loop.epochMs());
         SingleKeyManager keys = new SingleKeyManager(certificate(own), new CertificateKey(own.pkcs8()));
         HostKeyTrustManager trust = new HostKeyTrustManager();
         client = QuicSslContextBuilder.forClient()

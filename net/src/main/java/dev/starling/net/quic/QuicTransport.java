@@ -6,7 +6,6 @@ import dev.starling.encoding.Multiaddr;
 import dev.starling.identity.Identity;
 import dev.starling.net.loop.DriverLoop;
 import dev.starling.net.socket.BindErrors;
-import dev.starling.net.socket.NativeAccess;
 import dev.starling.net.tcp.LinkCounters;
 import dev.starling.net.tcp.LinkFault;
 import dev.starling.net.tcp.SocketLinkDriver;
@@ -18,7 +17,6 @@ import dev.starling.peer.link.Listening;
 import dev.starling.peer.link.Transport;
 import io.netty.channel.socket.DatagramChannel;
 import io.netty.channel.socket.SocketProtocolFamily;
-import io.netty.handler.codec.quic.Quic;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
 import java.net.UnknownHostException;
@@ -30,6 +28,9 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.SortedMap;
 import java.util.TreeMap;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionException;
+import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.atomic.LongAdder;
 import java.util.concurrent.locks.Lock;
 import java.util.concurrent.locks.ReentrantLock;
@@ -45,6 +46,8 @@ public final class QuicTransport implements Transport, AutoCloseable {
     private final Identity identity;
     private final QuicOptions options;
     private final LongAdder refused = new LongAdder();
+    private final LongAdder resetsSent = new LongAdder();
+    private final LongAdder migrations = new LongAdder();
     /** All open sockets. */
     private final List<QuicSocket> sockets = new ArrayList<>();
     /** The sockets that only dial. */
@@ -52,7 +55,8 @@ public final class QuicTransport implements Transport, AutoCloseable {
     /** Guards {@link #dialing}. Not a monitor, because binding waits, which would pin a virtual thread on JDK 21. */
     private final Lock dialingLock = new ReentrantLock();
 
-    private @Nullable QuicTls tls;
+    private final CompletableFuture<QuicTls> tls = new CompletableFuture<>();
+    private final AtomicBoolean loading = new AtomicBoolean();
     /** The transport for anonymous dials. It has a throwaway identity and is created on first use. */
     private @Nullable QuicTransport anonymous;
 
@@ -65,7 +69,7 @@ public final class QuicTransport implements Transport, AutoCloseable {
     }
 
     /**
-     * Opens the transport of one peer.
+     * Opens the transport of one peer. The native library is loaded when it is first needed.
      *
      * @param links provides the event loops and counters; it must be closed after this transport
      * @param inboundStreams the peer's limit for the streams of one connection, which applies if it is above the default
@@ -77,29 +81,19 @@ public final class QuicTransport implements Transport, AutoCloseable {
     }
 
     static QuicTransport open(SocketLinkDriver links, Identity identity, QuicOptions options) {
-        String problem = problem();
+        require(QuicLibrary.probe());
+        return new QuicTransport(links, identity, options);
+    }
+
+    private static void require(@Nullable String problem) {
         if (problem != null) {
             throw new PeerException(PeerException.Code.UNSUPPORTED, problem);
         }
-        return new QuicTransport(links, identity, options);
     }
 
     /** Loads the native library if necessary, and returns whether that has succeeded. */
     public static boolean isAvailable() {
-        return problem() == null;
-    }
-
-    private static @Nullable String problem() {
-        if (!NativeAccess.isEnabledFor(Quic.class)) {
-            return "QUIC needs native code, which this JVM may not load; start it with --enable-native-access="
-                    + (Quic.class.getModule().isNamed() ? Quic.class.getModule().getName() : "ALL-UNNAMED");
-        }
-        if (Quic.isAvailable()) {
-            return null;
-        }
-        return "there is no QUIC for this platform (" + System.getProperty("os.name") + ", "
-                + System.getProperty("os.arch") + "): " + LinkFault.text(Quic.unavailabilityCause())
-                + "; add io.netty:netty-codec-native-quic with its classifier";
+        return QuicLibrary.load() == null;
     }
 
     /** Tests whether an address is a QUIC v1 address, without loading the native library. */
@@ -127,25 +121,59 @@ public final class QuicTransport implements Transport, AutoCloseable {
         refused.increment();
     }
 
-    /** Returns the TLS context, which all sockets share. */
-    synchronized QuicTls tls() {
-        QuicTls made = tls;
-        if (made == null) {
-            made = new QuicTls(identity, links.home());
-            tls = made;
+    void resetSent() {
+        resetsSent.increment();
+    }
+
+    void migrated() {
+        migrations.increment();
+    }
+
+    Identity identity() {
+        return identity;
+    }
+
+    /** Starts to load the native library and to create the TLS context, which all sockets share, unless that has begun. */
+    void loadTls() {
+        if (loading.compareAndSet(false, true)) {
+            // A virtual thread would occupy its carrier meanwhile.
+            Thread.ofPlatform().daemon().name("starling-quic-load").start(() -> {
+                try {
+                    require(QuicLibrary.load());
+                    tls.complete(new QuicTls(identity, links.home()));
+                } catch (RuntimeException | LinkageError e) {
+                    tls.completeExceptionally(e);
+                }
+            });
         }
-        return made;
+    }
+
+    /** Calls {@link #loadTls}, and returns its result. */
+    CompletableFuture<QuicTls> loadedTls() {
+        loadTls();
+        return tls;
+    }
+
+    /** Waits for {@link #loadTls}. */
+    private QuicTls tls() {
+        try {
+            return loadedTls().join();
+        } catch (CompletionException e) {
+            throw new PeerException(PeerException.Code.UNSUPPORTED, LinkFault.text(e.getCause()), e);
+        }
     }
 
     @Override
     public boolean dials(Multiaddr address) {
-        return QuicAddress.of(address).filter(QuicTransport::canBeDialed).isPresent();
+        return !tls.isCompletedExceptionally()
+                && QuicAddress.of(address).filter(QuicTransport::canBeDialed).isPresent();
     }
 
-    /** Creates the certificate ahead of time, because that takes longer than a handshake. */
+    /** Loads the library and creates the certificate ahead of time, because that takes longer than a handshake. */
     @Override
     public void prepare(Multiaddr address) {
-        tls();
+        // The next dial reports a failure.
+        loadedTls().handle((loaded, failure) -> true).join();
     }
 
     private static boolean canBeDialed(QuicAddress to) {
@@ -161,10 +189,19 @@ public final class QuicTransport implements Transport, AutoCloseable {
 
     @Override
     public Listening listen(Multiaddr address, LinkAcceptor acceptor) {
+        return listen(address, acceptor, tls());
+    }
+
+    /** Binds the port like {@link #listen}, but loads the native library only for the first connection. */
+    public Listening listenOnDemand(Multiaddr address, LinkAcceptor acceptor) {
+        return listen(address, acceptor, null);
+    }
+
+    private Listening listen(Multiaddr address, LinkAcceptor acceptor, @Nullable QuicTls loaded) {
         QuicAddress wanted = address(address);
         QuicSocket socket;
         try {
-            socket = open(wanted.family(), wanted.socket(), acceptor);
+            socket = open(wanted.family(), wanted.socket(), acceptor, loaded);
         } catch (IllegalArgumentException noInterface) {
             throw new PeerException(PeerException.Code.BAD_ADDRESS, LinkFault.text(noInterface), noInterface);
         } catch (BindFailure e) {
@@ -195,7 +232,11 @@ public final class QuicTransport implements Transport, AutoCloseable {
         }
     }
 
-    private QuicSocket open(SocketProtocolFamily family, InetSocketAddress at, @Nullable LinkAcceptor acceptor)
+    private QuicSocket open(
+            SocketProtocolFamily family,
+            InetSocketAddress at,
+            @Nullable LinkAcceptor acceptor,
+            @Nullable QuicTls loaded)
             throws BindFailure {
         DriverLoop loop = links.next();
         DatagramChannel channel;
@@ -205,7 +246,7 @@ public final class QuicTransport implements Transport, AutoCloseable {
             throw new BindFailure(e);
         }
         QuicSocket socket = new QuicSocket(this, loop, channel, acceptor);
-        Throwable problem = socket.bind(at);
+        Throwable problem = socket.bind(at, loaded);
         if (problem != null) {
             channel.close().awaitUninterruptibly();
             throw new BindFailure(problem);
@@ -249,7 +290,7 @@ public final class QuicTransport implements Transport, AutoCloseable {
     @Override
     public Dialing dialFromPort(int port, Multiaddr address, LinkAcceptor connected, Dialing.Failure failure) {
         return dial(address, connected, failure, to -> {
-            QuicSocket socket = open(to.family(), new InetSocketAddress(any(to.ip()), port), null);
+            QuicSocket socket = open(to.family(), new InetSocketAddress(any(to.ip()), port), null, null);
             socket.closesWithLast();
             return socket;
         });
@@ -265,6 +306,7 @@ public final class QuicTransport implements Transport, AutoCloseable {
         QuicAddress from = address(address);
         for (QuicSocket socket : open()) {
             if (canBeDialed(from) && socket.reaches(from)) {
+                loadTls();
                 QuicHolePuncher opening = new QuicHolePuncher(socket, address, from.socket(), failure);
                 socket.loop.execute(opening::send);
                 return opening;
@@ -291,12 +333,14 @@ public final class QuicTransport implements Transport, AutoCloseable {
     private void begin(QuicDialAttempt attempt, QuicAddress to, SocketSelector from) {
         try {
             InetSocketAddress remote = to.socket();
+            loadTls();
             QuicSocket socket = from.towards(to);
+            QuicTls loaded = tlsFor(socket);
             socket.loop.io().execute(() -> {
                 if (attempt.isOver()) {
                     socket.closeIfUnused();
                 } else {
-                    socket.dial(attempt, remote);
+                    socket.dial(attempt, remote, loaded);
                 }
             });
         } catch (BindFailure e) {
@@ -305,6 +349,15 @@ public final class QuicTransport implements Transport, AutoCloseable {
             attempt.failed(
                     e instanceof IllegalArgumentException ? LinkFault.BAD_ADDRESS : LinkFault.FAILED,
                     LinkFault.text(e));
+        }
+    }
+
+    private QuicTls tlsFor(QuicSocket socket) {
+        try {
+            return tls();
+        } catch (PeerException e) {
+            socket.loop.execute(socket::closeIfUnused);
+            throw e;
         }
     }
 
@@ -320,7 +373,7 @@ public final class QuicTransport implements Transport, AutoCloseable {
             }
             QuicSocket present = dialing.get(to.family());
             if (present == null) {
-                present = open(to.family(), new InetSocketAddress(any(to.ip()), 0), null);
+                present = open(to.family(), new InetSocketAddress(any(to.ip()), 0), null, null);
                 dialing.put(to.family(), present);
             }
             return present;
@@ -341,9 +394,15 @@ public final class QuicTransport implements Transport, AutoCloseable {
         return List.copyOf(sockets);
     }
 
-    /** Returns the number of refused and failed inbound handshakes, which the link counters do not include. */
+    /** Returns the counters that the link counters do not include. */
     public SortedMap<String, Long> counters() {
-        return new TreeMap<>(Map.of("quic-handshakes-refused", refused.sum()));
+        return new TreeMap<>(Map.of(
+                "quic-handshakes-refused",
+                refused.sum(),
+                "quic-resets-sent",
+                resetsSent.sum(),
+                "quic-migrations",
+                migrations.sum()));
     }
 
     // ---- closing

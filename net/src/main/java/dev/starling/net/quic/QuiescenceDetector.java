@@ -1,9 +1,7 @@
 package dev.starling.net.quic;
 
 import dev.starling.core.Env;
-import io.netty.handler.codec.quic.QuicChannel;
 import io.netty.handler.codec.quic.QuicConnectionPathStats;
-import org.jspecify.annotations.Nullable;
 
 /**
  * Detects when all sent data has been acknowledged. quiche does not report acknowledgements, but while one is missing
@@ -19,22 +17,18 @@ final class QuiescenceDetector {
     /** The upper bound of the wait. Each lost probe doubles the probe timeout. */
     private static final long WAIT_NS_MAX = 2_000_000_000L;
 
-    private final QuicChannel channel;
+    private final ActivePath path;
     private long sentPackets = -1;
     private long waitNs;
     private long deadlineNs = Env.NEVER;
     private boolean settled;
 
-    QuiescenceDetector(QuicChannel channel) {
-        this.channel = channel;
-    }
-
-    private @Nullable QuicConnectionPathStats stats() {
-        return channel.isActive() ? channel.collectPathStats(0).getNow() : null;
+    QuiescenceDetector(ActivePath path) {
+        this.path = path;
     }
 
     long rttNs() {
-        QuicConnectionPathStats now = stats();
+        QuicConnectionPathStats now = path.stats();
         return now == null ? 0 : now.rtt();
     }
 
@@ -55,7 +49,7 @@ final class QuiescenceDetector {
         if (settled || (deadlineNs != Env.NEVER && nowNs < deadlineNs)) {
             return settled;
         }
-        QuicConnectionPathStats now = stats();
+        QuicConnectionPathStats now = path.stats();
         if (now == null || now.sent() == sentPackets) {
             settled = true;
             deadlineNs = Env.NEVER;

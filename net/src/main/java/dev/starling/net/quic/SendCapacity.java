@@ -11,11 +11,12 @@ import org.jspecify.annotations.Nullable;
  * FIN that waits in its buffer. While FINs are waiting, the capacity of one packet is therefore reserved for them.
  */
 final class SendCapacity {
-    private static final int RESERVED_BYTES = QuicSocket.PACKET_BYTES;
+    private static final int RESERVED_BYTES = QuicCodecs.PACKET_BYTES;
     /** The maximum size of a packet that carries only a FIN. */
     static final int FIN_BYTES = 64;
 
     private final QuicChannel channel;
+    private final ActivePath path;
     /** The total number of bytes passed to quiche. */
     private long submitted;
 
@@ -29,7 +30,8 @@ final class SendCapacity {
     private long received;
     private boolean trusting;
 
-    SendCapacity(QuicChannel channel) {
+    SendCapacity(QuicChannel channel, ActivePath path) {
+        this.path = path;
         this.channel = channel;
     }
 
@@ -69,7 +71,7 @@ final class SendCapacity {
     void trustReport() {
         trusting = true;
         free = Long.MAX_VALUE / 2;
-        QuicConnectionPathStats now = path();
+        QuicConnectionPathStats now = path.stats();
         if (now != null) {
             measured = now.recv();
         }
@@ -80,7 +82,7 @@ final class SendCapacity {
      * is exact.
      */
     void measure(LongSupplier probe) {
-        QuicConnectionPathStats now = path();
+        QuicConnectionPathStats now = path.stats();
         if (now != null && now.recv() != measured) {
             measured = now.recv();
             long reported = probe.getAsLong();
@@ -91,7 +93,7 @@ final class SendCapacity {
 
     /** Tests whether a FIN would be sent immediately. */
     boolean fitsFin() {
-        QuicConnectionPathStats now = path();
+        QuicConnectionPathStats now = path.stats();
         return now != null && free - now.sentBytes() >= FIN_BYTES;
     }
 
@@ -103,18 +105,14 @@ final class SendCapacity {
      * @param sentSince an upper bound on the bytes sent since that packet
      */
     boolean hasSentAll(long reported, long sentSince) {
-        QuicConnectionPathStats now = path();
-        return now != null && reported <= now.cwnd() && reported - sentSince >= 2 * QuicSocket.PACKET_BYTES;
+        QuicConnectionPathStats now = path.stats();
+        return now != null && reported <= now.cwnd() && reported - sentSince >= 2 * QuicCodecs.PACKET_BYTES;
     }
 
     /** Returns the number of lost packets, each of which has been or will be retransmitted. */
     long lostPackets() {
-        QuicConnectionPathStats now = path();
+        QuicConnectionPathStats now = path.stats();
         return now == null ? 0 : now.lost();
-    }
-
-    private @Nullable QuicConnectionPathStats path() {
-        return channel.isActive() ? channel.collectPathStats(0).getNow() : null;
     }
 
     private @Nullable QuicConnectionStats stats() {

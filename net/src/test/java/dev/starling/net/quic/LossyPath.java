@@ -38,6 +38,7 @@ final class LossyPath implements AutoCloseable {
     private final Set<SocketAddress> answered = ConcurrentHashMap.newKeySet();
     private final Set<ByteBuffer> neverComing = ConcurrentHashMap.newKeySet();
     private final ScheduledExecutorService late = Executors.newSingleThreadScheduledExecutor();
+    private final AtomicInteger answersLeft = new AtomicInteger(Integer.MAX_VALUE);
     final AtomicInteger lost = new AtomicInteger();
     final AtomicInteger passed = new AtomicInteger();
 
@@ -72,7 +73,7 @@ final class LossyPath implements AutoCloseable {
                 answered.add(client);
                 return client;
             };
-            forward(made, from -> near, back, () -> lossBack);
+            forward(made, from -> near, back, () -> answersLeft.getAndDecrement() > 0 ? lossBack : 1);
             return made;
         } catch (SocketException e) {
             throw new IllegalStateException(e);
@@ -94,6 +95,24 @@ final class LossyPath implements AutoCloseable {
     void cut() {
         loss = 1;
         lossBack = 1;
+    }
+
+    /** Ends all loss, except for copies of what was lost. */
+    void restore() {
+        loss = 0;
+        lossBack = 0;
+    }
+
+    /** Gives each client a new address towards the server, as a NAT does that has lost its mappings. */
+    void rebind() {
+        far.values().forEach(DatagramSocket::close);
+        far.clear();
+    }
+
+    /** Drops the server's datagrams after this many. */
+    LossyPath answersAtMost(int datagrams) {
+        answersLeft.set(datagrams);
+        return this;
     }
 
     private interface Way<T> {

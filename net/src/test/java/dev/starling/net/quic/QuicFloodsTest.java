@@ -143,7 +143,7 @@ class QuicFloodsTest {
     void new_connection_ids_that_retire_each_other_end_the_connection() throws Exception {
         takeOver();
         flood(
-                4,
+                200,
                 (out, i) -> out.put((byte) 0x18)
                         .putInt(varint(i))
                         .putInt(varint(i))

@@ -33,6 +33,9 @@ class WithoutNativeTest {
                 Peer client = world.peer(options -> {});
                 System.out.println(client.connect(server.addresses(), Duration.ofSeconds(20))
                         .security());
+                Peer byDefault = world.peer(options ->
+                        options.bootstrap(server.addresses().getFirst().toString()));
+                System.out.println("by default: " + byDefault.addresses());
             }
         }
     }
@@ -57,6 +60,8 @@ class WithoutNativeTest {
         assertThat(run("--enable-native-access=ALL-UNNAMED"))
                 .anyMatch(line -> line.startsWith("UNSUPPORTED: there is no QUIC for this platform")
                         && line.contains("add io.netty:netty-codec-native-quic with its classifier"))
+                .anyMatch(line -> line.contains("listening on TCP only: "))
+                .anyMatch(line -> line.startsWith("by default: [/ip4/127.0.0.1/tcp/") && !line.contains("quic"))
                 .contains("/noise");
     }
 
@@ -65,6 +70,8 @@ class WithoutNativeTest {
         assertThat(run())
                 .anyMatch(
                         line -> line.startsWith("UNSUPPORTED: ") && line.contains("--enable-native-access=ALL-UNNAMED"))
+                .anyMatch(line -> line.contains("listening on TCP only: "))
+                .anyMatch(line -> line.startsWith("by default: [/ip4/127.0.0.1/tcp/") && !line.contains("quic"))
                 .contains("/noise");
     }
 }

@@ -1,0 +1,36 @@
+package dev.starling.peer.libp2p;
+
+import dev.starling.encoding.Multiaddr;
+import dev.starling.encoding.MultiaddrProtocol;
+import dev.starling.peer.PeerOptions;
+import dev.starling.peer.listen.OnDemandListener;
+import dev.starling.peer.listen.OptionalListeners;
+import java.util.ArrayList;
+import java.util.Comparator;
+import java.util.List;
+
+/** Selects the listeners that a peer in the real world opens if it can. */
+final class ListenerSetup {
+    private ListenerSetup() {}
+
+    /** Returns the default listeners, extended by IPv6 and QUIC, and those of the application. TCP precedes QUIC. */
+    static List<OptionalListeners> of(PeerOptions options, OnDemandListener world) {
+        List<OptionalListeners> all = new ArrayList<>();
+        List<Multiaddr> defaults = new ArrayList<>(options.defaultStreamAddresses());
+        for (Multiaddr address : List.copyOf(defaults)) {
+            address.endpoint().ifPresent(at -> defaults.addAll(OptionalListeners.beside(at, 0)));
+        }
+        if (!defaults.isEmpty()) {
+            all.add(new OptionalListeners(
+                    defaults.stream()
+                            .distinct()
+                            .sorted(Comparator.comparing(address -> address.has(MultiaddrProtocol.QUIC_V1)))
+                            .toList(),
+                    world::inform));
+        }
+        options.protocols().stream()
+                .filter(OptionalListeners.class::isInstance)
+                .forEach(protocol -> all.add((OptionalListeners) protocol));
+        return all;
+    }
+}

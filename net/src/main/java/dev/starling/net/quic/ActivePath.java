@@ -1,0 +1,28 @@
+package dev.starling.net.quic;
+
+import io.netty.handler.codec.quic.QuicChannel;
+import io.netty.handler.codec.quic.QuicConnectionPathStats;
+import org.jspecify.annotations.Nullable;
+
+/** Reads the statistics of the path on which a connection sends. quiche adds a path for each new address of the client. */
+final class ActivePath {
+    private final QuicChannel channel;
+    private int index;
+
+    ActivePath(QuicChannel channel) {
+        this.channel = channel;
+    }
+
+    /** Returns null if the connection has closed or has no usable path. */
+    @Nullable
+    QuicConnectionPathStats stats() {
+        for (int tried = 0; tried < QuicCodecs.PATHS_MAX && channel.isActive(); tried++) {
+            QuicConnectionPathStats path = channel.collectPathStats(index).getNow();
+            if (path != null && path.active()) {
+                return path;
+            }
+            index = (index + 1) % QuicCodecs.PATHS_MAX;
+        }
+        return null;
+    }
+}
