@@ -2,7 +2,7 @@
 # Chooses the AOT cache, the set of jars and the JVM argument files (launcher/jvm/NAME.args) for each kind of command.
 
 # The JVM maps a whole cache before it starts, so each kind of command has its own.
-readonly CACHES='version texts ping streams codes files general'
+readonly CACHES='version texts ping quic streams codes files general'
 
 use() { # use CACHE JARS ARGUMENT_FILE…
   cache=$1 jars=$2
@@ -23,7 +23,8 @@ select_profile() { # select_profile ARGUMENT…
     'ping '* | 'identify '*)
       case $arguments in
         # The cache for ping does not contain TLS, WebSocket or QUIC.
-        *' --security tls '* | *'/ws'* | *'/quic'*) use streams standard short dial native-curves ;;
+        *'/quic'*) use quic host short instant dial jdk-sockets ping quic ;;
+        *' --security tls '* | *'/ws'*) use streams standard short dial native-curves ;;
         *) use ping host short instant dial jdk-sockets ping ;;
       esac
       ;;
@@ -68,6 +69,7 @@ select_training() { # select_training CACHE
       ;;
     texts) use texts standard no-profiles ;;
     ping) use ping host no-profiles dial jdk-sockets ;;
+    quic) use quic host no-profiles dial jdk-sockets quic ;;
     streams) use streams standard late-optimization ciphers dial bulk ;;
     codes) use codes host no-profiles dial bulk jdk-sockets transfer ;;
     files) use files host late-optimization ciphers dial bulk ;;

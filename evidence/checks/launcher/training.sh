@@ -105,7 +105,8 @@ general publish
 version --version
 texts publish --help
 ping --color never ping /ip4/127.0.0.1/tcp/1
-streams ping /ip4/127.0.0.1/udp/1/quic-v1
+quic ping /ip4/127.0.0.1/udp/1/quic-v1
+streams ping /ip4/127.0.0.1/tcp/1/ws
 streams perf
 files torrent get
 codes get

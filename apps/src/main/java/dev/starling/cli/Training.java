@@ -45,6 +45,9 @@ final class Training {
     private static final String DATAGRAMS = "03050b11" + "01" + "0006" + "00000001" + "00000000" + "ffffffff"
             + "01499700" + "000100".repeat(9) + "00027b7d" + "000100\n03050b11\n";
 
+    private static final String TCP = "/ip4/127.0.0.1/tcp/0";
+    private static final String QUIC = "/ip4/127.0.0.1/udp/0/quic-v1";
+
     private static final long SECONDS_MAX = 8;
     private static final Pattern PORT = Pattern.compile("\"port\":([0-9]+)");
     private static final Pattern RECEIVED = Pattern.compile("\"(received)\"");
@@ -81,7 +84,8 @@ final class Training {
             training.configuration();
             switch (part) {
                 case "texts" -> training.texts();
-                case "ping" -> training.ping();
+                case "ping" -> training.ping(TCP);
+                case "quic" -> training.ping(QUIC);
                 case "streams" -> training.hosts(BULK);
                 case "codes" -> training.codes();
                 case "files" -> training.torrents();
@@ -143,10 +147,9 @@ final class Training {
     }
 
     /** Pings and identifies a host. */
-    private void ping() throws InterruptedException {
+    private void ping(String listen) throws InterruptedException {
         List<Thread> threads = new ArrayList<>();
-        for (String address :
-                awaitOutput(background(threads, "host", "--listen", "/ip4/127.0.0.1/tcp/0", "--json"), MULTIADDR)) {
+        for (String address : awaitOutput(background(threads, "host", "--listen", listen, "--json"), MULTIADDR)) {
             command("", "ping", address, "-n", "2", "--interval", "10ms");
             command("", "ping", address, "-n", "1", "--json");
             command("", "identify", address);
@@ -186,6 +189,12 @@ final class Training {
         }
         if (!addresses.isEmpty()) {
             tunnel(threads, addresses.getFirst().replaceFirst("/p2p/.*", ""));
+        }
+        // The default listeners include QUIC.
+        for (String address : awaitOutput(background(threads, "host", "--perf", "--json"), MULTIADDR)) {
+            if (address.contains("/quic")) {
+                command("", "perf", address, "--upload", LITTLE, "--download", LITTLE);
+            }
         }
         end(threads);
     }

@@ -2,6 +2,7 @@ package dev.starling.cli.frame;
 
 import dev.starling.identity.ChaCha20Poly1305;
 import dev.starling.identity.Identity;
+import dev.starling.net.RealWorld;
 import dev.starling.peer.PeerException;
 import dev.starling.peer.World;
 import java.security.SecureRandom;
@@ -27,6 +28,11 @@ final class NetworkPreloader {
             // The command's own world will fail in the same way and report it.
         } finally {
             sockets.complete(true);
+        }
+        if (Boolean.getBoolean("starling.quic")) {
+            // The dial reports it if the library is missing.
+            RealWorld.supportsQuic();
+            return;
         }
         Identity.generate(new SecureRandom());
         byte[] sealed = new byte[ChaCha20Poly1305.TAG_BYTES];

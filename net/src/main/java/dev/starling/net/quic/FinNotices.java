@@ -45,6 +45,7 @@ final class FinNotices {
     private final ByteArrayOutputStream batch = new ByteArrayOutputStream();
     private @Nullable QuicStreamChannel stream;
     private @Nullable ChannelFuture writing;
+    private long batchesSent;
     private long deadlineNs = Env.NEVER;
 
     FinNotices(QuicChannel channel) {
@@ -109,6 +110,10 @@ final class FinNotices {
         return batch.size() == 0;
     }
 
+    long batchesSent() {
+        return batchesSent;
+    }
+
     long deadlineNs() {
         return deadlineNs;
     }
@@ -130,6 +135,7 @@ final class FinNotices {
         if (stream != null) {
             writing = stream.writeAndFlush(Unpooled.wrappedBuffer(batch.toByteArray()));
         }
+        batchesSent++;
         batch.reset();
         deadlineNs = Env.NEVER;
     }

@@ -280,8 +280,8 @@ final class QuicLink extends ChannelInboundHandlerAdapter implements SecuredLink
             return;
         }
         if (event instanceof QuicConnectionCloseEvent close) {
-            present.closedByRemote(new QuicStreams.RemoteClose(
-                    close.isApplicationClose(), Integer.toUnsignedLong(close.error()), reason(close)));
+            present.closedByRemote(
+                    new RemoteClose(close.isApplicationClose(), Integer.toUnsignedLong(close.error()), reason(close)));
         } else if (event instanceof QuicStreamLimitChangedEvent) {
             scheduleNotification();
         } else if (event instanceof QuicPathEvent.PeerMigrated migrated) {

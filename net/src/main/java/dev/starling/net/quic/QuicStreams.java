@@ -1,7 +1,6 @@
 package dev.starling.net.quic;
 
 import dev.starling.core.Env;
-import dev.starling.mux.ErrorCodes;
 import dev.starling.mux.Multiplexer;
 import dev.starling.mux.MuxCode;
 import dev.starling.mux.MuxEnd;
@@ -69,6 +68,7 @@ final class QuicStreams implements Multiplexer {
 
     private final SendCapacity capacity;
     private final QuiescenceDetector quiescence;
+    private final DeliveryProbe delivery;
     /** The total number of bytes passed to quiche. */
     private long submittedBytes;
     /** The bytes passed to quiche that it has not accepted yet. */
@@ -85,15 +85,6 @@ final class QuicStreams implements Multiplexer {
     private @Nullable RemoteClose remoteClose;
     private boolean closed;
 
-    /** The content of the remote peer's CONNECTION_CLOSE frame. */
-    record RemoteClose(boolean byApplication, long code, String reason) {
-        String text() {
-            String code = byApplication ? ErrorCodes.ofConnection(this.code) : "QUIC error " + this.code;
-            return "the other side has closed the connection (" + code
-                    + (reason.isEmpty() ? ")" : ", \"" + reason + "\")");
-        }
-    }
-
     QuicStreams(QuicLink link, QuicChannel channel, YamuxConfig.Streams limits) {
         this.link = link;
         this.channel = channel;
@@ -101,6 +92,7 @@ final class QuicStreams implements Multiplexer {
         quiescence = new QuiescenceDetector(link.path());
         capacity = new SendCapacity(channel, link.path());
         unconfirmedFins = new UnconfirmedFins(capacity, quiescence);
+        delivery = new DeliveryProbe(channel, link, capacity);
         notices = new FinNotices(channel);
         earlyNotices = new EarlyFinNotices(link.theirFirstStream(), options().inboundStreams());
     }
@@ -313,6 +305,9 @@ final class QuicStreams implements Multiplexer {
 
     /** Retries the blocked streams, because a packet has arrived that may contain an acknowledgement. */
     void push(long nowNs) {
+        if (goingAway) {
+            link.scheduleNotification();
+        }
         if (!waitingFins.isEmpty()) {
             // A stream with a stalled reader is not probed, because its write would block all others.
             QuicStream asked = blocked.stream()
@@ -508,14 +503,13 @@ final class QuicStreams implements Multiplexer {
         if (goingAway && !closed) {
             notices.send(env.nowNs());
         }
-        if (goingAway
-                && !closed
-                && waiting == 0
-                && isUnused()
-                && unconfirmedFins.isEmpty()
-                && notices.isEmpty()
-                && quiescence.isSettled(env.nowNs())) {
-            close(MuxEnd.NORMAL, "no stream is left after going away", env);
+        if (goingAway && !closed && waiting == 0 && isUnused() && notices.isEmpty()) {
+            if (delivery.isDelivered(capacity.submittedBytes() + notices.batchesSent())
+                    || (unconfirmedFins.isEmpty() && quiescence.isSettled(env.nowNs()))) {
+                close(MuxEnd.NORMAL, "no stream is left after going away", env);
+            } else {
+                link.markBlocked();
+            }
         }
     }
 

@@ -11,9 +11,9 @@
  *                                       connection  multiplexer
  * </pre>
  *
- * <p>No other package refers to Netty's QUIC classes, so a peer without QUIC addresses loads neither them nor the native library. A
+ * <p>No other package refers to Netty's QUIC classes, and a default listener loads the native library only for its first client. A
  * socket and all its connections run on one event loop. Not supported: 0-RTT and session tickets (they do not authenticate the peer),
- * datagrams, and migration that this side initiates.
+ * datagrams, and path MTU discovery.
  */
 @NullMarked
 package dev.starling.net.quic;

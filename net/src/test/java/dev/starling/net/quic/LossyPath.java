@@ -97,6 +97,11 @@ final class LossyPath implements AutoCloseable {
         lossBack = 1;
     }
 
+    /** Drops everything that the clients send. */
+    void mute() {
+        loss = 1;
+    }
+
     /** Ends all loss, except for copies of what was lost. */
     void restore() {
         loss = 0;
