@@ -29,6 +29,7 @@ import io.netty.channel.ChannelFuture;
 import io.netty.channel.ChannelFutureListener;
 import io.netty.channel.ChannelOption;
 import io.netty.channel.RecvByteBufAllocator;
+import io.netty.channel.epoll.EpollSocketChannel;
 import io.netty.channel.socket.DatagramChannel;
 import io.netty.channel.socket.ServerSocketChannel;
 import io.netty.channel.socket.SocketChannel;
@@ -57,6 +58,12 @@ import org.jspecify.annotations.Nullable;
  * world shares.
  */
 public final class SocketLinkDriver implements LinkDriver, DriverLoop.Owner, ChannelFutureListener {
+    /**
+     * The limit on data that waits in the kernel and is not yet in flight. Without it, a bulk stream fills megabytes of
+     * the send buffer, and every other stream of the connection queues behind them. The JDK's sockets lack this option.
+     */
+    private static final int UNSENT_KERNEL_BYTES = 256 << 10;
+
     private final LinkCounters counts = new LinkCounters();
     final UpgradeQueue upgrades;
     final PortReuse ports;
@@ -207,6 +214,9 @@ public final class SocketLinkDriver implements LinkDriver, DriverLoop.Owner, Cha
                 .setConnectTimeoutMillis(0)
                 .setAllocator(EventLoops.buffers())
                 .setRecvByteBufAllocator(readBuffers);
+        if (socket instanceof EpollSocketChannel linux) {
+            linux.config().setTcpNotSentLowAt(UNSENT_KERNEL_BYTES);
+        }
     }
 
     @Override
