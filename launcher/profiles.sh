@@ -49,7 +49,7 @@ select_profile() { # select_profile ARGUMENT…
     'torrent '*) use files host streams ciphers late-optimization torrent ;;
     'testbed '*) use general standard testbed native-curves ;;
     'simulate '* | 'lab '*) use general cluster simulation native-curves ;;
-    'seed '*) use general metrics server native-curves ;;
+    'seed '*) use general metrics server seed ciphers native-curves ;;
     'subscribe '* | 'tracker '*) use general standard server native-curves ;;
     'chat '*) use general standard server chat ciphers native-curves ;;
     'topic '* | 'provide '*) use general standard server ciphers native-curves ;;

@@ -43,6 +43,7 @@ final class AdmissionOptions {
     /** The limit per IP address, which allows for an office or a school. */
     private static final int RESERVATIONS_OF_IP = 512;
 
+    private static final int RESERVATIONS_MAX = 65_536;
     private static final int CIRCUITS = 4096;
     private static final int CIRCUITS_OF_PEER = 64;
     /** The capacity of the mailbox's WebSocket server. */
@@ -66,7 +67,7 @@ final class AdmissionOptions {
             names = "--relay-max-reservations",
             paramLabel = "N",
             order = 41,
-            description = "The most hosts that the relay serves at once. Default and maximum: 4096.")
+            description = "The most hosts that the relay serves at once. Default: 4096; maximum: 65536.")
     private @Nullable Integer relayReservations;
 
     @Option(
@@ -206,7 +207,7 @@ final class AdmissionOptions {
         }
         RelayLimits limits = new RelayLimits(
                 RESERVATION_SECONDS,
-                check.count("-max-reservations", relayReservations, RelayOptions.PEERS, RelayOptions.PEERS),
+                check.count("-max-reservations", relayReservations, RelayOptions.PEERS, RESERVATIONS_MAX),
                 RESERVATIONS_OF_IP,
                 check.count("-max-circuits", relayCircuits, CIRCUITS, CIRCUITS),
                 CIRCUITS_OF_PEER,

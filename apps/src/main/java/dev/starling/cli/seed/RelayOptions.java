@@ -17,7 +17,7 @@ import picocli.CommandLine.Option;
 
 /** The options of a seed's libp2p circuit relay. */
 final class RelayOptions {
-    /** The maximum number of connected peers. Each takes about 50 KiB. */
+    /** The default number of reservations, and of connected peers. */
     static final int PEERS = 4096;
 
     private static final long RATE = 1 << 20;
@@ -102,14 +102,14 @@ final class RelayOptions {
         return service;
     }
 
-    /** Adds the relay and the rendezvous point to a peer. */
-    void apply(PeerOptions options, Endpoint listen, RelayService service, Console console) {
+    /** Adds the relay and the rendezvous point to a peer. A large relay gets room for as many callers as reservations. */
+    void apply(PeerOptions options, Endpoint listen, RelayService service, int reservations, Console console) {
         List<Multiaddr> optional = OFF.equals(quic)
                 ? OptionalListeners.ipv6Beside(listen)
                 : OptionalListeners.beside(listen, quic == null ? quicPort(listen.port()) : Integer.parseInt(quic));
         options.listen(Multiaddr.of(listen, "tcp").toString())
                 .protocol(new OptionalListeners(optional, console::note))
-                .swarm(before -> SwarmConfig.ofMany(PEERS))
+                .swarm(before -> SwarmConfig.ofMany(reservations > PEERS ? 2 * reservations : PEERS))
                 .protocol(service)
                 .protocol(new RendezvousPoint(RendezvousLimits.DEFAULT));
     }

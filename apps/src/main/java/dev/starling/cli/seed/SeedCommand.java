@@ -115,6 +115,9 @@ public final class SeedCommand extends CliCommand {
                     "Enable all services: --relay, --stun, --turn, --mailbox, --transit and a Kademlia DHT server. Peers that run 'starling init' get the generated TURN user.")
     private boolean all;
 
+    /** The number of reservations for which the connection limits were sized at the start. */
+    private int reservationCapacity = RelayOptions.PEERS;
+
     public SeedCommand(Shell shell) {
         super(shell);
     }
@@ -123,6 +126,7 @@ public final class SeedCommand extends CliCommand {
     public int run(Console console) {
         Map<String, Optional<Object>> fixed = fixedOptions();
         ServiceSettings settings = settings();
+        reservationCapacity = Math.max(RelayOptions.PEERS, reservations(settings));
         Endpoint listen =
                 (network.listen == null ? UdpAddress.parse(LISTEN) : network.listen).endpoint(shell().worlds());
         Plan plan =
@@ -194,7 +198,16 @@ public final class SeedCommand extends CliCommand {
                 .filter(option -> !option.getValue().equals(fixed.get(option.getKey())))
                 .map(Map.Entry::getKey)
                 .toList();
-        return new SeedSupervisor.Reloaded(next.settings(), needRestart);
+        ServiceSettings settings = next.settings();
+        if (reservations(settings) > reservationCapacity) {
+            throw new CommandFailed("--relay-max-reservations can be raised above " + reservationCapacity
+                    + " only by a restart, not to " + reservations(settings) + " by a reload");
+        }
+        return new SeedSupervisor.Reloaded(settings, needRestart);
+    }
+
+    private static int reservations(ServiceSettings settings) {
+        return settings.relay().map(wanted -> wanted.limits().reservations()).orElse(0);
     }
 
     private NodeLog openLog(Console console, ServiceSettings settings) {
@@ -221,7 +234,7 @@ public final class SeedCommand extends CliCommand {
             if (log.isEnabled()) {
                 options.onConnection(supervisor.metrics.connections);
             }
-            relayService.ifPresent(service -> relay.apply(options, plan.listen, service, console));
+            relayService.ifPresent(service -> relay.apply(options, plan.listen, service, reservationCapacity, console));
         })) {
             Started started = start(session, plan, relayService, supervisor);
             PeerStatusLine status = new PeerStatusLine("seed", session.world(), session.peer());

@@ -62,6 +62,18 @@ class SeedAllowListTest {
     }
 
     @Test
+    void a_reload_cannot_raise_the_reservations_above_the_connection_limits() {
+        Configuration file = new Configuration(Optional.of(home.resolve("config.toml")), List.of(), Map.of());
+        SeedCommand next = CommandLine.populateCommand(command(), "--relay", "--relay-max-reservations", "10000");
+        next.configured(file, this::command);
+        SeedCommand running = command();
+        running.configured(file, () -> next);
+        assertThatThrownBy(() -> running.reload(Map.of()))
+                .isInstanceOf(CommandFailed.class)
+                .hasMessageContaining("above 4096 only by a restart");
+    }
+
+    @Test
     void the_relay_allows_a_peer_by_contact_name_ticket_or_multiaddr() throws IOException {
         Files.writeString(home.resolve("contacts.toml"), "ann = \"" + ANN + "\"\n");
         Ticket ann = Ticket.parse(ANN);
