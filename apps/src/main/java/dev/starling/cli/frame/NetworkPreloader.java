@@ -2,7 +2,6 @@ package dev.starling.cli.frame;
 
 import dev.starling.identity.ChaCha20Poly1305;
 import dev.starling.identity.Identity;
-import dev.starling.net.RealWorld;
 import dev.starling.peer.PeerException;
 import dev.starling.peer.World;
 import java.security.SecureRandom;
@@ -15,13 +14,14 @@ final class NetworkPreloader {
 
     private NetworkPreloader() {}
 
-    static NetworkPreloader begin(Supplier<World> worlds) {
+    /** @param loadQuic loads the native QUIC library */
+    static NetworkPreloader begin(Supplier<World> worlds, Runnable loadQuic) {
         NetworkPreloader start = new NetworkPreloader();
-        Thread.ofPlatform().daemon().name("head start").start(() -> start.run(worlds));
+        Thread.ofPlatform().daemon().name("head start").start(() -> start.run(worlds, loadQuic));
         return start;
     }
 
-    private void run(Supplier<World> worlds) {
+    private void run(Supplier<World> worlds, Runnable loadQuic) {
         try (World world = worlds.get()) {
             world.links();
         } catch (PeerException sameForTheCommand) {
@@ -31,7 +31,7 @@ final class NetworkPreloader {
         }
         if (Boolean.getBoolean("starling.quic")) {
             // The dial reports it if the library is missing.
-            RealWorld.supportsQuic();
+            loadQuic.run();
             return;
         }
         Identity.generate(new SecureRandom());

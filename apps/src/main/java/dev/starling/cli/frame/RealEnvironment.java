@@ -50,7 +50,7 @@ public final class RealEnvironment implements CommandEnvironment {
 
     /** Starts preloading the network stack, for a command that opens a host at once. */
     public static RealEnvironment withPreloading() {
-        return new RealEnvironment(NetworkPreloader.begin(RealWorld::open)::await);
+        return new RealEnvironment(NetworkPreloader.begin(RealWorld::open, RealWorld::supportsQuic)::await);
     }
 
     @Override

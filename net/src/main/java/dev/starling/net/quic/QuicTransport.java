@@ -172,7 +172,11 @@ public final class QuicTransport implements Transport, AutoCloseable {
     /** Loads the library and creates the certificate ahead of time, because that takes longer than a handshake. */
     @Override
     public void prepare(Multiaddr address) {
-        // The next dial reports a failure.
+        awaitLoaded();
+    }
+
+    /** Ignores a failure, which the next dial reports. */
+    private void awaitLoaded() {
         loadedTls().handle((loaded, failure) -> true).join();
     }
 
@@ -432,6 +436,10 @@ public final class QuicTransport implements Transport, AutoCloseable {
         }
         if (other != null) {
             other.close();
+        }
+        if (loading.get()) {
+            // A process that exits while the library is being unpacked would leave it in the temporary folder.
+            awaitLoaded();
         }
         last.forEach(socket -> socket.loop.io().submit(socket::abortAll).awaitUninterruptibly());
         last.forEach(socket -> socket.channel.close().awaitUninterruptibly());
