@@ -16,7 +16,6 @@ import io.netty.util.concurrent.Future;
 import java.nio.ByteBuffer;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
-import java.util.Comparator;
 import java.util.LinkedHashMap;
 import java.util.LinkedHashSet;
 import java.util.List;
@@ -296,7 +295,7 @@ final class QuicStreams implements Multiplexer {
         long sentBefore = link.sender().bytes();
         for (QuicStream next = outputs.poll(); next != null; next = outputs.poll()) {
             next.hasOutput = false;
-            next.push(nowNs);
+            push(next, nowNs);
         }
         if (submittedBytes > givenBefore && !link.isAnswering()) {
             congested = link.sender().bytes() - sentBefore < submittedBytes - givenBefore;
@@ -308,6 +307,7 @@ final class QuicStreams implements Multiplexer {
         if (goingAway) {
             link.scheduleNotification();
         }
+        stuckNs = nowNs + STUCK_NS;
         if (!waitingFins.isEmpty()) {
             // A stream with a stalled reader is not probed, because its write would block all others.
             QuicStream asked = blocked.stream()
@@ -316,13 +316,31 @@ final class QuicStreams implements Multiplexer {
                     .orElse(waitingFins.getFirst());
             capacity.measure(asked::probeCapacity);
         }
-        List<QuicStream> again = new ArrayList<>(blocked);
-        // A short message, such as a ping, goes before the streams that would take all of the capacity.
-        again.sort(Comparator.comparing(QuicStream::hasBulkOutput));
-        blocked.clear();
-        again.forEach(stream -> stream.push(nowNs));
-        if (!waitingFins.isEmpty()) {
-            link.afterBurst(this::sendWaitingFins);
+        // Short messages and FINs go before the streams that would take all of the capacity.
+        pushBlocked(false, nowNs);
+        if (waitingFins.isEmpty()) {
+            pushBlocked(true, nowNs);
+        } else {
+            link.afterBurst(() -> {
+                sendWaitingFins();
+                pushBlocked(true, nowNs);
+            });
+        }
+    }
+
+    private void pushBlocked(boolean bulk, long nowNs) {
+        List<QuicStream> again =
+                blocked.stream().filter(one -> one.hasBulkOutput() == bulk).toList();
+        again.forEach(blocked::remove);
+        again.forEach(stream -> push(stream, nowNs));
+    }
+
+    /** Bulk data waits for the FINs. quiche accepts more than it can send, and a FIN fits only when that backlog is gone. */
+    private void push(QuicStream stream, long nowNs) {
+        if (!waitingFins.isEmpty() && stream.hasBulkOutput()) {
+            markBlocked(stream, nowNs);
+        } else {
+            stream.push(nowNs);
         }
     }
 
@@ -348,7 +366,7 @@ final class QuicStreams implements Multiplexer {
     @Override
     public void handle(MuxInput input, Env<? super MuxOutput> env) {
         if (closed) {
-            afterEnd(input, env);
+            ClosedMultiplexer.handle(input, env);
             return;
         }
         switch (input) {
@@ -468,7 +486,6 @@ final class QuicStreams implements Multiplexer {
 
     private void tick(Env<? super MuxOutput> env) {
         if (isBlocked() && env.nowNs() >= stuckNs) {
-            stuckNs = env.nowNs() + STUCK_NS;
             capacity.trustReport();
             push(env.nowNs());
         }
@@ -522,24 +539,6 @@ final class QuicStreams implements Multiplexer {
         tokens.forEach(token -> env.out(new MuxOutput.Refused(token, MuxOutput.Refusal.CLOSED)));
         tokens.clear();
         env.out(new MuxOutput.Closed(end, reason));
-    }
-
-    private static void afterEnd(MuxInput input, Env<? super MuxOutput> env) {
-        switch (input) {
-            case MuxInput.Open(long token) -> env.out(new MuxOutput.Refused(token, MuxOutput.Refusal.CLOSED));
-            case MuxInput.Ping(long token) -> env.out(new MuxOutput.Refused(token, MuxOutput.Refusal.CLOSED));
-            case MuxInput.Write write -> write.data().position(write.data().limit());
-            case MuxInput.FromBelow(ByteBuffer data) -> data.position(data.limit());
-            case MuxInput.Begin unused -> {}
-            case MuxInput.EndBelow unused -> {}
-            case MuxInput.Room unused -> {}
-            case MuxInput.Finish unused -> {}
-            case MuxInput.Reset unused -> {}
-            case MuxInput.StopReading unused -> {}
-            case MuxInput.Consumed unused -> {}
-            case MuxInput.GoAway unused -> {}
-            case MuxInput.Tick unused -> {}
-        }
     }
 
     @Override
