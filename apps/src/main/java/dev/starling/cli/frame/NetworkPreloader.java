@@ -14,19 +14,25 @@ final class NetworkPreloader {
 
     private NetworkPreloader() {}
 
-    static NetworkPreloader begin(Supplier<World> worlds) {
+    /** @param loadQuic loads the native QUIC library */
+    static NetworkPreloader begin(Supplier<World> worlds, Runnable loadQuic) {
         NetworkPreloader start = new NetworkPreloader();
-        Thread.ofPlatform().daemon().name("head start").start(() -> start.run(worlds));
+        Thread.ofPlatform().daemon().name("head start").start(() -> start.run(worlds, loadQuic));
         return start;
     }
 
-    private void run(Supplier<World> worlds) {
+    private void run(Supplier<World> worlds, Runnable loadQuic) {
         try (World world = worlds.get()) {
             world.links();
         } catch (PeerException sameForTheCommand) {
             // The command's own world will fail in the same way and report it.
         } finally {
             sockets.complete(true);
+        }
+        if (Boolean.getBoolean("starling.quic")) {
+            // The dial reports it if the library is missing.
+            loadQuic.run();
+            return;
         }
         Identity.generate(new SecureRandom());
         byte[] sealed = new byte[ChaCha20Poly1305.TAG_BYTES];

@@ -1,7 +1,6 @@
 package dev.starling.net.quic;
 
 import dev.starling.core.Env;
-import dev.starling.mux.ErrorCodes;
 import dev.starling.mux.Multiplexer;
 import dev.starling.mux.MuxCode;
 import dev.starling.mux.MuxEnd;
@@ -68,6 +67,7 @@ final class QuicStreams implements Multiplexer {
 
     private final SendCapacity capacity;
     private final QuiescenceDetector quiescence;
+    private final DeliveryProbe delivery;
     /** The total number of bytes passed to quiche. */
     private long submittedBytes;
     /** The bytes passed to quiche that it has not accepted yet. */
@@ -79,26 +79,19 @@ final class QuicStreams implements Multiplexer {
     private long taken;
     private long undelivered;
     private long resetCode;
+    private boolean used;
     private boolean goingAway;
     private @Nullable RemoteClose remoteClose;
     private boolean closed;
-
-    /** The content of the remote peer's CONNECTION_CLOSE frame. */
-    record RemoteClose(boolean byApplication, long code, String reason) {
-        String text() {
-            String code = byApplication ? ErrorCodes.ofConnection(this.code) : "QUIC error " + this.code;
-            return "the other side has closed the connection (" + code
-                    + (reason.isEmpty() ? ")" : ", \"" + reason + "\")");
-        }
-    }
 
     QuicStreams(QuicLink link, QuicChannel channel, YamuxConfig.Streams limits) {
         this.link = link;
         this.channel = channel;
         this.limits = limits;
-        quiescence = new QuiescenceDetector(channel);
-        capacity = new SendCapacity(channel);
+        quiescence = new QuiescenceDetector(link.path());
+        capacity = new SendCapacity(channel, link.path());
         unconfirmedFins = new UnconfirmedFins(capacity, quiescence);
+        delivery = new DeliveryProbe(channel, link, capacity);
         notices = new FinNotices(channel);
         earlyNotices = new EarlyFinNotices(link.theirFirstStream(), options().inboundStreams());
     }
@@ -290,7 +283,7 @@ final class QuicStreams implements Multiplexer {
                 .setAllowHalfClosure(true)
                 .setAutoRead(false)
                 .setRecvByteBufAllocator(() -> new ReadDeferringAllocator(
-                        (RecvByteBufAllocator.ExtendedHandle) QuicSocket.READ_BUFFERS.newHandle(), made::isFinQueued));
+                        (RecvByteBufAllocator.ExtendedHandle) QuicSocket.READ_BUFFERS.newHandle(), made::beforeRead));
         stream.pipeline().addLast(made);
         all.put(made.number, made);
         return made;
@@ -302,7 +295,7 @@ final class QuicStreams implements Multiplexer {
         long sentBefore = link.sender().bytes();
         for (QuicStream next = outputs.poll(); next != null; next = outputs.poll()) {
             next.hasOutput = false;
-            next.push(nowNs);
+            push(next, nowNs);
         }
         if (submittedBytes > givenBefore && !link.isAnswering()) {
             congested = link.sender().bytes() - sentBefore < submittedBytes - givenBefore;
@@ -311,6 +304,10 @@ final class QuicStreams implements Multiplexer {
 
     /** Retries the blocked streams, because a packet has arrived that may contain an acknowledgement. */
     void push(long nowNs) {
+        if (goingAway) {
+            link.scheduleNotification();
+        }
+        stuckNs = nowNs + STUCK_NS;
         if (!waitingFins.isEmpty()) {
             // A stream with a stalled reader is not probed, because its write would block all others.
             QuicStream asked = blocked.stream()
@@ -319,18 +316,43 @@ final class QuicStreams implements Multiplexer {
                     .orElse(waitingFins.getFirst());
             capacity.measure(asked::probeCapacity);
         }
-        List<QuicStream> again = List.copyOf(blocked);
-        blocked.clear();
-        again.forEach(stream -> stream.push(nowNs));
-        if (!waitingFins.isEmpty()) {
-            link.afterBurst(this::sendWaitingFins);
+        // Short messages and FINs go before the streams that would take all of the capacity.
+        pushBlocked(false, nowNs);
+        if (waitingFins.isEmpty()) {
+            pushBlocked(true, nowNs);
+        } else {
+            link.afterBurst(() -> {
+                sendWaitingFins();
+                pushBlocked(true, nowNs);
+            });
+        }
+    }
+
+    private void pushBlocked(boolean bulk, long nowNs) {
+        List<QuicStream> again =
+                blocked.stream().filter(one -> one.hasBulkOutput() == bulk).toList();
+        again.forEach(blocked::remove);
+        again.forEach(stream -> push(stream, nowNs));
+    }
+
+    /** Bulk data waits for the FINs. quiche accepts more than it can send, and a FIN fits only when that backlog is gone. */
+    private void push(QuicStream stream, long nowNs) {
+        if (!waitingFins.isEmpty() && stream.hasBulkOutput()) {
+            markBlocked(stream, nowNs);
+        } else {
+            stream.push(nowNs);
         }
     }
 
     void closedByRemote(RemoteClose how) {
         remoteClose = how;
-        all.values().forEach(QuicStream::readAll);
+        readAll();
         link.scheduleNotification();
+    }
+
+    /** Takes all received data from quiche, because the connection is ending. */
+    void readAll() {
+        all.values().forEach(QuicStream::readAll);
     }
 
     void release() {
@@ -344,7 +366,7 @@ final class QuicStreams implements Multiplexer {
     @Override
     public void handle(MuxInput input, Env<? super MuxOutput> env) {
         if (closed) {
-            afterEnd(input, env);
+            ClosedMultiplexer.handle(input, env);
             return;
         }
         switch (input) {
@@ -414,7 +436,18 @@ final class QuicStreams implements Multiplexer {
             env.out(new MuxOutput.Refused(token, MuxOutput.Refusal.TOO_MANY_WAITING));
         } else {
             tokens.add(token);
+            beginUse(env.nowNs());
             openWaiting(env);
+        }
+    }
+
+    /** The host opens a stream, for identify, on every connection that it keeps. */
+    private void beginUse(long nowNs) {
+        if (!used) {
+            used = true;
+            link.confirm();
+            link.ownResetToken().ifPresent(token -> notices.addResetToken(token, nowNs));
+            notices.send(nowNs);
         }
     }
 
@@ -440,7 +473,9 @@ final class QuicStreams implements Multiplexer {
         goingAway = true;
         tokens.forEach(token -> env.out(new MuxOutput.Refused(token, MuxOutput.Refusal.GONE_AWAY)));
         tokens.clear();
-        if (code != MuxCode.NORMAL) {
+        if (code == MuxCode.NORMAL) {
+            link.confirm();
+        } else {
             close(MuxEnd.CLOSED_HERE, "closed by this side", env);
         }
     }
@@ -451,7 +486,6 @@ final class QuicStreams implements Multiplexer {
 
     private void tick(Env<? super MuxOutput> env) {
         if (isBlocked() && env.nowNs() >= stuckNs) {
-            stuckNs = env.nowNs() + STUCK_NS;
             capacity.trustReport();
             push(env.nowNs());
         }
@@ -486,14 +520,13 @@ final class QuicStreams implements Multiplexer {
         if (goingAway && !closed) {
             notices.send(env.nowNs());
         }
-        if (goingAway
-                && !closed
-                && waiting == 0
-                && isUnused()
-                && unconfirmedFins.isEmpty()
-                && notices.isEmpty()
-                && quiescence.isSettled(env.nowNs())) {
-            close(MuxEnd.NORMAL, "no stream is left after going away", env);
+        if (goingAway && !closed && waiting == 0 && isUnused() && notices.isEmpty()) {
+            if (delivery.isDelivered(capacity.submittedBytes() + notices.batchesSent())
+                    || (unconfirmedFins.isEmpty() && quiescence.isSettled(env.nowNs()))) {
+                close(MuxEnd.NORMAL, "no stream is left after going away", env);
+            } else {
+                link.markBlocked();
+            }
         }
     }
 
@@ -506,24 +539,6 @@ final class QuicStreams implements Multiplexer {
         tokens.forEach(token -> env.out(new MuxOutput.Refused(token, MuxOutput.Refusal.CLOSED)));
         tokens.clear();
         env.out(new MuxOutput.Closed(end, reason));
-    }
-
-    private static void afterEnd(MuxInput input, Env<? super MuxOutput> env) {
-        switch (input) {
-            case MuxInput.Open(long token) -> env.out(new MuxOutput.Refused(token, MuxOutput.Refusal.CLOSED));
-            case MuxInput.Ping(long token) -> env.out(new MuxOutput.Refused(token, MuxOutput.Refusal.CLOSED));
-            case MuxInput.Write write -> write.data().position(write.data().limit());
-            case MuxInput.FromBelow(ByteBuffer data) -> data.position(data.limit());
-            case MuxInput.Begin unused -> {}
-            case MuxInput.EndBelow unused -> {}
-            case MuxInput.Room unused -> {}
-            case MuxInput.Finish unused -> {}
-            case MuxInput.Reset unused -> {}
-            case MuxInput.StopReading unused -> {}
-            case MuxInput.Consumed unused -> {}
-            case MuxInput.GoAway unused -> {}
-            case MuxInput.Tick unused -> {}
-        }
     }
 
     @Override
