@@ -1,5 +1,6 @@
 package dev.starling.secure;
 
+import dev.starling.core.Bytes;
 import dev.starling.core.Env;
 import dev.starling.core.LayerInput;
 import dev.starling.core.LayerOutput;
@@ -42,7 +43,6 @@ public final class NoiseMachine implements Machine<LayerInput, LayerOutput<Secur
         FAILED
     }
 
-    private static final byte[] NO_PROLOGUE = {};
     private static final byte[] NO_PAYLOAD = {};
     private static final int MESSAGE_1_BYTES = X25519.KEY_BYTES;
     private static final int STATIC_BYTES = X25519.KEY_BYTES + CipherState.TAG_BYTES;
@@ -52,6 +52,7 @@ public final class NoiseMachine implements Machine<LayerInput, LayerOutput<Secur
     private static final int FRAME_BYTES_MAX = 0xffff;
 
     private final NoiseSetup setup;
+    private final Bytes prologue;
     private final FrameReader frames = FrameReader.atArrayStart(HEADER_BYTES);
     private Stage stage = Stage.NEW;
     private boolean ended;
@@ -62,7 +63,13 @@ public final class NoiseMachine implements Machine<LayerInput, LayerOutput<Secur
 
     /** Creates the machine for one connection. */
     public NoiseMachine(NoiseSetup setup) {
+        this(setup, Bytes.EMPTY);
+    }
+
+    /** Creates the machine with a prologue. The handshake fails unless both sides have the same one. */
+    public NoiseMachine(NoiseSetup setup, Bytes prologue) {
         this.setup = setup;
+        this.prologue = prologue;
     }
 
     @Override
@@ -96,7 +103,7 @@ public final class NoiseMachine implements Machine<LayerInput, LayerOutput<Secur
         deadlineNs = env.nowNs() + setup.limits().handshakeNs();
         NoiseStaticKey key = setup.staticKey().orElseGet(() -> NoiseStaticKey.make(setup.identity(), env.random()));
         HandshakeState state =
-                new HandshakeState(setup.initiator(), NO_PROLOGUE, key.secret(), key.publicKey(), secret(env));
+                new HandshakeState(setup.initiator(), prologue.shared(), key.secret(), key.publicKey(), secret(env));
         staticKey = key;
         handshake = state;
         stage = setup.initiator() ? Stage.MESSAGE_2 : Stage.MESSAGE_1;

@@ -5,6 +5,7 @@ import dev.starling.core.IpAddress;
 import dev.starling.discovery.DnsaddrOutput;
 import dev.starling.discovery.MdnsEvent;
 import dev.starling.encoding.Multiaddr;
+import dev.starling.encoding.MultiaddrProtocol;
 import dev.starling.encoding.PeerId;
 import dev.starling.peer.libp2p.cache.LruCache;
 import dev.starling.peer.link.Dialing;
@@ -220,15 +221,19 @@ final class TransportRegistry implements LinkDriver, ProxyDialer {
         return world.meet(address.withoutPeerId().orElse(address), connected, failure);
     }
 
-    /** Always uses the world, because only its transports have ports. */
+    /** Only the world's transports have a choice of ports. */
     @Override
     public Dialing dialFromAnyPort(Multiaddr address, LinkAcceptor connected, Dialing.Failure failure) {
-        return world.dialFromAnyPort(address, connected, failure);
+        return protocolTransport(address).isPresent()
+                ? dial(address, connected, failure)
+                : world.dialFromAnyPort(address, connected, failure);
     }
 
     @Override
     public Dialing dialUnnamed(Multiaddr address, LinkAcceptor connected, Dialing.Failure failure) {
-        return world.dialUnnamed(address, connected, failure);
+        // A dial-back tests the address itself, so it never passes through a relay.
+        Transport transport = address.has(MultiaddrProtocol.P2P_CIRCUIT) ? world : transportFor(address);
+        return transport.dialUnnamed(address, connected, failure);
     }
 
     @Override
