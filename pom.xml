@@ -27,6 +27,7 @@
     <module>documents</module>
     <module>transfer</module>
     <module>services</module>
+    <module>webrtc</module>
     <module>aggregates/protocols</module>
     <module>aggregates/peer</module>
     <module>aggregates/sim</module>
@@ -170,6 +171,11 @@
       <dependency>
         <groupId>dev.starling</groupId>
         <artifactId>starling-services</artifactId>
+        <version>${project.version}</version>
+      </dependency>
+      <dependency>
+        <groupId>dev.starling</groupId>
+        <artifactId>starling-webrtc</artifactId>
         <version>${project.version}</version>
       </dependency>
       <dependency>

@@ -26,5 +26,9 @@
       <groupId>dev.starling</groupId>
       <artifactId>starling-services</artifactId>
     </dependency>
+    <dependency>
+      <groupId>dev.starling</groupId>
+      <artifactId>starling-webrtc</artifactId>
+    </dependency>
   </dependencies>
 </project>

@@ -14,4 +14,5 @@ module dev.starling {
     requires transitive dev.starling.net;
     requires transitive dev.starling.services;
     requires transitive dev.starling.sim;
+    requires transitive dev.starling.webrtc;
 }

@@ -334,6 +334,11 @@ public final class CounterCatalog {
                             "events",
                             "Pairs that this wormhole transit relay joined, and connections that it refused (full, refused)"),
                     counter(
+                            "host.webrtc-EVENT",
+                            "webrtc.events",
+                            "events",
+                            "WebRTC connections that were established (connected) or ended (ended-REASON), retransmissions, and dropped packets by layer and reason"),
+                    counter(
                             "host.rpc-CODE",
                             "rpc.errors",
                             "calls",

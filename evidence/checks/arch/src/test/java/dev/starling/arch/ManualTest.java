@@ -71,7 +71,8 @@ class ManualTest {
                     "sim",
                     "sockets",
                     "topics",
-                    "transfer")
+                    "transfer",
+                    "webrtc")
             .map(name -> "import dev.starling." + name + ".*;")
             .collect(Collectors.joining());
     private static final List<Example> EXAMPLES = new ArrayList<>();

@@ -36,6 +36,7 @@ final class ModulesTest {
             Map.entry("simulator", Set.of("host")),
             Map.entry("micrometer", Set.of("host", "micrometer.core")),
             Map.entry("documents", Set.of("host")),
+            Map.entry("webrtc", Set.of("host")),
             Map.entry("transfer", Set.of("host", "tools.jackson.core")),
             Map.entry("services", Set.of("host", "tools.jackson.core", "jdk.httpserver")),
             Map.entry(

@@ -48,10 +48,10 @@ enum Room {
 
     /** The modules {@code documents} and {@code transfer} span two layers: state machines, and the API that runs them on a peer. */
     private static List<String> packagesOf(String layer) {
-        List<String> featureApis = List.of("documents", "transfer");
+        List<String> featureApis = List.of("documents", "transfer", "webrtc");
         return switch (layer) {
             case "protocols" ->
-                Stream.of("nat", "srp", "libp2p", "bittorrent", "snapshot", "documents", "transfer")
+                Stream.of("nat", "srp", "libp2p", "bittorrent", "snapshot", "documents", "transfer", "webrtc")
                         .flatMap(module -> Sources.packages(module).stream())
                         .filter(name -> !featureApis.contains(name))
                         .toList();

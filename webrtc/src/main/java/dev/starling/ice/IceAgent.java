@@ -1,0 +1,431 @@
+package dev.starling.ice;
+
+import dev.starling.core.Bytes;
+import dev.starling.core.Endpoint;
+import dev.starling.core.Env;
+import dev.starling.core.IpAddress;
+import dev.starling.stun.StunAttribute;
+import dev.starling.stun.StunCodec;
+import dev.starling.stun.StunMessage;
+import java.nio.ByteBuffer;
+import java.util.ArrayList;
+import java.util.Comparator;
+import java.util.List;
+import java.util.Optional;
+import java.util.random.RandomGenerator;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * A full ICE agent on one socket. All host and server-reflexive candidates share that socket as their base, so each
+ * remote candidate forms one pair with it and one with each TURN allocation.
+ *
+ * <p>Data flows as soon as any pair is valid (RFC 8445 §12.1). A controlling agent nominates the first direct pair
+ * that works, and a relayed pair only after direct ones have had time. The owner limits the time for connecting.
+ */
+public final class IceAgent {
+    /** The pacing interval Ta. RFC 8445 §14.2 permits values down to 5 ms. */
+    private static final long PACING_NS = 20_000_000L;
+
+    private static final long RETRANSMIT_FIRST_NS = 100_000_000L;
+    private static final long RETRANSMIT_MAX_NS = 1_000_000_000L;
+    /** The requests that an address receives without ever responding. */
+    private static final int ATTEMPTS_MAX = 16;
+
+    private static final int PAIRS_MAX = 100;
+    private static final long RELAY_DELAY_NS = 2_000_000_000L;
+    /** The interval between consent checks is 4 to 6 seconds, and consent lasts for 30 (RFC 7675 §5.1). */
+    private static final long CONSENT_INTERVAL_MIN_NS = 4_000_000_000L;
+
+    private static final long CONSENT_NS = 30_000_000_000L;
+    /** A pair that has not responded for this long is used only if there is no other. */
+    private static final long STALE_NS = 10_000_000_000L;
+
+    private static final int ROLE_CONFLICT = 487;
+
+    /** Receives the outputs. Its methods may call {@link #send}. */
+    public interface Listener {
+        /** Sends a datagram from the agent's socket. */
+        void transmit(Endpoint to, byte[] datagram);
+
+        /** Reports a local candidate, which is to be signalled. */
+        default void gathered(Candidate candidate) {}
+
+        /** Reports that all servers have responded or timed out. */
+        default void gatheringComplete() {}
+
+        /** Reports that a pair is valid, so that {@link #send} has an effect. This happens once. */
+        void connected();
+
+        /** Delivers a datagram of another protocol from an address that has passed a check. */
+        void received(byte[] datagram);
+
+        /** Reports that the remote peer's consent has expired. */
+        void disconnected(String reason);
+
+        /** Counts an event, such as a dropped datagram. */
+        void count(String name);
+    }
+
+    private final IceConfig config;
+    private final IceCredentials local;
+    private final Listener listener;
+    private final Gatherer gatherer;
+    private final long tieBreaker;
+    private final List<Base> bases = new ArrayList<>();
+    private final List<Candidate> candidates = new ArrayList<>();
+    private final List<Pair> pairs = new ArrayList<>();
+    private final Base socket;
+    private @Nullable IceCredentials remote;
+    private @Nullable Pair selected;
+    private @Nullable Pair nominee;
+    private boolean controlling;
+    private int refusedCandidates;
+    private long pacingNs;
+    private long relayNs = Env.NEVER;
+    private boolean relayDelayOver;
+    private boolean closed;
+
+    /**
+     * Creates an agent.
+     *
+     * @param bound the IP address of the socket; the IPv6 wildcard stands for a socket that serves both families
+     */
+    public IceAgent(
+            IceConfig config,
+            IceCredentials local,
+            boolean controlling,
+            IpAddress bound,
+            Listener listener,
+            RandomGenerator random) {
+        this.config = config;
+        this.local = local;
+        this.controlling = controlling;
+        this.listener = listener;
+        tieBreaker = random.nextLong();
+        socket = new Socket(bound, listener);
+        if (!config.relayOnly()) {
+            bases.add(socket);
+        }
+        gatherer = new Gatherer(config, listener, new Relays());
+    }
+
+    private record Socket(IpAddress bound, Listener listener) implements Base {
+        @Override
+        public void send(Endpoint to, byte[] datagram, Env<?> env) {
+            listener.transmit(to, datagram);
+        }
+
+        @Override
+        public boolean isRelayed() {
+            return false;
+        }
+
+        @Override
+        public boolean canReach(Endpoint remote) {
+            return bound.v4() == remote.ip().v4() || (!bound.v4() && bound.isAny());
+        }
+    }
+
+    private final class Relays implements Gatherer.Listener {
+        @Override
+        public void allocated(Base relay, Env<?> env) {
+            bases.add(relay);
+            candidates.forEach(candidate -> addPair(relay, candidate, env.nowNs()));
+        }
+
+        @Override
+        public void relayed(Base relay, Endpoint from, byte[] datagram, Env<?> env) {
+            receive(relay, from, datagram, env);
+        }
+    }
+
+    /** Reports the host candidates and starts to query the servers. */
+    public void gather(List<Endpoint> hosts, Env<?> env) {
+        gatherer.start(hosts, env);
+    }
+
+    /** Sets the remote credentials, after which checks are sent. A full agent controls a lite one (§6.1.1). */
+    public void setRemote(IceCredentials credentials, boolean lite) {
+        remote = credentials;
+        controlling |= lite;
+    }
+
+    /** Adds a signalled candidate. */
+    public void addCandidate(Candidate candidate, long nowNs) {
+        if (!config.permitted().test(candidate.address()) || candidates.size() >= PAIRS_MAX) {
+            refusedCandidates++;
+            listener.count("ice-candidate-refused");
+            return;
+        }
+        candidates.add(candidate);
+        bases.forEach(base -> addPair(base, candidate, nowNs));
+    }
+
+    private @Nullable Pair addPair(Base base, Candidate candidate, long nowNs) {
+        Pair pair = find(base, candidate.address());
+        if (pair == null && pairs.size() < PAIRS_MAX && base.canReach(candidate.address())) {
+            pair = new Pair(base, candidate, nowNs);
+            pairs.add(pair);
+        }
+        return pair;
+    }
+
+    private @Nullable Pair find(Base base, Endpoint address) {
+        for (Pair pair : pairs) {
+            if (pair.remote.address().equals(address) && pair.base.equals(base)) {
+                return pair;
+            }
+        }
+        return null;
+    }
+
+    // ---- input
+
+    /** Handles a datagram that has arrived at the socket. */
+    public void receive(Endpoint from, byte[] datagram, Env<?> env) {
+        if (!closed && !gatherer.receive(from, datagram, env) && !config.relayOnly()) {
+            receive(socket, from, datagram, env);
+        }
+    }
+
+    private void receive(Base base, Endpoint from, byte[] datagram, Env<?> env) {
+        Pair pair = find(base, from);
+        if (!StunCodec.isStun(datagram)) {
+            if (pair != null && (pair.isValid() || pair.requestReceived)) {
+                listener.received(datagram);
+            } else {
+                listener.count("ice-unknown-source");
+            }
+            return;
+        }
+        StunMessage message = Checks.decode(datagram);
+        if (message == null) {
+            listener.count("ice-malformed");
+        } else if (message.type() == StunMessage.Type.REQUEST) {
+            request(base, from, message, datagram, env);
+        } else if (message.type() != StunMessage.Type.INDICATION && pair != null) {
+            response(pair, message, datagram, env);
+        }
+    }
+
+    private void request(Base base, Endpoint from, StunMessage request, byte[] datagram, Env<?> env) {
+        String username = request.text(StunAttribute.USERNAME).orElse("");
+        String prefix = local.ufrag() + ":";
+        boolean known = remote == null ? username.startsWith(prefix) : username.equals(prefix + remote.ufrag());
+        if (!known || !Checks.isSigned(datagram, local.password())) {
+            // There is no error response, so a sender without the password cannot make us reflect traffic.
+            listener.count("ice-unauthorized");
+            return;
+        }
+        if (!resolveRoles(request)) {
+            StunMessage conflict = request.answer(
+                    StunMessage.Type.ERROR, List.of(StunAttribute.error(ROLE_CONFLICT, "Role Conflict")));
+            base.send(from, Checks.sign(conflict, local.password()), env);
+            return;
+        }
+        base.send(from, Checks.sign(Checks.success(request, from), local.password()), env);
+        long priority = request.number(StunAttribute.PRIORITY).orElse(0) & Integer.MAX_VALUE;
+        Pair pair = addPair(base, new Candidate("0", priority, from, Candidate.Type.PEER_REFLEXIVE), env.nowNs());
+        if (pair == null) {
+            listener.count("ice-too-many-pairs");
+            return;
+        }
+        boolean nominating =
+                !controlling && request.value(StunAttribute.USE_CANDIDATE).isPresent();
+        if (!pair.isValid() || (nominating && isStale(pair, env.nowNs()))) {
+            // A triggered check (§7.3.1.4). After the first, each request earns only one, which limits amplification.
+            pair.attempts = pair.requestReceived ? Math.min(pair.attempts, ATTEMPTS_MAX - 1) : ATTEMPTS_MAX - 2;
+            pair.dueNs = 0;
+        }
+        pair.requestReceived = true;
+        pair.nominated |= nominating;
+        select(env);
+    }
+
+    /** Resolves a role conflict (§7.3.1.1), and returns false if the remote agent must change its role. */
+    private boolean resolveRoles(StunMessage request) {
+        Optional<Bytes> same = request.value(controlling ? StunAttribute.ICE_CONTROLLING : StunAttribute.ICE_CONTROLLED)
+                .filter(value -> value.length() == Long.BYTES);
+        if (same.isEmpty()) {
+            return true;
+        }
+        boolean shouldControl = Long.compareUnsigned(
+                        tieBreaker, ByteBuffer.wrap(same.get().toArray()).getLong())
+                >= 0;
+        boolean changes = shouldControl != controlling;
+        controlling = shouldControl;
+        return changes;
+    }
+
+    private void response(Pair pair, StunMessage response, byte[] datagram, Env<?> env) {
+        Pair.Transaction transaction = remote != null && Checks.isSigned(datagram, remote.password())
+                ? pair.take(response.transaction())
+                : null;
+        if (transaction == null) {
+            listener.count("ice-unexpected-response");
+        } else if (response.type() == StunMessage.Type.SUCCESS) {
+            pair.answeredNs = env.nowNs();
+            pair.attempts = 0;
+            pair.nominated |= transaction.nominating();
+            if (transaction.nominating() || !pair.equals(nominee) || pair.nominated) {
+                pair.dueNs =
+                        env.nowNs() + CONSENT_INTERVAL_MIN_NS + env.random().nextLong(CONSENT_INTERVAL_MIN_NS / 2);
+            }
+            select(env);
+        } else if (response.failure()
+                .filter(failure -> failure.code() == ROLE_CONFLICT)
+                .isPresent()) {
+            controlling = !transaction.controlling();
+            pair.dueNs = 0;
+        } else {
+            listener.count("ice-check-refused");
+        }
+    }
+
+    // ---- selection
+
+    private static boolean isStale(Pair pair, long nowNs) {
+        return nowNs - pair.answeredNs > STALE_NS;
+    }
+
+    private void select(Env<?> env) {
+        long nowNs = env.nowNs();
+        boolean first = selected == null;
+        Pair best = pairs.stream()
+                .filter(Pair::isValid)
+                .max(Comparator.comparing((Pair pair) -> !isStale(pair, nowNs))
+                        .thenComparing(pair -> pair.nominated)
+                        .thenComparingLong(pair -> pair.priority(controlling)))
+                .orElse(null);
+        if (best == null) {
+            return;
+        }
+        selected = best;
+        if (first) {
+            relayNs = nowNs + RELAY_DELAY_NS;
+        }
+        boolean needsNominee = nominee == null || isStale(nominee, nowNs);
+        if (controlling && needsNominee && !best.equals(nominee) && (relayDelayOver || !best.isRelayed())) {
+            nominee = best;
+            best.dueNs = 0;
+        }
+        if (first) {
+            listener.connected();
+        }
+    }
+
+    /** Returns whether a pair is still checked. After a nomination, only consent and triggered checks continue. */
+    private boolean isChecked(Pair pair) {
+        if (pair.equals(selected)) {
+            return true;
+        }
+        if (pair.isValid()) {
+            // Pairs that work are kept alive, so that they can take over.
+            return pair.attempts < ATTEMPTS_MAX;
+        }
+        return pair.attempts < ATTEMPTS_MAX && (pair.requestReceived || selected == null || !selected.nominated);
+    }
+
+    // ---- output
+
+    /** Sends a datagram on the selected pair. It is dropped if there is none. */
+    public void send(byte[] datagram, Env<?> env) {
+        if (selected != null && !closed) {
+            selected.base.send(selected.remote.address(), datagram, env);
+        }
+    }
+
+    /** Returns the time at which {@link #tick} must be called. */
+    public long deadlineNs() {
+        if (closed) {
+            return Env.NEVER;
+        }
+        long dueNs = Env.NEVER;
+        for (Pair pair : pairs) {
+            if (remote != null && isChecked(pair)) {
+                dueNs = Math.min(dueNs, Math.max(pair.dueNs, pacingNs));
+            }
+        }
+        return Math.min(dueNs, Math.min(relayNs, gatherer.deadlineNs()));
+    }
+
+    /** Sends the next check if one is due, and runs the other timers. */
+    public void tick(Env<?> env) {
+        long nowNs = env.nowNs();
+        if (nowNs < deadlineNs()) {
+            return;
+        }
+        gatherer.tick(env);
+        if (nowNs >= relayNs) {
+            relayNs = Env.NEVER;
+            relayDelayOver = true;
+        }
+        select(env);
+        if (selected != null && nowNs - selected.answeredNs >= CONSENT_NS) {
+            close(env);
+            listener.disconnected("the remote peer has not responded for 30 s");
+        } else if (remote != null && nowNs >= pacingNs) {
+            IceCredentials credentials = remote;
+            // Triggered checks come first, then pairs that were never checked, each in the order of priority.
+            pairs.stream()
+                    .filter(pair -> pair.dueNs <= nowNs && isChecked(pair))
+                    .max(Comparator.comparing((Pair pair) -> pair.dueNs == 0)
+                            .thenComparingInt(pair -> -pair.attempts)
+                            .thenComparingLong(pair -> pair.priority(controlling)))
+                    .ifPresent(pair -> check(pair, credentials, env));
+        }
+    }
+
+    private void check(Pair pair, IceCredentials credentials, Env<?> env) {
+        boolean nominating = controlling && pair.equals(nominee);
+        StunMessage request =
+                Checks.request(credentials.ufrag(), local.ufrag(), controlling, tieBreaker, nominating, env.random());
+        pacingNs = env.nowNs() + PACING_NS;
+        pair.dueNs = env.nowNs() + Math.min(RETRANSMIT_MAX_NS, RETRANSMIT_FIRST_NS << Math.min(pair.attempts, 4));
+        pair.sent(new Pair.Transaction(request.transaction(), controlling, nominating));
+        pair.base.send(pair.remote.address(), Checks.sign(request, credentials.password()), env);
+    }
+
+    /** Releases the TURN allocations and ignores all further input. */
+    public void close(Env<?> env) {
+        if (!closed) {
+            closed = true;
+            gatherer.close(env);
+        }
+    }
+
+    // ---- queries
+
+    /** Returns the remote address of the selected pair. */
+    public Optional<Endpoint> remoteAddress() {
+        return Optional.ofNullable(selected).map(pair -> pair.remote.address());
+    }
+
+    /** Returns whether the selected pair passes through a TURN server. */
+    public boolean isRelayed() {
+        return selected != null && selected.isRelayed();
+    }
+
+    /** Explains why no pair has become valid. */
+    public String diagnosis() {
+        List<String> parts = new ArrayList<>();
+        if (remote == null) {
+            parts.add("the remote description has not arrived");
+        } else if (pairs.isEmpty()) {
+            parts.add("the remote peer has signalled no usable candidate and has sent no check");
+        } else {
+            parts.add("no response from "
+                    + pairs.stream()
+                            .map(pair -> pair.remote.address())
+                            .distinct()
+                            .limit(8)
+                            .toList());
+        }
+        if (refusedCandidates > 0) {
+            parts.add(
+                    refusedCandidates + " candidates were not checked because they name private or special addresses");
+        }
+        parts.addAll(gatherer.problems());
+        return String.join("; ", parts);
+    }
+}

@@ -1,0 +1,166 @@
+package dev.starling.sctp;
+
+import dev.starling.core.Env;
+import java.nio.ByteBuffer;
+import java.util.ArrayList;
+import java.util.List;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Resets outgoing streams and answers the remote peer's resets (RFC 6525), which is how data channels close. A reset is
+ * requested only after all data of its streams has been acknowledged, so the remote peer never has to defer it.
+ */
+final class StreamResets {
+    private static final int OUTGOING_RESET = 13;
+    private static final int RESPONSE = 16;
+    private static final int LAST_REQUEST_TYPE = 18;
+
+    private static final int NOTHING_TO_DO = 0;
+    private static final int PERFORMED = 1;
+    private static final int DENIED = 2;
+    private static final int BAD_SEQUENCE_NUMBER = 5;
+    private static final int IN_PROGRESS = 6;
+    private static final int STREAMS_PER_REQUEST_MAX = 256;
+
+    /** A remote request that waits for the data up to a TSN. */
+    private record Deferred(int sequence, long lastTsn, List<Integer> streams) {}
+
+    private final SctpMachine.Listener listener;
+    private final SendQueue queue;
+    private final Receiver receiver;
+    private final Reassembly reassembly;
+    private final PacketWriter writer;
+    private final RoundTrip rtt;
+    private int sequence;
+    private List<SendQueue.Stream> requested = List.of();
+    private int requestedTsn;
+    private int repetitions;
+    private long deadlineNs = Env.NEVER;
+    private int remoteSequence;
+    private int lastResult = BAD_SEQUENCE_NUMBER;
+    private @Nullable Deferred deferred;
+
+    StreamResets(
+            SctpMachine.Listener listener,
+            SendQueue queue,
+            Receiver receiver,
+            Reassembly reassembly,
+            PacketWriter writer,
+            RoundTrip rtt) {
+        this.listener = listener;
+        this.queue = queue;
+        this.receiver = receiver;
+        this.reassembly = reassembly;
+        this.writer = writer;
+        this.rtt = rtt;
+    }
+
+    /** Sets the first request numbers, which equal the initial TSNs. */
+    void start(int localTsn, int remoteTsn) {
+        sequence = localTsn;
+        remoteSequence = remoteTsn;
+    }
+
+    void receive(ByteBuffer chunk) {
+        while (chunk.hasRemaining()) {
+            int type = chunk.getChar();
+            ByteBuffer value = Chunk.value(chunk);
+            if (type == RESPONSE) {
+                response(value.getInt(), value.getInt());
+            } else if (type >= OUTGOING_RESET && type <= LAST_REQUEST_TYPE) {
+                request(type, value.getInt(), value);
+            }
+        }
+    }
+
+    private void request(int type, int number, ByteBuffer value) {
+        if (number != remoteSequence) {
+            respond(number, number == remoteSequence - 1 ? lastResult : BAD_SEQUENCE_NUMBER);
+            return;
+        }
+        if (type != OUTGOING_RESET) {
+            remoteSequence++;
+            lastResult = DENIED;
+            respond(number, DENIED);
+            return;
+        }
+        value.getInt(); // The response sequence number, which only incoming resets need.
+        long lastTsn = Chunk.unwrap(value.getInt(), receiver.cumulativeTsn());
+        List<Integer> streams = new ArrayList<>();
+        while (value.remaining() >= 2) {
+            streams.add((int) value.getChar());
+        }
+        remoteSequence++;
+        // Chromium repeats a deferred request under a new number, so a new request replaces the deferred one.
+        deferred = new Deferred(number, lastTsn, streams);
+        if (!performDeferred()) {
+            lastResult = IN_PROGRESS;
+            respond(number, IN_PROGRESS);
+        }
+    }
+
+    /** Performs the remote peer's request if all data before it has arrived, and returns whether it did. */
+    boolean performDeferred() {
+        Deferred request = deferred;
+        if (request == null || request.lastTsn > receiver.cumulativeTsn()) {
+            return false;
+        }
+        deferred = null;
+        lastResult = PERFORMED;
+        respond(request.sequence, PERFORMED);
+        // An empty list means all streams.
+        for (int stream : request.streams.isEmpty() ? reassembly.streams() : request.streams) {
+            reassembly.reset(stream);
+            listener.streamReset(stream);
+        }
+        return true;
+    }
+
+    private void respond(int number, int result) {
+        writer.chunk(Chunk.RE_CONFIG, 0, 12)
+                .putChar((char) RESPONSE)
+                .putChar((char) 12)
+                .putInt(number)
+                .putInt(result);
+    }
+
+    private void response(int number, int result) {
+        if (number != sequence || requested.isEmpty() || result == IN_PROGRESS) {
+            return;
+        }
+        boolean performed = result == PERFORMED || result == NOTHING_TO_DO;
+        if (!performed) {
+            listener.count("sctp-reset-denied");
+        }
+        requested.forEach(stream -> queue.resetAnswered(stream, performed));
+        requested = List.of();
+        sequence++;
+        deadlineNs = Env.NEVER;
+    }
+
+    long deadlineNs() {
+        return deadlineNs;
+    }
+
+    /** Sends a new request, or repeats the current one if that is due. */
+    void flush(long cumulativeAck, long nowNs) {
+        if (requested.isEmpty()) {
+            requested = queue.takeResettable(cumulativeAck, STREAMS_PER_REQUEST_MAX);
+            requestedTsn = (int) cumulativeAck;
+            repetitions = 0;
+        } else if (nowNs < deadlineNs) {
+            return;
+        }
+        if (!requested.isEmpty()) {
+            int length = 16 + 2 * requested.size();
+            ByteBuffer chunk = writer.chunk(Chunk.RE_CONFIG, 0, length)
+                    .putChar((char) OUTGOING_RESET)
+                    .putChar((char) length)
+                    .putInt(sequence)
+                    .putInt(remoteSequence - 1)
+                    .putInt(requestedTsn);
+            requested.forEach(stream -> chunk.putChar((char) stream.id));
+            deadlineNs = nowNs + rtt.probeNs(repetitions++);
+        }
+    }
+}

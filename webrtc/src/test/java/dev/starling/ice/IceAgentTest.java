@@ -1,0 +1,158 @@
+package dev.starling.ice;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import dev.starling.core.Endpoint;
+import dev.starling.core.Env;
+import dev.starling.core.IpAddress;
+import dev.starling.stun.StunAttribute;
+import dev.starling.stun.StunMessage;
+import dev.starling.testing.TestEnv;
+import java.util.ArrayDeque;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.SplittableRandom;
+import java.util.random.RandomGenerator;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
+
+final class IceAgentTest {
+    private static final long SECOND = 1_000_000_000L;
+
+    private final RandomGenerator random = new SplittableRandom(1);
+    private final ArrayDeque<Runnable> link = new ArrayDeque<>();
+    private final List<Side> sides = new ArrayList<>();
+    private long nowNs = 1;
+    private boolean cut;
+
+    private final class Side implements IceAgent.Listener {
+        final IceCredentials credentials = IceCredentials.generate(random);
+        final List<String> events = new ArrayList<>();
+        final List<byte[]> sent = new ArrayList<>();
+        final Endpoint address = Endpoint.parse("11.0.0." + (sides.size() + 1) + ":5000");
+        final IceAgent agent;
+
+        Side(boolean controlling) {
+            IceConfig config =
+                    new IceConfig(List.of(), List.of(), false, to -> !to.ip().isLoopback());
+            agent = new IceAgent(config, credentials, controlling, IpAddress.ANY, this, random);
+            sides.add(this);
+        }
+
+        void signal(Endpoint candidate) {
+            agent.addCandidate(Candidate.of(Candidate.Type.HOST, 0, candidate), nowNs);
+        }
+
+        long nominations() {
+            return sent.stream()
+                    .map(Checks::decode)
+                    .filter(message ->
+                            message.value(StunAttribute.USE_CANDIDATE).isPresent())
+                    .count();
+        }
+
+        @Override
+        public void transmit(Endpoint to, byte[] datagram) {
+            sent.add(datagram);
+            sides.stream()
+                    .filter(side -> side.address.equals(to) && !cut)
+                    .forEach(side -> link.add(() -> side.agent.receive(address, datagram, env())));
+        }
+
+        @Override
+        public void connected() {
+            events.add("connected");
+        }
+
+        @Override
+        public void received(byte[] datagram) {
+            events.add("data");
+        }
+
+        @Override
+        public void disconnected(String reason) {
+            events.add("disconnected");
+        }
+
+        @Override
+        public void count(String name) {
+            events.add(name);
+        }
+    }
+
+    private Env<Object> env() {
+        return new TestEnv<>(nowNs, any -> {}, random);
+    }
+
+    private void run(long ns) {
+        for (long endNs = nowNs + ns; nowNs < endNs; ) {
+            sides.forEach(side -> side.agent.tick(env()));
+            while (!link.isEmpty()) {
+                link.remove().run();
+            }
+            long nextNs = sides.stream()
+                    .mapToLong(side -> side.agent.deadlineNs())
+                    .min()
+                    .orElseThrow();
+            nowNs = Math.min(endNs, Math.max(nowNs + 1, nextNs));
+        }
+    }
+
+    private static void introduce(Side one, Side other) {
+        one.agent.setRemote(other.credentials, false);
+        other.agent.setRemote(one.credentials, false);
+        one.signal(other.address);
+    }
+
+    @ParameterizedTest
+    @CsvSource({"true, false", "false, true", "true, true", "false, false"})
+    void one_candidate_is_enough_and_exactly_one_side_nominates(boolean firstControls, boolean secondControls) {
+        Side first = new Side(firstControls);
+        Side second = new Side(secondControls);
+        introduce(first, second);
+        run(SECOND);
+
+        assertThat(List.of(first.events, second.events)).containsOnly(List.of("connected"));
+        assertThat(second.agent.remoteAddress()).contains(first.address);
+        assertThat(List.of(first.nominations(), second.nominations())).containsExactlyInAnyOrder(0L, 1L);
+    }
+
+    @Test
+    void consent_is_refreshed_and_expires_thirty_seconds_after_the_last_response() {
+        Side first = new Side(true);
+        introduce(first, new Side(false));
+        run(100 * SECOND);
+        cut = true;
+        run(23 * SECOND);
+        assertThat(first.events).containsExactly("connected");
+
+        run(9 * SECOND);
+        assertThat(first.events).containsExactly("connected", "disconnected");
+    }
+
+    @Test
+    void a_refused_candidate_gets_no_check_and_a_silent_one_sixteen() {
+        Side side = new Side(true);
+        side.agent.setRemote(IceCredentials.generate(random), false);
+        side.signal(Endpoint.parse("127.0.0.1:6379"));
+        side.signal(Endpoint.parse("11.0.0.9:5000"));
+        run(100 * SECOND);
+
+        assertThat(side.sent).hasSize(16);
+        assertThat(side.agent.diagnosis())
+                .contains("no response from [11.0.0.9:5000]", "1 candidates were not checked");
+    }
+
+    @Test
+    void a_sender_without_the_password_gets_no_response_and_cannot_deliver_data() {
+        Side side = new Side(false);
+        Endpoint from = Endpoint.parse("11.0.0.9:5000");
+        StunMessage request = Checks.request(side.credentials.ufrag(), "abcd", true, 1, true, random);
+        side.agent.receive(from, Checks.sign(request, "another password"), env());
+        side.agent.receive(from, new byte[] {22}, env());
+
+        assertThat(side.sent).isEmpty();
+        assertThat(side.events).containsExactly("ice-unauthorized", "ice-unknown-source");
+    }
+}

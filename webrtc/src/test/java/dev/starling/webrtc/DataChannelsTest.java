@@ -1,0 +1,179 @@
+package dev.starling.webrtc;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+
+import dev.starling.core.Bytes;
+import dev.starling.core.IpAddress;
+import dev.starling.peer.PeerException;
+import dev.starling.sim.NatKind;
+import dev.starling.sim.SimNode;
+import dev.starling.sim.SimulatedWorld;
+import dev.starling.turn.TurnLimits;
+import dev.starling.turn.TurnServerMachine;
+import dev.starling.turn.TurnUsers;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.function.Consumer;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
+
+final class DataChannelsTest {
+    private static final Duration SOON = Duration.ofSeconds(20);
+
+    private final SimulatedWorld world = SimulatedWorld.seeded(1).latency(Duration.ofMillis(10), Duration.ofMillis(10));
+    private final String server = turnServer();
+    private PeerConnection offerer;
+    private PeerConnection answerer;
+
+    private String turnServer() {
+        TurnUsers users = new TurnUsers("test", Map.of("ann", "secret"), Optional.empty());
+        SimNode<Void, Void> node = world.simulator()
+                .add(new TurnServerMachine(users, TurnLimits.DEFAULT, IpAddress.ANY), NatKind.OPEN, none -> {});
+        node.open(0, 3478);
+        return node.local(0).toString();
+    }
+
+    @AfterEach
+    void closeWorld() {
+        world.close();
+    }
+
+    private WebRtc behind(NatKind nat, Consumer<WebRtcOptions> options) {
+        return WebRtc.open(world.nextNat(nat).peer(peer -> peer.srp(false)), options);
+    }
+
+    private void negotiate(NatKind first, NatKind second, Consumer<WebRtcOptions> options) {
+        offerer = behind(first, options).offer();
+        answerer = behind(second, options).answer(offerer.localDescription());
+        offerer.acceptAnswer(answerer.localDescription());
+    }
+
+    private void negotiate() {
+        negotiate(NatKind.OPEN, NatKind.OPEN, options -> {});
+    }
+
+    private static void assertFails(PeerException.Code code, String reason, Runnable operation) {
+        assertThatThrownBy(operation::run)
+                .hasMessageContaining(reason)
+                .isInstanceOfSatisfying(
+                        PeerException.class, e -> assertThat(e.code()).isEqualTo(code));
+    }
+
+    @ParameterizedTest
+    @CsvSource({"OPEN, PRC_SYM, false", "PRCR, PRCR, false", "FULL, SYM, false", "PRCR, SYM, true", "SYM, SYM, true"})
+    void the_path_is_direct_where_the_nats_permit_it_and_through_turn_otherwise(
+            NatKind first, NatKind second, boolean relayed) {
+        negotiate(first, second, options -> options.turn(server, "ann", "secret"));
+        offerer.open("chat", ChannelOptions.RELIABLE).send("hello");
+
+        assertThat(answerer.accept(SOON).orElseThrow().receive(SOON))
+                .contains(new ChannelMessage(Bytes.utf8("hello"), true));
+        world.run(Duration.ofMinutes(12));
+        assertThat(List.of(offerer.isOpen(), answerer.isOpen())).containsOnly(true);
+        assertThat(List.of(offerer.isRelayed(), answerer.isRelayed())).containsOnly(relayed);
+    }
+
+    @Test
+    void trickled_candidates_from_a_stun_server_connect_two_nats() {
+        offerer = behind(NatKind.PRCR, options -> options.stun(server)).offer();
+        List<String> early = new ArrayList<>();
+        String offer = offerer.localDescription(early::add);
+        answerer = behind(NatKind.PRCR, options -> options.stun(server)).answer(offer);
+        offerer.acceptAnswer(answerer.localDescription(offerer::addCandidate));
+        world.run(Duration.ofMillis(100));
+        early.forEach(answerer::addCandidate);
+        offerer.awaitConnected();
+
+        assertThat(offer).doesNotContain("srflx");
+        assertThat(offerer.isRelayed()).isFalse();
+    }
+
+    @Test
+    void relay_only_discloses_no_address_of_the_host() {
+        negotiate(
+                NatKind.OPEN,
+                NatKind.OPEN,
+                options -> options.turn(server, "ann", "secret").relayOnly(true));
+        offerer.awaitConnected();
+
+        assertThat(offerer.localDescription()).contains("typ relay").doesNotContain("typ host", "typ srflx");
+        assertThat(offerer.isRelayed()).isTrue();
+    }
+
+    @Test
+    void a_failure_to_connect_names_the_server_that_failed() {
+        negotiate(NatKind.SYM, NatKind.SYM, options -> options.turn(server, "ann", "wrong"));
+
+        assertFails(PeerException.Code.UNREACHABLE, "the TURN server " + server + " failed", offerer::awaitConnected);
+    }
+
+    @Test
+    void a_sender_is_held_back_by_a_reader_and_nothing_is_lost() {
+        negotiate();
+        DataChannel sending = offerer.open("bulk", ChannelOptions.RELIABLE);
+        int sent = 0;
+        while (sending.offer(new byte[60_000], Duration.ofSeconds(5))) {
+            assertThat(++sent).isLessThan(32);
+        }
+        sending.close();
+
+        DataChannel receiving = answerer.accept(SOON).orElseThrow();
+        int received = 0;
+        while (receiving.receive(SOON).isPresent()) {
+            received++;
+        }
+        assertThat(received).isEqualTo(sent).isGreaterThan(17);
+        assertFails(PeerException.Code.CLOSED, "closed", () -> receiving.send("late"));
+    }
+
+    @Test
+    void negotiated_channels_need_no_announcement_and_closing_delivers_what_is_queued() {
+        negotiate();
+        DataChannel sending = offerer.open("a", ChannelOptions.RELIABLE.negotiated(7));
+        DataChannel receiving = answerer.open("b", ChannelOptions.RELIABLE.negotiated(7));
+        offerer.awaitConnected();
+        sending.send(new byte[100_000]);
+        offerer.close();
+
+        assertThat(receiving.receive(SOON).orElseThrow().data().length()).isEqualTo(100_000);
+        assertThat(receiving.receive(SOON)).isEmpty();
+        assertFails(PeerException.Code.CLOSED, "", () -> answerer.accept(SOON));
+    }
+
+    @Test
+    void the_options_of_a_channel_reach_the_other_side_and_a_lost_connection_is_an_error() {
+        negotiate();
+        answerer.open("positions", ChannelOptions.UNRELIABLE.protocol("game"));
+        DataChannel channel = offerer.accept(SOON).orElseThrow();
+        ChannelOptions options = channel.options();
+        assertThat(List.of(channel.label(), options.protocol(), options.ordered(), options.reliable()))
+                .containsExactly("positions", "game", false, false);
+        assertFails(PeerException.Code.TIMEOUT, "1000 ms", () -> channel.receive(Duration.ofSeconds(1)));
+        assertFails(PeerException.Code.TOO_LARGE, "262144", () -> channel.send(new byte[262_145]));
+
+        world.loss(1);
+        assertFails(PeerException.Code.RESET, "has not responded for 30 s", channel::receive);
+    }
+
+    @Test
+    void signalling_that_is_not_usable_is_refused_with_the_reason() {
+        WebRtc rtc = behind(NatKind.OPEN, options -> {});
+        offerer = rtc.offer();
+
+        assertFails(PeerException.Code.PROTOCOL, "v=0", () -> rtc.answer("{}"));
+        assertFails(
+                PeerException.Code.PROTOCOL,
+                "expected an answer",
+                () -> offerer.acceptAnswer(offerer.localDescription()));
+        assertFails(PeerException.Code.PROTOCOL, "candidate:FOUNDATION", () -> offerer.addCandidate("hello"));
+        assertThat(offerer.addCandidate("candidate:1 1 udp 1 name.local 5000 typ host"))
+                .isFalse();
+        assertFails(PeerException.Code.UNREACHABLE, "remote description has not arrived", offerer::awaitConnected);
+    }
+}
