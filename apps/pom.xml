@@ -29,6 +29,10 @@
       <artifactId>starling-cluster</artifactId>
     </dependency>
     <dependency>
+      <groupId>dev.starling</groupId>
+      <artifactId>starling-webrtc</artifactId>
+    </dependency>
+    <dependency>
       <groupId>info.picocli</groupId>
       <artifactId>picocli</artifactId>
     </dependency>

@@ -7,6 +7,7 @@ module dev.starling.apps {
     requires dev.starling.net;
     requires dev.starling.testbed;
     requires dev.starling.trace;
+    requires dev.starling.webrtc;
     requires info.picocli;
     requires io.nayuki.qrcodegen;
     requires io.prometheus.metrics.model;

@@ -16,8 +16,10 @@ import dev.starling.cli.session.IdentityUse;
 import dev.starling.cli.session.PeerStatusLine;
 import dev.starling.cli.session.RouterOptions;
 import dev.starling.cli.session.SharedIdentity;
+import dev.starling.cli.session.WebRtcSettings;
 import dev.starling.encoding.Multiaddr;
 import dev.starling.peer.Peer;
+import dev.starling.peer.PeerOptions;
 import dev.starling.peer.Perf;
 import dev.starling.peer.Stream;
 import dev.starling.topics.Gossip;
@@ -25,6 +27,7 @@ import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
+import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
@@ -108,6 +111,9 @@ public final class HostCommand extends CliCommand {
     @Mixin
     private final RouterOptions router = new RouterOptions();
 
+    @Mixin
+    private final WebRtcSettings webRtc = new WebRtcSettings();
+
     @Option(
             names = "--bootstrap",
             paramLabel = "MULTIADDR",
@@ -172,6 +178,7 @@ public final class HostCommand extends CliCommand {
         }
         TlsFiles files = new TlsFiles(certificate, certificateKey, settings.trust);
         HostEventPrinter events = new HostEventPrinter(console);
+        Consumer<PeerOptions> browsers = webRtc.resolve(this, privateNetwork);
         try (HostSession session = HostSession.serving(shell(), console, settings, files, o -> {
                     addresses.forEach(address -> o.listen(address.toString()));
                     announced.forEach(address -> o.announce(address.toString()));
@@ -179,6 +186,7 @@ public final class HostCommand extends CliCommand {
                     o.mapPorts(router.mapPorts).onPortMapping(console::note);
                     o.mdns(mdns).mdnsDials(mdns).onConnection(events::add);
                     o.protocol(new AddressWatch(events::reached));
+                    browsers.accept(o);
                 });
                 events) {
             Peer peer = session.peer();

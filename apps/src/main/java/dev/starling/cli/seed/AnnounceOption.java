@@ -58,6 +58,7 @@ final class AnnounceOption {
     /** The libp2p listeners of a peer at the announced address, without the peer id. */
     static List<Multiaddr> listeners(Peer peer, IpAddress announced) {
         return peer.addresses().stream()
+                .filter(address -> !BrowserListener.isDirect(address))
                 .filter(address -> !address.has(MultiaddrProtocol.P2P_CIRCUIT))
                 .flatMap(address -> address.endpoint().stream())
                 .map(bound -> Multiaddr.of(new Endpoint(announced, bound.port()), "tcp"))

@@ -52,6 +52,9 @@ record SeedBanner(
         if (!reflectors.isEmpty()) {
             line.with("stun", texts(announcedReflectors()));
         }
+        if (!BrowserListener.addresses(peer).isEmpty()) {
+            line.with("webrtc", BrowserListener.addresses(peer));
+        }
         files.json(line);
         turnServer.ifPresent(ready -> ready.json(line, reflectors.getFirst().port()));
         metricsUrl().ifPresent(url -> line.with("metrics", url));
@@ -112,6 +115,8 @@ record SeedBanner(
         }
         turnServer.ifPresent(
                 ready -> text.append(ready.text(reflectors.getFirst().port())));
+        BrowserListener.addresses(peer)
+                .forEach(address -> text.append("\nbrowsers connect at ").append(address));
         text.append(files.text());
         metricsUrl().ifPresent(url -> text.append("\nmetrics at ").append(url));
         return text.toString();
@@ -122,6 +127,7 @@ record SeedBanner(
                 .map(ip ->
                         AnnounceOption.listeners(peer, ip).stream().map(address -> address.withPeerId(peer.peerId())))
                 .orElseGet(() -> peer.addresses().stream())
+                .filter(address -> !BrowserListener.isDirect(address))
                 .map(Multiaddr::toString)
                 .toList();
     }

@@ -48,7 +48,7 @@ import picocli.CommandLine.Spec;
             "",
             "Runs until Ctrl-C or SIGTERM. With --json the first line is"
                     + " {\"event\":\"listening\",\"address\",\"port\",\"peerId\",\"libp2pPeerId\",\"addrs\"}, with --relay also"
-                    + " \"relay\", with --stun \"stun\", with --mailbox \"mailbox\", with --transit \"transit\","
+                    + " \"relay\" and \"webrtc\", with --stun \"stun\", with --mailbox \"mailbox\", with --transit \"transit\","
                     + " with --turn \"turn\":{\"urls\",\"username\",\"credential\"}, with --metrics \"metrics\".",
             "",
             "If a configuration file is in use, SIGHUP reloads the allow-lists, the limits and the log settings from it."
@@ -92,6 +92,9 @@ public final class SeedCommand extends CliCommand {
 
     @Mixin
     private final RelayOptions relay = new RelayOptions();
+
+    @Mixin
+    private final BrowserListener browsers = new BrowserListener();
 
     @Mixin
     private final StunOptions stun = new StunOptions();
@@ -156,6 +159,7 @@ public final class SeedCommand extends CliCommand {
         relay.check(this, turn.wanted(all) || wormhole.relays());
         wormhole.check(this);
         turn.check(this, all);
+        browsers.check(this, all || relay.enabled());
         if (all) {
             relay.enable();
             wormhole.enable();
@@ -217,11 +221,13 @@ public final class SeedCommand extends CliCommand {
         });
         try (PeerSession session = open(console, plan.listen, options -> {
             options.indexed(true);
+            browsers.enable(options, all);
             if (log.isEnabled()) {
                 options.onConnection(supervisor.metrics.connections);
             }
             relayService.ifPresent(service -> RelayOptions.apply(options, plan.listen, service));
         })) {
+            browsers.start(session.peer(), plan.listen, plan.announced, all, console::note);
             Started started = start(session, plan, relayService, supervisor);
             PeerStatusLine status = new PeerStatusLine("seed", session.world(), session.peer());
             try (WormholeOptions.RunningServers _ = started.banner.files();
