@@ -18,6 +18,7 @@ final class FuzzTargets {
                     SrpTargets.ALL,
                     StoreTargets.ALL,
                     TlsTargets.ALL,
+                    WebRtcTargets.ALL,
                     WireTargets.ALL)
             .flatMap(List::stream)
             .toList();
