@@ -264,6 +264,11 @@ public final class Cli {
             }
 
             @Override
+            public Map<String, byte[]> staticRoomPage() {
+                return real.staticRoomPage();
+            }
+
+            @Override
             public WebServer startServer(BrowserRooms rooms, WebServer.Settings plan) {
                 return real.startServer(rooms, plan);
             }

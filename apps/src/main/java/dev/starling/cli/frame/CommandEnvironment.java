@@ -143,6 +143,11 @@ public interface CommandEnvironment {
         throw new CommandFailed("a web page needs the real network, not the simulator");
     }
 
+    /** Returns the static files of a room's page by their names. */
+    default Map<String, byte[]> staticRoomPage() {
+        throw new CommandFailed("a web page needs the real network, not the simulator");
+    }
+
     /**
      * Starts the WebSocket server for mailboxes.
      *

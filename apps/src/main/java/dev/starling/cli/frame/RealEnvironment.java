@@ -13,6 +13,7 @@ import dev.starling.net.StateFolder;
 import dev.starling.net.files.DownloadFolder;
 import dev.starling.net.files.FolderContents;
 import dev.starling.net.files.GivenPart;
+import dev.starling.net.page.ExportedRoomPage;
 import dev.starling.net.page.FilePage;
 import dev.starling.net.page.MonitoringServer;
 import dev.starling.net.web.MailboxDoor;
@@ -250,6 +251,11 @@ public final class RealEnvironment implements CommandEnvironment {
             throw new CommandFailed("cannot listen on " + host + ", port " + port + ": " + e.getMessage()
                     + "; choose another port for the mailbox server");
         }
+    }
+
+    @Override
+    public Map<String, byte[]> staticRoomPage() {
+        return ExportedRoomPage.files();
     }
 
     @Override

@@ -116,6 +116,9 @@ public final class CursorsCommand extends CliCommand {
     private final IceServers ice = new IceServers();
 
     @Mixin
+    private final RoomWebRtcOptions webRtc = new RoomWebRtcOptions();
+
+    @Mixin
     private final DiscoveryOptions company = new DiscoveryOptions();
 
     @Mixin
@@ -130,6 +133,10 @@ public final class CursorsCommand extends CliCommand {
         settings.check(this);
         check();
         ice.check(this);
+        webRtc.check(this, company.hasBootstrap());
+        if (webRtc.export(this, console)) {
+            return ExitCode.DONE;
+        }
         String password = secret != null ? SecretFile.read(secret, this) : SecretFile.fromEnvironment(this);
         if (password.length() > BrowserRooms.PASSWORD_CHARS_MAX) {
             throw usage("the secret in " + (secret != null ? "--secret-file" : "STARLING_SECRET") + " has "
@@ -267,6 +274,10 @@ public final class CursorsCommand extends CliCommand {
             Presence presence = document.presence();
             AtomicLong last = new AtomicLong();
             presence.onChange(() -> people(presence, last, console));
+        }
+        if (webRtc.isUsed()) {
+            WebRtcRoom served = new WebRtcRoom(session.world(), rooms, room, password, note -> noteOnce(note, console));
+            webRtc.start(this, session, served, ice, company.privateAddresses(), settings.timeout(), console);
         }
         session.stop().await();
     }

@@ -292,8 +292,8 @@ export function showCursors(room, { heard = true } = {}) {
 }
 
 /** Enters a room with a colour and a name: the stored name, or a bird's name that is not in use. */
-export function enter(server, name, password) {
-  const room = new Room(server, name, password)
+export function enter(server, name, password, link) {
+  const room = new Room(server, name, password, link)
   const take = () => {
     const others = [...room.people].filter(([client]) => client < room.id).map(([, state]) => state)
     const free = (all, taken) => {

@@ -4,8 +4,16 @@ import { bind } from './text.js'
 import { isUsable } from './way.js'
 
 const $ = id => document.getElementById(id)
-const name = decodeURIComponent(location.pathname.slice(1)) || 'lobby'
-const room = enter(location.origin, name, decodeURIComponent(location.hash.slice(1)))
+// The exported page has no server of its own. The fragment of its URL names the room and the way to a peer.
+const exported = 'exported' in document.documentElement.dataset
+const link = exported ? (await import('./link.js')).parseLink(location.hash) : null
+if (exported) addEventListener('hashchange', () => location.reload())
+if (exported && !link) {
+  $('status').textContent = "This page needs a whole invitation link. 'starling cursors --static-url' prints one."
+  await new Promise(() => {})
+}
+const name = link?.name ?? (decodeURIComponent(location.pathname.slice(1)) || 'lobby')
+const room = enter(location.origin, name, link ? '' : decodeURIComponent(location.hash.slice(1)), link)
 showCursors(room, { heard: false })
 window.starlingRoom = room
 document.title = `${name} · Starling`
@@ -28,12 +36,15 @@ people()
 $('name').addEventListener('change', () => rename(room, $('name').value.trim()))
 
 const FORBIDDEN = 4403
-let waiting = 0
+let waiting = 0, cause = ''
+link?.addEventListener('failed', ({ detail }) => { cause = ` (${detail})` })
 room.addEventListener('status', () => {
+  // A connection by WebRTC takes a few seconds.
+  if (link && !room.connected && !cause) return
   clearTimeout(waiting)
   // The message is delayed, because the next peer usually connects before it could be read.
-  if (room.connected) $('status').textContent = ''
-  else waiting = setTimeout(() => { $('status').textContent = 'No peer responds. Trying again; what you write meanwhile is sent later, if this page stays open.' }, 1000)
+  if (room.connected) $('status').textContent = cause = ''
+  else waiting = setTimeout(() => { $('status').textContent = `No peer responds${cause}. Trying again; what you write meanwhile is sent later, if this page stays open.` }, link ? 0 : 1000)
 })
 room.addEventListener('refused', ({ detail: { code, reason } }) => {
   clearTimeout(waiting)
@@ -60,6 +71,10 @@ $('open').addEventListener('submit', event => {
 // ---- inviting
 
 $('share').addEventListener('click', async () => {
+  if (link) {
+    $('address').value = location.href
+    return $('invite').showModal()
+  }
   const ask = path => fetch(`${room.server}/-/${path}`).then(answer => (answer.ok ? answer.text() : ''), () => '')
   const { address } = JSON.parse((await ask('invite.json')) || '{}')
   // Behind a proxy, a peer may know only its internal address, which its QR code then contains.
@@ -77,6 +92,34 @@ $('copy').addEventListener('click', () => {
   // Without TLS, browsers offer no other access to the clipboard.
   document.execCommand('copy')
 })
+
+// ---- the call
+
+let call = null
+const callers = () => [...room.people.values()].filter(state => state?.call).length
+const showCall = () => {
+  $('call').textContent = call ? 'Leave call' : callers() ? `Join call (${callers()})` : 'Call'
+  $('calling').hidden = !call
+}
+room.addEventListener('people', showCall)
+// Browsers permit the microphone only on https pages and on localhost.
+$('call').hidden = !navigator.mediaDevices
+$('call').addEventListener('click', async () => {
+  $('call').disabled = true
+  try {
+    const { Call, PARTICIPANTS_MAX } = await import('./call.js')
+    if (!call && !room.connected) throw new Error('the room is not connected')
+    if (!call && callers() >= PARTICIPANTS_MAX) throw new Error(`it is limited to ${PARTICIPANTS_MAX} people`)
+    call?.leave()
+    call = window.starlingCall = call ? null : await Call.join(room, $('tiles'))
+    for (const kind of ['audio', 'video']) $(kind).checked = true
+  } catch (error) {
+    $('status').textContent = `You cannot join the call: ${error.message}.`
+  }
+  $('call').disabled = false
+  showCall()
+})
+for (const kind of ['audio', 'video']) $(kind).addEventListener('change', () => call.send(kind, $(kind).checked))
 
 const doc = await room.document()
 

@@ -80,13 +80,16 @@ export class Room extends EventTarget {
   /** The users that have not been reported since a connection was lost, with the time of the loss. */
   #unseen = new Map()
   #doc = null
+  #link
 
   /**
    * @param server where to begin, as http://HOST:PORT; others are found when it is gone
    * @param name the room's
+   * @param link the connection of an exported page (link.js), which replaces the server
    */
-  constructor(server, name, password = '') {
+  constructor(server, name, password = '', link = null) {
     super()
+    this.#link = link
     this.name = name
     this.password = password
     this.#first = server
@@ -106,11 +109,20 @@ export class Room extends EventTarget {
 
   // ---- the connection
 
-  #connect() {
+  #webSocket(path) {
     const query = this.password ? `?password=${encodeURIComponent(this.password)}` : ''
+    return new WebSocket(`${this.server.replace(/^http/, 'ws')}/${path}${query}`)
+  }
+
+  /** Returns a new socket to the peer's signalling server, which speaks the protocol of y-webrtc. */
+  signalling() {
+    return this.#link?.socket('signalling') ?? this.#webSocket('')
+  }
+
+  #connect() {
     let socket
     try {
-      socket = new WebSocket(`${this.server.replace(/^http/, 'ws')}/${encodeURIComponent(this.name)}${query}`)
+      socket = this.#link?.socket('room') ?? this.#webSocket(encodeURIComponent(this.name))
     } catch {
       // The browser forbids this URL.
       return this.#next()
@@ -119,6 +131,7 @@ export class Room extends EventTarget {
     this.#socket = socket
     this.#heardMs = performance.now()
     socket.onopen = () => {
+      if (this.#link) this.password = this.#link.password
       this.connected = true
       this.#taken = 0
       this.#send(new Writer().uint(PIECE))
@@ -296,6 +309,7 @@ export class Room extends EventTarget {
 
   /** Returns this peer's STUN and TURN servers, for the application's own RTCPeerConnection. */
   async iceServers() {
+    if (this.#link) return this.#link.iceServers
     const answer = await fetch(`${this.server}/-/ice.json?password=${encodeURIComponent(this.password)}`)
     return answer.ok ? answer.json() : []
   }
