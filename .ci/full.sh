@@ -35,6 +35,7 @@ step 300 third-party/yjs/run
 step 600 evidence/interop/wormhole/run
 step 600 evidence/interop/port-mapping/run
 step 600 evidence/interop/turn/run
+step 900 evidence/interop/webrtc/run
 step 600 evidence/interop/stun/run
 step 600 evidence/interop/bittorrent/run
 step 300 evidence/interop/file-sharing/run
