@@ -19,6 +19,7 @@ nav:
       - docs/tutorials/write-a-protocol.md
   - Troubleshooting: docs/how-to/troubleshooting.md
   - RPC and HTTP: docs/how-to/http-and-rpc.md
+  - WebRTC: docs/how-to/webrtc.md
   - Commands: docs/reference/commands.md
   - Javadoc: javadoc/index.html
   - Changes: CHANGELOG.md
