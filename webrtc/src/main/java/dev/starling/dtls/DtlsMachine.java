@@ -103,19 +103,20 @@ public final class DtlsMachine {
                 break;
             }
             to += in.getChar(from + RecordLayer.LENGTH_AT);
-            authentic |= receiveRecord(in, from, to, env);
+            authentic |= receiveRecord(datagram, from, to, env);
             from = to;
         }
         return authentic;
     }
 
-    private boolean receiveRecord(ByteBuffer in, int from, int to, Env<?> env) {
+    private boolean receiveRecord(byte[] datagram, int from, int to, Env<?> env) {
+        ByteBuffer in = ByteBuffer.wrap(datagram);
         int type = in.get(from);
         int epoch = in.getChar(from + RecordLayer.EPOCH_AT);
         if (epoch == 0) {
             // After the handshake, only authenticated records have an effect.
             if (handshake != null) {
-                dispatch(type, Arrays.copyOfRange(in.array(), from + RecordLayer.HEADER_BYTES, to), false, env);
+                dispatch(type, Arrays.copyOfRange(datagram, from + RecordLayer.HEADER_BYTES, to), false, env);
             }
             return false;
         }
@@ -127,7 +128,7 @@ public final class DtlsMachine {
             listener.count("dtls-replayed");
             return false;
         }
-        byte[] content = records.open(in, from, to);
+        byte[] content = records.open(datagram, from, to);
         if (content == null) {
             listener.count("dtls-bad-mac");
             return false;

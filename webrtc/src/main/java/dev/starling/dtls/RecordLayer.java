@@ -112,17 +112,18 @@ final class RecordLayer {
     }
 
     /** Returns the plaintext of the record between two offsets, or null if it is not authentic. */
-    byte @Nullable [] open(ByteBuffer datagram, int from, int to) {
+    byte @Nullable [] open(byte[] datagram, int from, int to) {
         int length = to - from - OVERHEAD_BYTES;
         if (opener == null || length < 0) {
             return null;
         }
-        long sequence = datagram.getLong(from + EPOCH_AT);
-        long nonce = datagram.getLong(from + HEADER_BYTES);
-        byte[] ad = additionalData(sequence, datagram.get(from), length);
+        ByteBuffer in = ByteBuffer.wrap(datagram);
+        long sequence = in.getLong(from + EPOCH_AT);
+        long nonce = in.getLong(from + HEADER_BYTES);
+        byte[] ad = additionalData(sequence, datagram[from], length);
         byte[] plain = new byte[length];
         int sealedAt = from + HEADER_BYTES + NONCE_BYTES;
-        if (opener.open(nonce, ad, 0, ad.length, datagram.array(), sealedAt, to - sealedAt, plain, 0) < 0) {
+        if (opener.open(nonce, ad, 0, ad.length, datagram, sealedAt, to - sealedAt, plain, 0) < 0) {
             return null;
         }
         if (sequence > highest) {

@@ -31,6 +31,7 @@ public final class IceAgent {
     /** The requests that an address receives without ever responding. */
     private static final int ATTEMPTS_MAX = 16;
 
+    private static final int CANDIDATES_MAX = 32;
     private static final int PAIRS_MAX = 100;
     private static final long RELAY_DELAY_NS = 2_000_000_000L;
     /** The interval between consent checks is 4 to 6 seconds, and consent lasts for 30 (RFC 7675 §5.1). */
@@ -152,12 +153,21 @@ public final class IceAgent {
 
     /** Adds a signalled candidate. */
     public void addCandidate(Candidate candidate, long nowNs) {
-        if (!config.permitted().test(candidate.address()) || candidates.size() >= PAIRS_MAX) {
-            refusedCandidates++;
+        boolean permitted = config.permitted().test(candidate.address());
+        if (!permitted || candidates.size() >= CANDIDATES_MAX) {
+            refusedCandidates += permitted ? 0 : 1;
             listener.count("ice-candidate-refused");
             return;
         }
         candidates.add(candidate);
+        for (Pair pair : pairs) {
+            // Its check came first. Only the signalled candidate shows whether it is relayed (RFC 8838 §11).
+            if (pair.remote.type() == Candidate.Type.PEER_REFLEXIVE
+                    && pair.remote.address().equals(candidate.address())) {
+                pair.remote = candidate;
+                pair.attempts = 0;
+            }
+        }
         bases.forEach(base -> addPair(base, candidate, nowNs));
     }
 

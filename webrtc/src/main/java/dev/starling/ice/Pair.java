@@ -14,7 +14,8 @@ final class Pair {
     record Transaction(Bytes id, boolean controlling, boolean nominating) {}
 
     final Base base;
-    final Candidate remote;
+    /** The remote candidate. A signalled one replaces a peer-reflexive one with the same address. */
+    Candidate remote;
     /** The time of the next request. */
     long dueNs;
     /** The number of requests since the last response or trigger. */

@@ -74,7 +74,7 @@ final class PacketWriter {
 
     private int checksum(ByteBuffer of, int length) {
         crc.reset();
-        crc.update(of.putInt(CHECKSUM_AT, 0).array(), 0, length);
+        crc.update(of.putInt(CHECKSUM_AT, 0).array(), of.arrayOffset(), length);
         // This is the only little-endian field (RFC 9260, appendix A).
         return Integer.reverseBytes((int) crc.getValue());
     }

@@ -298,7 +298,7 @@ final class Sender {
     private void retransmit(long nowNs) {
         for (Fragment fragment = lost.peek(); fragment != null; fragment = lost.peek()) {
             if (fragment.state == State.LOST && isExhausted(fragment, nowNs)) {
-                abandon(fragment.message, nowNs);
+                abandon(fragment.message);
                 change(fragment, State.ABANDONED);
             } else if (fragment.state == State.LOST) {
                 if (flightBytes >= window.bytes() && !urgent) {
@@ -320,7 +320,7 @@ final class Sender {
                 || (limit != Delivery.UNLIMITED && fragment.transmissions > limit);
     }
 
-    private void abandon(SendQueue.Message message, long nowNs) {
+    private void abandon(SendQueue.Message message) {
         if (message.abandoned) {
             return;
         }
@@ -329,7 +329,6 @@ final class Sender {
         if (message.offset < message.data.length) {
             // The rest gets a TSN that is never sent, so that a FORWARD-TSN follows even if all fragments arrived.
             assign(message, message.data.length - message.offset).state = State.ABANDONED;
-            forwardedNs = nowNs;
         }
     }
 

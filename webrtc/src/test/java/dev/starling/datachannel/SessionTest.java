@@ -10,6 +10,7 @@ import dev.starling.sctp.SctpConfig;
 import dev.starling.testing.Tier;
 import java.util.ArrayList;
 import java.util.List;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 final class SessionTest {
@@ -17,7 +18,7 @@ final class SessionTest {
 
     @Test
     void runs_with_loss_reordering_and_duplication_deliver_everything_and_replay_from_their_seeds() {
-        for (long seed = 0; seed < Tier.count(6, 1000); seed++) {
+        for (long seed = 0; seed < Tier.count(2, 1000); seed++) {
             assertThat(hostileRun(seed)).as("seed %d", seed).isEqualTo(hostileRun(seed));
         }
     }
@@ -155,6 +156,7 @@ final class SessionTest {
     }
 
     @Test
+    @Tag("slow")
     void stream_ids_are_used_again_after_their_channels_have_closed() {
         LossyPair pair = new LossyPair(3).connect();
         pair.loss = 0.05;

@@ -119,6 +119,23 @@ final class IceAgentTest {
     }
 
     @Test
+    void a_relayed_candidate_that_is_signalled_after_its_first_check_is_nominated_only_after_two_seconds() {
+        Side offerer = new Side(true);
+        Side answerer = new Side(false);
+        answerer.agent.setRemote(offerer.credentials, false);
+        answerer.signal(offerer.address);
+        run(SECOND);
+        offerer.agent.setRemote(answerer.credentials, false);
+        offerer.agent.addCandidate(Candidate.of(Candidate.Type.RELAYED, 0, answerer.address), nowNs);
+        run(SECOND);
+        assertThat(offerer.agent.isRelayed()).isTrue();
+        assertThat(offerer.nominations()).isZero();
+
+        run(2 * SECOND);
+        assertThat(offerer.nominations()).isOne();
+    }
+
+    @Test
     void consent_is_refreshed_and_expires_thirty_seconds_after_the_last_response() {
         Side first = new Side(true);
         introduce(first, new Side(false));

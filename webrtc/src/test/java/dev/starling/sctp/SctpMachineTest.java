@@ -32,15 +32,15 @@ final class SctpMachineTest implements SctpMachine.Listener {
                 ByteBuffer.wrap(Bytes.fromHex(chunks.getFirst().substring(2)).toArray());
         tag = init.getInt(0);
         localTsn = init.getInt(12);
-        receive(Chunk.INIT_ACK, 0, "00000007 00100000 ffffffff %08x 00070008 01020304 c0000004", TSN);
+        receive(Chunk.INIT_ACK, 0, "00000007 00100000 ffffffff %08x 00070008 01020304 c0000004".formatted(TSN));
         receive(Chunk.COOKIE_ACK, 0, "");
         assertThat(events).containsExactly("established");
         events.clear();
         chunks.clear();
     }
 
-    private void receive(int type, int flags, String format, Object... values) {
-        byte[] value = Bytes.fromHex(format.formatted(values).replace(" ", "")).toArray();
+    private void receive(int type, int flags, String hex) {
+        byte[] value = Bytes.fromHex(hex.replace(" ", "")).toArray();
         ByteBuffer packet = ByteBuffer.allocate(16 + Chunk.padded(value.length))
                 .putInt(0x13881388)
                 .putInt(tag)
@@ -59,7 +59,10 @@ final class SctpMachineTest implements SctpMachine.Listener {
     }
 
     private void data(int offset, int flags, int stream, int sequence, int bytes) {
-        receive(Chunk.DATA, flags, "%08x %04x %04x 00000035" + "ab".repeat(bytes), TSN + offset, stream, sequence);
+        receive(
+                Chunk.DATA,
+                flags,
+                "%08x %04x %04x 00000035".formatted(TSN + offset, stream, sequence) + "ab".repeat(bytes));
     }
 
     @Override
@@ -126,7 +129,7 @@ final class SctpMachineTest implements SctpMachine.Listener {
 
     @Test
     void a_reset_waits_for_the_data_before_it() {
-        receive(Chunk.RE_CONFIG, 0, "000d0012 %08x 00000000 %08x 0001", TSN, TSN);
+        receive(Chunk.RE_CONFIG, 0, "000d0012 %08x 00000000 %08x 0001".formatted(TSN, TSN));
         assertThat(chunks).containsExactly("82" + "0010000c" + "fffffffe" + "00000006");
 
         data(0, WHOLE, 1, 0, 5);
@@ -139,7 +142,7 @@ final class SctpMachineTest implements SctpMachine.Listener {
     void forward_tsn_discards_fragments_and_releases_later_messages() {
         data(0, Chunk.BEGINNING, 1, 0, 100);
         data(2, WHOLE, 1, 1, 7);
-        receive(Chunk.FORWARD_TSN, 0, "%08x 0001 0000", TSN + 1);
+        receive(Chunk.FORWARD_TSN, 0, "%08x 0001 0000".formatted(TSN + 1));
 
         assertThat(events).containsExactly("7 on 1");
         assertThat(chunks.getLast()).isEqualTo("03" + "00000000" + "00002000" + "00000000");
@@ -150,8 +153,8 @@ final class SctpMachineTest implements SctpMachine.Listener {
         machine.send(1, 53, new byte[] {1}, Delivery.RELIABLE, nowNs);
         machine.send(1, 53, new byte[] {2}, Delivery.RELIABLE, nowNs);
         machine.flush(nowNs);
-        receive(Chunk.SACK, 0, "%08x 00100000 00010000 00020002", localTsn - 1);
-        receive(Chunk.SACK, 0, "%08x 00100000 00000000", localTsn);
+        receive(Chunk.SACK, 0, "%08x 00100000 00010000 00020002".formatted(localTsn - 1));
+        receive(Chunk.SACK, 0, "%08x 00100000 00000000".formatted(localTsn));
         chunks.clear();
         machine.flush(nowNs + 1_000_000_000L);
 
@@ -160,7 +163,7 @@ final class SctpMachineTest implements SctpMachine.Listener {
 
     @Test
     void acknowledging_data_that_was_never_sent_aborts_the_association() {
-        receive(Chunk.SACK, 0, "%08x 00100000 00000000", localTsn);
+        receive(Chunk.SACK, 0, "%08x 00100000 00000000".formatted(localTsn));
 
         assertThat(events).containsExactly("the remote peer acknowledged data that was never sent");
         assertThat(chunks).containsExactly("06000d0004");

@@ -9,6 +9,7 @@ import dev.starling.peer.PeerException;
 import dev.starling.sim.NatKind;
 import dev.starling.sim.SimNode;
 import dev.starling.sim.SimulatedWorld;
+import dev.starling.testing.Tier;
 import dev.starling.turn.TurnLimits;
 import dev.starling.turn.TurnServerMachine;
 import dev.starling.turn.TurnUsers;
@@ -74,7 +75,8 @@ final class DataChannelsTest {
 
         assertThat(answerer.accept(SOON).orElseThrow().receive(SOON))
                 .contains(new ChannelMessage(Bytes.utf8("hello"), true));
-        world.run(Duration.ofMinutes(12));
+        // The full tier outlasts the lifetime of a TURN allocation.
+        world.run(Duration.ofSeconds(Tier.count(5, 720)));
         assertThat(List.of(offerer.isOpen(), answerer.isOpen())).containsOnly(true);
         assertThat(List.of(offerer.isRelayed(), answerer.isRelayed())).containsOnly(relayed);
     }

@@ -52,10 +52,10 @@ final class DirectTransport implements Transport {
     private final boolean forwardOffers;
 
     DirectTransport(ProtocolHost host, Sockets sockets, int version, boolean forwardOffers) {
-        this.forwardOffers = forwardOffers;
         this.host = host;
         this.sockets = sockets;
         this.version = version;
+        this.forwardOffers = forwardOffers;
     }
 
     @Override

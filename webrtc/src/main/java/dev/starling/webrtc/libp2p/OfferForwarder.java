@@ -13,6 +13,7 @@ import java.nio.ByteBuffer;
 import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
+import org.jspecify.annotations.Nullable;
 
 /**
  * Lets a web page without libp2p reach a peer that is connected to this host. The page connects by webrtc-direct and,
@@ -31,6 +32,7 @@ final class OfferForwarder {
     private final ProtocolHost host;
     private final SessionRunner runner;
     private boolean used;
+    private @Nullable Runnable waiting;
 
     OfferForwarder(ProtocolHost host, SessionRunner runner) {
         this.host = host;
@@ -44,6 +46,19 @@ final class OfferForwarder {
             return;
         }
         used = true;
+        waiting = () -> forward(channel, offer);
+    }
+
+    /** Forwards the waiting message. This is called only after the host has admitted the connection. */
+    void admitted() {
+        Runnable forwarding = waiting;
+        waiting = null;
+        if (forwarding != null) {
+            forwarding.run();
+        }
+    }
+
+    private void forward(Channel channel, byte[] offer) {
         Optional<HostConnection> target = target(channel.label());
         if (offer.length > MESSAGE_BYTES_MAX || target.isEmpty()) {
             refuse(channel, target.isEmpty() ? "the peer is not connected to the seed" : "the offer exceeds 16 KiB");

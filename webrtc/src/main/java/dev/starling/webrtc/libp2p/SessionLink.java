@@ -137,6 +137,9 @@ final class SessionLink implements SecuredLink, SessionRunner.Handler {
 
     @Override
     public void afterBurst() {
+        if (forwarder != null && reading) {
+            forwarder.admitted();
+        }
         boolean needed = (streams != null && streams.needsPoll()) || (noise != null && noise.needsPoll());
         LinkHandler current = handler;
         if (needed && reading && current != null) {

@@ -62,10 +62,10 @@ public final class WebRtcProtocol implements HostProtocol {
      * @param forwardOffers whether listeners forward the offers of web pages
      */
     public WebRtcProtocol(IceConfig ice, IpAddress bind, int directVersion, boolean forwardOffers) {
-        this.forwardOffers = forwardOffers;
         this.ice = ice;
         this.bind = bind;
         this.directVersion = directVersion;
+        this.forwardOffers = forwardOffers;
     }
 
     private Joined joined() {
@@ -79,7 +79,8 @@ public final class WebRtcProtocol implements HostProtocol {
     }
 
     private static StreamUse<Boolean> refuse() {
-        return StreamUse.of((input, env) -> env.out(new LayerOutput.Fail<>("busy", "too many WebRTC negotiations")));
+        return StreamUse.of(
+                (input, env) -> env.out(new LayerOutput.Fail<>("refused", "this host does not take the WebRTC offer")));
     }
 
     @Override
@@ -92,6 +93,12 @@ public final class WebRtcProtocol implements HostProtocol {
     private Optional<StreamUse<Boolean>> negotiate(HostConnection connection, boolean offerer) {
         Joined on = joined();
         PeerId peer = connection.remote();
+        // An offer makes this host send checks to the addresses in it. A public host has no need to do that.
+        if (!connection.relayed()
+                && on.host().addresses().stream().noneMatch(address -> address.has(MultiaddrProtocol.WEBRTC))) {
+            on.host().count("webrtc-negotiation-refused");
+            return Optional.empty();
+        }
         SocketLoop loop = on.sockets().shared(bind);
         synchronized (negotiating) {
             if (negotiating.size() >= NEGOTIATIONS_MAX

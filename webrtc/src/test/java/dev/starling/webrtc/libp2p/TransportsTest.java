@@ -183,6 +183,7 @@ final class TransportsTest {
     }
 
     @Test
+    @Tag("slow")
     void a_stalled_reader_is_reset_when_it_blocks_another_stream() {
         Peer server = listener();
         server.handle("/stall", stream -> world.sleep(Duration.ofMinutes(5)));
@@ -226,6 +227,15 @@ final class TransportsTest {
         assertThat(relayed.open(ECHO).connection().remoteAddress().toString()).endsWith("/webrtc");
         relay.close();
         assertEchoes(client.connect(server.peerId(), SOON), 200_000);
+    }
+
+    @Test
+    void a_public_host_takes_no_offers() {
+        Peer server = listener();
+
+        assertThatThrownBy(() -> connect(server).open(Negotiation.PROTOCOL).read())
+                .hasMessageContaining("reset");
+        assertThat(server.status().counters()).containsEntry("host.webrtc-negotiation-refused", 1L);
     }
 
     @Test
