@@ -16,7 +16,8 @@ public record BuildInfo(String version, String commit) {
     /** The highest supported version of the Stream Relay Protocol. */
     private static final String SRP = "6";
     /** The supported libp2p transports, security protocols and multiplexers. */
-    private static final List<String> LIBP2P = List.of("tcp", "ws", "quic-v1", "noise", "tls", "yamux");
+    private static final List<String> LIBP2P =
+            List.of("tcp", "ws", "quic-v1", "webrtc-direct", "webrtc", "noise", "tls", "yamux");
 
     /** Reads the properties that the build generated. */
     public static BuildInfo load() {

@@ -190,12 +190,7 @@ public final class HostCommand extends CliCommand {
                 });
                 events) {
             Peer peer = session.peer();
-            for (Multiaddr address : announced) {
-                if (!address.peerId().orElse(peer.peerId()).equals(peer.peerId())) {
-                    throw usage("--announce " + address + " names another peer than this one, " + peer.peerId()
-                            + "; leave out /p2p/…, or give that peer's --key");
-                }
-            }
+            checkAnnounced(peer);
             if (echo) {
                 peer.handle(ECHO, HostCommand::echo);
             }
@@ -220,6 +215,15 @@ public final class HostCommand extends CliCommand {
                 answering.close();
             }
             return ExitCode.DONE;
+        }
+    }
+
+    private void checkAnnounced(Peer peer) {
+        for (Multiaddr address : announced) {
+            if (!address.peerId().orElse(peer.peerId()).equals(peer.peerId())) {
+                throw usage("--announce " + address + " names another peer than this one, " + peer.peerId()
+                        + "; leave out /p2p/…, or give that peer's --key");
+            }
         }
     }
 

@@ -1,7 +1,7 @@
 package dev.starling.cli.seed;
 
 import dev.starling.cli.frame.CliCommand;
-import dev.starling.cli.session.WebRtcSettings;
+import dev.starling.cli.session.WebRtcSupport;
 import dev.starling.core.Endpoint;
 import dev.starling.core.IpAddress;
 import dev.starling.encoding.Multiaddr;
@@ -55,7 +55,7 @@ final class BrowserListener {
 
     void enable(PeerOptions options, boolean all) {
         if (isWanted(all)) {
-            WebRtcSettings.enable(options, settings -> settings.forwardOffers(true));
+            WebRtcSupport.enableForSeed(options);
         }
     }
 

@@ -11,6 +11,7 @@ import java.time.Duration;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.function.Consumer;
 import java.util.stream.IntStream;
 
@@ -88,15 +89,18 @@ final class ConnectionMetrics implements Consumer<ConnectionEvent> {
     private static List<String> labels(Connection connection) {
         Multiaddr address = connection.remoteAddress();
         List<String> parts = List.of(address.toString().split("/"));
-        boolean quic = !connection.relayed() && parts.contains("quic-v1");
+        Optional<String> overUdp = parts.stream()
+                .filter(part -> !connection.relayed() && (part.equals("quic-v1") || part.startsWith("webrtc")))
+                .findFirst();
+        boolean builtIn = overUdp.isPresent();
         String overTcp = parts.contains("ws") || parts.contains("wss") ? "websocket" : "tcp";
         return List.of(
                 direction(connection),
-                connection.relayed() ? "p2p-circuit" : quic ? "quic-v1" : overTcp,
-                // QUIC has its own security and streams, for which go-libp2p leaves the labels empty.
-                quic ? "" : connection.security(),
-                quic ? "" : connection.muxer(),
-                String.valueOf(!quic && connection.earlyMuxer()),
+                connection.relayed() ? "p2p-circuit" : overUdp.orElse(overTcp),
+                // QUIC and WebRTC have their own security and streams, for which go-libp2p leaves the labels empty.
+                builtIn ? "" : connection.security(),
+                builtIn ? "" : connection.muxer(),
+                String.valueOf(!builtIn && connection.earlyMuxer()),
                 address.endpoint().map(at -> at.ip().v4() ? "ip4" : "ip6").orElse("unknown"));
     }
 

@@ -126,7 +126,7 @@ public final class HostSession implements AutoCloseable {
                 }
             }
             more.accept(options);
-            WebRtcSettings.enableIfAddressed(options, settings.dialed());
+            WebRtcSupport.enableIfAddressed(options, settings.dialed());
         };
     }
 

@@ -161,7 +161,7 @@ public final class CursorsCommand extends CliCommand {
                                             allowed(),
                                             why -> refused(why, console),
                                             at -> reachedAt(at).getFirst(),
-                                            given -> isAuthorized(given, password) ? ice.json() : "",
+                                            given -> isAuthorized(given, password) ? webRtc.iceJson(ice) : "",
                                             QrCodeRenderer::svg))) {
                 serve(session, rooms, server, password, console);
                 return ExitCode.DONE;

@@ -7,11 +7,10 @@ import dev.starling.cli.frame.FileErrors;
 import dev.starling.cli.frame.JsonLine;
 import dev.starling.cli.frame.QrCodeRenderer;
 import dev.starling.cli.session.HostSession;
-import dev.starling.cli.session.WebRtcSettings;
+import dev.starling.cli.session.WebRtcSupport;
 import dev.starling.document.wire.Json;
 import dev.starling.peer.Peer;
 import dev.starling.webrtc.WebRtc;
-import dev.starling.webrtc.WebRtcOptions;
 import java.io.IOException;
 import java.net.URI;
 import java.net.URISyntaxException;
@@ -23,8 +22,6 @@ import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
-import java.util.function.Consumer;
-import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Option;
 
@@ -52,6 +49,8 @@ final class RoomWebRtcOptions {
             order = 7,
             description = "Also join the y-webrtc room ROOM at this signalling server, or at this peer's own.")
     private @Nullable String signalling;
+
+    private volatile Optional<InvitedBrowsers.Seed> seed = Optional.empty();
 
     RoomWebRtcOptions() {}
 
@@ -126,16 +125,10 @@ final class RoomWebRtcOptions {
             Duration timeout,
             Console console) {
         Peer peer = session.peer();
-        Optional<InvitedBrowsers.Seed> seed = staticUrl == null
-                ? Optional.empty()
-                : Optional.of(session.await("seed", () -> InvitedBrowsers.Seed.find(room.world, peer, timeout)));
-        Supplier<List<?>> servers = () -> {
-            List<Object> all = new ArrayList<>((List<?>) Objects.requireNonNull(Json.parse(ice.json())));
-            seed.flatMap(InvitedBrowsers.Seed::iceServer).ifPresent(all::add);
-            return all;
-        };
-        Consumer<WebRtcOptions> own = WebRtcSettings.servers(command, "--ice", urls(servers.get()));
-        WebRtc rtc = WebRtc.open(peer, own.andThen(options -> options.trustCandidates(trustCandidates)));
+        if (staticUrl != null) {
+            seed = Optional.of(session.await("seed", () -> InvitedBrowsers.Seed.find(room.world, peer, timeout)));
+        }
+        WebRtc rtc = WebRtcSupport.open(command, peer, urls(iceServers(ice)), trustCandidates);
         if (signalling != null) {
             Optional<URI> server =
                     Optional.of(signalling).filter(url -> !url.isEmpty()).map(URI::create);
@@ -143,9 +136,21 @@ final class RoomWebRtcOptions {
         }
         if (staticUrl != null) {
             InvitedBrowsers invited = new InvitedBrowsers(room, peer, seed.orElseThrow());
-            invited.serve(rtc, servers);
+            invited.serve(rtc, () -> iceServers(ice));
             print(invited.link(staticUrl), room.name, command, console);
         }
+    }
+
+    /** Returns the servers from {@code --ice} and that of the seed, as {@code RTCIceServer} objects. */
+    private List<?> iceServers(IceServers ice) {
+        List<Object> all = new ArrayList<>((List<?>) Objects.requireNonNull(Json.parse(ice.json())));
+        seed.flatMap(InvitedBrowsers.Seed::iceServer).ifPresent(all::add);
+        return all;
+    }
+
+    /** Returns the same servers as JSON, so that the visitors of this peer's own page can join calls too. */
+    String iceJson(IceServers ice) {
+        return Json.write(iceServers(ice));
     }
 
     /** Converts {@code RTCIceServer} objects to the URLs of the command line. */

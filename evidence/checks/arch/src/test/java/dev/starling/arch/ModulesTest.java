@@ -125,6 +125,9 @@ final class ModulesTest {
     }
 
     private static Optional<Room> room(String module) {
+        if (module.equals(PREFIX + "webrtc")) {
+            return Optional.of(Room.PEER);
+        }
         return Stream.of(Room.values())
                 .filter(room -> module.equals(PREFIX + room.name().toLowerCase(Locale.ROOT)))
                 .findFirst();

@@ -1,0 +1,92 @@
+package dev.starling.cli.session;
+
+import dev.starling.cli.address.TurnServerAddress;
+import dev.starling.cli.address.UdpAddress;
+import dev.starling.cli.frame.CliCommand;
+import dev.starling.cli.frame.CommandEnvironment;
+import dev.starling.core.Endpoint;
+import dev.starling.encoding.Multiaddr;
+import dev.starling.encoding.MultiaddrProtocol;
+import dev.starling.peer.Peer;
+import dev.starling.peer.PeerOptions;
+import dev.starling.webrtc.WebRtc;
+import dev.starling.webrtc.WebRtcOptions;
+import java.util.List;
+import java.util.function.Consumer;
+import picocli.CommandLine.TypeConversionException;
+
+/**
+ * Adds WebRTC to the peers of commands. This is apart from the option classes, because picocli's reflection would load
+ * the types in their methods for every command.
+ */
+public final class WebRtcSupport {
+    private static final String STUN = "stun:";
+    private static final String TURN = "turn:";
+    private static final String SIGNALLING = "/webrtc-signaling/0.0.1";
+
+    private WebRtcSupport() {}
+
+    /** Resolves the servers of {@code --webrtc}, and returns what adds the transports to a peer. */
+    static Consumer<PeerOptions> transports(CliCommand command, List<String> urls, boolean trustCandidates) {
+        Consumer<WebRtcOptions> chosen = servers(command, "--webrtc", urls);
+        return options -> enable(options, chosen.andThen(more -> more.trustCandidates(trustCandidates)));
+    }
+
+    /** Adds the transports to a seed, which also forwards the offers of exported pages. */
+    public static void enableForSeed(PeerOptions options) {
+        enable(options, settings -> settings.forwardOffers(true));
+    }
+
+    /** Returns a factory for plain connections that uses the servers of {@code --ice}. */
+    public static WebRtc open(CliCommand command, Peer peer, List<String> urls, boolean trustCandidates) {
+        return WebRtc.open(
+                peer, servers(command, "--ice", urls).andThen(more -> more.trustCandidates(trustCandidates)));
+    }
+
+    /** Resolves the URLs of STUN and TURN servers, and returns what adds them to the options. */
+    private static Consumer<WebRtcOptions> servers(CliCommand command, String option, List<String> urls) {
+        CommandEnvironment worlds = command.shell().worlds();
+        Consumer<WebRtcOptions> all = options -> {};
+        for (String url : urls) {
+            try {
+                if (url.startsWith(STUN)) {
+                    Endpoint server =
+                            UdpAddress.parse(url.substring(STUN.length())).endpoint(worlds);
+                    all = all.andThen(options -> options.stun(server.toString()));
+                } else if (url.startsWith(TURN)) {
+                    TurnServerAddress turn = new TurnServerAddress.Converter().convert(url);
+                    Endpoint server = turn.at().endpoint(worlds);
+                    all = all.andThen(options -> options.turn(server.toString(), turn.user(), turn.password()));
+                } else if (!url.isEmpty()) {
+                    throw new IllegalArgumentException(url);
+                }
+            } catch (TypeConversionException | IllegalArgumentException invalid) {
+                throw command.usage(
+                        option + " takes stun:HOST:PORT or turn:NAME:PASSWORD@HOST:PORT, not \"" + url + "\"");
+            }
+        }
+        return all;
+    }
+
+    /** Adds the WebRTC transports to a peer. */
+    private static void enable(PeerOptions options, Consumer<? super WebRtcOptions> settings) {
+        options.protocol(WebRtc.transports(settings));
+    }
+
+    /** Adds the transports if the peer listens on, or is about to dial, a WebRTC address and does not have them yet. */
+    static void enableIfAddressed(PeerOptions options, List<Multiaddr> dialed) {
+        for (List<Multiaddr> addresses : List.of(options.streamAddresses(), options.streamBootstrap(), dialed)) {
+            for (Multiaddr address : addresses) {
+                if ((address.has(MultiaddrProtocol.WEBRTC_DIRECT) || address.has(MultiaddrProtocol.WEBRTC))
+                        && !isEnabled(options)) {
+                    enable(options, defaults -> {});
+                }
+            }
+        }
+    }
+
+    private static boolean isEnabled(PeerOptions options) {
+        return options.protocols().stream()
+                .anyMatch(protocol -> protocol.serves().containsKey(SIGNALLING));
+    }
+}
