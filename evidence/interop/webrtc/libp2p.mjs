@@ -23,6 +23,7 @@ export async function createNode ({ listen = [], iceServers = [] } = {}) {
       webRTC({ rtcConfiguration: { iceServers } }),
       circuitRelayTransport()
     ],
+    connectionManager: { dialTimeout: TIMEOUT_MS, addressDialTimeout: TIMEOUT_MS },
     connectionEncrypters: [noise()],
     streamMuxers: [yamux()],
     services: { identify: identify(), ping: ping() }

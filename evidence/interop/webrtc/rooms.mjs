@@ -48,19 +48,22 @@ async function keepsTheDocument (signaling, password, ...options) {
   const peer = new Running('other', 'cursors', 'notes', ...options)
   await peer.heard('page')
   // A page from an http origin may use a signalling server without TLS.
-  const join = async () => {
+  const member = async () => {
     const page = await testPage('web', { origin: 'http://localhost', args: ['--disable-features=LocalNetworkAccessChecks'] })
     await page.call('joinYjs', { room: 'notes', signaling, password })
     await page.waitForFunction(() => [...window.provider.room?.webrtcConns.values() ?? []].some(link => link.synced), null, TIMEOUT)
     return page
   }
-  const first = await join()
-  await first.evaluate(() => window.text.insert(0, 'kept by the peer'))
-  await first.waitForFunction(() => [...window.provider.room.webrtcConns.values()].every(link => link.peer.bufferSize === 0))
-  await first.evaluate(() => window.provider.destroy())
-  await peer.heard('people', event => event.browsers === 0, 60_000, peer.reports.findIndex(event => event.browsers === 1))
+  const first = await member()
+  await first.evaluate(() => new Promise(resolve => {
+    window.text.insert(0, 'kept by the peer')
+    // The channel is ordered, so the response to a later sync request (step 1, with an empty state) confirms the edit.
+    const [{ peer }] = window.provider.room.webrtcConns.values()
+    peer.on('data', data => new TextDecoder().decode(data).includes('kept by the peer') && resolve())
+    peer.send(Uint8Array.of(0, 0, 1, 0))
+  }))
   await first.context().close()
-  const second = await join()
+  const second = await member()
   await second.waitForFunction(() => window.text.toString() === 'kept by the peer', null, TIMEOUT)
   await second.context().close()
   await peer.terminate()
@@ -105,7 +108,8 @@ export async function checkRooms (test, seed) {
 
   await test('rooms: a call carries audio and video, directly between cone NATs and by TURN to a symmetric one', async () => {
     const { peer, cone, symmetric } = await room()
-    const third = await enter('home', peer.link)
+    // The third participant uses the page that the peer serves itself.
+    const third = await enter('home', 'http://localhost:8800/our%20kitchen#hunter2')
     const pages = [cone, symmetric, third]
     await peer.heard('people', event => event.browsers === 3)
     for (const page of pages) await page.click('#call', TIMEOUT)

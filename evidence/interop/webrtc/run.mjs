@@ -105,15 +105,17 @@ async function kubo () {
 if (quick || spawnSync('ipfs', ['version']).status === 0) await test('direct: Kubo dials Starling, and Starling dials Kubo', kubo)
 else skip('direct: Kubo', 'neither ipfs nor micromamba is installed')
 
-await test('direct: a host and a dial without a WebRTC address load none of its classes', async () => {
+await test('direct: commands that do not use WebRTC load none of its classes', async () => {
   const log = join(process.env.WORK, 'classes')
-  process.env.JAVA_TOOL_OPTIONS = `-Xlog:class+load:file=${log}-%p`
+  process.env._JAVA_OPTIONS = `-Xlog:class+load:file=${log}-%p`
   const host = new Running('star', 'host', '--echo')
+  const others = [new Running('star', 'seed', '--relay'), new Running('star', 'cursors', '--port', '0')]
   try {
+    await Promise.all([others[0].heard('listening'), others[1].heard('page')])
     await echoByCommand('star', (await host.heard('listening')).addrs[0], 10)
   } finally {
-    delete process.env.JAVA_TOOL_OPTIONS
-    await host.terminate()
+    delete process.env._JAVA_OPTIONS
+    await Promise.all([host, ...others].map(command => command.terminate()))
   }
   const loaded = inHost('star', 'sh', '-c', `grep -ho 'dev[.]starling[.][a-z]*' '${log}'-* | sort -u`)
   require(loaded.includes('.swarm') && !/[.](webrtc|datachannel|dtls|sctp|ice|sdp)$/m.test(loaded), `they load ${loaded}`)
