@@ -28,6 +28,7 @@
     <module>transfer</module>
     <module>services</module>
     <module>ipfs</module>
+    <module>webrtc</module>
     <module>aggregates/protocols</module>
     <module>aggregates/peer</module>
     <module>aggregates/sim</module>
@@ -176,6 +177,11 @@
       <dependency>
         <groupId>dev.starling</groupId>
         <artifactId>starling-ipfs</artifactId>
+        <version>${project.version}</version>
+      </dependency>
+      <dependency>
+        <groupId>dev.starling</groupId>
+        <artifactId>starling-webrtc</artifactId>
         <version>${project.version}</version>
       </dependency>
       <dependency>

@@ -20,6 +20,7 @@ nav:
   - Troubleshooting: docs/how-to/troubleshooting.md
   - RPC and HTTP: docs/how-to/http-and-rpc.md
   - IPFS: docs/how-to/ipfs.md
+  - WebRTC: docs/how-to/webrtc.md
   - Commands: docs/reference/commands.md
   - Javadoc: javadoc/index.html
   - Changes: CHANGELOG.md

@@ -16,8 +16,10 @@ import dev.starling.cli.session.IdentityUse;
 import dev.starling.cli.session.PeerStatusLine;
 import dev.starling.cli.session.RouterOptions;
 import dev.starling.cli.session.SharedIdentity;
+import dev.starling.cli.session.WebRtcSettings;
 import dev.starling.encoding.Multiaddr;
 import dev.starling.peer.Peer;
+import dev.starling.peer.PeerOptions;
 import dev.starling.peer.Perf;
 import dev.starling.peer.Stream;
 import dev.starling.peer.listen.OptionalListeners;
@@ -26,6 +28,7 @@ import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
+import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
@@ -110,6 +113,9 @@ public final class HostCommand extends CliCommand {
     @Mixin
     private final RouterOptions router = new RouterOptions();
 
+    @Mixin
+    private final WebRtcSettings webRtc = new WebRtcSettings();
+
     @Option(
             names = "--bootstrap",
             paramLabel = "MULTIADDR",
@@ -165,6 +171,7 @@ public final class HostCommand extends CliCommand {
         checkOptions(console);
         TlsFiles files = new TlsFiles(certificate, certificateKey, settings.trust);
         HostEventPrinter events = new HostEventPrinter(console);
+        Consumer<PeerOptions> browsers = webRtc.resolve(this, privateNetwork);
         try (HostSession session = HostSession.serving(shell(), console, settings, files, o -> {
                     addresses.forEach(address -> o.listen(address.toString()));
                     if (listen.isEmpty()) {
@@ -175,15 +182,11 @@ public final class HostCommand extends CliCommand {
                     o.mapPorts(router.mapPorts).onPortMapping(console::note);
                     o.mdns(mdns).mdnsDials(mdns).onConnection(events::add);
                     o.protocol(new AddressWatch(events::reached));
+                    browsers.accept(o);
                 });
                 events) {
             Peer peer = session.peer();
-            for (Multiaddr address : announced) {
-                if (!address.peerId().orElse(peer.peerId()).equals(peer.peerId())) {
-                    throw usage("--announce " + address + " names another peer than this one, " + peer.peerId()
-                            + "; leave out /p2p/…, or give that peer's --key");
-                }
-            }
+            checkAnnounced(peer);
             if (echo) {
                 peer.handle(ECHO, HostCommand::echo);
             }
@@ -226,6 +229,15 @@ public final class HostCommand extends CliCommand {
 
     private static OptionalListeners quicAndIpv6(Multiaddr tcp, Console console) {
         return new OptionalListeners(OptionalListeners.beside(tcp.endpoint().orElseThrow(), 0), console::note);
+    }
+
+    private void checkAnnounced(Peer peer) {
+        for (Multiaddr address : announced) {
+            if (!address.peerId().orElse(peer.peerId()).equals(peer.peerId())) {
+                throw usage("--announce " + address + " names another peer than this one, " + peer.peerId()
+                        + "; leave out /p2p/…, or give that peer's --key");
+            }
+        }
     }
 
     private static boolean isLoopback(Multiaddr address) {

@@ -60,6 +60,7 @@ final class AnnounceOption {
     static List<Multiaddr> listeners(Peer peer, IpAddress announced) {
         boolean v4 = peer.localEndpoint().ip().v4();
         return peer.addresses().stream()
+                .filter(address -> !BrowserListener.isDirect(address))
                 .filter(address -> !address.has(MultiaddrProtocol.P2P_CIRCUIT))
                 .flatMap(address -> address.endpoint().stream()
                         .filter(bound -> bound.ip().v4() == v4)

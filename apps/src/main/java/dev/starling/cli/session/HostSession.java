@@ -126,6 +126,7 @@ public final class HostSession implements AutoCloseable {
                 }
             }
             more.accept(options);
+            WebRtcSupport.enableIfAddressed(options, settings.dialed());
         };
     }
 

@@ -347,13 +347,18 @@ public final class CounterCatalog {
                             "host.bitswap-EVENT",
                             "bitswap.events",
                             "events",
-                            "Blocks sent and received, blocks that were corrupt or duplicates, sources that fell sile"
-                                    + "nt, were hedged or distrusted, dropped wants, and failures of streams, gateways and routers"),
+                            "Blocks sent and received, blocks that were corrupt or duplicates, sources that fell silent,"
+                                    + " were hedged or distrusted, dropped wants, and failures of streams, gateways and routers"),
                     counter(
                             "host.ipfs-EVENT",
                             "ipfs.events",
                             "events",
                             "Served files that changed (file-changed), and failures of the block store and of announcements"),
+                    counter(
+                            "host.webrtc-EVENT",
+                            "webrtc.events",
+                            "events",
+                            "WebRTC connections that were established (connected) or ended (ended-REASON), retransmissions, and dropped packets by layer and reason"),
                     counter(
                             "host.rpc-CODE",
                             "rpc.errors",

@@ -36,6 +36,7 @@ final class ModulesTest {
             Map.entry("simulator", Set.of("host")),
             Map.entry("micrometer", Set.of("host", "micrometer.core")),
             Map.entry("documents", Set.of("host")),
+            Map.entry("webrtc", Set.of("host")),
             Map.entry("transfer", Set.of("host", "tools.jackson.core")),
             Map.entry("ipfs", Set.of("host", "tools.jackson.core")),
             Map.entry("services", Set.of("host", "tools.jackson.core", "jdk.httpserver")),
@@ -128,6 +129,9 @@ final class ModulesTest {
     }
 
     private static Optional<Room> room(String module) {
+        if (module.equals(PREFIX + "webrtc")) {
+            return Optional.of(Room.PEER);
+        }
         return Stream.of(Room.values())
                 .filter(room -> module.equals(PREFIX + room.name().toLowerCase(Locale.ROOT)))
                 .findFirst();
