@@ -27,6 +27,10 @@ final class KeyTextParser {
         if (text.isBlank()) {
             throw new IllegalArgumentException("it is empty");
         }
+        if (text.startsWith("ssh-") || text.startsWith("ecdsa-sha2-")) {
+            throw new IllegalArgumentException(
+                    "it is an SSH public key; create a secret key with 'starling key generate'");
+        }
         if (text.contains("-----BEGIN ")) {
             // Single-line environment variables contain line breaks as backslash escapes.
             return pem(text.replace("\\r", "").replace("\\n", "\n"));

@@ -41,7 +41,10 @@ record CarIndex(List<Cid> roots, List<Placement> placements) {
             return new CarIndex(reader.roots().stream().distinct().toList(), placements);
         } catch (IOException | IllegalArgumentException e) {
             throw new PeerException(
-                    PeerException.Code.PROTOCOL, file.name() + " is not a valid CAR file: " + e.getMessage(), e);
+                    PeerException.Code.PROTOCOL,
+                    file.name() + " is not a valid CAR file: " + e.getMessage()
+                            + "; to publish an ordinary file, add it instead of importing it",
+                    e);
         }
     }
 

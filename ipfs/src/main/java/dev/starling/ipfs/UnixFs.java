@@ -200,8 +200,10 @@ final class UnixFs implements AutoCloseable {
         }
         throw new PeerException(
                 PeerException.Code.UNSUPPORTED,
-                path + (node instanceof UnixFsNode.Symlink ? " is a symbolic link" : " is a directory")
-                        + ", not a file");
+                path
+                        + (node instanceof UnixFsNode.Symlink
+                                ? " is a symbolic link, not a file; read its target, which a listing of its directory shows"
+                                : " is a directory, not a file; list it, or get it as a whole"));
     }
 
     /** Returns the types and sizes of entries. A raw block is a file of the size that its link claims, so it is not fetched. */

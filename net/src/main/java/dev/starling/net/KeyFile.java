@@ -33,12 +33,15 @@ public final class KeyFile {
     public static Identity read(Path path, boolean evenIfLoose) {
         Path file = Files.isDirectory(path) ? path.resolve(IN_STATE_FOLDER) : path;
         try {
+            Identity identity;
+            try (InputStream in = Files.newInputStream(file)) {
+                identity = decode(in.readNBytes(BYTES_MAX + 1), file.toString());
+            }
+            // Permissions matter only for a file that holds a key.
             if (!evenIfLoose && Files.isRegularFile(file)) {
                 SecretFile.requirePrivate(file);
             }
-            try (InputStream in = Files.newInputStream(file)) {
-                return decode(in.readNBytes(BYTES_MAX + 1), file.toString());
-            }
+            return identity;
         } catch (IOException e) {
             throw problem("cannot read the key " + file + ": " + FileProblems.text(e));
         }

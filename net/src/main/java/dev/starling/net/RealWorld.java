@@ -222,7 +222,8 @@ public final class RealWorld implements World {
     }
 
     private void handlerFailed(String name, Throwable cause) {
-        failures.accept("the handler \"" + name + "\" failed with an exception", cause);
+        String handler = name.startsWith("the ") ? name : "the handler \"" + name + '"';
+        failures.accept(handler + " failed with an exception", cause);
     }
 
     private void refuseIfClosed() {

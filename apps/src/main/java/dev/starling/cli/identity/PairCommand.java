@@ -79,7 +79,7 @@ public final class PairCommand extends CliCommand {
             names = "--key",
             paramLabel = "FILE",
             order = 12,
-            description = "Introduce the identity in this private key file instead of that of 'starling init'.")
+            description = "Pair as the identity in this private key file instead of that of 'starling init'.")
     private @Nullable Path key;
 
     public PairCommand(Shell shell) {

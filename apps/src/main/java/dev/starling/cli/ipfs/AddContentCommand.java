@@ -25,7 +25,7 @@ import picocli.CommandLine.TypeConversionException;
 @Command(
         header = "Add a file or folder, and serve it until Ctrl-C.",
         description = {
-            "Prints the same CID as Kubo, announces it in the DHT, and serves the files in place. The changed parts of a file are no"
+            "Prints the CID, announces it in the DHT, and serves the files in place. The changed parts of a file are no"
                     + " longer served.",
             "",
             "With --json {\"event\":\"added\",\"cid\"}, {\"event\":\"listening\",\"peerId\",\"addrs\"} and"
@@ -48,8 +48,15 @@ public final class AddContentCommand extends IpfsAction {
             paramLabel = "NAME",
             converter = ProfileName.class,
             order = 2,
-            description = "unixfs-v1-2025, or unixfs-v0-2015 for CIDs like Qm…. Default: unixfs-v1-2025.")
+            description =
+                    "Import settings: unixfs-v1-2025 (the default), or unixfs-v0-2015, which gives Kubo's default CIDs (Qm…).")
     private @Nullable ImportProfile profile;
+
+    @Option(
+            names = {"-r", "--recursive"},
+            hidden = true,
+            description = "Has no effect, because folders are always added with their content. Kubo requires it.")
+    boolean recursive;
 
     @Option(names = "--hidden", order = 3, description = "Include entries whose names begin with a dot.")
     private boolean hidden;

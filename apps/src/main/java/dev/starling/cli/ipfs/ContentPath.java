@@ -28,9 +28,9 @@ final class ContentPath implements ITypeConverter<IpfsPath> {
     @Override
     public IpfsPath convert(String text) {
         // Every character of a file name below the CID counts, also a final full stop.
-        String stripped = Texts.stripped(text);
+        String stripped = withScheme(Texts.stripped(text));
         String bare =
-                ContentLink.path(stripped).matches("(?s)(/ip[fn]s/)?\\w[^/:]*/.+") ? stripped : Texts.pasted(text);
+                ContentLink.path(stripped).matches("(?s)(/ip[fn]s/)?\\w[^/:]*/.+") ? stripped : Texts.pasted(stripped);
         String path = ContentLink.path(bare);
         try {
             boolean url = bare.matches("(?s)[A-Za-z]+://.*");
@@ -39,9 +39,17 @@ final class ContentPath implements ITypeConverter<IpfsPath> {
             }
             return IpfsPath.parse(url ? decoded(path) : path);
         } catch (IllegalArgumentException e) {
-            throw new TypeConversionException("\"" + UrlText.redact(bare)
-                    + "\" is not a CID (such as bafybei…) or a path with one: " + e.getMessage());
+            throw new TypeConversionException(
+                    "\"" + UrlText.redact(bare) + "\" is not a CID (such as bafybei…) or a path with one: "
+                            + e.getMessage() + "; check that it was copied completely");
         }
+    }
+
+    /** Browsers show a gateway's URL without its scheme. Unlike a CID, the host name contains a dot or a port. */
+    private static String withScheme(String text) {
+        return text.matches("(?s)[\\w-]+(\\.[\\w-]+|:[0-9]+)+/ip[fn]s/.+|[a-z0-9]{30,}\\.ip[fn]s\\..+")
+                ? "https://" + text
+                : text;
     }
 
     /** A percent sign that begins no escape is taken literally, as in browsers. */

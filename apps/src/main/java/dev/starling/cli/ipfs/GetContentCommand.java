@@ -4,6 +4,7 @@ import dev.starling.cli.frame.Console;
 import dev.starling.cli.frame.Shell;
 import dev.starling.cli.transfer.Destination;
 import dev.starling.ipfs.IpfsPath;
+import java.nio.file.Files;
 import java.nio.file.Path;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Command;
@@ -36,7 +37,7 @@ public final class GetContentCommand extends IpfsAction {
             names = {"-o", "--output"},
             paramLabel = "PATH",
             order = 1,
-            description = "Folder to save in, or a new name. Default: the current folder.")
+            description = "Save as PATH, or inside it if it is an existing folder. Default: the current folder.")
     private @Nullable String output;
 
     @Mixin
@@ -49,8 +50,15 @@ public final class GetContentCommand extends IpfsAction {
     @Override
     public int run(Console console) {
         IpfsPath path = ContentPath.required(content, this);
+        if ("-".equals(output)) {
+            throw usage("--output takes a file or a folder, not \"-\"; 'starling ipfs cat' writes a file to stdout");
+        }
         fetch.check(this);
         Path target = ContentDownload.target(shell(), Destination.of(shell(), output, this::usage), path);
+        if (output != null && !output.endsWith("/") && Files.isDirectory(Path.of(output))) {
+            console.note(output + " is an existing folder, so its files stay as they are, and the content is saved as "
+                    + target);
+        }
         try (IpfsSession session = IpfsSession.forFetching(this, console, fetch, /* lasting= */ false)) {
             return ContentDownload.run(shell(), console, session, path, target);
         }

@@ -59,8 +59,8 @@ final class AdmissionOptions {
             split = ",",
             order = 40,
             description =
-                    "Relay only for this peer id, IP address or network (CIDR); may be repeated. Any peer may connect to"
-                            + " these hosts. Default: all.")
+                    "Peer id, IP address or network (CIDR) that may reserve a relay slot; may be repeated. Any peer can"
+                            + " still reach such a host through the relay. Default: all.")
     private List<String> relayAllow = new ArrayList<>();
 
     @Option(

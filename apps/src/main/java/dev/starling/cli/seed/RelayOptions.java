@@ -32,8 +32,8 @@ final class RelayOptions {
             names = "--relay",
             order = 20,
             description =
-                    "Also relay libp2p connections to hosts behind NATs (circuit relay v2), and introduce peers of the same topic."
-                            + " Uses TCP with the port number of --listen, and QUIC. Peers pass the printed address to --bootstrap.")
+                    "Also run a libp2p circuit relay (v2) for hosts behind NATs, which also introduces a topic's subscribers to each other."
+                            + " It listens on the TCP port of --listen, and on QUIC.")
     private boolean relay;
 
     @Option(

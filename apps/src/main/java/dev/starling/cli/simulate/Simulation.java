@@ -27,7 +27,7 @@ abstract class Simulation extends CliCommand {
             paramLabel = "N",
             order = 51,
             description =
-                    "Number of runs, with consecutive random seeds. Default: ${DEFAULT-VALUE}, unless --seed is given.")
+                    "Number of runs, with consecutive random seeds. Default: ${DEFAULT-VALUE}, or one run if --seed is given.")
     private int runs;
 
     @Option(

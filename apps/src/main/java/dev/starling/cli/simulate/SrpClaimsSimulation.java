@@ -60,8 +60,9 @@ final class SrpClaimsSimulation extends Simulation {
     @Option(
             names = "--flock",
             paramLabel = "N",
-            description = "Instead of the experiments, measure how one message spreads among N peers"
-                    + " (up to 1000000), without a report; each peer needs up to 300 kB of heap.")
+            description =
+                    "Run only one test, which sends a message to N peers (at most 1000000) and prints how it spreads."
+                            + " No report is written. Each peer needs up to 300 kB of heap.")
     private @Nullable Integer flock;
 
     @Option(

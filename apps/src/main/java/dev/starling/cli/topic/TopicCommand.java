@@ -82,7 +82,7 @@ public final class TopicCommand extends CliCommand {
             converter = StreamAddressConverter.class,
             order = 11,
             description =
-                    "Address to listen on; may be repeated. Default: a free port, on all interfaces with --mdns or a --bootstrap peer on another machine, and otherwise on loopback.")
+                    "Address to listen on; may be repeated. Default: a free port on loopback. With --mdns or a --bootstrap peer on another machine, all interfaces are used.")
     private List<Multiaddr> listen = new ArrayList<>();
 
     @Option(

@@ -160,7 +160,8 @@ public final class GetCommand extends CliCommand {
         try {
             given = asTyped ? new Code(typed.strip()) : Code.typed(withoutOptions(typed));
         } catch (IllegalArgumentException e) {
-            throw usage(String.valueOf(e.getMessage()));
+            boolean content = typed.matches("(?s)(Qm|baf)\\w{40,}.*|.*ip[fn]s[:/].*");
+            throw usage(e.getMessage() + (content ? "; for IPFS content, use 'starling ipfs get'" : ""));
         }
         if (!asTyped && given.meant().isPresent()) {
             throw usage("\"" + given + "\" looks mistyped, and each code allows only one attempt; did you mean "

@@ -32,7 +32,7 @@ final class TunnelHostOptions {
             converter = StreamAddressConverter.class,
             order = 11,
             description =
-                    "Address to listen on for other peers; may be repeated. Default: free ports, on all interfaces with --mdns or a --bootstrap peer on another machine, and otherwise on loopback.")
+                    "Address to listen on for other peers; may be repeated. Default: free ports on loopback. With --mdns or a --bootstrap peer on another machine, all interfaces are used.")
     private List<Multiaddr> listen = new ArrayList<>();
 
     @Option(

@@ -60,6 +60,16 @@ class IpfsCommandTest {
                     "ipfs", "get", cid, "--output", folder.resolve("copy").toString(), "--peer", peer, "--json");
             assertThat(get.out()).contains("\"event\":\"received\"", "\"bytes\":11");
             assertThat(folder.resolve("copy/hello world.txt")).hasContent("hello world");
+            assertThat(Cli.run(
+                                    "ipfs",
+                                    "get",
+                                    cid,
+                                    "--output",
+                                    folder.resolve("copy").toString(),
+                                    "--peer",
+                                    peer)
+                            .err())
+                    .contains("is an existing folder, so its files stay as they are");
         } finally {
             add.stop();
         }
@@ -99,6 +109,13 @@ class IpfsCommandTest {
                 .contains("specify where to fetch from");
     }
 
+    @Test
+    void habits_from_other_programs_are_accepted_or_get_the_right_advice() {
+        assertThat(Cli.run("ipfs", "add", "-r").err()).contains("missing argument PATH");
+        assertThat(Cli.run("ipfs", "get", HELLO, "-o", "-").err()).contains("starling ipfs cat");
+        assertThat(Cli.run("get", HELLO).err()).contains("starling ipfs get");
+    }
+
     @ParameterizedTest
     @ValueSource(
             strings = {
@@ -106,6 +123,9 @@ class IpfsCommandTest {
                 " /ipfs/CID/a b/ ",
                 "ipfs://CID/a%20b?x=1",
                 "https://ipfs.io/ipfs/CID/a%20b#top",
+                "ipfs.io/ipfs/CID/a%20b",
+                "127.0.0.1:8080/ipfs/CID/a%20b",
+                "CID.ipfs.dweb.link/a%20b",
                 "http://CID.ipfs.localhost:8080/a%20b"
             })
     void all_forms_of_a_path_are_accepted(String form) {

@@ -143,6 +143,15 @@ class KeyCommandTest {
     }
 
     @Test
+    void a_public_key_of_ssh_is_named_as_such_whatever_its_permissions() throws IOException {
+        Path file = Files.writeString(Path.of(path("id.pub")), "ssh-ed25519 AAAAC3NzaC1lZDI1NTE5 ann@laptop\n");
+        Files.setPosixFilePermissions(file, PosixFilePermissions.fromString("rw-r--r--"));
+        assertThat(failed("key", "show", file.toString()).err())
+                .contains("SSH public key")
+                .doesNotContain("chmod");
+    }
+
+    @Test
     void a_key_that_others_can_read_is_refused_unless_forced() throws IOException {
         Path file = vector("loose.key");
         Files.setPosixFilePermissions(file, PosixFilePermissions.fromString("rw-r-----"));

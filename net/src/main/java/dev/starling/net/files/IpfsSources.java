@@ -55,7 +55,7 @@ final class IpfsSources {
                     path
                             + (attributes.isDirectory()
                                     ? " is a folder, not a file"
-                                    : " is a device, pipe or socket, which cannot be served"));
+                                    : " is a device, pipe or socket, which cannot be served; move it out of the content"));
         }
         return new DiskFile(path, FileStamp.of(path));
     }

@@ -137,6 +137,8 @@ record TcpAddress(IpAddress ip, String zone, int port, Kind kind, String server,
         String why;
         if (kinds.getFirst().label().startsWith("dns")) {
             why = "it has a host name, which must be resolved to an IP address first";
+        } else if (kinds.stream().anyMatch(kind -> kind.label().equals("udp"))) {
+            why = "it is a UDP address; for QUIC, end it with /quic-v1, as in /ip4/192.0.2.7/udp/4001/quic-v1";
         } else {
             why = "the address must be /ip4|ip6/ADDRESS/tcp/PORT, optionally followed by /ws or /tls/ws";
         }
