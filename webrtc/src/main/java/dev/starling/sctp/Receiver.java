@@ -14,8 +14,8 @@ final class Receiver {
     /** The RFC permits 200 ms. A shorter delay keeps senders with a short probe timeout from retransmitting. */
     private static final long SACK_DELAY_NS = 25_000_000L;
 
-    /** Gap blocks have 16-bit offsets. */
-    private static final int TSNS_AHEAD_MAX = 0xffff;
+    /** Further ahead, the 16-bit sequence number of a message in its stream could be mistaken for an old one. */
+    private static final int TSNS_AHEAD_MAX = 0x7fff;
 
     private static final int RANGES_MAX = 1024;
     private static final int GAP_BLOCKS_MAX = 200;

@@ -3,12 +3,17 @@ package dev.starling.sctp;
 import dev.starling.core.Env;
 import java.nio.ByteBuffer;
 import java.util.ArrayList;
+import java.util.HashSet;
+import java.util.Iterator;
 import java.util.List;
-import org.jspecify.annotations.Nullable;
+import java.util.Set;
 
 /**
  * Resets outgoing streams and answers the remote peer's resets (RFC 6525), which is how data channels close. A reset is
  * requested only after all data of its streams has been acknowledged, so the remote peer never has to defer it.
+ *
+ * <p>The RFC permits one unanswered request. pion sends many and does not repeat one that was refused, so the remote
+ * peer's requests are accepted in any order.
  */
 final class StreamResets {
     private static final int OUTGOING_RESET = 13;
@@ -21,6 +26,11 @@ final class StreamResets {
     private static final int BAD_SEQUENCE_NUMBER = 5;
     private static final int IN_PROGRESS = 6;
     private static final int STREAMS_PER_REQUEST_MAX = 256;
+
+    /** The largest distance between the number of a remote request and the expected one. */
+    private static final int REQUEST_WINDOW = 1024;
+
+    private static final int DEFERRED_STREAMS_MAX = 4096;
 
     /** A remote request that waits for the data up to a TSN. */
     private record Deferred(int sequence, long lastTsn, List<Integer> streams) {}
@@ -36,9 +46,14 @@ final class StreamResets {
     private int requestedTsn;
     private int repetitions;
     private long deadlineNs = Env.NEVER;
+    /** The lowest number of a remote request that has not arrived. */
     private int remoteSequence;
-    private int lastResult = BAD_SEQUENCE_NUMBER;
-    private @Nullable Deferred deferred;
+
+    /** The higher numbers that have arrived. */
+    private final Set<Integer> arrivedEarly = new HashSet<>();
+
+    private final List<Deferred> deferred = new ArrayList<>(0);
+    private int deniedSequence;
 
     StreamResets(
             SctpMachine.Listener listener,
@@ -59,6 +74,7 @@ final class StreamResets {
     void start(int localTsn, int remoteTsn) {
         sequence = localTsn;
         remoteSequence = remoteTsn;
+        deniedSequence = remoteTsn - 1;
     }
 
     void receive(ByteBuffer chunk) {
@@ -74,46 +90,83 @@ final class StreamResets {
     }
 
     private void request(int type, int number, ByteBuffer value) {
-        if (number != remoteSequence) {
-            respond(number, number == remoteSequence - 1 ? lastResult : BAD_SEQUENCE_NUMBER);
-            return;
-        }
-        if (type != OUTGOING_RESET) {
-            remoteSequence++;
-            lastResult = DENIED;
+        int ahead = number - remoteSequence;
+        if (ahead < -REQUEST_WINDOW || ahead >= REQUEST_WINDOW) {
+            respond(number, BAD_SEQUENCE_NUMBER);
+        } else if (ahead < 0 || arrivedEarly.contains(number)) {
+            respond(number, resultOf(number));
+        } else if (type == OUTGOING_RESET) {
+            outgoingReset(number, value);
+        } else {
+            arrived(number);
+            deniedSequence = number;
             respond(number, DENIED);
-            return;
         }
+    }
+
+    /** Returns the result for a request that has arrived before. */
+    private int resultOf(int number) {
+        if (deferred.stream().anyMatch(request -> request.sequence == number)) {
+            return IN_PROGRESS;
+        }
+        return number == deniedSequence ? DENIED : PERFORMED;
+    }
+
+    private void arrived(int number) {
+        arrivedEarly.add(number);
+        while (arrivedEarly.remove(remoteSequence)) {
+            remoteSequence++;
+        }
+    }
+
+    private void outgoingReset(int number, ByteBuffer value) {
         value.getInt(); // The response sequence number, which only incoming resets need.
         long lastTsn = Chunk.unwrap(value.getInt(), receiver.cumulativeTsn());
         List<Integer> streams = new ArrayList<>();
         while (value.remaining() >= 2) {
             streams.add((int) value.getChar());
         }
-        remoteSequence++;
-        // Chromium repeats a deferred request under a new number, so a new request replaces the deferred one.
-        deferred = new Deferred(number, lastTsn, streams);
-        if (!performDeferred()) {
-            lastResult = IN_PROGRESS;
+        // Chromium repeats a deferred request under a new number, and the streams must be reset only once.
+        deferred.removeIf(earlier -> earlier.streams.equals(streams));
+        Deferred request = new Deferred(number, lastTsn, streams);
+        if (lastTsn <= receiver.cumulativeTsn()) {
+            arrived(number);
+            perform(request);
+        } else if (deferredStreams() + streams.size() > DEFERRED_STREAMS_MAX) {
+            // Without a response, the remote peer repeats the request.
+            listener.count("sctp-too-many-resets");
+        } else {
+            arrived(number);
+            deferred.add(request);
             respond(number, IN_PROGRESS);
         }
     }
 
-    /** Performs the remote peer's request if all data before it has arrived, and returns whether it did. */
-    boolean performDeferred() {
-        Deferred request = deferred;
-        if (request == null || request.lastTsn > receiver.cumulativeTsn()) {
-            return false;
+    private int deferredStreams() {
+        return deferred.stream().mapToInt(request -> request.streams.size()).sum();
+    }
+
+    /** Performs the remote peer's requests whose preceding data has arrived. */
+    void performDeferred() {
+        if (deferred.isEmpty()) {
+            return;
         }
-        deferred = null;
-        lastResult = PERFORMED;
+        for (Iterator<Deferred> all = deferred.iterator(); all.hasNext(); ) {
+            Deferred request = all.next();
+            if (request.lastTsn <= receiver.cumulativeTsn()) {
+                all.remove();
+                perform(request);
+            }
+        }
+    }
+
+    private void perform(Deferred request) {
         respond(request.sequence, PERFORMED);
         // An empty list means all streams.
         for (int stream : request.streams.isEmpty() ? reassembly.streams() : request.streams) {
             reassembly.reset(stream);
             listener.streamReset(stream);
         }
-        return true;
     }
 
     private void respond(int number, int result) {

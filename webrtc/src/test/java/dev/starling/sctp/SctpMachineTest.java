@@ -184,4 +184,54 @@ final class SctpMachineTest implements SctpMachine.Listener {
 
         assertThat(events).containsExactly("sctp-bad-checksum", "sctp-bad-checksum");
     }
+
+    private void requestReset(int offset, int lastTsn, int stream) {
+        receive(Chunk.RE_CONFIG, 0, "000d0012 %08x 00000000 %08x %04x".formatted(TSN + offset, lastTsn, stream));
+    }
+
+    private static String resetResult(int offset, int result) {
+        return "820010000c%08x%08x".formatted(TSN + offset, result);
+    }
+
+    @Test
+    void several_resets_wait_for_their_data_and_a_renumbered_one_is_performed_once() {
+        requestReset(0, TSN, 1);
+        requestReset(1, TSN, 2);
+        requestReset(2, TSN, 2);
+        requestReset(0, TSN, 1);
+        assertThat(chunks.getLast()).isEqualTo(resetResult(0, 6));
+
+        data(0, WHOLE, 1, 0, 5);
+        assertThat(events).containsExactly("5 on 1", "reset 1", "reset 2");
+    }
+
+    @Test
+    void resets_are_performed_once_in_any_order_across_the_wrap_around_of_their_numbers() {
+        for (int offset : new int[] {2, 2, 0, 1, 0, 3}) {
+            requestReset(offset, TSN - 1, offset);
+            assertThat(chunks.getLast()).isEqualTo(resetResult(offset, 1));
+        }
+        requestReset(5000, TSN - 1, 9);
+
+        assertThat(chunks.getLast()).isEqualTo(resetResult(5000, 5));
+        assertThat(events).containsExactly("reset 2", "reset 0", "reset 1", "reset 3");
+    }
+
+    @Test
+    void the_streams_of_deferred_resets_are_limited() {
+        for (int i = 0; i < 9; i++) {
+            String streams = "%04x".formatted(i).repeat(512);
+            receive(Chunk.RE_CONFIG, 0, "000d0410 %08x 00000000 %08x %s".formatted(TSN + i, TSN, streams));
+        }
+        assertThat(chunks).hasSize(8);
+        assertThat(events).containsExactly("sctp-too-many-resets");
+    }
+
+    @Test
+    void a_message_whose_sequence_number_would_look_old_is_not_acknowledged() {
+        data(0x8000, WHOLE, 1, 0x8000, 1);
+
+        assertThat(events).containsExactly("sctp-beyond-window");
+        assertThat(chunks).containsExactly("03" + "fffffffd" + "00002000" + "00000000");
+    }
 }
