@@ -32,6 +32,7 @@ public final class DirectListener {
 
     private static final int ADDRESSES_PER_ROUTE_MAX = 8;
     private static final long PROBE_INTERVAL_NS = 200_000_000L;
+    private static final int AMPLIFICATION_MAX = 3;
 
     /** Receives the outputs. */
     public interface Listener {
@@ -61,6 +62,10 @@ public final class DirectListener {
         private @Nullable Endpoint probed;
         private Bytes probe = Bytes.EMPTY;
         private long nextProbeNs;
+
+        /** The bytes that may be sent to the probed address before it has responded. */
+        private long probeCreditBytes;
+
         private boolean handshaking = true;
 
         private Route(Endpoint address) {
@@ -124,7 +129,7 @@ public final class DirectListener {
         } else if (route == null) {
             receiveHello(from, datagram, env);
         } else if (route.receiver.receive(datagram) && !from.equals(route.current)) {
-            probe(route, from, env);
+            probe(route, from, datagram.length, env);
         }
     }
 
@@ -177,15 +182,26 @@ public final class DirectListener {
         routes.put(address, route);
     }
 
-    private void probe(Route route, Endpoint address, Env<?> env) {
-        DirectCredentials credentials = route.credentials;
-        if (credentials != null && env.nowNs() >= route.nextProbeNs) {
-            StunMessage request = Checks.request(
-                    credentials.client().ufrag(), credentials.server().ufrag(), false, 0, false, env.random());
+    private void probe(Route route, Endpoint address, int receivedBytes, Env<?> env) {
+        if (!address.equals(route.probed)) {
             route.probed = address;
+            route.probe = Bytes.EMPTY;
+            route.probeCreditBytes = 0;
+        }
+        route.probeCreditBytes += (long) AMPLIFICATION_MAX * receivedBytes;
+        DirectCredentials credentials = route.credentials;
+        if (credentials == null || env.nowNs() < route.nextProbeNs) {
+            return;
+        }
+        StunMessage request = Checks.request(
+                credentials.client().ufrag(), credentials.server().ufrag(), false, 0, false, env.random());
+        // The client chooses the username fragments, and thereby the size of the check.
+        byte[] check = Checks.sign(request, credentials.client().password());
+        if (check.length <= route.probeCreditBytes) {
+            route.probeCreditBytes -= check.length;
             route.probe = request.transaction();
             route.nextProbeNs = env.nowNs() + PROBE_INTERVAL_NS;
-            listener.transmit(address, Checks.sign(request, credentials.client().password()));
+            listener.transmit(address, check);
         }
     }
 

@@ -43,6 +43,9 @@ public final class IceAgent {
 
     private static final int ROLE_CONFLICT = 487;
 
+    /** The size of a check with all required attributes, without the text of its USERNAME. */
+    private static final int CHECK_OVERHEAD_BYTES = 76;
+
     /** Receives the outputs. Its methods may call {@link #send}. */
     public interface Listener {
         /** Sends a datagram from the agent's socket. */
@@ -235,6 +238,7 @@ public final class IceAgent {
         }
         base.send(from, Checks.sign(Checks.success(request, from), local.password()), env);
         long priority = request.number(StunAttribute.PRIORITY).orElse(0) & Integer.MAX_VALUE;
+        boolean learned = find(base, from) == null;
         Pair pair = addPair(base, new Candidate("0", priority, from, Candidate.Type.PEER_REFLEXIVE), env.nowNs());
         if (pair == null) {
             listener.count("ice-too-many-pairs");
@@ -243,8 +247,10 @@ public final class IceAgent {
         boolean nominating =
                 !controlling && request.value(StunAttribute.USE_CANDIDATE).isPresent();
         if (!pair.isValid() || (nominating && isStale(pair, env.nowNs()))) {
-            // A triggered check (§7.3.1.4). After the first, each request earns only one, which limits amplification.
-            pair.attempts = pair.requestReceived ? Math.min(pair.attempts, ATTEMPTS_MAX - 1) : ATTEMPTS_MAX - 2;
+            // A triggered check (§7.3.1.4). To limit amplification, a request earns one check, or two if it is the
+            // first one from its address and as long as ours. A signalled candidate keeps the attempts that it has.
+            int earned = datagram.length >= CHECK_OVERHEAD_BYTES + username.length() ? 2 : 1;
+            pair.attempts = learned ? ATTEMPTS_MAX - earned : Math.min(pair.attempts, ATTEMPTS_MAX - 1);
             pair.dueNs = 0;
         }
         pair.requestReceived = true;

@@ -134,7 +134,7 @@ final class DirectListenerTest implements DirectListener.Listener {
         listener.receive(CLIENT, check(credentials), env());
         listener.receive(MOVED, check(credentials), env());
         responses.clear();
-        listener.receive(MOVED, new byte[] {23}, env());
+        listener.receive(MOVED, record(65), env());
         assertThat(routes.getFirst().address()).isEqualTo(CLIENT);
 
         byte[] probe = responses.remove();
@@ -142,5 +142,25 @@ final class DirectListenerTest implements DirectListener.Listener {
         assertThat(Checks.isSigned(probe, password)).isTrue();
         listener.receive(MOVED, Checks.sign(Checks.success(Checks.decode(probe), CLIENT), password), env());
         assertThat(routes.getFirst().address()).isEqualTo(MOVED);
+    }
+
+    private static byte[] record(int bytes) {
+        byte[] record = new byte[bytes];
+        record[0] = 23;
+        return record;
+    }
+
+    @Test
+    void an_address_that_has_not_responded_gets_at_most_three_times_its_bytes() {
+        String longest = "libp2p+webrtc+v1/" + "a".repeat(239);
+        listener.receive(CLIENT, helloWithCookie(CLIENT), env());
+        listener.receive(CLIENT, check(longest, longest, longest), env());
+        listener.receive(MOVED, check(longest, longest, longest), env());
+        responses.clear();
+        for (int i = 0; i < 20; i++) {
+            nowNs += 1_000_000_000L;
+            listener.receive(MOVED, record(37), env());
+        }
+        assertThat(responses.stream().mapToInt(probe -> probe.length).sum()).isBetween(1, 3 * 20 * 37);
     }
 }

@@ -172,4 +172,31 @@ final class IceAgentTest {
         assertThat(side.sent).isEmpty();
         assertThat(side.events).containsExactly("ice-unauthorized", "ice-unknown-source");
     }
+
+    @Test
+    void a_request_from_a_signalled_candidate_does_not_reduce_its_checks() {
+        Side side = new Side(true);
+        IceCredentials remote = IceCredentials.generate(random);
+        Endpoint from = Endpoint.parse("11.0.0.9:5000");
+        side.agent.setRemote(remote, false);
+        side.signal(from);
+        StunMessage request = Checks.request(side.credentials.ufrag(), remote.ufrag(), false, 1, false, random);
+        side.agent.receive(from, Checks.sign(request, side.credentials.password()), env());
+        run(100 * SECOND);
+
+        assertThat(side.sent).hasSize(1 + 16);
+    }
+
+    @Test
+    void a_short_request_from_a_silent_address_draws_at_most_three_times_its_bytes() {
+        Side side = new Side(true);
+        side.agent.setRemote(new IceCredentials("abcd", "a".repeat(22)), false);
+        StunAttribute username = StunAttribute.text(StunAttribute.USERNAME, side.credentials.ufrag() + ":abcd");
+        byte[] request = Checks.sign(StunMessage.binding(random, username), side.credentials.password());
+        side.agent.receive(Endpoint.parse("11.0.0.9:5000"), request, env());
+        run(100 * SECOND);
+
+        assertThat(side.sent).hasSize(2);
+        assertThat(side.sent.stream().mapToInt(sent -> sent.length).sum()).isLessThanOrEqualTo(3 * request.length);
+    }
 }
