@@ -154,8 +154,12 @@ public final class DtlsMachine {
         boolean repeated;
         try {
             repeated = inbox.add(new StructReader(content), encrypted);
-        } catch (DtlsException malformed) {
-            listener.count("dtls-bad-fragment");
+        } catch (DtlsException refused) {
+            if (handshake == null || refused.alert == DtlsException.DECODE_ERROR) {
+                listener.count("dtls-bad-fragment");
+            } else {
+                fail(refused);
+            }
             return;
         }
         Handshake running = handshake;
@@ -180,9 +184,13 @@ public final class DtlsMachine {
                 }
             }
         } catch (DtlsException failure) {
-            sendAlert(FATAL, failure.alert);
-            end(failure.code, String.valueOf(failure.getMessage()));
+            fail(failure);
         }
+    }
+
+    private void fail(DtlsException failure) {
+        sendAlert(FATAL, failure.alert);
+        end(failure.code, String.valueOf(failure.getMessage()));
     }
 
     private void complete(Handshake done) {

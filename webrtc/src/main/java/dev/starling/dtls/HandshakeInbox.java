@@ -32,8 +32,12 @@ final class HandshakeInbox {
             int sequence = record.number(2);
             int offset = record.number(3);
             byte[] fragment = record.vector(3).rest();
-            if (length > MESSAGE_BYTES_MAX || offset + fragment.length > length) {
-                throw DtlsException.malformed("a handshake fragment exceeds its message or the limit of 16 KiB");
+            if (offset + fragment.length > length) {
+                throw DtlsException.malformed("a handshake fragment exceeds its message");
+            }
+            if (length > MESSAGE_BYTES_MAX) {
+                throw DtlsException.unsupported("the remote peer sends a handshake message of " + length
+                        + " bytes, but at most " + MESSAGE_BYTES_MAX + " are supported");
             }
             repeated |= sequence < next;
             if (sequence >= next

@@ -142,4 +142,51 @@ final class DtlsMachineTest {
         exchange();
         assertThat(server.events).singleElement().asString().startsWith(DtlsMachine.CLOSED_BY_REMOTE);
     }
+
+    @Test
+    void a_handshake_message_above_the_limit_is_named() {
+        client.machine.start(env);
+        // The middle byte of the message's length.
+        client.sent.element()[13 + 2] = 0x41;
+        exchange();
+
+        assertThat(server.events)
+                .singleElement()
+                .asString()
+                .startsWith("dtls-unsupported")
+                .contains("at most 16384");
+    }
+
+    @ParameterizedTest
+    @CsvSource({"false, 11", "false, 12", "false, 13", "true, 11", "true, 16", "true, 15"})
+    void no_handshake_message_can_be_skipped(boolean ofClient, int type) {
+        client.machine.start(env);
+        server.machine.receive(client.sent.remove(), env);
+        if (ofClient) {
+            client.machine.receive(server.sent.remove(), env);
+        }
+        RecordingDtls from = ofClient ? client : server;
+        RecordingDtls to = ofClient ? server : client;
+        byte[] flight = from.sent.remove();
+        int skipped = 0;
+        // Each record holds one message. Those after the skipped one are renumbered, so that no gap remains.
+        for (int at = 0, end; at < flight.length && flight[at] == RecordLayer.HANDSHAKE; at = end) {
+            end = at + 13 + ((flight[at + 11] & 0xff) << 8) + (flight[at + 12] & 0xff);
+            byte[] message = Arrays.copyOfRange(flight, at, end);
+            message[13 + 5] = (byte) (message[13 + 5] - skipped);
+            if (message[13] == type) {
+                skipped = 1;
+            } else {
+                to.machine.receive(message, env);
+            }
+        }
+        if (type == HandshakeMessage.CERTIFICATE_VERIFY) {
+            byte[] finished = new HandshakeMessage(HandshakeMessage.FINISHED, 3, new byte[12]).encoded();
+            to.machine.receive(RecordLayer.plain(RecordLayer.HANDSHAKE, RecordLayer.DTLS_1_2, 9, finished), env);
+            to.machine.receive(Arrays.copyOfRange(flight, flight.length - 61, flight.length), env);
+            assertThat(to.events).isEmpty();
+        } else {
+            assertThat(to.events).singleElement().asString().startsWith("dtls-unexpected");
+        }
+    }
 }
