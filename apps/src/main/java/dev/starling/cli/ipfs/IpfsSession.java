@@ -113,7 +113,7 @@ final class IpfsSession implements AutoCloseable {
                 console,
                 settings,
                 new TlsFiles(null, null, settings.trust),
-                options -> network.apply(options, serves));
+                options -> network.apply(options, serves, console));
         return new IpfsSession(host, console, network);
     }
 

@@ -4,6 +4,7 @@ import dev.starling.cli.address.PeerAddressConverter;
 import dev.starling.cli.address.StreamAddressConverter;
 import dev.starling.cli.dht.DhtJoinOptions;
 import dev.starling.cli.frame.CliCommand;
+import dev.starling.cli.frame.Console;
 import dev.starling.cli.session.HostSettings;
 import dev.starling.encoding.Multiaddr;
 import dev.starling.encoding.MultiaddrProtocol;
@@ -72,7 +73,7 @@ final class NetworkOptions {
     }
 
     /** A host that only fetches listens too if it may meet a relay, because hole punching needs a port. */
-    void apply(PeerOptions options, boolean serves) {
+    void apply(PeerOptions options, boolean serves, Console console) {
         dht.apply(options);
         listen.forEach(address -> options.listen(address.toString()));
         boolean relayed = peers.stream().anyMatch(address -> address.has(MultiaddrProtocol.P2P_CIRCUIT));
@@ -80,7 +81,7 @@ final class NetworkOptions {
             String tcp = dht.listening();
             options.listen(tcp);
             if (tcp.contains("0.0.0.0")) {
-                HostSettings.listenOnQuic(options);
+                HostSettings.listenOnQuic(options, console);
             }
         }
     }
