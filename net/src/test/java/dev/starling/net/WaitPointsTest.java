@@ -125,6 +125,6 @@ class WaitPointsTest {
         assertThat(point.await(() -> true, LONG)).isTrue();
         assertThatIllegalStateException()
                 .isThrownBy(() -> point.await(() -> false, LONG))
-                .withMessageContaining("spawn a handler");
+                .withMessageContaining("World.spawn");
     }
 }

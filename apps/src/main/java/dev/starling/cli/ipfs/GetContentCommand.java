@@ -37,7 +37,7 @@ public final class GetContentCommand extends IpfsAction {
             names = {"-o", "--output"},
             paramLabel = "PATH",
             order = 1,
-            description = "Save as PATH, or inside it if it is an existing folder. Default: the current folder.")
+            description = "Save as PATH, or inside it if it is a folder. Default: current folder.")
     private @Nullable String output;
 
     @Mixin
