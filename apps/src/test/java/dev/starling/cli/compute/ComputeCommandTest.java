@@ -159,7 +159,7 @@ class ComputeCommandTest {
         Path out = folder.resolve("out");
         Cli.Running first =
                 new Cli().start("compute", PRIMES, "--inputs", lines, "--out", out.toString(), "--cores", "0");
-        first.until("it takes 2 volunteers");
+        first.until("needs 2 volunteers");
         String invitation = first.stop().err().lines().findFirst().orElseThrow();
         assertThat(invitation).contains("/tcp/", "/p2p/");
         Result second = Cli.run("compute", PRIMES, "--inputs", lines, "--out", out.toString(), "--cores", "1");
