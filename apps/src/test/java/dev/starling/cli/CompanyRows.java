@@ -137,6 +137,8 @@ final class CompanyRows {
                         inCompany(
                                 "cursors x",
                                 row("cursors " + EMPTY, "1 to 200"),
+                                row("cursors --static-url ftp://example.org", "--static-url", "ftp://example.org"),
+                                row("cursors --export " + EMPTY, "--export"),
                                 row("cursors x --port 65536", "--port", "65536"),
                                 row("cursors x --host localhost", "--host", "localhost"),
                                 row("cursors x --origin example.org", "--origin", "example.org"),

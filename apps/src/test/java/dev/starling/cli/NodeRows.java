@@ -71,6 +71,7 @@ final class NodeRows {
         Stream<Arguments> others = Stream.of(
                 row("seed --relay-quic 4001", "--relay-quic", "--relay"),
                 row(seed + "--relay-quic 65536", "--relay-quic", "65536"),
+                row("seed --relay --relay-webrtc 70000", "--relay-webrtc", "70000"),
                 row(seed + "--log-level loud", "--log-level", "loud"),
                 row(seed + "--log-format xml", "--log-format", "xml"),
                 row(seed + "--metrics nowhere", "--metrics", "nowhere"),
