@@ -11,7 +11,6 @@ import dev.starling.secure.Secured;
 import dev.starling.swarm.ConnectionMachine;
 import dev.starling.swarm.ConnectionSetup;
 import dev.starling.swarm.ConnectionStack;
-import io.netty.buffer.Unpooled;
 import io.netty.channel.ChannelHandlerContext;
 import io.netty.channel.ChannelInboundHandlerAdapter;
 import io.netty.handler.codec.quic.QuicChannel;
@@ -382,7 +381,7 @@ final class QuicLink extends ChannelInboundHandlerAdapter implements SecuredLink
             if (handshake != null && handshake.isHolding()) {
                 socket.close(handshake::abandon);
             } else {
-                socket.close(() -> channel.close(true, 0, Unpooled.copiedBuffer(closeReason, StandardCharsets.UTF_8)));
+                socket.close(() -> socket.sender.closeByApplication(channel, closeReason));
             }
         }
     }
