@@ -181,11 +181,14 @@ class QuicFloodsTest {
 
     @Test
     void one_stream_that_stays_open_does_not_allow_resets_without_end() throws Exception {
-        for (int i = 0; i <= 2 * ABANDONED; i++) {
-            assertThat(closed).isNotDone();
+        for (int i = 0; i < 2 * ABANDONED; i++) {
             sink().shutdown(0);
             assertThat(sunk.take()).isEqualTo(PeerException.Code.RESET);
         }
+        assertThat(closed).isNotDone();
+        sink().shutdown(0);
+        // The last reset also closes the connection, and the handler may notice either first.
+        assertThat(sunk.take()).isIn(PeerException.Code.RESET, PeerException.Code.CLOSED);
         assertThat(whyClosed()).contains("more than 40 of its streams were given up");
     }
 

@@ -6,6 +6,7 @@ import dev.starling.encoding.Multiaddr;
 import dev.starling.peer.Peer;
 import dev.starling.peer.PeerException;
 import dev.starling.peer.Stream;
+import dev.starling.testing.Eventually;
 import java.io.IOException;
 import java.net.DatagramPacket;
 import java.net.DatagramSocket;
@@ -48,6 +49,7 @@ class WaitingEndTest {
                 stream.write(new byte[1]);
                 arrived.acquire();
                 client.connections().getFirst().identified().await(SOON);
+                Eventually.holds(SOON, () -> !server.connections().isEmpty());
                 server.connections().getFirst().identified().await(SOON);
                 // The stimulus: a quiet connection. A late acknowledgement would wake the stream and could not fail the
                 // test.
