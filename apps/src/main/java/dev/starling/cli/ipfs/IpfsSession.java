@@ -14,6 +14,7 @@ import dev.starling.dht.Dht;
 import dev.starling.dht.DhtOptions;
 import dev.starling.encoding.Cid;
 import dev.starling.encoding.Multiaddr;
+import dev.starling.encoding.MultiaddrProtocol;
 import dev.starling.ipfs.BlockStore;
 import dev.starling.ipfs.DagLimits;
 import dev.starling.ipfs.Ipfs;
@@ -27,6 +28,7 @@ import java.time.Duration;
 import java.util.List;
 import java.util.Objects;
 import java.util.Optional;
+import java.util.Set;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.Supplier;
 import java.util.stream.Collectors;
@@ -37,6 +39,7 @@ final class IpfsSession implements AutoCloseable {
     static final long MEMORY_CACHE_BYTES = 16 << 20;
 
     private static final Duration SEARCH_TIMEOUT = Duration.ofMinutes(1);
+    private static final Duration ADDRESS_CHECK_INTERVAL = Duration.ofSeconds(1);
     /** Without a network, a block that the local files lack will never arrive. */
     private static final Duration OFFLINE_TIMEOUT = Duration.ofMillis(1);
 
@@ -220,6 +223,7 @@ final class IpfsSession implements AutoCloseable {
                         .with("addrs", addresses),
                 () -> "serving at\n  " + String.join("\n  ", addresses) + "\n"
                         + console.paint().faint("(press Ctrl-C to stop)"));
+        host.world().spawn("relay addresses", () -> reportRelayAddresses(Set.copyOf(addresses)));
         if (network.usesDht()) {
             roots.forEach(this::reportAnnouncement);
         } else if (!network.noDht) {
@@ -228,6 +232,24 @@ final class IpfsSession implements AutoCloseable {
                             + " --bootstrap with a DHT node, such as /dnsaddr/bootstrap.libp2p.io");
         }
         host.stop().await();
+    }
+
+    /** Prints the addresses at relays, which a peer behind a NAT gets only later, until the world closes. */
+    private void reportRelayAddresses(Set<String> initial) {
+        Set<String> printed = initial;
+        while (true) {
+            List<String> relayed = host.peer().addresses().stream()
+                    .filter(address -> address.has(MultiaddrProtocol.P2P_CIRCUIT))
+                    .map(Multiaddr::toString)
+                    .toList();
+            if (!printed.containsAll(relayed)) {
+                printed = Set.copyOf(relayed);
+                console.result(
+                        () -> JsonLine.event("reached").with("addrs", relayed),
+                        () -> "other networks reach this peer at\n  " + String.join("\n  ", relayed));
+            }
+            host.world().sleep(ADDRESS_CHECK_INTERVAL);
+        }
     }
 
     private void reportAnnouncement(Cid root) {

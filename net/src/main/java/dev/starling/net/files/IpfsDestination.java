@@ -126,10 +126,15 @@ final class IpfsDestination implements Destination {
             // An attempt that was killed while it created the links has left some of them.
             Files.deleteIfExists(path);
             String local = String.join("/", elements);
-            Files.createSymbolicLink(path, path.getFileSystem().getPath(local));
+            Path target = path.getFileSystem().getPath(local);
+            Files.createSymbolicLink(path, target);
+            String written = target.toString().replace(path.getFileSystem().getSeparator(), "/");
             if (!local.equals(link.target()) || local.indexOf('\uFFFD') >= 0) {
                 renamed.add("the link \"" + link.link().relative(false) + "\" points to \"" + local
                         + "\", because its target is not a valid name here");
+            } else if (!written.equals(local)) {
+                renamed.add("the link \"" + link.link().relative(false) + "\" points to \"" + written
+                        + "\" instead of \"" + local + "\", because Java removes redundant slashes");
             }
             return Optional.empty();
         } catch (IOException e) {

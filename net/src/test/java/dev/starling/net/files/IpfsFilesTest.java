@@ -101,6 +101,16 @@ class IpfsFilesTest {
     }
 
     @Test
+    void a_link_that_loses_its_final_slash_is_reported() {
+        Cid root = ipfs.add(Source.directory(Map.of("link", link("sub/"))));
+        assertThat(ipfs.get(IpfsPath.of(root), IpfsFiles.destination(folder.resolve("tree")))
+                        .changes()
+                        .renamed())
+                .containsExactly(
+                        "the link \"link\" points to \"sub\" instead of \"sub/\", because Java removes redundant slashes");
+    }
+
+    @Test
     void a_link_whose_target_is_changed_is_reported() {
         Cid root = ipfs.add(Source.directory(Map.of("link", link("a\0b"))));
         assertThat(ipfs.get(IpfsPath.of(root), IpfsFiles.destination(folder.resolve("tree")))
