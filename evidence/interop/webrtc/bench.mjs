@@ -8,6 +8,7 @@ const BYTES = megabytes * 2 ** 20
 const WARM_UP_ROUNDS = 2
 const JVM = ['-Xmx256m', '-Xms32m', '-XX:+UseSerialGC']
 const TICK_MS = 10
+const RSS_MEGABYTES_MAX = 512
 const starters = {
   Starling: () => channelsHost('star', {}, JVM),
   libdatachannel: () => nodeHost('star', 'datachannel-host.mjs')
@@ -16,7 +17,7 @@ const names = Object.keys(starters)
 
 const median = values => values.toSorted((a, b) => a - b)[values.length >> 1]
 const row = (title, value) => console.log(title.padEnd(50) + names.map(name => String(value(name)).padStart(16)).join(''))
-const rssMegabytes = peer => Math.round(/VmRSS:\s*(\d+)/.exec(readFileSync(`/proc/${peer.pid}/status`, 'utf8'))[1] / 1000)
+const rssMegabytes = peer => Math.round(/VmRSS:\s*(\d+)/.exec(readFileSync(`/proc/${peer.pid}/status`, 'utf8'))[1] * 1024 / 1e6)
 
 function cpuMs (peer) {
   const fields = readFileSync(`/proc/${peer.pid}/stat`, 'utf8').split(') ')[1].split(' ')
@@ -29,11 +30,16 @@ async function each (measure) {
   return results
 }
 
+/** Runs a measurement as a check, unless --only leaves it out. */
+async function rows (id, name, measure) {
+  if (process.env.ROWS.split(',').includes(id)) await check(name, measure, { printPass: false })
+}
+
 const page = await testPage('web')
 const peers = await each(name => starters[name]())
 row('', name => name)
 
-await check('all bytes of the bulk transfers arrive', async () => {
+await rows('bulk', 'all bytes of the bulk transfers arrive', async () => {
   for (const upload of [true, false]) {
     const samples = []
     for (let round = 0; round < WARM_UP_ROUNDS + rounds; round++) {
@@ -51,9 +57,9 @@ await check('all bytes of the bulk transfers arrive', async () => {
     row(`${direction}, MB/s (median of ${rounds} × ${megabytes} MiB)`, figure('speed'))
     row(`${direction}, CPU ms per MB`, figure('cpu'))
   }
-}, { printPass: false })
+})
 
-await check("all of Starling's connections survive 20 % loss", async () => {
+await rows('loss', "all of Starling's connections survive 20 % loss", async () => {
   const times = await withLoss('star', 20, () => each(async name => {
     const succeeded = []
     for (let i = 0; i < lossy; i++) {
@@ -67,9 +73,9 @@ await check("all of Starling's connections survive 20 % loss", async () => {
   row('connections with a right echo at 20 % loss', name => `${times[name].length} of ${lossy}`)
   row('their time to connect, echo and close, median s', name => (median(times[name]) / 1000).toFixed(1))
   require(times.Starling.length === lossy, `${lossy - times.Starling.length} failed`)
-}, { printPass: false })
+})
 
-await check('all connections stay open', async () => {
+await rows('memory', 'all connections stay open within the memory limit', async () => {
   const memory = await each(async name => {
     await peers[name].quit()
     const [server, client] = await Promise.all([starters[name](), channelsHost('other', {}, JVM)])
@@ -86,7 +92,8 @@ await check('all connections stay open', async () => {
     return rss
   })
   row(`RSS with ${connections} open connections, MB`, name => memory[name])
-}, { printPass: false })
+  require(connections > 1000 || memory.Starling <= RSS_MEGABYTES_MAX, `Starling needs more than ${RSS_MEGABYTES_MAX} MB`)
+})
 
 await closeAll()
 finish()
