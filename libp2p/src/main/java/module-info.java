@@ -13,6 +13,8 @@ module dev.starling.libp2p {
     exports dev.starling.dcutr to
             dev.starling.host;
     exports dev.starling.discovery;
+    exports dev.starling.discovery.wire to
+            dev.starling.webrtc;
     exports dev.starling.gossipsub;
     exports dev.starling.identify;
     exports dev.starling.kad;

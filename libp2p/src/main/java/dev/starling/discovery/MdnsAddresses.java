@@ -1,6 +1,7 @@
 package dev.starling.discovery;
 
 import dev.starling.core.IpAddress;
+import dev.starling.discovery.wire.DnsRecord;
 import dev.starling.encoding.Multiaddr;
 import dev.starling.encoding.MultiaddrProtocol;
 import dev.starling.encoding.PeerId;

@@ -1,5 +1,7 @@
 package dev.starling.discovery;
 
+import dev.starling.discovery.wire.DnsName;
+
 /**
  * The configuration of multicast DNS. Times are in nanoseconds unless the name gives another unit.
  *

@@ -2,6 +2,8 @@ package dev.starling.discovery;
 
 import dev.starling.core.Env;
 import dev.starling.core.IpAddress;
+import dev.starling.discovery.wire.DnsName;
+import dev.starling.discovery.wire.DnsRecord;
 import dev.starling.encoding.Multiaddr;
 import dev.starling.encoding.PeerId;
 import java.util.ArrayList;

@@ -1,5 +1,6 @@
 package dev.starling.discovery;
 
+import dev.starling.discovery.wire.DnsDecoder;
 import java.util.Locale;
 
 /** The reason why received mDNS data was dropped. Every reason has a counter and a test. */

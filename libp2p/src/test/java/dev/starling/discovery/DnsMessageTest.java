@@ -5,6 +5,10 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import dev.starling.core.Bytes;
 import dev.starling.core.IpAddress;
+import dev.starling.discovery.wire.DnsEncoder;
+import dev.starling.discovery.wire.DnsMessage;
+import dev.starling.discovery.wire.DnsName;
+import dev.starling.discovery.wire.DnsRecord;
 import java.util.List;
 import org.junit.jupiter.api.Test;
 

@@ -4,6 +4,9 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import dev.starling.core.Bytes;
+import dev.starling.discovery.wire.DnsDecoder;
+import dev.starling.discovery.wire.DnsEncoder;
+import dev.starling.discovery.wire.DnsMessage;
 import dev.starling.testing.Seeds;
 import java.util.Arrays;
 import java.util.List;

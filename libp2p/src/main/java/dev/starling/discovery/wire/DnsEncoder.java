@@ -1,4 +1,4 @@
-package dev.starling.discovery;
+package dev.starling.discovery.wire;
 
 import dev.starling.core.Bytes;
 import java.util.Arrays;
@@ -7,7 +7,7 @@ import java.util.List;
 import java.util.Map;
 
 /** Encodes one DNS message (RFC 1035 §4.1) with name compression. */
-final class DnsEncoder {
+public final class DnsEncoder {
     private static final int CLASS_IN = 1;
     private static final int TOP_BIT = 0x8000;
     /** The highest offset that the 14 bits of a compression pointer can address. */
@@ -23,7 +23,7 @@ final class DnsEncoder {
     private DnsEncoder() {}
 
     /** Returns the wire format of {@code message}. */
-    static byte[] encode(DnsMessage message) {
+    public static byte[] encode(DnsMessage message) {
         DnsEncoder encoder = new DnsEncoder();
         encoder.u16(message.id());
         encoder.u16(message.flags());

@@ -1,4 +1,4 @@
-package dev.starling.discovery;
+package dev.starling.discovery.wire;
 
 import java.util.List;
 
@@ -10,43 +10,43 @@ import java.util.List;
  * @param answers the answer section; in a query, the querier's known answers (RFC 6762 §7.1)
  * @param additionals the additional section, with the records that a querier would request next
  */
-record DnsMessage(int id, int flags, List<Question> questions, List<DnsRecord> answers, List<DnsRecord> additionals) {
-    static final int RESPONSE = 0x8000;
-    static final int AUTHORITATIVE = 0x0400;
-    static final int TRUNCATED = 0x0200;
-    static final int OPCODE = 0x7800;
-    static final int RCODE = 0x000f;
+public record DnsMessage(int id, int flags, List<Question> questions, List<DnsRecord> answers, List<DnsRecord> additionals) {
+    public static final int RESPONSE = 0x8000;
+    public static final int AUTHORITATIVE = 0x0400;
+    public static final int TRUNCATED = 0x0200;
+    public static final int OPCODE = 0x7800;
+    public static final int RCODE = 0x000f;
 
     /**
      * An entry of the question section.
      *
      * @param unicast whether the querier accepts a unicast response (RFC 6762 §5.4)
      */
-    record Question(DnsName name, int type, boolean unicast) {
-        boolean matchesType(int wanted) {
+    public record Question(DnsName name, int type, boolean unicast) {
+        public boolean matchesType(int wanted) {
             return type == wanted || type == DnsRecord.ANY;
         }
     }
 
-    DnsMessage {
+    public DnsMessage {
         questions = List.copyOf(questions);
         answers = List.copyOf(answers);
         additionals = List.copyOf(additionals);
     }
 
-    static DnsMessage query(List<Question> questions, List<DnsRecord> known) {
+    public static DnsMessage query(List<Question> questions, List<DnsRecord> known) {
         return new DnsMessage(0, 0, questions, known, List.of());
     }
 
-    static DnsMessage response(List<DnsRecord> answers, List<DnsRecord> additionals) {
+    public static DnsMessage response(List<DnsRecord> answers, List<DnsRecord> additionals) {
         return new DnsMessage(0, RESPONSE | AUTHORITATIVE, List.of(), answers, additionals);
     }
 
-    boolean isResponse() {
+    public boolean isResponse() {
         return (flags & RESPONSE) != 0;
     }
 
-    boolean truncated() {
+    public boolean truncated() {
         return (flags & TRUNCATED) != 0;
     }
 }

@@ -1,4 +1,4 @@
-package dev.starling.discovery;
+package dev.starling.discovery.wire;
 
 import java.util.ArrayList;
 import java.util.List;
@@ -7,11 +7,11 @@ import java.util.List;
  * A domain name with labels of 1 to 63 bytes and at most 255 bytes on the wire (RFC 1035 §2.3.4). Labels are stored in
  * lower case, because names are case-insensitive (§2.3.3). Each char holds one uninterpreted byte.
  */
-record DnsName(List<String> labels) implements Comparable<DnsName> {
-    static final int LABEL_BYTES_MAX = 63;
-    static final int WIRE_BYTES_MAX = 255;
+public record DnsName(List<String> labels) implements Comparable<DnsName> {
+    public static final int LABEL_BYTES_MAX = 63;
+    public static final int WIRE_BYTES_MAX = 255;
 
-    DnsName {
+    public DnsName {
         int wire = 1;
         List<String> lower = new ArrayList<>(labels.size());
         for (String label : labels) {
@@ -47,13 +47,13 @@ record DnsName(List<String> labels) implements Comparable<DnsName> {
     }
 
     /** Parses dotted text. A trailing dot is permitted; a dot within a label cannot be expressed. */
-    static DnsName of(String dotted) {
+    public static DnsName of(String dotted) {
         String text = dotted.endsWith(".") ? dotted.substring(0, dotted.length() - 1) : dotted;
         return new DnsName(text.isEmpty() ? List.of() : List.of(text.split("\\.", -1)));
     }
 
     /** Returns the name {@code label.parent}. */
-    static DnsName under(String label, DnsName parent) {
+    public static DnsName under(String label, DnsName parent) {
         List<String> all = new ArrayList<>();
         all.add(label);
         all.addAll(parent.labels);
@@ -61,7 +61,7 @@ record DnsName(List<String> labels) implements Comparable<DnsName> {
     }
 
     /** Returns whether this name is exactly one label below {@code parent}. */
-    boolean isChildOf(DnsName parent) {
+    public boolean isChildOf(DnsName parent) {
         return labels.size() == parent.labels.size() + 1
                 && labels.subList(1, labels.size()).equals(parent.labels);
     }

@@ -1,4 +1,4 @@
-package dev.starling.discovery;
+package dev.starling.discovery.wire;
 
 import dev.starling.core.Bytes;
 import dev.starling.core.IpAddress;
@@ -13,17 +13,17 @@ import org.jspecify.annotations.Nullable;
  * Compression pointers must point backwards, so they cannot loop. The authority section and records of unsupported
  * types or classes are checked for well-formedness and skipped.
  */
-final class DnsDecoder {
+public final class DnsDecoder {
     /** The maximum size of a multicast DNS message (RFC 6762 §17). */
-    static final int BYTES_MAX = 9000;
+    public static final int BYTES_MAX = 9000;
 
-    static final int QUESTIONS_MAX = 32;
-    static final int RECORDS_MAX = 128;
-    static final int STRINGS_MAX = 256;
+    public static final int QUESTIONS_MAX = 32;
+    public static final int RECORDS_MAX = 128;
+    public static final int STRINGS_MAX = 256;
     /**
      * The maximum number of labels in all names of a message. With compression, a few bytes can expand to many labels.
      */
-    static final int LABELS_MAX = 2048;
+    public static final int LABELS_MAX = 2048;
     /** The maximum length of a pointer chain, which equals the maximum number of labels in a name. */
     private static final int POINTERS_MAX = 127;
 
@@ -32,7 +32,7 @@ final class DnsDecoder {
     private static final int TOP_BIT = 0x8000;
 
     /** Thrown if the input is not a valid DNS message. */
-    static final class MalformedMessageException extends Exception {
+    public static final class MalformedMessageException extends Exception {
         private static final long serialVersionUID = 1L;
 
         MalformedMessageException(String message) {
@@ -55,7 +55,7 @@ final class DnsDecoder {
      *
      * @throws MalformedMessageException if {@code data} is not a valid message or exceeds a limit
      */
-    static DnsMessage decode(byte[] data) throws MalformedMessageException {
+    public static DnsMessage decode(byte[] data) throws MalformedMessageException {
         if (data.length > BYTES_MAX) {
             throw new MalformedMessageException("the message has " + data.length + " bytes; the limit is " + BYTES_MAX);
         }

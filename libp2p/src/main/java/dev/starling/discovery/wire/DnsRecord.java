@@ -1,11 +1,11 @@
-package dev.starling.discovery;
+package dev.starling.discovery.wire;
 
 import dev.starling.core.Bytes;
 import dev.starling.core.IpAddress;
 import java.util.List;
 
 /** A DNS resource record of class IN (RFC 1035 §3.2.1). Only the types that mDNS discovery needs are represented. */
-sealed interface DnsRecord {
+public sealed interface DnsRecord {
     int A = 1;
     int PTR = 12;
     int TXT = 16;
@@ -35,7 +35,7 @@ sealed interface DnsRecord {
 
     /** A TXT record, which holds strings of at most 255 bytes each. */
     record Txt(DnsName name, int ttlS, boolean flush, List<Bytes> strings) implements DnsRecord {
-        static final int STRING_BYTES_MAX = 255;
+        public static final int STRING_BYTES_MAX = 255;
 
         public Txt {
             strings = List.copyOf(strings);
