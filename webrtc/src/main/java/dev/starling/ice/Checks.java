@@ -14,7 +14,16 @@ import org.jspecify.annotations.Nullable;
 
 /** Encodes the Binding requests and responses of connectivity checks (RFC 8445 §7). */
 public final class Checks {
+    /** The size of a signed request without USE-CANDIDATE and without the text of its USERNAME. */
+    private static final int REQUEST_OVERHEAD_BYTES = 76;
+
     private Checks() {}
+
+    /** Returns the size of a signed request that does not nominate. */
+    static int requestBytes(String remoteUfrag, String localUfrag) {
+        int usernameBytes = remoteUfrag.length() + 1 + localUfrag.length();
+        return REQUEST_OVERHEAD_BYTES + ((usernameBytes + 3) & ~3);
+    }
 
     /** Returns the Binding message in a datagram, or null if there is none. */
     public static @Nullable StunMessage decode(byte[] datagram) {

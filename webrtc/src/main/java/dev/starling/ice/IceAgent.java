@@ -11,7 +11,9 @@ import java.nio.ByteBuffer;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
+import java.util.TreeMap;
 import java.util.random.RandomGenerator;
 import org.jspecify.annotations.Nullable;
 
@@ -21,6 +23,9 @@ import org.jspecify.annotations.Nullable;
  *
  * <p>Data flows as soon as any pair is valid (RFC 8445 §12.1). A controlling agent nominates the first direct pair
  * that works, and a relayed pair only after direct ones have had time. The owner limits the time for connecting.
+ *
+ * <p>An address that has never responded receives at most three times the bytes of its own requests, and beyond that
+ * only what the {@link CheckBudget} permits.
  */
 public final class IceAgent {
     /** The pacing interval Ta. RFC 8445 §14.2 permits values down to 5 ms. */
@@ -28,7 +33,9 @@ public final class IceAgent {
 
     private static final long RETRANSMIT_FIRST_NS = 100_000_000L;
     private static final long RETRANSMIT_MAX_NS = 1_000_000_000L;
-    /** The requests that an address receives without ever responding. */
+    /** Unsolicited checks are few, so they are spread out in case the signalling to the remote peer is slow. */
+    private static final long UNSOLICITED_RETRANSMIT_MAX_NS = 3_200_000_000L;
+    /** The limit for consecutive requests without a response. */
     private static final int ATTEMPTS_MAX = 16;
 
     private static final int CANDIDATES_MAX = 32;
@@ -42,9 +49,6 @@ public final class IceAgent {
     private static final long STALE_NS = 10_000_000_000L;
 
     private static final int ROLE_CONFLICT = 487;
-
-    /** The size of a check with all required attributes, without the text of its USERNAME. */
-    private static final int CHECK_OVERHEAD_BYTES = 76;
 
     /** Receives the outputs. Its methods may call {@link #send}. */
     public interface Listener {
@@ -74,16 +78,22 @@ public final class IceAgent {
     private final IceCredentials local;
     private final Listener listener;
     private final Gatherer gatherer;
-    private final long tieBreaker;
+    private final CheckBudget budget;
     private final List<Base> bases = new ArrayList<>();
     private final List<Candidate> candidates = new ArrayList<>();
     private final List<Pair> pairs = new ArrayList<>();
+    /** The reasons for which candidates were not checked, with their numbers. */
+    private final Map<String, Integer> skipped = new TreeMap<>();
+
     private final Base socket;
+    private long tieBreaker;
+    private int checkBytes;
+    private int acceptedCandidates;
     private @Nullable IceCredentials remote;
     private @Nullable Pair selected;
     private @Nullable Pair nominee;
     private boolean controlling;
-    private int refusedCandidates;
+    private boolean dialing;
     private long pacingNs;
     private long relayNs = Env.NEVER;
     private boolean relayDelayOver;
@@ -93,12 +103,14 @@ public final class IceAgent {
      * Creates an agent.
      *
      * @param bound the IP address of the socket; the IPv6 wildcard stands for a socket that serves both families
+     * @param pacer shared by all agents on the same event loop
      */
     public IceAgent(
             IceConfig config,
             IceCredentials local,
             boolean controlling,
             IpAddress bound,
+            Pacer pacer,
             Listener listener,
             RandomGenerator random) {
         this.config = config;
@@ -106,6 +118,7 @@ public final class IceAgent {
         this.controlling = controlling;
         this.listener = listener;
         tieBreaker = random.nextLong();
+        budget = new CheckBudget(pacer);
         socket = new Socket(bound, listener);
         if (!config.relayOnly()) {
             bases.add(socket);
@@ -134,7 +147,7 @@ public final class IceAgent {
         @Override
         public void allocated(Base relay, Env<?> env) {
             bases.add(relay);
-            candidates.forEach(candidate -> addPair(relay, candidate, env.nowNs()));
+            candidates.forEach(candidate -> addSignalledPair(relay, candidate, env.nowNs()));
         }
 
         @Override
@@ -151,27 +164,69 @@ public final class IceAgent {
     /** Sets the remote credentials, after which checks are sent. A full agent controls a lite one (§6.1.1). */
     public void setRemote(IceCredentials credentials, boolean lite) {
         remote = credentials;
+        checkBytes = Checks.requestBytes(credentials.ufrag(), local.ufrag());
         controlling |= lite;
+    }
+
+    /** Credits the size of a description or candidate from the remote peer to the {@link CheckBudget}. */
+    public void signalled(int bytes) {
+        budget.signalled(bytes);
+    }
+
+    /** Exempts this agent from the {@link CheckBudget}, because the local host has chosen the address to dial. */
+    public void dialing() {
+        dialing = true;
     }
 
     /** Adds a signalled candidate. */
     public void addCandidate(Candidate candidate, long nowNs) {
-        boolean permitted = config.permitted().test(candidate.address());
-        if (!permitted || candidates.size() >= CANDIDATES_MAX) {
-            refusedCandidates += permitted ? 0 : 1;
-            listener.count("ice-candidate-refused");
-            return;
+        if (accept(candidate, config.permitted().test(candidate.address()))) {
+            candidates.add(candidate);
+            bases.forEach(base -> addSignalledPair(base, candidate, nowNs));
         }
-        candidates.add(candidate);
+    }
+
+    /**
+     * Adds a candidate whose name has been resolved. It is not paired with TURN allocations, which would disclose its
+     * address (draft-ietf-mmusic-mdns-ice-candidates, "Interactions With TURN Servers").
+     *
+     * @param vouched whether the host that resolved the name may supply this address, even if the remote peer may not
+     */
+    public void addResolved(Candidate candidate, boolean vouched, long nowNs) {
+        if (!config.relayOnly() && accept(candidate, vouched || config.permitted().test(candidate.address()))) {
+            addSignalledPair(socket, candidate, nowNs);
+        }
+    }
+
+    /** Counts a candidate that is not checked, and keeps the reason for {@link #diagnosis}. */
+    public void skipCandidate(String counter, String reason) {
+        skipped.merge(reason, 1, Integer::sum);
+        listener.count(counter);
+    }
+
+    private boolean accept(Candidate candidate, boolean permitted) {
+        if (!permitted || acceptedCandidates >= CANDIDATES_MAX) {
+            skipCandidate(
+                    "ice-candidate-refused",
+                    permitted ? "they exceed the limit of " + CANDIDATES_MAX : "they name private or special addresses");
+            return false;
+        }
+        acceptedCandidates++;
         for (Pair pair : pairs) {
             // Its check came first. Only the signalled candidate shows whether it is relayed (RFC 8838 §11).
-            if (pair.remote.type() == Candidate.Type.PEER_REFLEXIVE
-                    && pair.remote.address().equals(candidate.address())) {
+            if (!pair.signalled && pair.remote.address().equals(candidate.address())) {
                 pair.remote = candidate;
                 pair.attempts = 0;
             }
         }
-        bases.forEach(base -> addPair(base, candidate, nowNs));
+        return true;
+    }
+
+    private void addSignalledPair(Base base, Candidate candidate, long nowNs) {
+        Pair pair = addPair(base, candidate, nowNs);
+        if (pair != null) {
+            pair.signalled = true;
+        }
     }
 
     private @Nullable Pair addPair(Base base, Candidate candidate, long nowNs) {
@@ -236,9 +291,9 @@ public final class IceAgent {
             base.send(from, Checks.sign(conflict, local.password()), env);
             return;
         }
-        base.send(from, Checks.sign(Checks.success(request, from), local.password()), env);
+        byte[] response = Checks.sign(Checks.success(request, from), local.password());
+        base.send(from, response, env);
         long priority = request.number(StunAttribute.PRIORITY).orElse(0) & Integer.MAX_VALUE;
-        boolean learned = find(base, from) == null;
         Pair pair = addPair(base, new Candidate("0", priority, from, Candidate.Type.PEER_REFLEXIVE), env.nowNs());
         if (pair == null) {
             listener.count("ice-too-many-pairs");
@@ -247,10 +302,9 @@ public final class IceAgent {
         boolean nominating =
                 !controlling && request.value(StunAttribute.USE_CANDIDATE).isPresent();
         if (!pair.isValid() || (nominating && isStale(pair, env.nowNs()))) {
-            // A triggered check (§7.3.1.4). To limit amplification, a request earns one check, or two if it is the
-            // first one from its address and as long as ours. A signalled candidate keeps the attempts that it has.
-            int earned = datagram.length >= CHECK_OVERHEAD_BYTES + username.length() ? 2 : 1;
-            pair.attempts = learned ? ATTEMPTS_MAX - earned : Math.min(pair.attempts, ATTEMPTS_MAX - 1);
+            // A triggered check (§7.3.1.4).
+            pair.creditBytes += CheckBudget.AMPLIFICATION_MAX * datagram.length - response.length;
+            pair.attempts = Math.min(pair.attempts, ATTEMPTS_MAX - 1);
             pair.dueNs = 0;
         }
         pair.requestReceived = true;
@@ -269,8 +323,15 @@ public final class IceAgent {
                         tieBreaker, ByteBuffer.wrap(same.get().toArray()).getLong())
                 >= 0;
         boolean changes = shouldControl != controlling;
-        controlling = shouldControl;
+        if (changes) {
+            switchRole();
+        }
         return changes;
+    }
+
+    private void switchRole() {
+        controlling = !controlling;
+        nominee = null;
     }
 
     private void response(Pair pair, StunMessage response, byte[] datagram, Env<?> env) {
@@ -291,7 +352,11 @@ public final class IceAgent {
         } else if (response.failure()
                 .filter(failure -> failure.code() == ROLE_CONFLICT)
                 .isPresent()) {
-            controlling = !transaction.controlling();
+            // §7.2.5.1. A request from the remote agent may have changed our role since this check was sent.
+            if (controlling == transaction.controlling()) {
+                switchRole();
+                tieBreaker = env.random().nextLong();
+            }
             pair.dueNs = 0;
         } else {
             listener.count("ice-check-refused");
@@ -330,16 +395,43 @@ public final class IceAgent {
         }
     }
 
+    /** Returns whether the next check of a pair must be paid for by the budget. */
+    private boolean isUnsolicited(Pair pair) {
+        return !pair.isValid() && !dialing && pair.creditBytes < checkBytes;
+    }
+
     /** Returns whether a pair is still checked. After a nomination, only consent and triggered checks continue. */
     private boolean isChecked(Pair pair) {
         if (pair.equals(selected)) {
             return true;
         }
-        if (pair.isValid()) {
-            // Pairs that work are kept alive, so that they can take over.
-            return pair.attempts < ATTEMPTS_MAX;
+        if (pair.attempts >= ATTEMPTS_MAX || (isUnsolicited(pair) && !(pair.signalled && budget.covers(checkBytes)))) {
+            return false;
         }
-        return pair.attempts < ATTEMPTS_MAX && (pair.requestReceived || selected == null || !selected.nominated);
+        // Pairs that work are kept alive, so that they can take over.
+        return pair.isValid() || pair.requestReceived || selected == null || !selected.nominated;
+    }
+
+    /** Returns the lowest number of unsolicited checks among the pairs that wait for one. */
+    private int round() {
+        int round = Integer.MAX_VALUE;
+        for (Pair pair : pairs) {
+            if (isUnsolicited(pair) && isChecked(pair)) {
+                round = Math.min(round, pair.unsolicited);
+            }
+        }
+        return round;
+    }
+
+    /** Returns the time of a pair's next check. A late candidate catches up before the others use more of the budget. */
+    private long dueNs(Pair pair, int round) {
+        if (remote == null || !isChecked(pair)) {
+            return Env.NEVER;
+        }
+        if (isUnsolicited(pair)) {
+            return pair.unsolicited > round ? Env.NEVER : Math.max(pair.dueNs, budget.earliestNs());
+        }
+        return pair.dueNs;
     }
 
     // ---- output
@@ -356,11 +448,10 @@ public final class IceAgent {
         if (closed) {
             return Env.NEVER;
         }
-        long dueNs = Env.NEVER;
+        long dueNs = selected == null ? Env.NEVER : selected.answeredNs + CONSENT_NS;
+        int round = round();
         for (Pair pair : pairs) {
-            if (remote != null && isChecked(pair)) {
-                dueNs = Math.min(dueNs, Math.max(pair.dueNs, pacingNs));
-            }
+            dueNs = Math.min(dueNs, Math.max(dueNs(pair, round), pacingNs));
         }
         return Math.min(dueNs, Math.min(relayNs, gatherer.deadlineNs()));
     }
@@ -382,9 +473,10 @@ public final class IceAgent {
             listener.disconnected("the remote peer has not responded for 30 s");
         } else if (remote != null && nowNs >= pacingNs) {
             IceCredentials credentials = remote;
+            int round = round();
             // Triggered checks come first, then pairs that were never checked, each in the order of priority.
             pairs.stream()
-                    .filter(pair -> pair.dueNs <= nowNs && isChecked(pair))
+                    .filter(pair -> dueNs(pair, round) <= nowNs)
                     .max(Comparator.comparing((Pair pair) -> pair.dueNs == 0)
                             .thenComparingInt(pair -> -pair.attempts)
                             .thenComparingLong(pair -> pair.priority(controlling)))
@@ -393,11 +485,21 @@ public final class IceAgent {
     }
 
     private void check(Pair pair, IceCredentials credentials, Env<?> env) {
+        long retransmitMaxNs = RETRANSMIT_MAX_NS;
+        if (isUnsolicited(pair)) {
+            if (!budget.take(checkBytes, env.nowNs())) {
+                return;
+            }
+            pair.unsolicited++;
+            retransmitMaxNs = UNSOLICITED_RETRANSMIT_MAX_NS;
+        } else if (!pair.isValid()) {
+            pair.creditBytes -= checkBytes;
+        }
         boolean nominating = controlling && pair.equals(nominee);
         StunMessage request =
                 Checks.request(credentials.ufrag(), local.ufrag(), controlling, tieBreaker, nominating, env.random());
         pacingNs = env.nowNs() + PACING_NS;
-        pair.dueNs = env.nowNs() + Math.min(RETRANSMIT_MAX_NS, RETRANSMIT_FIRST_NS << Math.min(pair.attempts, 4));
+        pair.dueNs = env.nowNs() + Math.min(retransmitMaxNs, RETRANSMIT_FIRST_NS << Math.min(pair.attempts, 5));
         pair.sent(new Pair.Transaction(request.transaction(), controlling, nominating));
         pair.base.send(pair.remote.address(), Checks.sign(request, credentials.password()), env);
     }
@@ -437,10 +539,7 @@ public final class IceAgent {
                             .limit(8)
                             .toList());
         }
-        if (refusedCandidates > 0) {
-            parts.add(
-                    refusedCandidates + " candidates were not checked because they name private or special addresses");
-        }
+        skipped.forEach((reason, count) -> parts.add(count + " candidates were not checked because " + reason));
         parts.addAll(gatherer.problems());
         return String.join("; ", parts);
     }

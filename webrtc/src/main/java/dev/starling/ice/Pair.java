@@ -23,6 +23,12 @@ final class Pair {
     /** The time of the last success response, or {@link Env#NEVER}. */
     long answeredNs = Env.NEVER;
 
+    /** The bytes that the requests from the remote address permit us to send to it before it has responded. */
+    long creditBytes;
+    /** The number of checks that the {@link CheckBudget} has paid for. */
+    int unsolicited;
+
+    boolean signalled;
     boolean requestReceived;
     boolean nominated;
 

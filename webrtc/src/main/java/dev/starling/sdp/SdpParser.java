@@ -2,7 +2,7 @@ package dev.starling.sdp;
 
 import dev.starling.core.Bytes;
 import dev.starling.dtls.Fingerprint;
-import dev.starling.ice.Candidate;
+import dev.starling.ice.CandidateLine;
 import dev.starling.ice.IceCredentials;
 import java.util.ArrayList;
 import java.util.HashMap;
@@ -57,6 +57,9 @@ final class SdpParser {
             sections.add(new SessionDescription.Section(
                     token(level.media[0]), token(level.media[2]), token(level.media[3]), mid, isData));
         }
+        if (data == null && sections.stream().anyMatch(section -> section.protocol().equals("TCP/DTLS/SCTP"))) {
+            throw new IllegalArgumentException("the session description uses TCP/DTLS/SCTP, but TCP is not supported");
+        }
         if (data == null) {
             throw new IllegalArgumentException("the session description has no accepted section"
                     + " \"m=application 9 UDP/DTLS/SCTP webrtc-datachannel\"; create a data channel before the offer");
@@ -72,8 +75,8 @@ final class SdpParser {
                         data.first("max-message-size").orElse(MESSAGE_BYTES_DEFAULT),
                         Long.MAX_VALUE),
                 data.all("candidate").stream()
-                        .flatMap(value -> Candidate.parse("candidate:" + value).stream())
                         .limit(CANDIDATES_MAX)
+                        .map(value -> CandidateLine.parse("candidate:" + value))
                         .toList(),
                 !inherited("end-of-candidates", data, session).isEmpty(),
                 sections);

@@ -1,7 +1,7 @@
 package dev.starling.sdp;
 
 import dev.starling.dtls.Fingerprint;
-import dev.starling.ice.Candidate;
+import dev.starling.ice.CandidateLine;
 import dev.starling.ice.IceCredentials;
 import java.util.ArrayList;
 import java.util.List;
@@ -13,7 +13,6 @@ import java.util.Locale;
  * @param lite whether the sender is an ICE-lite agent
  * @param fingerprints the fingerprints with supported algorithms, at least one
  * @param messageBytesMax the largest message that the sender accepts, or 0 for any size
- * @param candidates the usable candidates
  * @param sections the media sections in order; an answer must repeat those of the offer (RFC 3264 §6)
  */
 public record SessionDescription(
@@ -23,7 +22,7 @@ public record SessionDescription(
         Setup setup,
         int sctpPort,
         long messageBytesMax,
-        List<Candidate> candidates,
+        List<CandidateLine> candidates,
         boolean endOfCandidates,
         List<Section> sections) {
     /** The sender's DTLS role (RFC 4145 §4). The active side is the client. */

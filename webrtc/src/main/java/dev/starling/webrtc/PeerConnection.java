@@ -3,6 +3,7 @@ package dev.starling.webrtc;
 import dev.starling.core.Endpoint;
 import dev.starling.datachannel.Session;
 import dev.starling.ice.Candidate;
+import dev.starling.ice.CandidateLine;
 import dev.starling.peer.PeerException;
 import dev.starling.peer.Pending;
 import dev.starling.peer.host.Uninterrupted;
@@ -42,7 +43,7 @@ public final class PeerConnection implements AutoCloseable {
     }
 
     /** Called on the event loop. */
-    void start(Sockets sockets, Optional<SessionDescription> offer) {
+    void start(Sockets sockets) {
         session.start(table, sockets, new IceSession.Signals() {
             @Override
             public void gathered(Candidate candidate) {
@@ -55,11 +56,11 @@ public final class PeerConnection implements AutoCloseable {
                 table.changed.signal();
             }
         });
-        offer.ifPresent(this::setRemote);
     }
 
-    private void setRemote(SessionDescription description) {
-        session.setRemote(description);
+    /** Called on the event loop. */
+    void setRemote(SessionDescription description, int signalledBytes) {
+        session.setRemote(description, signalledBytes);
         table.remoteAccepts(description.messageBytesMax());
     }
 
@@ -127,7 +128,7 @@ public final class PeerConnection implements AutoCloseable {
      */
     public void acceptAnswer(String sdp) {
         call(() -> {
-            setRemote(SessionDescription.parse(sdp));
+            setRemote(SessionDescription.parse(sdp), sdp.length());
             return true;
         });
     }
@@ -135,14 +136,18 @@ public final class PeerConnection implements AutoCloseable {
     /**
      * Adds a remote candidate in the form {@code candidate:…}, without blocking.
      *
-     * @return false if the text is empty or the candidate cannot be used, as with TCP or a {@code .local} name
+     * @return false if the text is empty or the candidate cannot be used, as with TCP or a DNS name. The
+     *     {@code .local} names of browsers are resolved by multicast DNS
      * @throws PeerException with {@code PROTOCOL} if the text is not a candidate
      */
     public boolean addCandidate(String candidate) {
+        if (candidate.isBlank()) {
+            return false;
+        }
         try {
-            Optional<Candidate> parsed = candidate.isBlank() ? Optional.empty() : Candidate.parse(candidate);
-            parsed.ifPresent(usable -> session.loop().execute(() -> session.addCandidate(usable)));
-            return parsed.isPresent();
+            CandidateLine line = CandidateLine.parse(candidate);
+            session.loop().execute(() -> session.addCandidate(line, candidate.length()));
+            return !(line instanceof CandidateLine.Unsupported);
         } catch (IllegalArgumentException invalid) {
             throw rejected(invalid);
         }

@@ -78,7 +78,7 @@ public final class WebRtc implements AutoCloseable {
      * @throws PeerException with {@code CANNOT_BIND} or {@code CLOSED}
      */
     public PeerConnection offer() {
-        return start(Optional.empty());
+        return start(Optional.empty(), 0);
     }
 
     /**
@@ -90,13 +90,13 @@ public final class WebRtc implements AutoCloseable {
      */
     public PeerConnection answer(String offer) {
         try {
-            return start(Optional.of(SessionDescription.parse(offer)));
+            return start(Optional.of(SessionDescription.parse(offer)), offer.length());
         } catch (IllegalArgumentException invalid) {
             throw PeerConnection.rejected(invalid);
         }
     }
 
-    private PeerConnection start(Optional<SessionDescription> offer) {
+    private PeerConnection start(Optional<SessionDescription> offer, int offerBytes) {
         SocketLoop loop = sockets.shared(bind);
         return PeerConnection.call(host, loop, () -> {
             IceCredentials credentials = IceCredentials.generate(loop.random());
@@ -104,7 +104,8 @@ public final class WebRtc implements AutoCloseable {
                     new PeerConnection(host, new IceSession(loop, ice, credentials, offer.isEmpty(), connectTimeout));
             connections.add(connection);
             connection.finished().onValue(done -> connections.remove(connection));
-            connection.start(sockets, offer);
+            connection.start(sockets);
+            offer.ifPresent(description -> connection.setRemote(description, offerBytes));
             return connection;
         });
     }

@@ -11,6 +11,7 @@ import dev.starling.testing.TestEnv;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Objects;
 import java.util.SplittableRandom;
 import java.util.random.RandomGenerator;
 import org.junit.jupiter.api.Test;
@@ -23,6 +24,7 @@ final class IceAgentTest {
     private final RandomGenerator random = new SplittableRandom(1);
     private final ArrayDeque<Runnable> link = new ArrayDeque<>();
     private final List<Side> sides = new ArrayList<>();
+    private final Pacer pacer = new Pacer();
     private long nowNs = 1;
     private boolean cut;
 
@@ -30,17 +32,27 @@ final class IceAgentTest {
         final IceCredentials credentials = IceCredentials.generate(random);
         final List<String> events = new ArrayList<>();
         final List<byte[]> sent = new ArrayList<>();
+        final List<Endpoint> destinations = new ArrayList<>();
         final Endpoint address = Endpoint.parse("11.0.0." + (sides.size() + 1) + ":5000");
         final IceAgent agent;
 
         Side(boolean controlling) {
             IceConfig config =
                     new IceConfig(List.of(), List.of(), false, to -> !to.ip().isLoopback());
-            agent = new IceAgent(config, credentials, controlling, IpAddress.ANY, this, random);
+            agent = new IceAgent(config, credentials, controlling, IpAddress.ANY, pacer, this, random);
             sides.add(this);
         }
 
         void signal(Endpoint candidate) {
+            signal(candidate, 1000);
+        }
+
+        int sentBytes() {
+            return sent.stream().mapToInt(datagram -> datagram.length).sum();
+        }
+
+        void signal(Endpoint candidate, int bytes) {
+            agent.signalled(bytes);
             agent.addCandidate(Candidate.of(Candidate.Type.HOST, 0, candidate), nowNs);
         }
 
@@ -55,6 +67,7 @@ final class IceAgentTest {
         @Override
         public void transmit(Endpoint to, byte[] datagram) {
             sent.add(datagram);
+            destinations.add(to);
             sides.stream()
                     .filter(side -> side.address.equals(to) && !cut)
                     .forEach(side -> link.add(() -> side.agent.receive(address, datagram, env())));
@@ -198,5 +211,91 @@ final class IceAgentTest {
 
         assertThat(side.sent).hasSize(2);
         assertThat(side.sent.stream().mapToInt(sent -> sent.length).sum()).isLessThanOrEqualTo(3 * request.length);
+    }
+
+    @ParameterizedTest
+    @CsvSource({"4, 1, 500, 16", "4, 32, 60, 62", "256, 1, 700, 6", "256, 32, 60, 16", "4, 32, 1000, 100"})
+    void silent_candidates_receive_at_most_three_times_the_signalled_bytes_and_a_hundred_checks(
+            int ufragChars, int candidates, int bytesEach, int checks) {
+        Side side = new Side(true);
+        side.agent.setRemote(new IceCredentials("a".repeat(ufragChars), "a".repeat(22)), false);
+        for (int i = 0; i < candidates; i++) {
+            side.signal(Endpoint.parse("11.0.0.9:" + (5000 + i)), bytesEach);
+        }
+        run(100 * SECOND);
+
+        assertThat(side.sent).hasSize(checks);
+        assertThat(side.sentBytes()).isLessThanOrEqualTo(3 * candidates * bytesEach);
+    }
+
+    @Test
+    void a_late_candidate_gets_the_checks_that_its_signalling_has_paid_for() {
+        Side side = new Side(true);
+        side.agent.setRemote(IceCredentials.generate(random), false);
+        side.signal(Endpoint.parse("11.0.0.8:5000"), 192);
+        run(20 * SECOND);
+        side.destinations.clear();
+        side.signal(Endpoint.parse("11.0.0.9:5000"), 128);
+        run(20 * SECOND);
+
+        assertThat(side.destinations).hasSize(4).containsOnly(Endpoint.parse("11.0.0.9:5000"));
+    }
+
+    @Test
+    void the_agents_of_one_loop_together_send_one_unsolicited_check_per_five_milliseconds() {
+        for (int i = 0; i < 50; i++) {
+            Side side = new Side(true);
+            side.agent.setRemote(IceCredentials.generate(random), false);
+            side.signal(Endpoint.parse("11.0.1.9:5000"));
+        }
+        run(SECOND / 10);
+
+        assertThat(sides.stream().mapToInt(side -> side.sent.size()).sum()).isEqualTo(20);
+    }
+
+    @Test
+    void a_short_request_before_the_description_does_not_pay_for_a_long_check() {
+        Side side = new Side(true);
+        StunAttribute username = StunAttribute.text(StunAttribute.USERNAME, side.credentials.ufrag() + ":");
+        byte[] request = Checks.sign(StunMessage.binding(random, username), side.credentials.password());
+        side.agent.receive(Endpoint.parse("11.0.0.9:5000"), request, env());
+        side.agent.setRemote(new IceCredentials("a".repeat(256), "a".repeat(22)), false);
+        side.agent.signalled(1000);
+        run(100 * SECOND);
+
+        assertThat(side.sent).hasSize(1);
+    }
+
+    @Test
+    void consent_expires_at_thirty_seconds_and_not_at_the_next_check() {
+        Side first = new Side(false);
+        Side second = new Side(false);
+        first.agent.setRemote(second.credentials, true);
+        first.signal(second.address);
+        run(1);
+        cut = true;
+        run(30 * SECOND - 1);
+        assertThat(first.events).containsExactly("connected");
+
+        run(1);
+        assertThat(first.events).containsExactly("connected", "disconnected");
+    }
+
+    @Test
+    void a_role_conflict_response_changes_the_role_and_the_tie_breaker() {
+        Side side = new Side(true);
+        IceCredentials remote = IceCredentials.generate(random);
+        Endpoint address = Endpoint.parse("11.0.0.9:5000");
+        side.agent.setRemote(remote, false);
+        side.signal(address);
+        run(1);
+        StunMessage first = Objects.requireNonNull(Checks.decode(side.sent.getFirst()));
+        StunMessage conflict = first.answer(StunMessage.Type.ERROR, List.of(StunAttribute.error(487, "Role Conflict")));
+        side.agent.receive(address, Checks.sign(conflict, remote.password()), env());
+        run(SECOND);
+
+        assertThat(Objects.requireNonNull(Checks.decode(side.sent.getLast())).value(StunAttribute.ICE_CONTROLLED))
+                .isPresent()
+                .isNotEqualTo(first.value(StunAttribute.ICE_CONTROLLING));
     }
 }

@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import dev.starling.core.Endpoint;
 import dev.starling.ice.Candidate;
+import dev.starling.ice.CandidateLine;
 import dev.starling.ice.IceCredentials;
 import java.util.List;
 import org.junit.jupiter.api.Test;
@@ -26,7 +27,7 @@ final class SessionDescriptionTest {
             a=ice-ufrag:other
             m=application 9 UDP/DTLS/SCTP webrtc-datachannel
             a=candidate:1 1 UDP 2113937151 11.0.0.1 50000 typ host generation 0
-            a=candidate:2 1 udp 2113937151 0b7a3a0c-1111-2222-3333-444455556666.local 50001 typ host
+            a=candidate:2 1 udp 2113937151 0b7a3a0c-1111-4222-8333-444455556666.local 50001 typ host
             a=candidate:3 1 tcp 1518280447 11.0.0.1 9 typ host tcptype active
             a=candidate:4 1 udp 16777215 2001:db8::1 3478 typ relay raddr :: rport 0
             a=ice-ufrag:abcd
@@ -36,16 +37,21 @@ final class SessionDescriptionTest {
             """.formatted(FINGERPRINT);
 
     @Test
-    void an_offer_yields_its_data_section_with_inherited_attributes_defaults_and_usable_candidates() {
+    void an_offer_yields_its_data_section_with_inherited_attributes_defaults_and_candidates() {
         SessionDescription offer = SessionDescription.parse(OFFER);
 
         assertThat(offer.ice()).isEqualTo(new IceCredentials("abcd", "0123456789012345678901"));
         assertThat(offer.fingerprints()).singleElement().hasToString(FINGERPRINT);
         assertThat(List.of(offer.mid(), offer.sctpPort(), offer.messageBytesMax()))
                 .containsExactly("data", 5000, 65_536L);
+        String name = "0b7a3a0c-1111-4222-8333-444455556666.local";
         assertThat(offer.candidates())
-                .extracting(Candidate::address)
-                .containsExactly(Endpoint.parse("11.0.0.1:50000"), Endpoint.parse("[2001:db8::1]:3478"));
+                .containsExactly(
+                        new Candidate("1", 2113937151, Endpoint.parse("11.0.0.1:50000"), Candidate.Type.HOST),
+                        new CandidateLine.Named("2", 2113937151, name, 50001, Candidate.Type.HOST),
+                        new CandidateLine.Unsupported(
+                                "candidate:3 1 tcp 1518280447 11.0.0.1 9 typ host tcptype active", "TCP"),
+                        new Candidate("4", 16777215, Endpoint.parse("[2001:db8::1]:3478"), Candidate.Type.RELAYED));
     }
 
     @Test
@@ -61,6 +67,8 @@ final class SessionDescriptionTest {
     @CsvSource({
         "v=0, hello, must start with v=0",
         "m=application 9, m=application 0, no accepted section",
+        "UDP/DTLS/SCTP, TCP/DTLS/SCTP, TCP is not supported",
+        "50001 typ, 65536 typ, an ICE candidate must have the form",
         "sha-256, md5, no a=fingerprint",
         "AB:AB:AB:AB:AB:AB:AB:AB:AB:AB:AB:AB:AB:AB:AB:AB:AB, AB, 16 bytes of sha-256",
         "a=ice-pwd:0123, a=ice-pwd:, ice-pwd 22 to 256",

@@ -219,7 +219,7 @@ final class DirectTransport implements Transport {
                 connecting = null;
                 return acceptor.accepted(link);
             };
-            session.start(new SessionLink(session, noise(identity, false, address.peerId()), handOver, this));
+            session.startDial(new SessionLink(session, noise(identity, false, address.peerId()), handOver, this));
             // The address implies the answer that the server would have sent.
             session.setRemote(new SessionDescription(
                     credentials.server(),
@@ -230,7 +230,7 @@ final class DirectTransport implements Transport {
                     Frame.BYTES_MAX,
                     List.of(Candidate.of(Candidate.Type.HOST, 0, endpoint)),
                     true,
-                    List.of(SessionDescription.Section.DATA)));
+                    List.of(SessionDescription.Section.DATA)), 0);
         }
 
         @Override

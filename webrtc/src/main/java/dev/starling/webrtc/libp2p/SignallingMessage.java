@@ -5,6 +5,7 @@ import dev.starling.encoding.LengthPrefixed;
 import dev.starling.encoding.ProtoReader;
 import dev.starling.encoding.ProtoWriter;
 import dev.starling.ice.Candidate;
+import dev.starling.ice.CandidateLine;
 import java.nio.ByteBuffer;
 import java.util.Optional;
 import java.util.regex.Matcher;
@@ -41,13 +42,13 @@ record SignallingMessage(long type, String data) {
     }
 
     /**
-     * Returns the candidate, or empty for the end of the candidates or an unusable one.
+     * Returns the candidate, or empty for the end of the candidates.
      *
      * @throws IllegalArgumentException if the candidate is malformed
      */
-    Optional<Candidate> candidate() {
+    Optional<CandidateLine> candidate() {
         Matcher field = CANDIDATE_FIELD.matcher(data);
-        return field.find() ? Candidate.parse(field.group(1).replace("\\/", "/")) : Optional.empty();
+        return field.find() ? Optional.of(CandidateLine.parse(field.group(1).replace("\\/", "/"))) : Optional.empty();
     }
 
     ByteBuffer framed() {

@@ -4,21 +4,27 @@ import dev.starling.core.Endpoint;
 import dev.starling.dtls.DtlsCertificate;
 import dev.starling.dtls.DtlsMachine;
 import dev.starling.dtls.Fingerprint;
+import dev.starling.encoding.Multiaddr;
 import dev.starling.ice.Candidate;
+import dev.starling.ice.CandidateLine;
 import dev.starling.ice.IceAgent;
 import dev.starling.ice.IceConfig;
 import dev.starling.ice.IceCredentials;
+import dev.starling.ice.MdnsResolver;
+import dev.starling.peerstore.PeerBook;
 import dev.starling.sctp.SctpConfig;
 import dev.starling.sdp.SessionDescription;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Objects;
+import java.util.Optional;
 import org.jspecify.annotations.Nullable;
 
 /** A session with its own socket, ICE agent and certificate, which is negotiated by offer and answer (RFC 8829). */
 public final class IceSession extends SessionRunner {
     private static final int EARLY_DATAGRAMS_MAX = 4;
+    private static final int NAMES_MAX = 8;
 
     /** Receives what must be signalled to the remote peer, on the loop. */
     public interface Signals {
@@ -30,16 +36,19 @@ public final class IceSession extends SessionRunner {
     }
 
     private final boolean offerer;
+    private final boolean relayOnly;
     private final IceCredentials credentials;
     private final DtlsCertificate certificate;
     private final IceAgent agent;
-    private final List<Candidate> candidates = new ArrayList<>();
+    private final List<CandidateLine> candidates = new ArrayList<>();
     /** The DTLS datagrams that have arrived before the remote description or before a pair became valid. */
     private final List<byte[]> early = new ArrayList<>(0);
 
     private Signals signals = candidate -> {};
     private @Nullable SessionDescription remote;
+    private @Nullable Sockets sockets;
     private Endpoint local;
+    private int names;
     private int socket;
     private boolean gathered;
     private boolean started;
@@ -54,21 +63,24 @@ public final class IceSession extends SessionRunner {
             SocketLoop loop, IceConfig config, IceCredentials credentials, boolean offerer, Duration connectTimeout) {
         super(loop, connectTimeout);
         this.offerer = offerer;
+        relayOnly = config.relayOnly();
         this.credentials = credentials;
         local = new Endpoint(loop.ip(), 0);
         certificate = DtlsCertificate.generate(loop.random());
-        agent = new IceAgent(config, credentials, offerer, loop.ip(), new FromAgent(), loop.random());
+        agent = new IceAgent(config, credentials, offerer, loop.ip(), loop.pacer(), new FromAgent(), loop.random());
     }
 
-    /** Opens the socket without gathering candidates, for a remote peer that needs none. */
-    public void start(Handler handler) {
+    /** Opens the socket for a dial by webrtc-direct, which has no signalling and needs no local candidates. */
+    public void startDial(Handler handler) {
+        agent.dialing();
         open(handler, () -> {});
     }
 
     /** Opens the socket and gathers candidates. */
-    public void start(Handler handler, Sockets sockets, Signals listener) {
+    public void start(Handler handler, Sockets owner, Signals listener) {
         signals = listener;
-        open(handler, () -> sockets.scanned().onValue(known -> loop.execute(() -> gather(sockets.expand(local)))));
+        sockets = owner;
+        open(handler, () -> owner.scanned().onValue(known -> loop.execute(() -> gather(owner.expand(local)))));
     }
 
     private void open(Handler handler, Runnable opened) {
@@ -125,11 +137,12 @@ public final class IceSession extends SessionRunner {
     /**
      * Sets the remote offer or answer.
      *
+     * @param signalledBytes the size in which it has arrived, which limits the checks to addresses that do not respond
      * @throws IllegalArgumentException if one has been set, or if an offer is given in place of an answer
      */
-    public void setRemote(SessionDescription description) {
+    public void setRemote(SessionDescription description, int signalledBytes) {
         if (remote != null) {
-            throw new IllegalArgumentException("the remote description is already set; renegotiation is not supported");
+            throw new IllegalArgumentException("the remote description is already set; ICE restart and renegotiation are not supported");
         }
         if (offerer && description.setup() == SessionDescription.Setup.ACTPASS) {
             throw new IllegalArgumentException("expected an answer, but a=setup:actpass marks an offer");
@@ -137,14 +150,62 @@ public final class IceSession extends SessionRunner {
         remote = description;
         if (!hasEnded()) {
             agent.setRemote(description.ice(), description.lite());
-            description.candidates().forEach(this::addCandidate);
+            agent.signalled(signalledBytes);
+            description.candidates().forEach(candidate -> addCandidate(candidate, 0));
             restartConnectTimeout();
         }
     }
 
-    /** Adds a candidate that the remote peer has signalled. */
-    public void addCandidate(Candidate candidate) {
-        agent.addCandidate(candidate, loop.env().nowNs());
+    /** Returns whether {@link #setRemote} has been called. */
+    public boolean hasRemote() {
+        return remote != null;
+    }
+
+    /** Adds a candidate that the remote peer has signalled, in a message of the given size. */
+    public void addCandidate(CandidateLine line, int signalledBytes) {
+        if (hasEnded()) {
+            return;
+        }
+        agent.signalled(signalledBytes);
+        switch (line) {
+            case Candidate candidate -> agent.addCandidate(candidate, loop.env().nowNs());
+            case CandidateLine.Named named -> resolve(named);
+            case CandidateLine.Unsupported unsupported ->
+                agent.skipCandidate(
+                        "ice-candidate-unusable", "they use " + unsupported.feature() + ", which is not supported");
+        }
+        wake();
+    }
+
+    private void resolve(CandidateLine.Named named) {
+        Sockets owner = Objects.requireNonNull(sockets);
+        if (relayOnly) {
+            agent.skipCandidate("ice-candidate-refused", "they have .local names, which relayOnly does not resolve");
+        } else if (names >= NAMES_MAX) {
+            agent.skipCandidate("ice-candidate-refused", "they exceed the limit of " + NAMES_MAX + " .local names");
+        } else {
+            names++;
+            Runnable lookup =
+                    () -> loop.localNames().resolve(named.name(), owner.networks(), answer -> resolved(named, answer));
+            owner.scanned().onValue(known -> loop.execute(lookup));
+        }
+    }
+
+    private void resolved(CandidateLine.Named named, Optional<MdnsResolver.Answer> result) {
+        if (hasEnded()) {
+            return;
+        }
+        if (result.isEmpty()) {
+            agent.skipCandidate("mdns-unresolved", "their .local names were not found in the local network");
+            return;
+        }
+        loop.count("mdns-resolved");
+        MdnsResolver.Answer answer = result.get();
+        Candidate candidate = named.at(answer.ip());
+        // The address comes from a neighbour, which may name other neighbours but not the services of this machine.
+        boolean vouched = !answer.own()
+                && PeerBook.acceptable(Multiaddr.of(candidate.address(), "udp"), Optional.of(answer.responder()));
+        agent.addResolved(candidate, vouched, loop.env().nowNs());
         wake();
     }
 
@@ -190,6 +251,8 @@ public final class IceSession extends SessionRunner {
                 deliver(datagram);
             } else if (early.size() < EARLY_DATAGRAMS_MAX) {
                 early.add(datagram);
+            } else {
+                loop.count("dtls-too-early");
             }
         }
 

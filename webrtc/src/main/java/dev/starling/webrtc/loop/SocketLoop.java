@@ -7,9 +7,11 @@ import dev.starling.core.Env;
 import dev.starling.core.IpAddress;
 import dev.starling.core.Machine;
 import dev.starling.datachannel.Session;
+import dev.starling.ice.Pacer;
 import dev.starling.peer.link.DatagramJob;
 import dev.starling.peer.link.DatagramRun;
 import dev.starling.peer.link.LinkLoop;
+import dev.starling.peer.link.LocalNetwork;
 import dev.starling.peer.protocol.ProtocolHost;
 import java.util.Comparator;
 import java.util.HashMap;
@@ -67,6 +69,8 @@ public final class SocketLoop implements LinkLoop {
     private final Map<Integer, SocketHandler> sockets = new HashMap<>();
     private final Set<SessionRunner> sessions = new LinkedHashSet<>();
     private final AtomicLong timerNumbers = new AtomicLong();
+    private final Pacer pacer = new Pacer();
+    private @Nullable LocalNames localNames;
     private @Nullable Env<? super DatagramOutput<Void>> env;
     private volatile @Nullable Thread handling;
     private volatile boolean closed;
@@ -218,10 +222,22 @@ public final class SocketLoop implements LinkLoop {
 
     /** Opens a socket on a free port, and returns its number. */
     int openSocket(SocketHandler handler) {
+        int socket = register(handler);
+        outputs().out(new DatagramOutput.OpenSocket<>(socket));
+        return socket;
+    }
+
+    /** Opens a socket that joins a multicast group on one network, and returns its number. */
+    int joinGroup(SocketHandler handler, LocalNetwork network, Endpoint group) {
+        int socket = register(handler);
+        run.join(socket, network, group);
+        return socket;
+    }
+
+    private int register(SocketHandler handler) {
         do {
             lastSocket = lastSocket == Integer.MAX_VALUE ? FIRST_SOCKET + 1 : lastSocket + 1;
         } while (sockets.putIfAbsent(lastSocket, handler) != null);
-        outputs().out(new DatagramOutput.OpenSocket<>(lastSocket));
         return lastSocket;
     }
 
@@ -235,6 +251,17 @@ public final class SocketLoop implements LinkLoop {
     /** Sends a datagram, whose array the loop then owns. */
     public void send(int socket, Endpoint to, byte[] datagram) {
         outputs().out(new DatagramOutput.Send<>(socket, to, datagram));
+    }
+
+    Pacer pacer() {
+        return pacer;
+    }
+
+    LocalNames localNames() {
+        if (localNames == null) {
+            localNames = new LocalNames(this);
+        }
+        return localNames;
     }
 
     /** Returns the sessions that have not ended, to which a session adds itself. */

@@ -92,6 +92,11 @@ public final class Sockets {
         return scanned;
     }
 
+    /** Returns the local networks as of the last scan. */
+    List<LocalNetwork> networks() {
+        return networks;
+    }
+
     /** Blocks until {@link #expand} knows the local networks. */
     public void awaitNetworks() {
         scanned().await(SCAN_TIMEOUT);
