@@ -24,6 +24,8 @@ public final class Session {
     public static final int LABEL_BYTES_MAX = 1024;
     /** The code of a session that either side has closed on purpose. */
     public static final String CLOSED = "closed";
+    /** The counter for a message that was still queued when its session ended. */
+    public static final String MESSAGE_UNSENT = "message-unsent";
 
     private static final int CHANNELS_MAX = 1024;
     /** Chromium and libdatachannel accept stream ids only below this, whatever the association permits. */
@@ -239,6 +241,9 @@ public final class Session {
             ended = true;
             closing = true;
             channels.clear();
+            for (long left = sctp == null ? 0 : sctp.unsentMessages(Dcep.PROTOCOL); left > 0; left--) {
+                wire.count(MESSAGE_UNSENT);
+            }
             dtls.close();
             listener.ended(code, reason);
         }

@@ -159,6 +159,11 @@ public final class SctpMachine {
         return remote == null ? 0 : remote.streams();
     }
 
+    /** Returns the number of messages in the send queue, except those of one payload protocol. */
+    public long unsentMessages(int exceptProtocol) {
+        return queue.unsentMessages(exceptProtocol);
+    }
+
     /** Returns the number of bytes that have been sent but not acknowledged. */
     public long unacknowledgedBytes() {
         return sender.outstandingBytes();

@@ -73,6 +73,14 @@ final class SendQueue {
         return bytes;
     }
 
+    /** Returns the number of messages that have not been sent completely, except those of one payload protocol. */
+    long unsentMessages(int exceptProtocol) {
+        return streams.values().stream()
+                .flatMap(stream -> stream.messages.stream())
+                .filter(message -> !message.isReset() && !message.abandoned && message.protocol != exceptProtocol)
+                .count();
+    }
+
     int pendingResets() {
         return resets;
     }

@@ -55,6 +55,8 @@ final class ChannelTable implements SessionRunner.Handler {
     private final Map<Channel, DataChannel> channels = new LinkedHashMap<>();
     private final List<Runnable> beforeConnected = new ArrayList<>();
     private final Set<DataChannel> touched = new LinkedHashSet<>();
+    /** The number of messages in {@link #beforeConnected}. */
+    private int earlyMessages;
 
     ChannelTable(ProtocolHost host, IceSession runner) {
         this.host = host;
@@ -75,17 +77,26 @@ final class ChannelTable implements SessionRunner.Handler {
     // ---- commands
 
     private void whenConnected(Runnable command) {
-        runner.loop().execute(() -> {
-            if (runner.hasEnded()) {
-                return;
-            }
-            if (path == null) {
-                beforeConnected.add(command);
-            } else {
-                command.run();
-                runner.wake();
-            }
-        });
+        runner.loop().execute(() -> runWhenConnected(command));
+    }
+
+    /** Runs or queues a command, and returns false if the session has ended. Called on the event loop. */
+    boolean runWhenConnected(Runnable command) {
+        if (runner.hasEnded()) {
+            return false;
+        }
+        if (path == null) {
+            beforeConnected.add(command);
+        } else {
+            command.run();
+            runner.wake();
+        }
+        return true;
+    }
+
+    /** Returns whether messages wait for the connection to be established. Called on the event loop. */
+    boolean hasEarlyMessages() {
+        return earlyMessages > 0;
     }
 
     DataChannel open(String label, ChannelOptions options) {
@@ -112,12 +123,19 @@ final class ChannelTable implements SessionRunner.Handler {
     }
 
     void send(DataChannel on, byte[] message, boolean text) {
-        whenConnected(() -> {
+        Runnable command = () -> {
             Channel channel = on.channel;
             if (channel == null
                     || !runner.session()
                             .send(channel, message, text, runner.loop().env().nowNs())) {
                 runner.loop().count("message-after-close");
+            }
+        };
+        runner.loop().execute(() -> {
+            if (!runWhenConnected(command)) {
+                runner.loop().count(Session.MESSAGE_UNSENT);
+            } else if (path == null) {
+                earlyMessages++;
             }
         });
     }
@@ -144,6 +162,7 @@ final class ChannelTable implements SessionRunner.Handler {
     @Override
     public void connected(Fingerprint remote) {
         path = new Path(runner.remoteAddress(), runner.isRelayed());
+        earlyMessages = 0;
         beforeConnected.forEach(Runnable::run);
         beforeConnected.clear();
         changed.signal();
@@ -212,6 +231,9 @@ final class ChannelTable implements SessionRunner.Handler {
         live.forEach(channel -> channel.end(over.isFailure() ? reason : null));
         channels.clear();
         live.clear();
+        for (; earlyMessages > 0; earlyMessages--) {
+            runner.loop().count(Session.MESSAGE_UNSENT);
+        }
         beforeConnected.clear();
         changed.signal();
         finished.complete(true);

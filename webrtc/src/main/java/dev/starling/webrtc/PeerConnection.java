@@ -218,11 +218,9 @@ public final class PeerConnection implements AutoCloseable {
     void beginClose() {
         SocketLoop loop = session.loop();
         loop.execute(() -> {
-            if (table.path == null) {
+            if (table.path == null && !(table.hasEarlyMessages() && session.hasRemote())) {
                 session.abort(Session.CLOSED, "the connection was closed before it was established");
-            } else if (!session.hasEnded()) {
-                session.session().close();
-                session.wake();
+            } else if (table.runWhenConnected(() -> session.session().close())) {
                 LinkLoop.Timer timer = loop.timer(() -> session.abort(
                         "close-timeout",
                         "the remote peer did not take all queued messages before the connection closed"));
@@ -237,7 +235,9 @@ public final class PeerConnection implements AutoCloseable {
 
     /**
      * Closes the connection and its channels. Blocks until the queued messages have arrived, for at most five seconds.
-     * A connection that runs out of time is counted as {@code host.webrtc-ended-close-timeout}.
+     * This includes the time to connect, if messages are queued and the remote description is known. A connection that
+     * runs out of time is counted as {@code host.webrtc-ended-close-timeout}, and each message that was not sent as
+     * {@code host.webrtc-message-unsent}.
      */
     @Override
     public void close() {

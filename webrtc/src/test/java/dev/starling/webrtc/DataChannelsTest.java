@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import dev.starling.core.Bytes;
 import dev.starling.core.IpAddress;
+import dev.starling.peer.Peer;
 import dev.starling.peer.PeerException;
 import dev.starling.sim.NatKind;
 import dev.starling.sim.SimNode;
@@ -29,6 +30,7 @@ final class DataChannelsTest {
 
     private final SimulatedWorld world = SimulatedWorld.seeded(1).latency(Duration.ofMillis(10), Duration.ofMillis(10));
     private final String server = turnServer();
+    private final List<Peer> peers = new ArrayList<>();
     private PeerConnection offerer;
     private PeerConnection answerer;
 
@@ -46,7 +48,8 @@ final class DataChannelsTest {
     }
 
     private WebRtc behind(NatKind nat, Consumer<WebRtcOptions> options) {
-        return WebRtc.open(world.nextNat(nat).peer(peer -> peer.srp(false)), options);
+        peers.add(world.nextNat(nat).peer(peer -> peer.srp(false)));
+        return WebRtc.open(peers.getLast(), options);
     }
 
     private void negotiate(NatKind first, NatKind second, Consumer<WebRtcOptions> options) {
@@ -146,6 +149,40 @@ final class DataChannelsTest {
         assertThat(receiving.receive(SOON).orElseThrow().data().length()).isEqualTo(100_000);
         assertThat(receiving.receive(SOON)).isEmpty();
         assertFails(PeerException.Code.CLOSED, "", () -> answerer.accept(SOON));
+    }
+
+    @Test
+    void closing_before_the_connection_is_established_delivers_what_is_queued() {
+        negotiate();
+        offerer.open("a", ChannelOptions.RELIABLE).send("last words");
+        offerer.close();
+
+        assertThat(answerer.accept(SOON).orElseThrow().receive(SOON).orElseThrow().text())
+                .isEqualTo("last words");
+        assertThat(peers.getFirst().stats().counters()).doesNotContainKey("host.webrtc-message-unsent");
+    }
+
+    @ParameterizedTest
+    @CsvSource({"no answer, closed", "no path, close-timeout", "lost path, close-timeout"})
+    void the_messages_that_closing_cannot_send_are_counted(String situation, String end) {
+        if (situation.equals("no answer")) {
+            offerer = behind(NatKind.OPEN, options -> {}).offer();
+        } else {
+            negotiate();
+        }
+        if (situation.equals("lost path")) {
+            offerer.awaitConnected();
+        }
+        world.loss(1);
+        DataChannel channel = offerer.open("a", ChannelOptions.RELIABLE);
+        for (int i = 0; i < 3; i++) {
+            channel.send(new byte[60_000]);
+        }
+        offerer.close();
+
+        assertThat(peers.getFirst().stats().counters())
+                .containsEntry("host.webrtc-message-unsent", 3L)
+                .containsEntry("host.webrtc-ended-" + end, 1L);
     }
 
     @Test
