@@ -176,6 +176,46 @@ await check('a secret keeps others out, and a page can ask for it', async () => 
   equal([await signals(''), await signals('?password=only%20we')], [false, true], 'signalling without and with the secret')
 })
 
+await check('the page keeps a secret out of URLs, unless its server is too old for that', async () => {
+  const secret = 'größe (1+1)?', inUrl = encodeURIComponent(secret), requests = []
+  fs.writeFileSync('target/secret', `${secret}\n`)
+  const blog = await site({})
+  const [first] = await peers(1, 'den', '--secret-file', 'target/secret', '--origin', blog.origin, '--ice', 'stun:127.0.0.1:3478')
+  const get = async path => (await fetch(`${first.origin}/-/${path}`)).text()
+  const uses = async opened => {
+    await until('the page is in', () => opened.evaluate(() => window.starlingRoom?.connected))
+    equal(await opened.evaluate(() => starlingRoom.iceServers()), [{ urls: 'stun:127.0.0.1:3478' }], 'the ICE servers')
+    await opened.evaluate(() => new Promise((resolve, reject) => Object.assign(starlingRoom.signalling(), { onopen: resolve, onerror: reject })).then(() => {}))
+  }
+  const watched = async opened => {
+    opened.on('request', request => requests.push(request.url().split('#')[0]))
+    opened.on('websocket', socket => requests.push(socket.url()))
+    await opened.reload()
+    return opened
+  }
+
+  const ann = await watched(await page(first.url))
+  await uses(ann)
+  await ann.click('#share')
+  await ann.waitForSelector('#invite[open]')
+  const code = await ann.evaluate(() => decodeURIComponent(document.getElementById('code').src.replace(/^[^,]*,/, '')))
+  equal(code === await get(`invite.svg?room=den&password=${inUrl}`) && code !== await get('invite.svg?room=den'), true, 'the QR code has the secret')
+  blog.files['/'] = ['text/html', `<!doctype html>${await ann.inputValue('#embed')}`]
+  await uses(await watched(await page(blog.origin)))
+  equal(requests.filter(url => /password|gr%(25)?C3/.test(url)), [], 'the URLs with the secret')
+  equal(requests.filter(url => /ice\.json|invite\.svg|^ws:/.test(url)).length >= 7, true, 'the requests were observed')
+
+  // Like a released server, this one never sees the password and selects the first subprotocol.
+  const ben = await page(first.url, { before: () => {
+    window.WebSocket = class extends WebSocket {
+      constructor(url, protocols) { super(url, protocols?.slice(0, 1)) }
+    }
+  } })
+  await until('the page falls back', () => ben.evaluate(() => starlingRoom.needsQuery))
+  await uses(ben)
+  equal(complaints, [], 'complaints')
+})
+
 const bundle = async (entry, format = 'esm') => (await build({ stdin: { contents: entry, resolveDir: '.' }, bundle: true, format, write: false, logLevel: 'error' })).outputFiles[0].text
 
 await check('an editor from npm (Quill with y-websocket) at two peers, beside Node', async () => {

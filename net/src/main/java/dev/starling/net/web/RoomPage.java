@@ -3,6 +3,7 @@ package dev.starling.net.web;
 import java.io.IOException;
 import java.io.InputStream;
 import java.io.UncheckedIOException;
+import java.net.URLEncoder;
 import java.nio.charset.StandardCharsets;
 import java.util.Map;
 import java.util.function.Supplier;
@@ -65,7 +66,10 @@ public final class RoomPage implements Site {
                         : WebAnswer.json(servers.getBytes(StandardCharsets.UTF_8));
             }
             case "/-/invite.svg" -> {
-                String svg = picture.apply(request.query().getOrDefault("room", ""));
+                String password =
+                        URLEncoder.encode(request.query().getOrDefault("password", ""), StandardCharsets.UTF_8);
+                String fragment = password.isEmpty() ? "" : "#" + password.replace("+", "%20");
+                String svg = picture.apply(request.query().getOrDefault("room", "") + fragment);
                 yield svg.isEmpty() ? missing() : content("x.svg", svg.getBytes(StandardCharsets.UTF_8));
             }
             default -> file(path.substring(3));

@@ -13,6 +13,7 @@ import dev.starling.net.http.ServerLimits;
 import dev.starling.net.tcp.InterfaceAddresses;
 import dev.starling.net.websocket.MemoryBudget;
 import dev.starling.net.websocket.WebSocketConnection;
+import dev.starling.net.websocket.WsHandshake;
 import java.io.IOException;
 import java.net.ServerSocket;
 import java.util.LinkedHashMap;
@@ -31,8 +32,9 @@ import java.util.function.Consumer;
 
 /**
  * The room server for browsers. It serves pages over HTTP, {@code y-websocket} at
- * {@code ws://HOST:PORT/ROOM?password=…}, and {@code y-webrtc} signalling at {@code ws://HOST:PORT/?password=…}. It is
- * meant for a trusted network; on the internet it needs a reverse proxy with TLS.
+ * {@code ws://HOST:PORT/ROOM?password=…}, and {@code y-webrtc} signalling at {@code ws://HOST:PORT/?password=…}. Its
+ * own page sends the password in headers instead (docs/protocol/rooms.md). It is meant for a trusted network; on the
+ * internet it needs a reverse proxy with TLS.
  */
 public final class WebDoor implements AutoCloseable {
     private static final int CONNECTIONS_MAX = 1_000;
@@ -68,6 +70,10 @@ public final class WebDoor implements AutoCloseable {
             "*",
             "Cross-Origin-Resource-Policy",
             "cross-origin");
+
+    /** Lets a page of another origin send the password in a header. The origin policy has been applied before. */
+    private static final Map<String, String> PREFLIGHT_HEADERS =
+            Map.of("Access-Control-Allow-Origin", "*", "Access-Control-Allow-Headers", RoomPassword.HEADER);
 
     /**
      * The settings of a server.
@@ -180,13 +186,15 @@ public final class WebDoor implements AutoCloseable {
         @Override
         public void handle(HttpExchange exchange) throws IOException, HttpException {
             exchange.requireNoBody();
-            RequestTarget target = RequestTarget.parse(exchange.target());
+            RequestTarget target = RoomPassword.merge(exchange, RequestTarget.parse(exchange.target()));
             String refusal = originPolicy.refusal(exchange, target);
             if (!refusal.isEmpty()) {
                 refused(refusal);
                 respond(exchange, WebAnswer.refusal(403, refusal));
             } else if (exchange.hasHeader("upgrade")) {
                 upgrade(exchange, target);
+            } else if (exchange.method().equals("OPTIONS") && exchange.hasHeader("access-control-request-method")) {
+                exchange.respond(200, PREFLIGHT_HEADERS, new byte[0]);
             } else {
                 respond(exchange, page(exchange, target));
             }
@@ -204,7 +212,9 @@ public final class WebDoor implements AutoCloseable {
     }
 
     private void upgrade(HttpExchange exchange, RequestTarget target) throws IOException, HttpException {
-        WebSocketConnection connection = WebSocketConnection.forRequest(exchange, MESSAGE_BYTES_MAX, backlog);
+        String subprotocol = RoomPassword.confirmation(exchange).orElse(WsHandshake.subprotocol(exchange.head()));
+        WebSocketConnection connection =
+                WebSocketConnection.forRequest(exchange, subprotocol, MESSAGE_BYTES_MAX, backlog);
         connections.add(connection);
         try (connection) {
             if (!server.isListening()) {

@@ -94,9 +94,15 @@ public final class WebSocketConnection implements AutoCloseable {
      */
     public static WebSocketConnection forRequest(HttpExchange exchange, int messageBytesMax, MemoryBudget budget)
             throws HttpException {
+        return forRequest(exchange, WsHandshake.subprotocol(exchange.head()), messageBytesMax, budget);
+    }
+
+    /** Like {@link #forRequest(HttpExchange, int, MemoryBudget)}, but selects the given subprotocol, or none if it is empty. */
+    public static WebSocketConnection forRequest(
+            HttpExchange exchange, String subprotocol, int messageBytesMax, MemoryBudget budget) throws HttpException {
         String key = WsHandshake.checkRequest(exchange.head(), "/");
         WebSocketConnection connection = new WebSocketConnection(exchange.socket(), messageBytesMax, budget, null);
-        connection.handshakeResponse = WsHandshake.response(key, WsHandshake.subprotocol(exchange.head()));
+        connection.handshakeResponse = WsHandshake.response(key, subprotocol);
         return connection;
     }
 

@@ -22,6 +22,7 @@ import java.net.http.WebSocket;
 import java.net.http.WebSocketHandshakeException;
 import java.nio.ByteBuffer;
 import java.nio.charset.StandardCharsets;
+import java.util.Arrays;
 import java.util.List;
 import java.util.Set;
 import java.util.concurrent.CompletionException;
@@ -271,5 +272,38 @@ class WebDoorTest {
         Eventually.holds(() -> client.messages.stream()
                 .anyMatch(message ->
                         new String(message, StandardCharsets.UTF_8).endsWith("http://127.0.0.1:" + door.port())));
+    }
+
+    @Test
+    void a_password_among_the_subprotocols_opens_the_same_room_as_one_in_the_query() throws InterruptedException {
+        Client ann = new Client();
+        Client ben = new Client();
+        connect("/plan?password=secret", ann);
+        WebSocket socket = http.newWebSocketBuilder()
+                .subprotocols("starling.query", "starling.password", "starling.password.c2VjcmV0")
+                .buildAsync(URI.create("ws://127.0.0.1:" + door.port() + "/plan"), ben)
+                .join();
+        byte[] state = {1, 6, 1, 77, 1, 2, '{', '}'};
+        assertThat(ann.messages.poll(20, TimeUnit.SECONDS)).isNotNull();
+        socket.sendBinary(ByteBuffer.wrap(state), true).join();
+
+        assertThat(socket.getSubprotocol()).isEqualTo("starling.password");
+        Eventually.holds(() -> ann.messages.stream().anyMatch(message -> Arrays.equals(message, state)));
+    }
+
+    @Test
+    void only_an_allowed_origin_may_send_a_password_header_for_the_ice_servers() throws IOException {
+        String head = " /-/ice.json HTTP/1.1\r\nHost: 127.0.0.1\r\nConnection: close\r\n";
+        String preflight = "OPTIONS" + head + "Access-Control-Request-Method: GET\r\nOrigin: ";
+
+        assertThat(RawHttp.send(door.port(), preflight + "https://example.org\r\n\r\n")
+                        .header("Access-Control-Allow-Headers"))
+                .isEqualTo("starling-password");
+        assertThat(RawHttp.send(door.port(), preflight + "https://example.com\r\n\r\n")
+                        .status())
+                .isEqualTo(403);
+        assertThat(RawHttp.send(door.port(), "GET" + head + "Starling-Password: *\r\n\r\n")
+                        .status())
+                .isEqualTo(400);
     }
 }

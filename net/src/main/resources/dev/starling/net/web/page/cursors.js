@@ -320,10 +320,10 @@ export function rename(room, name) {
   room.show({ user: { ...room.people.get(room.id).user, name: name || 'anonymous' } })
 }
 
-// On another site's page, the script's URL names the room.
+// On another site's page, the script's URL names the room, and its fragment is the password.
 const here = new URL(import.meta.url)
 if (here.searchParams.has('room')) {
-  const room = enter(here.origin, here.searchParams.get('room'), here.searchParams.get('password') ?? '')
+  const room = enter(here.origin, here.searchParams.get('room'), here.searchParams.get('password') ?? decodeURIComponent(here.hash.slice(1)))
   showCursors(room)
   window.starlingRoom = room
 }

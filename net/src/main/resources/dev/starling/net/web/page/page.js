@@ -75,15 +75,16 @@ $('share').addEventListener('click', async () => {
     $('address').value = location.href
     return $('invite').showModal()
   }
-  const ask = path => fetch(`${room.server}/-/${path}`).then(answer => (answer.ok ? answer.text() : ''), () => '')
-  const { address } = JSON.parse((await ask('invite.json')) || '{}')
+  const textOf = request => request.then(answer => (answer.ok ? answer.text() : ''), () => '')
+  const { address } = JSON.parse((await textOf(fetch(`${room.server}/-/invite.json`))) || '{}')
   // Behind a proxy, a peer may know only its internal address, which its QR code then contains.
   const origin = isUsable(address, location.origin) ? address : room.server
   $('address').value = `${origin}/${encodeURIComponent(name)}${location.hash}`
-  const picture = address && address !== origin ? '' : await ask(`invite.svg?room=${encodeURIComponent(encodeURIComponent(name) + location.hash)}`)
+  const hasCode = (!address || address === origin) && !room.needsQuery
+  const picture = hasCode ? await textOf(room.fetchWithPassword(`invite.svg?room=${encodeURIComponent(encodeURIComponent(name))}`)) : ''
   $('code').hidden = !picture
   $('code').src = `data:image/svg+xml,${encodeURIComponent(picture)}`
-  const query = `room=${encodeURIComponent(name)}${room.password ? `&password=${encodeURIComponent(room.password)}` : ''}`
+  const query = `room=${encodeURIComponent(name)}${room.password ? `${room.needsQuery ? '&password=' : '#'}${encodeURIComponent(room.password)}` : ''}`
   $('embed').value = `<script type="module" src="${origin}/-/cursors.js?${query.replaceAll('&', '&amp;')}"></` + 'script>'
   $('invite').showModal()
 })

@@ -9,6 +9,8 @@ const TAKEN_AT_ONCE = 3
 // After a reconnect, a user who is not reported within this time has left. Peers report their users every two seconds.
 const UNSEEN_MS = 6000
 const LATEST_MAX = 32, LINES_LOOKED_AT = 200
+// A server that reads the password from the subprotocols selects the second of these. An older one selects the first.
+const PASSWORD_IN_QUERY = 'starling.query', PASSWORD_READ = 'starling.password'
 const text = new TextEncoder()
 const plain = new TextDecoder()
 
@@ -81,6 +83,8 @@ export class Room extends EventTarget {
   #unseen = new Map()
   #doc = null
   #link
+  /** The servers that take a password only in the query. */
+  #older = new Set()
 
   /**
    * @param server where to begin, as http://HOST:PORT; others are found when it is gone
@@ -109,9 +113,25 @@ export class Room extends EventTarget {
 
   // ---- the connection
 
+  /** Whether the current server takes a password only in the query of a URL, where proxies may log it. */
+  get needsQuery() {
+    return this.#older.has(this.server)
+  }
+
+  #encodedPassword() {
+    return btoa(String.fromCharCode(...text.encode(this.password))).replaceAll('+', '-').replaceAll('/', '_').replaceAll('=', '')
+  }
+
   #webSocket(path) {
-    const query = this.password ? `?password=${encodeURIComponent(this.password)}` : ''
-    return new WebSocket(`${this.server.replace(/^http/, 'ws')}/${path}${query}`)
+    const url = `${this.server.replace(/^http/, 'ws')}/${path}`
+    if (!this.password) return new WebSocket(url)
+    if (this.needsQuery) return new WebSocket(`${url}?password=${encodeURIComponent(this.password)}`)
+    return new WebSocket(url, [PASSWORD_IN_QUERY, PASSWORD_READ, `${PASSWORD_READ}.${this.#encodedPassword()}`])
+  }
+
+  /** Fetches a resource below /-/ from the current server, with the password in a header. */
+  fetchWithPassword(path) {
+    return fetch(`${this.server}/-/${path}`, { headers: this.password ? { 'Starling-Password': this.#encodedPassword() } : {} })
   }
 
   /** Returns a new socket to the peer's signalling server, which speaks the protocol of y-webrtc. */
@@ -130,7 +150,14 @@ export class Room extends EventTarget {
     socket.binaryType = 'arraybuffer'
     this.#socket = socket
     this.#heardMs = performance.now()
+    const server = this.server
     socket.onopen = () => {
+      if (socket.protocol === PASSWORD_IN_QUERY) {
+        // This server has not seen the password, so it may have opened another room. Nothing must be sent to it.
+        this.#older.add(server)
+        socket.close()
+        return socket === this.#socket && this.#connect()
+      }
       if (this.#link) this.password = this.#link.password
       this.connected = true
       this.#taken = 0
@@ -310,7 +337,7 @@ export class Room extends EventTarget {
   /** Returns this peer's STUN and TURN servers, for the application's own RTCPeerConnection. */
   async iceServers() {
     if (this.#link) return this.#link.iceServers
-    const answer = await fetch(`${this.server}/-/ice.json?password=${encodeURIComponent(this.password)}`)
+    const answer = await (this.needsQuery ? fetch(`${this.server}/-/ice.json?password=${encodeURIComponent(this.password)}`) : this.fetchWithPassword('ice.json'))
     return answer.ok ? answer.json() : []
   }
 
