@@ -313,8 +313,13 @@ public final class Session {
         }
 
         private void accept(int stream, byte[] message) {
-            if (channels.containsKey(stream) || stream >= association().streams()) {
+            Channel existing = channels.get(stream);
+            if (existing != null || stream >= association().streams()) {
                 wire.count("channel-refused");
+                if (existing != null) {
+                    // The two sides no longer agree on what this stream carries (RFC 8832 §6).
+                    close(existing);
+                }
                 return;
             }
             Channel channel = Dcep.opened(stream, message);

@@ -193,7 +193,8 @@ public final class IceAgent {
      * @param vouched whether the host that resolved the name may supply this address, even if the remote peer may not
      */
     public void addResolved(Candidate candidate, boolean vouched, long nowNs) {
-        if (!config.relayOnly() && accept(candidate, vouched || config.permitted().test(candidate.address()))) {
+        if (!config.relayOnly()
+                && accept(candidate, vouched || config.permitted().test(candidate.address()))) {
             addSignalledPair(socket, candidate, nowNs);
         }
     }
@@ -208,7 +209,9 @@ public final class IceAgent {
         if (!permitted || acceptedCandidates >= CANDIDATES_MAX) {
             skipCandidate(
                     "ice-candidate-refused",
-                    permitted ? "they exceed the limit of " + CANDIDATES_MAX : "they name private or special addresses");
+                    permitted
+                            ? "they exceed the limit of " + CANDIDATES_MAX
+                            : "they name private or special addresses");
             return false;
         }
         acceptedCandidates++;

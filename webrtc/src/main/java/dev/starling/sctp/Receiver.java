@@ -61,7 +61,7 @@ final class Receiver {
         sackNow |= freeBytes() - advertisedBytes >= config.windowBytes() / 4;
     }
 
-    void data(int flags, ByteBuffer chunk) throws ProtocolViolation {
+    void data(int flags, ByteBuffer chunk, StreamResets resets) throws ProtocolViolation {
         long tsn = Chunk.unwrap(chunk.getInt(), cumulativeTsn);
         int stream = chunk.getChar();
         int sequence = chunk.getChar();
@@ -79,6 +79,9 @@ final class Receiver {
         } else if (!fits(tsn)) {
             sackNow = true;
             listener.count("sctp-beyond-window");
+        } else if (resets.mustWait(stream, tsn)) {
+            // Without an acknowledgement, the sender repeats the chunk, so it needs no queue here.
+            listener.count("sctp-data-during-reset");
         } else {
             record(tsn, below);
             reassembly.add(new Reassembly.Run(tsn, flags, stream, sequence, protocol, Chunk.rest(chunk)));

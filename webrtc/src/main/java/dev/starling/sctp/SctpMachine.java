@@ -24,6 +24,9 @@ public final class SctpMachine {
     private static final long HANDSHAKE_TIMEOUT_FIRST_NS = 200_000_000L;
     private static final long HEARTBEAT_RETRY_NS = 1_000_000_000L;
     private static final int SHUTDOWN_ATTEMPTS = 5;
+    /** The time for which the remote peer's data can prolong a shutdown, like T5-shutdown-guard (RFC 9260 §9.2). */
+    private static final long SHUTDOWN_GUARD_NS = 4_000_000_000L;
+
     private static final int COOKIE_BYTES = 16;
     private static final int HEARTBEAT_INFO = 1;
     private static final int CAUSE_USER_ABORT = 12;
@@ -82,6 +85,7 @@ public final class SctpMachine {
 
     private int controlAttempts;
     private long controlSentNs;
+    private long shutdownGuardNs;
     private long heardNs;
     private long heartbeatNs = Env.NEVER;
 
@@ -253,7 +257,13 @@ public final class SctpMachine {
 
     private boolean receiveEstablished(int type, int flags, ByteBuffer value, long nowNs) throws ProtocolViolation {
         switch (type) {
-            case Chunk.DATA -> receiver.data(flags, value);
+            case Chunk.DATA -> {
+                receiver.data(flags, value, resets);
+                if (state == State.SHUTDOWN_SENT && nowNs < shutdownGuardNs) {
+                    // The remote peer is still emptying its queue, so SHUTDOWN and its timer start again (§9.2).
+                    enter(State.SHUTDOWN_SENT, nowNs);
+                }
+            }
             case Chunk.SACK -> sender.sack(value, nowNs);
             case Chunk.FORWARD_TSN -> receiver.forwardTsn(value);
             case Chunk.RE_CONFIG -> resets.receive(value);
@@ -397,6 +407,7 @@ public final class SctpMachine {
             sender.flush(nowNs);
             resets.flush(sender.cumulativeAck(), nowNs);
             if (sender.isIdle() && state == State.SHUTDOWN_PENDING) {
+                shutdownGuardNs = nowNs + SHUTDOWN_GUARD_NS;
                 enter(State.SHUTDOWN_SENT, nowNs);
             } else if (sender.isIdle() && state == State.SHUTDOWN_RECEIVED) {
                 enter(State.SHUTDOWN_ACK_SENT, nowNs);

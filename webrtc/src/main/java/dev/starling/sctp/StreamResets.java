@@ -146,6 +146,14 @@ final class StreamResets {
         return deferred.stream().mapToInt(request -> request.streams.size()).sum();
     }
 
+    /** Returns whether a chunk belongs to the next use of a stream whose reset is deferred (RFC 6525 §5.2.2 E2). */
+    boolean mustWait(int stream, long tsn) {
+        return !deferred.isEmpty()
+                && deferred.stream()
+                        .anyMatch(request -> tsn > request.lastTsn
+                                && (request.streams.isEmpty() || request.streams.contains(stream)));
+    }
+
     /** Performs the remote peer's requests whose preceding data has arrived. */
     void performDeferred() {
         if (deferred.isEmpty()) {

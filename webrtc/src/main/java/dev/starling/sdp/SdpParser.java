@@ -57,7 +57,8 @@ final class SdpParser {
             sections.add(new SessionDescription.Section(
                     token(level.media[0]), token(level.media[2]), token(level.media[3]), mid, isData));
         }
-        if (data == null && sections.stream().anyMatch(section -> section.protocol().equals("TCP/DTLS/SCTP"))) {
+        if (data == null
+                && sections.stream().anyMatch(section -> section.protocol().equals("TCP/DTLS/SCTP"))) {
             throw new IllegalArgumentException("the session description uses TCP/DTLS/SCTP, but TCP is not supported");
         }
         if (data == null) {

@@ -193,4 +193,15 @@ final class SessionTest {
         pair.run(32_000 * MS);
         assertThat(List.of(pair.client.end, pair.server.end)).containsOnly("timeout");
     }
+
+    @Test
+    void an_open_message_on_a_stream_that_is_in_use_closes_its_channel() {
+        LossyPair pair = new LossyPair(1).connect();
+        Channel channel = pair.client.session.open("a", "", Delivery.RELIABLE);
+        pair.client.session.association().send(channel.id(), Dcep.PROTOCOL, Dcep.open(channel), Delivery.RELIABLE, 0);
+        pair.run(1000 * MS);
+
+        assertThat(pair.client.closed).containsExactly(channel);
+        assertThat(pair.server.closed).hasSize(1).isEqualTo(pair.server.accepted);
+    }
 }

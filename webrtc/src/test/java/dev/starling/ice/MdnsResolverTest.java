@@ -53,7 +53,8 @@ final class MdnsResolverTest implements MdnsResolver.Listener {
 
     private void respond(int link, String from, int ttlS, String addresses) {
         List<DnsRecord> records = Arrays.stream(addresses.split(" "))
-                .<DnsRecord>map(ip -> new DnsRecord.Address(DnsName.of(UUID + ".local"), ttlS, true, IpAddress.parse(ip)))
+                .<DnsRecord>map(
+                        ip -> new DnsRecord.Address(DnsName.of(UUID + ".local"), ttlS, true, IpAddress.parse(ip)))
                 .toList();
         resolver.receive(link, IpAddress.parse(from), DnsEncoder.encode(DnsMessage.response(records, List.of())));
     }

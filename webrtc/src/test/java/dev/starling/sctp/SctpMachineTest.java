@@ -234,4 +234,36 @@ final class SctpMachineTest implements SctpMachine.Listener {
         assertThat(events).containsExactly("sctp-beyond-window");
         assertThat(chunks).containsExactly("03" + "fffffffd" + "00002000" + "00000000");
     }
+
+    @Test
+    void data_that_overtakes_a_deferred_reset_of_its_stream_is_not_acknowledged_and_lost() {
+        data(0, WHOLE, 1, 0, 4);
+        requestReset(0, TSN + 1, 1);
+        data(2, WHOLE, 1, 0, 6);
+        assertThat(chunks.getLast()).isEqualTo("03" + "fffffffe" + "00002000" + "00000000");
+
+        data(3, WHOLE, 2, 0, 7);
+        data(1, WHOLE, 1, 1, 5);
+        data(2, WHOLE, 1, 0, 6);
+        assertThat(events).containsExactly("4 on 1", "sctp-data-during-reset", "7 on 2", "5 on 1", "reset 1", "6 on 1");
+    }
+
+    @Test
+    void data_during_a_shutdown_is_answered_with_shutdown_and_prolongs_it_for_a_limited_time() {
+        machine.shutdown();
+        machine.flush(nowNs);
+        int received = 0;
+        for (; received < 30; received++) {
+            nowNs += 100_000_000L;
+            data(received, WHOLE, 1, received, 1);
+            assertThat(chunks.getLast()).isEqualTo("07%08x".formatted(TSN + received));
+        }
+        assertThat(events).containsOnly("1 on 1");
+
+        for (; received < 60; received++) {
+            nowNs += 100_000_000L;
+            data(received, WHOLE, 1, received, 1);
+        }
+        assertThat(events.getLast()).isEqualTo("the connection was shut down");
+    }
 }

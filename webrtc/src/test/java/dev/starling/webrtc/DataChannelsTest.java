@@ -157,9 +157,13 @@ final class DataChannelsTest {
         offerer.open("a", ChannelOptions.RELIABLE).send("last words");
         offerer.close();
 
-        assertThat(answerer.accept(SOON).orElseThrow().receive(SOON).orElseThrow().text())
+        assertThat(answerer.accept(SOON)
+                        .orElseThrow()
+                        .receive(SOON)
+                        .orElseThrow()
+                        .text())
                 .isEqualTo("last words");
-        assertThat(peers.getFirst().stats().counters()).doesNotContainKey("host.webrtc-message-unsent");
+        assertThat(peers.getFirst().status().counters()).doesNotContainKey("host.webrtc-message-unsent");
     }
 
     @ParameterizedTest
@@ -180,7 +184,7 @@ final class DataChannelsTest {
         }
         offerer.close();
 
-        assertThat(peers.getFirst().stats().counters())
+        assertThat(peers.getFirst().status().counters())
                 .containsEntry("host.webrtc-message-unsent", 3L)
                 .containsEntry("host.webrtc-ended-" + end, 1L);
     }

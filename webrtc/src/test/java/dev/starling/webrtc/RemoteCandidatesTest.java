@@ -164,7 +164,8 @@ final class RemoteCandidatesTest {
         assertThat(answerer.addCandidate("candidate:1 1 udp 1 " + NAME + " " + port + " typ host"))
                 .isTrue();
         assertThatThrownBy(answerer::awaitConnected)
-                .hasMessageContainingAll("no usable candidate", "1 candidates were not checked because they name private");
+                .hasMessageContainingAll(
+                        "no usable candidate", "1 candidates were not checked because they name private");
     }
 
     @Test

@@ -10,7 +10,8 @@ import java.util.List;
  * @param answers the answer section; in a query, the querier's known answers (RFC 6762 §7.1)
  * @param additionals the additional section, with the records that a querier would request next
  */
-public record DnsMessage(int id, int flags, List<Question> questions, List<DnsRecord> answers, List<DnsRecord> additionals) {
+public record DnsMessage(
+        int id, int flags, List<Question> questions, List<DnsRecord> answers, List<DnsRecord> additionals) {
     public static final int RESPONSE = 0x8000;
     public static final int AUTHORITATIVE = 0x0400;
     public static final int TRUNCATED = 0x0200;

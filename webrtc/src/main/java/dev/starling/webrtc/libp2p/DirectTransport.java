@@ -221,16 +221,18 @@ final class DirectTransport implements Transport {
             };
             session.startDial(new SessionLink(session, noise(identity, false, address.peerId()), handOver, this));
             // The address implies the answer that the server would have sent.
-            session.setRemote(new SessionDescription(
-                    credentials.server(),
-                    true,
-                    WebRtcAddresses.fingerprints(address),
-                    SessionDescription.Setup.PASSIVE,
-                    SctpConfig.PORT,
-                    Frame.BYTES_MAX,
-                    List.of(Candidate.of(Candidate.Type.HOST, 0, endpoint)),
-                    true,
-                    List.of(SessionDescription.Section.DATA)), 0);
+            session.setRemote(
+                    new SessionDescription(
+                            credentials.server(),
+                            true,
+                            WebRtcAddresses.fingerprints(address),
+                            SessionDescription.Setup.PASSIVE,
+                            SctpConfig.PORT,
+                            Frame.BYTES_MAX,
+                            List.of(Candidate.of(Candidate.Type.HOST, 0, endpoint)),
+                            true,
+                            List.of(SessionDescription.Section.DATA)),
+                    0);
         }
 
         @Override

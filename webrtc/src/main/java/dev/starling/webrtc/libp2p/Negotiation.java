@@ -180,9 +180,12 @@ final class Negotiation implements StreamUse.Result<Boolean> {
     private void handle(SignallingMessage message, IceSession started) {
         try {
             if (message.type() == SignallingMessage.CANDIDATE) {
-                message.candidate().ifPresent(line -> started.addCandidate(line, message.data().length()));
+                message.candidate()
+                        .ifPresent(line ->
+                                started.addCandidate(line, message.data().length()));
             } else if (message.type() == (offerer ? SignallingMessage.ANSWER : SignallingMessage.OFFER)) {
-                started.setRemote(SessionDescription.parse(message.data()), message.data().length());
+                started.setRemote(
+                        SessionDescription.parse(message.data()), message.data().length());
                 hasRemote = true;
                 if (!offerer) {
                     describe(started);

@@ -142,7 +142,8 @@ public final class IceSession extends SessionRunner {
      */
     public void setRemote(SessionDescription description, int signalledBytes) {
         if (remote != null) {
-            throw new IllegalArgumentException("the remote description is already set; ICE restart and renegotiation are not supported");
+            throw new IllegalArgumentException(
+                    "the remote description is already set; ICE restart and renegotiation are not supported");
         }
         if (offerer && description.setup() == SessionDescription.Setup.ACTPASS) {
             throw new IllegalArgumentException("expected an answer, but a=setup:actpass marks an offer");
