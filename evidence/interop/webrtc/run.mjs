@@ -140,6 +140,16 @@ await quickTest('channels: Starling offers and opens an unreliable channel', asy
   require(channel === '{"label":"game","ordered":false,"maxRetransmits":0}', channel)
 })
 
+await test('channels: the .local name of Chromium is the only candidate of either side', async () => {
+  const [browser, peer] = await Promise.all([testPage('beside'), channelsHost('lan')])
+  const offer = await browser.call('offer', { id: 'lan' })
+  require(/a=candidate:.* \S+\.local /.test(offer) && !offer.includes('192.168.7.'), `Chromium does not hide its address: ${offer}`)
+  const { sdp } = await describe(peer, 'answer', { sdp: offer })
+  await browser.call('accept', { id: 'lan', sdp: sdp.replace(/a=candidate:.*\r\n/g, '') })
+  await browser.call('echo', { id: 'lan', count: 1 })
+  await peer.quit()
+})
+
 await test('channels: Chromium uses an RSA certificate, as DTLS server and as client', async () => {
   const [browser, peer] = await Promise.all([page(), publicChannels()])
   for (const pageOffers of [true, false]) {
