@@ -61,7 +61,7 @@ final class CompletionCommand extends CliCommand {
             index = "0",
             arity = "0..1",
             paramLabel = "SHELL",
-            description = "The shell to complete for: bash or zsh.")
+            description = "The shell for which to print the script: bash or zsh.")
     private @Nullable ShellName shellName;
 
     CompletionCommand(Shell shell) {

@@ -48,7 +48,8 @@ final class ConfigurationCheck {
                         setting,
                         Arrays.stream(SharedKey.values()).map(SharedKey::key).toList()));
         if (!key.isList() && setting.values().size() != 1) {
-            throw new CommandFailed(setting.origin() + ": " + setting.key() + " takes one value, not a list");
+            throw new CommandFailed(setting.origin() + ": " + setting.key()
+                    + " takes one value, not a list; remove the brackets and keep one value");
         }
     }
 

@@ -149,7 +149,8 @@ class EveryCommandTest {
     void a_dash_is_no_file_to_an_option() {
         Result result = Cli.run("key", "generate", "--out", "-");
         refused(result);
-        assertThat(result.err()).contains("--out takes a file, not \"-\"; a shell has /dev/stdin and /dev/stdout");
+        assertThat(result.err())
+                .contains("--out takes a file, not \"-\"; to use a pipe, give /dev/stdin or /dev/stdout");
     }
 
     @Test

@@ -45,7 +45,8 @@ public record FileRow(List<Long> borders, long contentBytes) {
 
     private int borderBehind(long position) {
         if (position < 0 || position >= bytes()) {
-            throw new IllegalArgumentException("there is no byte " + position + " among " + bytes());
+            throw new IllegalArgumentException(
+                    "the position " + position + " is outside the torrent, which has " + bytes() + " bytes");
         }
         int found = Collections.binarySearch(borders, position);
         return found >= 0 ? found + 1 : -found - 1;

@@ -51,10 +51,11 @@ final class FileTree {
         FileTree tree = new FileTree(pieceBytes);
         Bencoded root = info.get("file tree")
                 .filter(Bencoded::isTable)
-                .orElseThrow(() -> new IllegalArgumentException("the torrent names no files"));
+                .orElseThrow(() -> new IllegalArgumentException(
+                        "the torrent names no files; get an intact copy of the torrent file"));
         tree.walk(root, List.of());
         if (tree.files.isEmpty()) {
-            throw new IllegalArgumentException("the torrent names no files");
+            throw new IllegalArgumentException("the torrent names no files; get an intact copy of the torrent file");
         }
         return tree;
     }
@@ -83,8 +84,8 @@ final class FileTree {
      */
     Bytes hashes(Bencoded layers) {
         if (layers.keys() > roots.size() + UNKNOWN_LAYERS_MAX) {
-            throw new IllegalArgumentException(
-                    "the torrent has hashes for " + layers.keys() + " files, but " + roots.size() + " files need them");
+            throw new IllegalArgumentException("the torrent has hashes for " + layers.keys() + " files, but "
+                    + roots.size() + " files need them; get an intact copy of the torrent file");
         }
         Map<String, Bencoded> byRoot = layers.table();
         ByteArrayOutputStream all = new ByteArrayOutputStream();
@@ -139,7 +140,8 @@ final class FileTree {
         long length = TorrentPaths.length(file);
         if (length < 0 || length > BYTES_MAX - at || files.size() > FILES_MAX) {
             throw new IllegalArgumentException(
-                    "a file in the torrent has no length, or the torrent has too many files");
+                    "a file in the torrent has no length, or the torrent has too many files; get an intact"
+                            + " copy of the torrent file");
         }
         pad();
         String original = TorrentPaths.joined(path);
@@ -156,7 +158,8 @@ final class FileTree {
         if (length > 0) {
             Bytes root = file.bytes("pieces root");
             if (root.length() != HASH_BYTES) {
-                throw new IllegalArgumentException("a file of the torrent has no hash");
+                throw new IllegalArgumentException(
+                        "a file of the torrent has no hash; get an intact copy of the torrent file");
             }
             roots.add(new Root(length, root));
         }

@@ -206,7 +206,8 @@ public record Metainfo(
     private static long length(Bencoded file) {
         long length = TorrentPaths.length(file);
         if (length < 0) {
-            throw new IllegalArgumentException("a file of the torrent has no length");
+            throw new IllegalArgumentException(
+                    "a file of the torrent has no length; get an intact copy of the torrent file");
         }
         return length;
     }
@@ -233,7 +234,7 @@ public record Metainfo(
             sum += file.bytes();
         }
         if (sum == 0) {
-            throw new IllegalArgumentException("all of the torrent's files are empty");
+            throw new IllegalArgumentException("all of the torrent's files are empty, so there is nothing to transfer");
         }
     }
 

@@ -64,7 +64,7 @@ final class MemberWorker implements Crew.Hand {
         String theirs = hello.substring(space + 1);
         if (!theirs.equals(version)) {
             throw new Crew.Refused("the member at " + address + " runs Starling " + theirs + ", and this is " + version
-                    + "; their numbers may differ. Run the same on all machines.");
+                    + "; their results may differ. Run the same version on all machines.");
         }
         return Integer.parseInt(hello.substring(0, space));
     }
@@ -110,9 +110,9 @@ final class MemberWorker implements Crew.Hand {
         }
         Outcome ours = sweep.experiment().run(seed);
         if (!ours.equals(theirs)) {
-            throw new Crew.Refused("the member at " + address + " gives other numbers than this machine for "
+            throw new Crew.Refused("the member at " + address + " computes different results than this machine for "
                     + String.join(" ", sweep.words()) + ", seed " + seed + ": " + difference(ours, theirs)
-                    + ". Leave it out, or run the same Starling and Java on both.");
+                    + ". Remove that member, or run the same versions of Starling and Java on both.");
         }
         compared = true;
     }

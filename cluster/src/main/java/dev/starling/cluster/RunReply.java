@@ -66,7 +66,7 @@ final class RunReply {
         DataInputStream in = new DataInputStream(new ByteArrayInputStream(reply));
         try {
             if (!in.readBoolean()) {
-                throw new Crew.Left("could not do a run: " + in.readUTF());
+                throw new Crew.Left("failed to execute a simulation run: " + in.readUTF());
             }
             List<Outcome> outcomes = new ArrayList<>();
             while (outcomes.size() < count) {

@@ -182,7 +182,7 @@ class ClusterTest {
         assertThat(notes.poll(30, TimeUnit.SECONDS))
                 .isEqualTo(
                         "the member at " + small.address()
-                                + " could not do a run: java.lang.OutOfMemoryError: Java heap space; its runs are done by others");
+                                + " failed to execute a simulation run: java.lang.OutOfMemoryError: Java heap space; its runs are done by others");
     }
 
     @Test
@@ -194,7 +194,7 @@ class ClusterTest {
         assertThatThrownBy(() -> outcomes(batch))
                 .isInstanceOf(Crew.Refused.class)
                 .hasMessageContaining("the member at " + wrong.address()
-                        + " gives other numbers than this machine for push 1000, seed ");
+                        + " computes different results than this machine for push 1000, seed ");
     }
 
     @Test
@@ -205,7 +205,7 @@ class ClusterTest {
         assertThatThrownBy(() -> Cluster.join(there, "0.2.0 (def)", crew, notes::add))
                 .isInstanceOf(Crew.Refused.class)
                 .hasMessage("the member at " + member.address() + " runs Starling " + VERSION
-                        + ", and this is 0.2.0 (def); their numbers may differ. Run the same on all machines.");
+                        + ", and this is 0.2.0 (def); their results may differ. Run the same version on all machines.");
     }
 
     @Test

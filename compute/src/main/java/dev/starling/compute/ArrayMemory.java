@@ -97,22 +97,22 @@ final class ArrayMemory implements Memory {
 
     @Override
     public Object lock(int address) {
-        throw new UnsupportedOperationException("there are no threads");
+        throw new UnsupportedOperationException("the sandbox does not support threads");
     }
 
     @Override
     public int waitOn(int address, int expected, long timeout) {
-        throw new UnsupportedOperationException("there are no threads");
+        throw new UnsupportedOperationException("the sandbox does not support threads");
     }
 
     @Override
     public int waitOn(int address, long expected, long timeout) {
-        throw new UnsupportedOperationException("there are no threads");
+        throw new UnsupportedOperationException("the sandbox does not support threads");
     }
 
     @Override
     public int notify(int address, int maxThreads) {
-        throw new UnsupportedOperationException("there are no threads");
+        throw new UnsupportedOperationException("the sandbox does not support threads");
     }
 
     @Override

@@ -148,7 +148,7 @@ public final class Worker implements AutoCloseable {
     private static Outcome answer(DataInputStream from) throws IOException {
         int ended = from.readUnsignedByte();
         if (ended >= Kind.values().length) {
-            throw new IOException("no answer");
+            throw new IOException("the sandbox process sent an invalid response");
         }
         Kind kind = Kind.values()[ended];
         int code = from.readInt();

@@ -26,7 +26,7 @@ public record IpAddress(long high, long low, boolean v4) implements Comparable<I
             v4 = true;
         }
         if (v4 && (high != 0 || (low >>> 32) != 0)) {
-            throw new IllegalArgumentException("an IPv4 address has 32 bits");
+            throw new IllegalArgumentException("an IPv4 address has 32 bits, but the given value has more");
         }
     }
 

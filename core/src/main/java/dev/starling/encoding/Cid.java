@@ -41,13 +41,15 @@ public record Cid(int version, long codec, Multihash hash) {
             throw new IllegalArgumentException("a CID has version 0 or 1, not " + version);
         }
         if (codec < 0) {
-            throw new IllegalArgumentException("a codec must not be negative: " + codec);
+            throw new IllegalArgumentException("a CID's codec number must not be negative: " + codec);
         }
         if (version == 0
                 && (codec != DAG_PB
                         || hash.code() != Multihash.SHA2_256
                         || hash.digest().length() != 32)) {
-            throw new IllegalArgumentException("a CID of version 0 must be a sha2-256 hash of dag-pb content");
+            throw new IllegalArgumentException(
+                    "a CID of version 0 must be a sha2-256 hash of dag-pb content; use version 1 for other"
+                            + " hashes and codecs");
         }
     }
 
@@ -104,7 +106,8 @@ public record Cid(int version, long codec, Multihash hash) {
         }
         Bytes binary = Multibase.decode(text);
         if (!binary.isEmpty() && binary.at(0) == Multihash.SHA2_256) {
-            throw new IllegalArgumentException("a CID of version 0 has no multibase prefix: " + Multibase.quote(text));
+            throw new IllegalArgumentException(
+                    "a CID of version 0 must be written as Qm…, without a multibase prefix: " + Multibase.quote(text));
         }
         return of(binary);
     }

@@ -86,7 +86,9 @@ public final class Multiaddr implements Comparable<Multiaddr> {
         for (Component component : components) {
             length += component.length();
         }
-        require(!components.isEmpty(), "a multiaddr has at least one component");
+        require(
+                !components.isEmpty(),
+                "a multiaddr has at least one component, such as /ip4/192.0.2.7, but this one is empty");
         if (components.size() > COMPONENTS_MAX) {
             throw new IllegalArgumentException(
                     "a multiaddr has at most " + COMPONENTS_MAX + " components, not " + components.size());

@@ -137,16 +137,16 @@ enum MultiaddrValueCodec {
                 value = digit < 0 || digit > 9 ? -1 : value * 10 + digit;
             }
         }
-        require(value >= 0 && value <= max, "expected a number of 0…" + max);
+        require(value >= 0 && value <= max, "expected a number from 0 to " + max);
         return value;
     }
 
     private static Bytes parseNumber(String text) {
-        require(text.matches("[0-9]{1,20}"), "expected a number of 0…2^64-1");
+        require(text.matches("[0-9]{1,20}"), "expected a number from 0 to 2^64-1");
         try {
             return bigEndian(Long.parseUnsignedLong(text), 8);
         } catch (NumberFormatException tooLarge) {
-            throw new IllegalArgumentException("expected a number of 0…2^64-1", tooLarge);
+            throw new IllegalArgumentException("expected a number from 0 to 2^64-1", tooLarge);
         }
     }
 
@@ -167,7 +167,7 @@ enum MultiaddrValueCodec {
     }
 
     private static void checkPrefixLength(Bytes bytes) {
-        require(number(bytes, 0, 1) <= 128, "a prefix has 0…128 bits");
+        require(number(bytes, 0, 1) <= 128, "a prefix length must be from 0 to 128 bits");
     }
 
     private static void checkNotEmpty(Bytes bytes) {
@@ -252,7 +252,9 @@ enum MultiaddrValueCodec {
 
     // I2P writes base64 with - and ~ where RFC 4648 has + and /.
     private static Bytes parseGarlic64(String text) {
-        require(text.indexOf('+') < 0 && text.indexOf('/') < 0, "I2P writes - and ~ instead of + and /");
+        require(
+                text.indexOf('+') < 0 && text.indexOf('/') < 0,
+                "an I2P address must use - and ~ in its base64 instead of + and /");
         return Multibase.BASE64_PAD.decodeDigits(text.replace('-', '+').replace('~', '/'));
     }
 

@@ -93,7 +93,7 @@ public record Multihash(long code, Bytes digest) {
         at += Varint.length(length);
         if (length > to - at) {
             throw new IllegalArgumentException(
-                    "a multihash digest of " + length + " bytes is cut off after " + (to - at));
+                    "a multihash digest of " + length + " bytes is cut off after " + (to - at) + " bytes");
         }
         return new Multihash(code, Bytes.of(in, at, (int) length));
     }

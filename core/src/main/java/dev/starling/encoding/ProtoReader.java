@@ -86,10 +86,11 @@ public final class ProtoReader {
         wireType = (int) (key & 7);
         long number = key >>> 3;
         if (number < 1 || number > FIELD_MAX) {
-            throw new IllegalArgumentException("invalid field number " + number);
+            throw new IllegalArgumentException("a protobuf message has the invalid field number " + number);
         }
         if (wireType != VARINT && wireType != FIXED64 && wireType != BYTES && wireType != FIXED32) {
-            throw new IllegalArgumentException("field " + number + " has the wire type " + wireType);
+            throw new IllegalArgumentException(
+                    "protobuf field " + number + " has the unsupported wire type " + wireType);
         }
         field = (int) number;
         pending = true;
@@ -103,11 +104,11 @@ public final class ProtoReader {
 
     private void beginValue(int expectedWireType) {
         if (!pending) {
-            throw new IllegalStateException("field " + field + " has already been read");
+            throw new IllegalStateException("protobuf field " + field + " has already been read");
         }
         if (wireType != expectedWireType) {
             throw new IllegalArgumentException(
-                    "field " + field + " has the wire type " + wireType + " instead of " + expectedWireType);
+                    "protobuf field " + field + " has the wire type " + wireType + " instead of " + expectedWireType);
         }
         pending = false;
     }
@@ -212,19 +213,19 @@ public final class ProtoReader {
     private int length(int lengthMax) {
         long length = varint();
         if (length < 0 || length > end - at) {
-            throw new IllegalArgumentException("field " + field + " declares " + Long.toUnsignedString(length)
+            throw new IllegalArgumentException("protobuf field " + field + " declares " + Long.toUnsignedString(length)
                     + " bytes but " + (end - at) + " follow");
         }
         if (length > lengthMax) {
             throw new IllegalArgumentException(
-                    "field " + field + " has " + length + " bytes, more than the limit of " + lengthMax);
+                    "protobuf field " + field + " has " + length + " bytes, more than the limit of " + lengthMax);
         }
         return (int) length;
     }
 
     private void requireBytes(int count) {
         if (end - at < count) {
-            throw new IllegalArgumentException("the message ends inside field " + field);
+            throw new IllegalArgumentException("the protobuf message ends inside field " + field);
         }
     }
 
@@ -232,17 +233,17 @@ public final class ProtoReader {
         long value = 0;
         for (int shift = 0; shift < 70; shift += 7) {
             if (at == end) {
-                throw new IllegalArgumentException("the message ends inside a number");
+                throw new IllegalArgumentException("the protobuf message ends inside a number");
             }
             int b = data[at++];
             if (shift == 63 && (b & 0xfe) != 0) {
-                throw new IllegalArgumentException("a number has more than 64 bits");
+                throw new IllegalArgumentException("a number in a protobuf message has more than 64 bits");
             }
             value |= (long) (b & 0x7f) << shift;
             if (b >= 0) {
                 return value;
             }
         }
-        throw new IllegalArgumentException("a number has more than ten bytes");
+        throw new IllegalArgumentException("a number in a protobuf message has more than ten bytes");
     }
 }

@@ -19,7 +19,8 @@ public final class ProtoWriter {
 
     private void key(int field, int wireType) {
         if (field < 1 || field > ProtoReader.FIELD_MAX) {
-            throw new IllegalArgumentException("a field number is 1 to " + ProtoReader.FIELD_MAX + ", not " + field);
+            throw new IllegalArgumentException(
+                    "a protobuf field number must be from 1 to " + ProtoReader.FIELD_MAX + ", not " + field);
         }
         out.writeBytes(Varint.encode((long) field << 3 | wireType));
     }

@@ -21,7 +21,7 @@ public final class Varint {
      */
     public static int length(long value) {
         if (value < 0) {
-            throw new IllegalArgumentException("a varint holds 0…2^63-1, not " + value);
+            throw new IllegalArgumentException("a varint must be from 0 to 2^63-1, not " + value);
         }
         return Math.max(1, (70 - Long.numberOfLeadingZeros(value)) / 7);
     }

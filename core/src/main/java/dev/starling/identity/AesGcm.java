@@ -36,8 +36,8 @@ public final class AesGcm {
      */
     public AesGcm(byte[] key, byte[] iv) {
         if (key.length != KEY_BYTES || iv.length != IV_BYTES) {
-            throw new IllegalArgumentException("a key has " + KEY_BYTES + " bytes and an IV " + IV_BYTES + ", not "
-                    + key.length + " and " + iv.length);
+            throw new IllegalArgumentException("an AES-GCM key must have " + KEY_BYTES + " bytes and its IV " + IV_BYTES
+                    + ", not " + key.length + " and " + iv.length);
         }
         this.key = key.clone();
         this.iv = iv.clone();
@@ -63,7 +63,8 @@ public final class AesGcm {
             ready.updateAAD(ad, adFrom, adLength);
             return ready.doFinal(in, from, length, out, to);
         } catch (GeneralSecurityException broken) {
-            throw new IllegalStateException("cannot seal with sequence number " + sequence, broken);
+            throw new IllegalStateException(
+                    "AES-GCM encryption failed for the message with sequence number " + sequence, broken);
         }
     }
 

@@ -106,7 +106,8 @@ public final class ChaCha20Poly1305 {
             init(cipher, Cipher.ENCRYPT_MODE, nonce(counter), ad);
             return cipher.doFinal(in, from, length, out, to);
         } catch (GeneralSecurityException broken) {
-            throw new IllegalStateException("cannot seal with counter " + counter, broken);
+            throw new IllegalStateException(
+                    "ChaCha20-Poly1305 encryption failed for the message with counter " + counter, broken);
         }
     }
 
@@ -149,7 +150,8 @@ public final class ChaCha20Poly1305 {
             mac.tag(out, to + length);
             return length + TAG_BYTES;
         } catch (GeneralSecurityException broken) {
-            throw new IllegalStateException("cannot seal with counter " + counter, broken);
+            throw new IllegalStateException(
+                    "ChaCha20-Poly1305 encryption failed for the message with counter " + counter, broken);
         }
     }
 
@@ -167,7 +169,8 @@ public final class ChaCha20Poly1305 {
             }
             return stream.doFinal(in, from, plain, out, to);
         } catch (GeneralSecurityException broken) {
-            throw new IllegalStateException("cannot open with counter " + counter, broken);
+            throw new IllegalStateException(
+                    "ChaCha20-Poly1305 decryption failed for the message with counter " + counter, broken);
         }
     }
 

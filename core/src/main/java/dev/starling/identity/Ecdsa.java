@@ -114,7 +114,8 @@ final class Ecdsa {
     private static int integerEnd(byte[] signature, int at) {
         int left = signature.length - at - 2;
         if (left < 1 || signature[at] != INTEGER || signature[at + 1] < 1 || signature[at + 1] > left) {
-            throw new IllegalArgumentException("no INTEGER at " + at);
+            throw new IllegalArgumentException(
+                    "the ECDSA signature is malformed: expected a DER INTEGER at offset " + at);
         }
         int length = signature[at + 1];
         byte first = signature[at + 2];

@@ -116,7 +116,7 @@ final class KeyTextParser {
         try {
             return Bytes.wrap(Base64.getDecoder().decode(text));
         } catch (IllegalArgumentException damaged) {
-            throw new IllegalArgumentException("its base64 is damaged");
+            throw new IllegalArgumentException("its base64 is damaged; copy the key again");
         }
     }
 }

@@ -109,7 +109,7 @@ public final class RemoteCertificate {
         DerReader fields = outer.enter(DerReader.SEQUENCE);
         DerReader version = fields.enter(VERSION_TAG);
         if (!version.element(DerReader.INTEGER).equals(VERSION_3)) {
-            throw new IllegalArgumentException("not a certificate of version 3");
+            throw new IllegalArgumentException("the peer's certificate is not an X.509 certificate of version 3");
         }
         version.finish();
         if (fields.element(DerReader.INTEGER).length() > 2 + SERIAL_BYTES_MAX) {
@@ -194,7 +194,8 @@ public final class RemoteCertificate {
             }
         }
         if (signedKey == null) {
-            throw new CertificateRefused("no-extension", "the certificate names no host key");
+            throw new CertificateRefused(
+                    "no-extension", "the certificate lacks the libp2p extension with the peer's public key");
         }
         return signedKey;
     }

@@ -31,7 +31,7 @@ public final class SecretBox {
      */
     public SecretBox(byte[] key) {
         if (key.length != KEY_BYTES) {
-            throw new IllegalArgumentException("a key has " + KEY_BYTES + " bytes, not " + key.length);
+            throw new IllegalArgumentException("a SecretBox key must have " + KEY_BYTES + " bytes, not " + key.length);
         }
         this.key = new KeyParameter(key);
     }

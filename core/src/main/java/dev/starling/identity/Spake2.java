@@ -40,7 +40,8 @@ public final class Spake2 {
      */
     public Spake2(byte[] password, byte[] identity, byte[] random) {
         if (random.length != RANDOM_BYTES) {
-            throw new IllegalArgumentException(RANDOM_BYTES + " random bytes are needed, not " + random.length);
+            throw new IllegalArgumentException(
+                    RANDOM_BYTES + " random bytes are needed for the SPAKE2 key exchange, not " + random.length);
         }
         this.password = password.clone();
         this.identity = identity.clone();

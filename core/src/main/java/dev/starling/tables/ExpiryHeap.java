@@ -43,7 +43,7 @@ public final class ExpiryHeap<T extends Expiring> {
 
     public void add(T element) {
         if (element.index >= 0) {
-            throw new IllegalStateException("already in a heap");
+            throw new IllegalStateException("this entry is already in an ExpiryHeap; remove it before adding it again");
         }
         if (back == null || !before(element, back)) {
             appendToFifo(element);

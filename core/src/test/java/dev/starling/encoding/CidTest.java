@@ -85,7 +85,7 @@ final class CidTest {
     void version_0_with_a_multibase_prefix_is_refused_with_the_reason() {
         assertThatIllegalArgumentException()
                 .isThrownBy(() -> Cid.parse("z" + V0))
-                .withMessageContaining("no multibase prefix");
+                .withMessageContaining("without a multibase prefix");
     }
 
     @Test

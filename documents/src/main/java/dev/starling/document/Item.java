@@ -111,7 +111,7 @@ final class Item extends Struct {
         if (parent instanceof TypeNode type) {
             return type;
         }
-        throw new IllegalStateException("not in a document");
+        throw new IllegalStateException("this item is not part of a document");
     }
 
     private StructStore store() {
@@ -473,8 +473,9 @@ final class Item extends Struct {
                 out.root(false);
                 out.left(of.id, at);
             }
-            case TypeNode unresolved -> throw new IllegalStateException("a type without an identity");
-            case null -> throw new IllegalStateException("an item without a parent");
+            case TypeNode unresolved ->
+                throw new IllegalStateException("a nested shared type has no id, because it is not part of a document");
+            case null -> throw new IllegalStateException("a document item has no parent type");
         }
     }
 

@@ -32,7 +32,7 @@ abstract sealed class ItemContent
 
     /** Removes the units from {@code at} onwards, and returns them as new content. */
     ItemContent split(long at) {
-        throw new IllegalStateException("one unit cannot be split");
+        throw new IllegalStateException("document content of length 1 cannot be split");
     }
 
     /** Returns whether this content can be merged with content of the same kind. */

@@ -38,8 +38,8 @@ final class LocalValues {
         for (Object each : given) {
             Object value = entry(each);
             if (value == Undefined.VALUE || value instanceof BigInteger) {
-                throw new IllegalArgumentException(
-                        "a list cannot have " + value + " as an element, as in Yjs; store it as a string or in a map");
+                throw new IllegalArgumentException("a list cannot have " + value
+                        + " as an element, because Yjs does not allow it; store it as a string or in a map");
             }
             all.add(value);
         }

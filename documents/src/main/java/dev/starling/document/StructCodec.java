@@ -33,7 +33,8 @@ final class StructCodec {
                 structs.add(struct);
                 clock += struct.length;
                 if (clock > Struct.CLOCK_MAX) {
-                    throw new MalformedUpdate("a client writes " + Struct.CLOCK_MAX + " units at most");
+                    throw new MalformedUpdate(
+                            "the update exceeds the limit of " + Struct.CLOCK_MAX + " inserted elements per client");
                 }
             }
             all.put(client, structs);
@@ -75,11 +76,11 @@ final class StructCodec {
             key = (info & Item.HAS_KEY) == 0 ? null : in.string();
         }
         if (isBeyond(origin) || isBeyond(rightOrigin) || isBeyond(parent)) {
-            throw new MalformedUpdate("a number is out of range");
+            throw new MalformedUpdate("a number in the document update is out of range");
         }
         if (isAhead(origin, client, clock) || isAhead(rightOrigin, client, clock) || isAhead(parent, client, clock)) {
             // If this were detected only during integration, it would block all other pending structs.
-            throw new MalformedUpdate("a struct refers to itself or to a later struct");
+            throw new MalformedUpdate("an item of the document update refers to itself or to a later item");
         }
         return new Item(client, clock, origin, rightOrigin, parent, key, content(ref, in));
     }
@@ -110,7 +111,7 @@ final class StructCodec {
             case 7 -> {
                 int type = in.type();
                 if (type >= TypeNode.Kind.UNKNOWN.ordinal()) {
-                    throw new MalformedUpdate("a shared type of the unknown kind " + type);
+                    throw new MalformedUpdate("the update contains a shared type of the unknown kind " + type);
                 }
                 yield new ItemContent.Nested(new TypeNode(KINDS[type], KINDS[type].hasName() ? in.key() : ""));
             }
@@ -122,7 +123,7 @@ final class StructCodec {
                 yield ItemContent.ValueRun.of(values);
             }
             case 9 -> new ItemContent.SubDocumentRef(new SubDocument(in.string(), options(in.any())));
-            default -> throw new MalformedUpdate("content of the unknown kind " + ref);
+            default -> throw new MalformedUpdate("the update contains content of the unknown kind " + ref);
         };
     }
 

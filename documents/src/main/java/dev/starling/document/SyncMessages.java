@@ -50,7 +50,7 @@ public final class SyncMessages {
             return Optional.of(message(DIFFERENCE, document.difference(in.block())));
         }
         if (type != DIFFERENCE && type != UPDATE) {
-            throw new MalformedUpdate("a message of the unknown kind " + type);
+            throw new MalformedUpdate("received a Yjs sync message of the unknown kind " + type);
         }
         document.apply(in.block(), origin);
         return Optional.empty();

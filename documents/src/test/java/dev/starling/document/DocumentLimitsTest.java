@@ -153,7 +153,7 @@ class DocumentLimitsTest {
         assertThat(ann.text("t")).hasToString("far");
         assertThatThrownBy(() -> ann.apply(text(7, (1L << 53) - 1, "x")))
                 .isInstanceOf(MalformedUpdate.class)
-                .hasMessageContaining("9007199254740991 units at most");
+                .hasMessageContaining("limit of 9007199254740991 inserted elements");
     }
 
     @Test

@@ -54,7 +54,8 @@ final class DhtService implements HostProtocol {
     /** The time for which a query waits for a first DHT node while the bootstrap peers are still being dialed. */
     private static final long BOOTSTRAP_WAIT_NS = 10 * SECOND;
 
-    private static final KadNews PEER_CLOSED = new KadNews.Failed(KadNews.Reason.LEFT, "the peer was closed");
+    private static final KadNews PEER_CLOSED =
+            new KadNews.Failed(KadNews.Reason.LEFT, "the peer was closed, so its DHT can no longer be used");
 
     /** A query that is waiting because the routing table is empty. */
     private record DeferredQuery(long query, LongFunction<KadWish> command) {}
@@ -468,7 +469,8 @@ final class DhtService implements HostProtocol {
         Quest<T> query = new Quest<>(pending, () -> host.home().execute(() -> cancel(number[0])));
         if (leaving) {
             // The event loop of a closed peer runs no more tasks.
-            pending.fail(new PeerException(PeerException.Code.CLOSED, "the peer was closed"));
+            pending.fail(new PeerException(
+                    PeerException.Code.CLOSED, "the peer was closed, so its DHT can no longer be used"));
             return query;
         }
         host.home()

@@ -71,7 +71,9 @@ public interface Cluster {
      * @throws IllegalArgumentException if that time is less than 10 ms
      */
     default Subscription subscribeInOrder(Duration timeout, Consumer<Message> handler) {
-        throw new PeerException(PeerException.Code.UNSUPPORTED, "this Cluster does not support causal order");
+        throw new PeerException(
+                PeerException.Code.UNSUPPORTED,
+                "this Cluster does not support causal order; use a Cluster that a Starling peer has joined");
     }
 
     /**
@@ -83,7 +85,10 @@ public interface Cluster {
      * @throws IllegalArgumentException if the id is not 32 bytes long
      */
     default Pending<Message> fetch(Bytes packetId) {
-        throw new PeerException(PeerException.Code.UNSUPPORTED, "this Cluster does not support fetch");
+        throw new PeerException(
+                PeerException.Code.UNSUPPORTED,
+                "this Cluster does not support fetch of a message by its id; use a Cluster that a"
+                        + " Starling peer has joined");
     }
 
     /**
@@ -98,7 +103,9 @@ public interface Cluster {
      *     long or contains an invalid key
      */
     default Publication rotate(ClusterKeys next, Collection<Bytes> members) {
-        throw new PeerException(PeerException.Code.UNSUPPORTED, "this Cluster does not support key rotation");
+        throw new PeerException(
+                PeerException.Code.UNSUPPORTED,
+                "this Cluster does not support key rotation; use a Cluster that a Starling peer has joined");
     }
 
     /**
@@ -109,7 +116,9 @@ public interface Cluster {
      * @throws IllegalArgumentException if this group is not strict or {@code owner} is not a valid key
      */
     default Subscription onRotation(Bytes owner, Consumer<ClusterKeys> handler) {
-        throw new PeerException(PeerException.Code.UNSUPPORTED, "this Cluster does not support key rotation");
+        throw new PeerException(
+                PeerException.Code.UNSUPPORTED,
+                "this Cluster does not support key rotation; use a Cluster that a Starling peer has joined");
     }
 
     /**

@@ -176,7 +176,10 @@ public interface Peer extends AutoCloseable {
      * @throws PeerException with {@code CLOSED} if this peer is closed
      */
     default boolean awaitReachable(Duration timeout) {
-        throw new PeerException(PeerException.Code.UNSUPPORTED, "this peer does not know whether it is reachable");
+        throw new PeerException(
+                PeerException.Code.UNSUPPORTED,
+                "this implementation of Peer does not support awaitReachable; use a peer that"
+                        + " World.peer has opened");
     }
 
     /**

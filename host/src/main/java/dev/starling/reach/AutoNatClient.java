@@ -144,7 +144,8 @@ final class AutoNatClient implements HostProtocol {
     private ProtocolHost host() {
         ProtocolHost present = host;
         if (present == null) {
-            throw new IllegalStateException("this protocol has not been added to a host yet");
+            throw new IllegalStateException(
+                    "the AutoNAT client has not been added to a host yet; add it to a peer before using it");
         }
         return present;
     }

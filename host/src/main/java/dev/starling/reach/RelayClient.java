@@ -300,7 +300,10 @@ public final class RelayClient implements HostProtocol, Transport {
         }
         if (!reserves) {
             throw new PeerException(
-                    PeerException.Code.UNSUPPORTED, "cannot listen on " + address + " with reservesRelays(false)");
+                    PeerException.Code.UNSUPPORTED,
+                    "cannot listen on " + address
+                            + " with reservesRelays(false), because a relayed address needs a relay reservation;"
+                            + " remove that option or this address");
         }
         host().home().execute(() -> {
             RelayReservation before = reservationsByRelay.get(circuitAddress.relayId());

@@ -192,7 +192,8 @@ public final class RelayService implements HostProtocol {
     private ProtocolHost host() {
         ProtocolHost present = host;
         if (present == null) {
-            throw new IllegalStateException("the relay has not been added to a host yet");
+            throw new IllegalStateException(
+                    "the relay has not been added to a host yet; add it to a peer before using it");
         }
         return present;
     }

@@ -90,7 +90,10 @@ final class Announcer {
                 dht == null
                         ? new PeerException(
                                 PeerException.Code.UNSUPPORTED, "nothing is announced, because the DHT is turned off")
-                        : new PeerException(PeerException.Code.NOT_FOUND, root + " has not been added or pinned"));
+                        : new PeerException(
+                                PeerException.Code.NOT_FOUND,
+                                root
+                                        + " has not been added or pinned on this peer; add or pin it before announcing it"));
         return failed;
     }
 

@@ -93,7 +93,8 @@ final class DagWalk {
             stack.push(new Step(link, parent.depth + 1));
         }
         if (stack.size() > OPEN_LINKS_MAX) {
-            throw UnixFs.tooLarge("the content has more than " + OPEN_LINKS_MAX + " open links at once");
+            throw UnixFs.tooLarge("the content has more than " + OPEN_LINKS_MAX
+                    + " open links at once (links to blocks that are not fetched yet), which is Starling's limit");
         }
     }
 

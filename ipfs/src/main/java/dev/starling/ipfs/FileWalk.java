@@ -102,7 +102,8 @@ final class FileWalk {
             at += bytes;
         }
         if (waiting.size() > PIECES_MAX) {
-            throw UnixFs.tooLarge("the file has more than " + PIECES_MAX + " open links at once");
+            throw UnixFs.tooLarge("the file has more than " + PIECES_MAX
+                    + " open links at once (links to blocks that are not fetched yet), which is Starling's limit");
         }
         if (hasData) {
             sink.accept(offset, node.data(), leaf);

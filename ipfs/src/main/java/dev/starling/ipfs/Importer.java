@@ -112,8 +112,8 @@ final class Importer {
                 Map<Bytes, Plan> entries = new LinkedHashMap<>();
                 for (Map.Entry<Bytes, Source> entry : directory.entries().entrySet()) {
                     if (!UnixFs.isValidName(entry.getKey().text())) {
-                        throw new IllegalArgumentException(
-                                "\"" + entry.getKey().text() + "\" is not a valid name of an entry");
+                        throw new IllegalArgumentException("\"" + entry.getKey().text()
+                                + "\" is not a valid name of an entry in an IPFS directory; rename it");
                     }
                     entries.put(entry.getKey(), plan(entry.getValue(), depth + 1));
                 }

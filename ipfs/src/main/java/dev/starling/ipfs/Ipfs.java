@@ -263,7 +263,8 @@ public final class Ipfs {
                         PeerException.Code.UNSUPPORTED, "an IPNS name cannot be resolved without a DHT");
             }
             if (step == IPNS_STEPS_MAX) {
-                throw UnixFs.tooLarge(path + " leads through more than " + IPNS_STEPS_MAX + " IPNS names");
+                throw UnixFs.tooLarge(path + " leads through more than " + IPNS_STEPS_MAX
+                        + " IPNS names, which is the limit; the names may point to each other in a loop");
             }
             String value = dht.resolve(current.ipnsName().get()).await(timeout);
             try {

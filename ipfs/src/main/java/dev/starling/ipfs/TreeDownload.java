@@ -103,7 +103,7 @@ final class TreeDownload {
         long neededBytes = totalBytes + entries * ENTRY_BYTES;
         if (neededBytes > capacityBytes) {
             throw UnixFs.tooLarge("the content needs at least " + neededBytes + " bytes, but only " + capacityBytes
-                    + " are free at the destination");
+                    + " are free at the destination; free some space, or save somewhere else");
         }
     }
 

@@ -57,7 +57,8 @@ final class DnsDecoder {
      */
     static DnsMessage decode(byte[] data) throws MalformedMessageException {
         if (data.length > BYTES_MAX) {
-            throw new MalformedMessageException("the message has " + data.length + " bytes; the limit is " + BYTES_MAX);
+            throw new MalformedMessageException(
+                    "the DNS message has " + data.length + " bytes; the limit is " + BYTES_MAX);
         }
         return new DnsDecoder(data).message();
     }
@@ -68,7 +69,7 @@ final class DnsDecoder {
         int questionCount = u16();
         int[] counts = {u16(), u16(), u16()};
         if (questionCount > QUESTIONS_MAX || counts[0] + counts[1] + counts[2] > RECORDS_MAX) {
-            throw new MalformedMessageException("too many entries in one message: " + questionCount + " questions, "
+            throw new MalformedMessageException("too many entries in one DNS message: " + questionCount + " questions, "
                     + Arrays.toString(counts) + " records");
         }
         List<DnsMessage.Question> questions = new ArrayList<>();
@@ -107,7 +108,7 @@ final class DnsDecoder {
             if (record != null) {
                 if (at != end) {
                     throw new MalformedMessageException(
-                            "a record of type " + type + " does not match its length field");
+                            "a DNS record of type " + type + " does not match its length field");
                 }
                 records.add(record);
             }
@@ -136,7 +137,7 @@ final class DnsDecoder {
         List<Bytes> all = new ArrayList<>();
         while (at < end) {
             if (++strings > STRINGS_MAX) {
-                throw new MalformedMessageException("more than " + STRINGS_MAX + " TXT strings in one message");
+                throw new MalformedMessageException("more than " + STRINGS_MAX + " TXT strings in one DNS message");
             }
             int length = in[at++] & 0xff;
             if (length > end - at) {
@@ -166,17 +167,17 @@ final class DnsDecoder {
                 // RFC 1035 §4.1.4: a pointer refers to a prior occurrence. Each target precedes the previous one, so
                 // the chain ends.
                 if (target >= before) {
-                    throw new MalformedMessageException("a compression pointer does not point backwards");
+                    throw new MalformedMessageException("a DNS compression pointer does not point backwards");
                 }
                 if (++pointers > POINTERS_MAX) {
                     throw new MalformedMessageException(
-                            "more than " + POINTERS_MAX + " compression pointers in one name");
+                            "more than " + POINTERS_MAX + " compression pointers in one DNS name");
                 }
                 before = target;
                 position = target;
             } else if (length > DnsName.LABEL_BYTES_MAX) {
                 throw new MalformedMessageException(
-                        "a label begins with the reserved bits 0x" + Integer.toHexString(length));
+                        "a DNS label begins with the reserved bits 0x" + Integer.toHexString(length));
             } else if (length == 0) {
                 break;
             } else {
@@ -185,7 +186,7 @@ final class DnsDecoder {
                     throw new MalformedMessageException("a domain name is longer than 255 bytes, or than the message");
                 }
                 if (++labelsRead > LABELS_MAX) {
-                    throw new MalformedMessageException("more than " + LABELS_MAX + " labels in one message");
+                    throw new MalformedMessageException("more than " + LABELS_MAX + " labels in one DNS message");
                 }
                 labels.add(new String(in, position, length, StandardCharsets.ISO_8859_1));
                 position += length;
@@ -197,14 +198,14 @@ final class DnsDecoder {
 
     private int byteAt(int position) throws MalformedMessageException {
         if (position >= in.length) {
-            throw new MalformedMessageException("the message ends within a name");
+            throw new MalformedMessageException("the DNS message ends within a name");
         }
         return in[position] & 0xff;
     }
 
     private void requireBytes(int count) throws MalformedMessageException {
         if (count > in.length - at) {
-            throw new MalformedMessageException("the message ends within a record");
+            throw new MalformedMessageException("the DNS message ends within a record");
         }
     }
 

@@ -67,7 +67,8 @@ public final class DnsaddrMachine implements Machine<DnsaddrInput, DnsaddrOutput
         switch (input) {
             case DnsaddrInput.Ask(Multiaddr address) -> {
                 if (begun) {
-                    throw new IllegalStateException("this resolution has already been started");
+                    throw new IllegalStateException(
+                            "this resolution has already been started; create a new DnsaddrMachine for each lookup");
                 }
                 begun = true;
                 deadlineNs = env.nowNs() + config.timeoutNs();

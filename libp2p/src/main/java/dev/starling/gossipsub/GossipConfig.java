@@ -110,7 +110,9 @@ public record GossipConfig(
             if (low < 1 || wanted < low || high < wanted || best > wanted || outbound > wanted / 2 || heartbeatNs < 1) {
                 throw new IllegalArgumentException(
                         "invalid mesh parameters: they must satisfy 1 <= low <= wanted <= high, best <="
-                                + " wanted, outbound <= wanted / 2 and heartbeatNs > 0");
+                                + " wanted, outbound <= wanted / 2 and heartbeatNs > 0, but they are low " + low
+                                + ", wanted " + wanted + ", high " + high + ", best " + best + ", outbound " + outbound
+                                + ", heartbeatNs " + heartbeatNs);
             }
             if (improveTicks < 1 || improvePeers < 0) {
                 throw new IllegalArgumentException("improveTicks must be at least 1 and improvePeers at least 0, not "
@@ -166,7 +168,8 @@ public record GossipConfig(
         public Gossip {
             if (told < 0 || windows < told || windows < 1 || share < 0 || share > 1) {
                 throw new IllegalArgumentException("invalid gossip parameters: they must satisfy 0 <= told <="
-                        + " windows, windows >= 1 and 0 <= share <= 1");
+                        + " windows, windows >= 1 and 0 <= share <= 1, but they are told " + told + ", windows "
+                        + windows + ", share " + share);
             }
         }
     }

@@ -39,7 +39,9 @@ public record PeerScoring(
         if (ofAddress > 0 || ofBehaviour > 0 || ofApplication < 0 || fading <= 0 || fading >= 1 || decayNs < 1) {
             throw new IllegalArgumentException(
                     "invalid peer scoring parameters: they must satisfy ofAddress <= 0, ofBehaviour <= 0,"
-                            + " ofApplication >= 0, 0 < fading < 1 and decayNs > 0");
+                            + " ofApplication >= 0, 0 < fading < 1 and decayNs > 0, but they are ofAddress " + ofAddress
+                            + ", ofBehaviour " + ofBehaviour + ", ofApplication " + ofApplication + ", fading " + fading
+                            + ", decayNs " + decayNs);
         }
     }
 
@@ -75,7 +77,9 @@ public record PeerScoring(
         public Thresholds {
             if (gossip > 0 || publish > gossip || graylist > publish || exchange < 0 || improve < 0) {
                 throw new IllegalArgumentException("invalid score thresholds: they must satisfy graylist <= publish <="
-                        + " gossip <= 0, exchange >= 0 and improve >= 0");
+                        + " gossip <= 0, exchange >= 0 and improve >= 0, but they are graylist " + graylist
+                        + ", publish " + publish + ", gossip " + gossip + ", exchange " + exchange + ", improve "
+                        + improve);
             }
         }
     }

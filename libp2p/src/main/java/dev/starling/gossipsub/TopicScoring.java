@@ -37,7 +37,9 @@ public record TopicScoring(
         if (weight < 0 || ofTime < 0 || quantumNs < 1 || ofFirst < 0 || ofInvalid > 0) {
             throw new IllegalArgumentException(
                     "invalid topic scoring parameters: weight, ofTime and ofFirst must not be negative,"
-                            + " ofInvalid must not be positive, and quantumNs must be positive");
+                            + " ofInvalid must not be positive, and quantumNs must be positive, but they are weight "
+                            + weight + ", ofTime " + ofTime + ", ofFirst " + ofFirst + ", ofInvalid " + ofInvalid
+                            + ", quantumNs " + quantumNs);
         }
     }
 
@@ -75,7 +77,8 @@ public record TopicScoring(
         public Deliveries {
             if (weight > 0 || ofPast > 0 || wanted < 0 || max < wanted) {
                 throw new IllegalArgumentException("invalid mesh delivery parameters: they must satisfy weight <= 0,"
-                        + " ofPast <= 0 and 0 <= wanted <= max");
+                        + " ofPast <= 0 and 0 <= wanted <= max, but they are weight " + weight + ", ofPast " + ofPast
+                        + ", wanted " + wanted + ", max " + max);
             }
         }
     }

@@ -25,7 +25,8 @@ public record KadConfig(int closest, Table table, Search search, Store store, lo
         if (closest < 1 || closest > 64 || refreshNs < 1 || republishNs < 1) {
             throw new IllegalArgumentException(
                     "invalid DHT configuration: the bucket size must be 1 to 64, and the refresh"
-                            + " and republish intervals must be positive");
+                            + " and republish intervals must be positive, but they are closest " + closest
+                            + ", refreshNs " + refreshNs + ", republishNs " + republishNs);
         }
     }
 
@@ -45,7 +46,9 @@ public record KadConfig(int closest, Table table, Search search, Store store, lo
             if (spares < 0 || networkInBucket < 1 || networkInAll < networkInBucket || failures < 1) {
                 throw new IllegalArgumentException(
                         "invalid routing table parameters: they must satisfy spares >= 0, 1 <="
-                                + " networkInBucket <= networkInAll and failures >= 1");
+                                + " networkInBucket <= networkInAll and failures >= 1, but they are spares " + spares
+                                + ", networkInBucket " + networkInBucket + ", networkInAll " + networkInAll
+                                + ", failures " + failures);
             }
         }
     }
@@ -69,7 +72,9 @@ public record KadConfig(int closest, Table table, Search search, Store store, lo
             if (atOnce < paths || paths < 1 || patienceNs < 1 || timeoutNs < 1 || asksMax < 1 || regionMax < 0) {
                 throw new IllegalArgumentException(
                         "invalid lookup parameters: they must satisfy 1 <= paths <= atOnce, asksMax >= 1 and"
-                                + " regionMax >= 0, and both times must be positive");
+                                + " regionMax >= 0, and both times must be positive, but they are paths " + paths
+                                + ", atOnce " + atOnce + ", asksMax " + asksMax + ", regionMax " + regionMax
+                                + ", patienceNs " + patienceNs + ", timeoutNs " + timeoutNs);
             }
         }
     }
@@ -106,7 +111,10 @@ public record KadConfig(int closest, Table table, Search search, Store store, lo
                     || providersOfKey < 1) {
                 throw new IllegalArgumentException(
                         "invalid DHT storage limits: the TTLs and providersOfKey must be positive,"
-                                + " and the other limits must not be negative");
+                                + " and the other limits must not be negative, but they are lifeNs " + lifeNs
+                                + ", addressesNs " + addressesNs + ", providersOfKey " + providersOfKey
+                                + ", valueBytesMax " + valueBytesMax + ", valuesOfSender " + valuesOfSender
+                                + ", providersMax " + providersMax + ", providersOfSender " + providersOfSender);
             }
         }
     }

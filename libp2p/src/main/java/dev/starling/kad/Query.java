@@ -77,7 +77,9 @@ final class Query {
             end(
                     outcome instanceof KadNews.Failed
                             ? new KadNews.Failed(
-                                    KadNews.Reason.ALONE, "the DHT routing table is empty: no other node is known")
+                                    KadNews.Reason.ALONE,
+                                    "the DHT routing table is empty: no other node is known; give the peer a bootstrap"
+                                            + " address of a DHT node")
                             : outcome);
         } else {
             begin(main);

@@ -64,7 +64,8 @@ final class MultistreamCodec {
             return null;
         }
         if (line[length - 1] != '\n') {
-            throw new MalformedLineException("a line of " + length + " bytes does not end with a line feed");
+            throw new MalformedLineException(
+                    "a protocol negotiation line of " + length + " bytes does not end with a line feed");
         }
         String text = new String(line, 0, length - 1, StandardCharsets.UTF_8);
         line = NOTHING;
@@ -81,7 +82,7 @@ final class MultistreamCodec {
         if (next < 0) {
             // Every permitted length fits into two bytes.
             if (prefixBytes == 2) {
-                throw new MalformedLineException("a line is longer than " + LINE_MAX + " bytes");
+                throw new MalformedLineException("a protocol negotiation line is longer than " + LINE_MAX + " bytes");
             }
             return;
         }

@@ -47,8 +47,8 @@ public sealed interface MuxInput {
         /** Checks that the buffer has the stated headroom. */
         public Write {
             if (headroomBytes < 0 || headroomBytes > data.position()) {
-                throw new IllegalArgumentException(
-                        "no headroom of " + headroomBytes + " bytes before position " + data.position());
+                throw new IllegalArgumentException("the buffer needs " + headroomBytes
+                        + " free bytes for a frame header before its position, which is " + data.position());
             }
         }
 

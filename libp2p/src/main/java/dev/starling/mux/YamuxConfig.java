@@ -87,7 +87,9 @@ public record YamuxConfig(Windows windows, Sending sending, Streams streams, Pin
                     || resetsMax < 1) {
                 throw new IllegalArgumentException(
                         "invalid yamux send limits: they must satisfy frameBytesMax > 24, turnBytes >= 1, 1 <="
-                                + " lowBufferBytes <= bufferBytes and resetsMax >= 1");
+                                + " lowBufferBytes <= bufferBytes and resetsMax >= 1, but they are frameBytesMax "
+                                + frameBytesMax + ", turnBytes " + turnBytes + ", lowBufferBytes " + lowBufferBytes
+                                + ", bufferBytes " + bufferBytes + ", resetsMax " + resetsMax);
             }
         }
 

@@ -47,7 +47,11 @@ public record PeerBookConfig(
             throw new IllegalArgumentException(
                     "invalid peer store limits: they must allow at least one peer with one address and "
                             + PeerEntry.BYTES_MIN
-                            + " bytes, and the limits for unreached peers must not exceed the general ones");
+                            + " bytes, and the limits for unreached peers must not exceed the general ones, but they"
+                            + " are peersMax " + peersMax + ", strangersMax " + strangersMax + ", bytesMax " + bytesMax
+                            + ", peerBytesMax " + peerBytesMax + ", addressesMax " + addressesMax
+                            + ", strangerAddressesMax " + strangerAddressesMax + ", protocolsMax " + protocolsMax
+                            + ", failuresMax " + failuresMax);
         }
     }
 
@@ -67,7 +71,10 @@ public record PeerBookConfig(
         /** Checks the bounds. */
         public Life {
             if (confirmedNs < 1 || certifiedNs < 1 || learnedNs < 1 || failedNs < 1 || peerNs < 1) {
-                throw new IllegalArgumentException("all TTLs of the peer store must be positive");
+                throw new IllegalArgumentException(
+                        "all TTLs of the peer store must be positive, but they are confirmedNs " + confirmedNs
+                                + ", certifiedNs " + certifiedNs + ", learnedNs " + learnedNs + ", failedNs " + failedNs
+                                + ", peerNs " + peerNs);
             }
         }
     }

@@ -120,14 +120,16 @@ final class PeerStoreCodec {
     }
 
     private static long bounded(long number) {
-        require(number >= 0 && number <= MS_MAX, "a number is too large");
+        require(number >= 0 && number <= MS_MAX, "a number in the peer store snapshot is too large");
         return number;
     }
 
     /** Decodes one peer of a snapshot. */
     private record PeerReader(PeerBookConfig config, long nowNs, long downtimeMs) {
         PeerEntry read(ProtoReader in) {
-            require(in.next() && in.field() == 1, "a peer entry does not begin with the peer id");
+            require(
+                    in.next() && in.field() == 1,
+                    "a peer entry in the peer store snapshot does not begin with the peer id");
             PeerEntry entry = new PeerEntry(PeerId.of(in.bytes(PEER_ID_BYTES_MAX)), Optional.empty(), nowNs);
             List<String> protocols = new ArrayList<>();
             while (in.next()) {
@@ -145,13 +147,17 @@ final class PeerStoreCodec {
                     }
                     case 8 -> entry.agent = in.text(4 * PeerBook.AGENT_CHARS_MAX);
                     case 9 -> {
-                        require(protocols.size() < config.protocolsMax(), "too many protocols");
+                        require(
+                                protocols.size() < config.protocolsMax(),
+                                "a peer in the peer store snapshot has too many protocols");
                         protocols.add(in.text(4 * PeerBook.PROTOCOL_CHARS_MAX));
                     }
                     case 10 -> entry.latencyNs = bounded(in.number());
                     case 11 ->
                         entry.source = Optional.of(IpAddress.of(in.bytes(16).toArray()));
-                    default -> throw new IllegalArgumentException("a peer entry has the unknown field " + in.field());
+                    default ->
+                        throw new IllegalArgumentException(
+                                "a peer entry in the peer store snapshot has the unknown field " + in.field());
                 }
             }
             entry.protocols(protocols, config.peerBytesMax());
@@ -171,12 +177,19 @@ final class PeerStoreCodec {
                     case 3 -> leftMs = bounded(in.number());
                     case 4 -> failures = in.number();
                     default ->
-                        throw new IllegalArgumentException("an address entry has the unknown field " + in.field());
+                        throw new IllegalArgumentException(
+                                "an address entry in the peer store snapshot has the unknown field " + in.field());
                 }
             }
-            require(!address.isEmpty() && kind >= 0 && kind < KINDS.length, "an address is incomplete");
-            require(failures >= 0 && failures < 1000, "an address entry has the invalid failure count " + failures);
-            require(entry.addresses.size() < config.addressesMax(), "too many addresses");
+            require(
+                    !address.isEmpty() && kind >= 0 && kind < KINDS.length,
+                    "an address in the peer store snapshot is incomplete");
+            require(
+                    failures >= 0 && failures < 1000,
+                    "an address entry in the peer store snapshot has the invalid failure count " + failures);
+            require(
+                    entry.addresses.size() < config.addressesMax(),
+                    "a peer in the peer store snapshot has too many addresses");
             if (leftMs > downtimeMs) {
                 long untilNs = nowNs + ns(leftMs - downtimeMs);
                 entry.addresses.put(address, new PeerEntry.AddressState(KINDS[(int) kind], untilNs, (int) failures));

@@ -45,7 +45,7 @@ public final class PingResponder implements Machine<LayerInput, LayerOutput<Void
             case LayerInput.Tick() -> {
                 if (env.nowNs() >= deadlineNs) {
                     deadlineNs = Env.NEVER;
-                    env.out(new LayerOutput.Fail<>("ping-idle", "no ping for 60 s"));
+                    env.out(new LayerOutput.Fail<>("ping-idle", "the remote peer sent no ping for 60 s"));
                 }
             }
         }

@@ -35,10 +35,10 @@ public record RelayLimits(
                 || bytesPerSecond < 0) {
             throw new IllegalArgumentException(
                     "invalid relay limits: reservations must last at least 60 s, the limits per address and"
-                            + " per peer must be at least 1, and no limit may be negative: "
-                            + reservationSeconds + " s, " + reservations + ", " + reservationsOfIp + ", " + circuits
-                            + ", "
-                            + circuitsOfPeer + ", " + bytesPerSecond + " B/s");
+                            + " per peer must be at least 1, and no limit may be negative: reservationSeconds "
+                            + reservationSeconds + ", reservations " + reservations + ", reservationsOfIp "
+                            + reservationsOfIp + ", circuits " + circuits + ", circuitsOfPeer " + circuitsOfPeer
+                            + ", bytesPerSecond " + bytesPerSecond);
         }
     }
 

@@ -23,7 +23,9 @@ public record RendezvousLimits(
                 || secondsMax < secondsMin
                 || answerMax < 1) {
             throw new IllegalArgumentException("invalid rendezvous limits: all counts must be at least 1, and the TTLs"
-                    + " must satisfy 1 <= secondsMin <= secondsMax");
+                    + " must satisfy 1 <= secondsMin <= secondsMax, but they are registrations " + registrations
+                    + ", registrationsOfPeer " + registrationsOfPeer + ", answerMax " + answerMax + ", secondsMin "
+                    + secondsMin + ", secondsMax " + secondsMax);
         }
     }
 }

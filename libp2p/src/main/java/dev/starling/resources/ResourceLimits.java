@@ -74,7 +74,7 @@ public record ResourceLimits(
         public Count {
             if (in < 0 || out < 0 || all < 0) {
                 throw new IllegalArgumentException(
-                        "a resource limit must not be negative: " + in + ", " + out + ", " + all);
+                        "a resource limit must not be negative: in " + in + ", out " + out + ", all " + all);
             }
         }
 
@@ -99,7 +99,7 @@ public record ResourceLimits(
         /** Checks the bounds. */
         public Limit {
             if (memoryBytes < 0) {
-                throw new IllegalArgumentException("a resource limit must not be negative: " + memoryBytes);
+                throw new IllegalArgumentException("a resource limit must not be negative: memoryBytes " + memoryBytes);
             }
         }
 

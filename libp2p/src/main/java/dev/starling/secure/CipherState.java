@@ -44,7 +44,8 @@ final class CipherState {
 
     private long nextNonce() throws NoiseException {
         if (n >= messagesMax) {
-            throw new NoiseException("nonces-exhausted", "the key has reached its limit of " + n + " messages");
+            throw new NoiseException(
+                    "nonces-exhausted", "the key has reached its limit of " + n + " messages; open a new connection");
         }
         return n++;
     }

@@ -114,7 +114,7 @@ final class HandshakeState {
         boolean remoteIsStatic = token == (initiator ? Token.ES : Token.SE);
         byte[] remote = remoteIsStatic ? remoteStatic : remoteEphemeral;
         if (remote == null) {
-            throw new IllegalStateException("the pattern uses a key before it is sent");
+            throw new IllegalStateException("the Noise handshake pattern uses a key before it is sent");
         }
         byte[] shared = new byte[X25519.KEY_BYTES];
         if (!X25519.agree(localStatic ? staticSecret : ephemeralSecret, remote, shared)) {

@@ -23,8 +23,11 @@ public record NoiseLimits(long handshakeNs, int payloadBytesMax, int muxersMax, 
                 || payloadBytesMax > FRAME_BYTES_MAX - HANDSHAKE_OVERHEAD_MAX
                 || muxersMax < 0
                 || framesMax < 0) {
-            throw new IllegalArgumentException("Noise limits out of range: " + handshakeNs + " ns, " + payloadBytesMax
-                    + " bytes, " + muxersMax + " entries, " + framesMax + " frames");
+            throw new IllegalArgumentException(
+                    "Noise limits out of range: handshakeNs must be positive, the others must not be"
+                            + " negative, and the payload must fit in one frame, but they are handshakeNs "
+                            + handshakeNs + ", payloadBytesMax " + payloadBytesMax + ", muxersMax " + muxersMax
+                            + ", framesMax " + framesMax);
         }
     }
 }

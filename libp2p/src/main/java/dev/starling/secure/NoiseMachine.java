@@ -120,7 +120,10 @@ public final class NoiseMachine implements Machine<LayerInput, LayerOutput<Secur
 
     private void fromBelow(ByteBuffer data, Env<? super LayerOutput<Secured>> env) throws SecureChannelException {
         if (stage == Stage.NEW || ended) {
-            throw new NoiseException("out-of-order", "received data before Begin or after the end of the stream");
+            throw new NoiseException(
+                    "out-of-order",
+                    "the Noise channel received data before its handshake was started, or after the end of"
+                            + " the stream");
         }
         while (stage != Stage.FAILED && frames.next(data, lengthMin(), lengthMax())) {
             if (transport != null) {

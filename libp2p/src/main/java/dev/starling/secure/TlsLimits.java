@@ -17,8 +17,9 @@ public record TlsLimits(int handshakeBytesMax, int recordsWithoutDataMax, long r
 
     public TlsLimits {
         if (handshakeBytesMax <= 0 || recordsWithoutDataMax <= 0 || recordsPerKeyMax <= 0 || idleNs <= 0) {
-            throw new IllegalArgumentException("TLS limits must be positive: " + handshakeBytesMax + " bytes, "
-                    + recordsWithoutDataMax + " and " + recordsPerKeyMax + " records, " + idleNs + " ns");
+            throw new IllegalArgumentException(
+                    "TLS limits must be positive: handshakeBytesMax " + handshakeBytesMax + ", recordsWithoutDataMax "
+                            + recordsWithoutDataMax + ", recordsPerKeyMax " + recordsPerKeyMax + ", idleNs " + idleNs);
         }
     }
 }

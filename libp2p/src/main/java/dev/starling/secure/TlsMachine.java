@@ -115,7 +115,8 @@ public final class TlsMachine implements Machine<LayerInput, LayerOutput<Secured
 
     private void fromBelow(ByteBuffer data, Env<? super LayerOutput<Secured>> env) throws SecureChannelException {
         if (stage == Stage.NEW) {
-            throw new SecureChannelException("out-of-order", "received data before Begin");
+            throw new SecureChannelException(
+                    "out-of-order", "the TLS channel received data before its handshake was started");
         }
         markActive(env);
         try {
@@ -159,7 +160,7 @@ public final class TlsMachine implements Machine<LayerInput, LayerOutput<Secured
             case TlsRecordWriter.APPLICATION_DATA -> onApplicationData(env);
             case TlsRecordWriter.HANDSHAKE -> onHandshakeRecord(env);
             case TlsRecordWriter.ALERT -> onAlert(env);
-            default -> throw TlsException.unexpected("received a record of the unexpected type " + type);
+            default -> throw TlsException.unexpected("received a TLS record of the unexpected type " + type);
         }
     }
 
@@ -243,7 +244,7 @@ public final class TlsMachine implements Machine<LayerInput, LayerOutput<Secured
     private void onAlert(Env<? super LayerOutput<Secured>> env) throws SecureChannelException {
         ByteBuffer content = reader.plaintext();
         if (content.remaining() != 2) {
-            throw TlsException.malformed("the alert has " + content.remaining() + " bytes instead of 2");
+            throw TlsException.malformed("the TLS alert has " + content.remaining() + " bytes instead of 2");
         }
         int number = content.get(content.position() + 1) & 0xff;
         if (number == TlsAlert.USER_CANCELED.number) {

@@ -113,7 +113,7 @@ final class TlsRecordReader {
             last--;
         }
         if (last < from) {
-            throw TlsException.unexpected("received a record that contains only padding");
+            throw TlsException.unexpected("received a TLS record that contains only padding");
         }
         length = last - from;
         return checked(in[last] & 0xff);
@@ -124,11 +124,11 @@ final class TlsRecordReader {
             throw new TlsException(
                     TlsAlert.RECORD_OVERFLOW,
                     "frame-too-long",
-                    "the record's plaintext of " + length + " bytes is too long");
+                    "the TLS record's plaintext of " + length + " bytes is too long");
         }
         boolean handshake = type == TlsRecordWriter.HANDSHAKE;
         if (messages.midMessage() && !handshake) {
-            throw TlsException.unexpected("received a record of type " + type + " inside a handshake message");
+            throw TlsException.unexpected("received a TLS record of type " + type + " inside a handshake message");
         }
         if (length == 0 && type != TlsRecordWriter.APPLICATION_DATA) {
             throw TlsException.unexpected("received an empty record of type " + type);

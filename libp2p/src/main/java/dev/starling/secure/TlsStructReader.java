@@ -37,7 +37,7 @@ final class TlsStructReader {
     /** Checks that no bytes remain after the last field. */
     void finish() throws TlsException {
         if (at != end) {
-            throw TlsException.malformed((end - at) + " unexpected bytes follow the last field");
+            throw TlsException.malformed((end - at) + " unexpected bytes follow the last field of a TLS message");
         }
     }
 
@@ -59,7 +59,8 @@ final class TlsStructReader {
 
     private void require(int count) throws TlsException {
         if (count > end - at) {
-            throw TlsException.malformed("a field needs " + count + " bytes, but only " + (end - at) + " are left");
+            throw TlsException.malformed(
+                    "a field of a TLS message needs " + count + " bytes, but only " + (end - at) + " are left");
         }
     }
 
@@ -67,7 +68,7 @@ final class TlsStructReader {
     TlsStructReader vector(int lengthBytes, int min) throws TlsException {
         int length = number(lengthBytes);
         if (length < min) {
-            throw TlsException.malformed("a vector has " + length + " bytes; the minimum is " + min);
+            throw TlsException.malformed("a list in a TLS message has " + length + " bytes; the minimum is " + min);
         }
         require(length);
         at += length;

@@ -404,7 +404,8 @@ final class DialRace extends TimerQueue.Timer {
         if (backingOff) {
             fail(
                     "backing-off",
-                    targetName() + " failed recently, and its dial backoff lasts longer than the timeout",
+                    targetName()
+                            + " failed recently, and its dial backoff lasts longer than the timeout; try again later",
                     env);
         } else if (seen.isEmpty() && attempts.isEmpty()) {
             fail("no-address", "no address of " + targetName() + " is known", env);

@@ -105,7 +105,8 @@ public record SwarmConfig(Dialing dialing, Inbound inbound, Connections connecti
         public DialLimits {
             Check.require(
                     addressesMax > 0 && dialsMax > 0 && dialsOfPeerMax > 0 && connectsMax > 0,
-                    "all dial limits must be at least 1");
+                    "all dial limits must be at least 1, but they are addressesMax " + addressesMax + ", dialsMax "
+                            + dialsMax + ", dialsOfPeerMax " + dialsOfPeerMax + ", connectsMax " + connectsMax);
         }
     }
 
@@ -126,7 +127,9 @@ public record SwarmConfig(Dialing dialing, Inbound inbound, Connections connecti
         public Pace {
             Check.require(
                     nextNs > 0 && nextLocalNs > 0 && relayAfterNs >= 0 && attemptNs > 0 && attemptLocalNs > 0,
-                    "the dial delays and timeouts must be positive; only relayAfterNs may be 0");
+                    "the dial delays and timeouts must be positive; only relayAfterNs may be 0, but they"
+                            + " are nextNs " + nextNs + ", nextLocalNs " + nextLocalNs + ", relayAfterNs "
+                            + relayAfterNs + ", attemptNs " + attemptNs + ", attemptLocalNs " + attemptLocalNs);
         }
     }
 
@@ -150,10 +153,13 @@ public record SwarmConfig(Dialing dialing, Inbound inbound, Connections connecti
         public BackOff {
             Check.require(
                     firstNs > 0 && maxNs >= firstNs && maxNs < Long.MAX_VALUE / 4 && entriesMax > 0,
-                    "the dial backoff must satisfy 0 < firstNs <= maxNs < Long.MAX_VALUE / 4 and entriesMax > 0");
+                    "the dial backoff must satisfy 0 < firstNs <= maxNs < Long.MAX_VALUE / 4 and"
+                            + " entriesMax > 0, but they are firstNs " + firstNs + ", maxNs " + maxNs + ", entriesMax "
+                            + entriesMax);
             Check.require(
                     probePeriodNs > 0 && probeBurst > 0 && blackHoleAfter > 0,
-                    "probePeriodNs, probeBurst and blackHoleAfter must be positive");
+                    "probePeriodNs, probeBurst and blackHoleAfter must be positive, not " + probePeriodNs + ", "
+                            + probeBurst + " and " + blackHoleAfter);
         }
     }
 
@@ -194,13 +200,18 @@ public record SwarmConfig(Dialing dialing, Inbound inbound, Connections connecti
         public Inbound {
             Check.require(
                     pendingMax >= 0 && pendingNs > 0 && youngNs >= 0,
-                    "pendingNs must be positive, and pendingMax and youngNs must not be negative");
+                    "pendingNs must be positive, and pendingMax and youngNs must not be negative, but they"
+                            + " are pendingNs " + pendingNs + ", pendingMax " + pendingMax + ", youngNs " + youngNs);
             Check.require(
                     perAddressMax >= 0 && perSiteMax >= 0 && prefixesMax > 0,
-                    "prefixesMax must be positive, and perAddressMax and perSiteMax must not be negative");
+                    "prefixesMax must be positive, and perAddressMax and perSiteMax must not be negative,"
+                            + " but they are prefixesMax " + prefixesMax + ", perAddressMax " + perAddressMax
+                            + ", perSiteMax " + perSiteMax);
             Check.require(
                     addressPeriodNs > 0 && addressBurst > 0 && sitePeriodNs > 0 && siteBurst > 0,
-                    "the periods and burst sizes for inbound connections must be positive");
+                    "the periods and burst sizes for inbound connections must be positive, but they are"
+                            + " addressPeriodNs " + addressPeriodNs + ", addressBurst " + addressBurst
+                            + ", sitePeriodNs " + sitePeriodNs + ", siteBurst " + siteBurst);
         }
 
         /** Returns a copy with the given limit on concurrent upgrades. */
@@ -255,8 +266,12 @@ public record SwarmConfig(Dialing dialing, Inbound inbound, Connections connecti
         public Connections {
             Check.require(
                     max > 0 && inMax >= 0 && outMax >= 0 && perPeerMax > 0,
-                    "max and perPeerMax must be positive, and inMax and outMax must not be negative");
-            Check.require(duplicateIdleNs > 0 && taggedMax > 0, "duplicateIdleNs and taggedMax must be positive");
+                    "max and perPeerMax must be positive, and inMax and outMax must not be negative, but"
+                            + " they are max " + max + ", perPeerMax " + perPeerMax + ", inMax " + inMax + ", outMax "
+                            + outMax);
+            Check.require(
+                    duplicateIdleNs > 0 && taggedMax > 0,
+                    "duplicateIdleNs and taggedMax must be positive, not " + duplicateIdleNs + " and " + taggedMax);
         }
 
         /** Returns a copy with the given limits on all, inbound and outbound connections. */
@@ -290,7 +305,9 @@ public record SwarmConfig(Dialing dialing, Inbound inbound, Connections connecti
         /** Checks the bounds. */
         public Trimming {
             Check.require(
-                    graceNs >= 0 && silenceNs > 0, "silenceNs must be positive, and graceNs must not be negative");
+                    graceNs >= 0 && silenceNs > 0,
+                    "silenceNs must be positive, and graceNs must not be negative, but they are silenceNs " + silenceNs
+                            + ", graceNs " + graceNs);
         }
     }
 
@@ -303,7 +320,9 @@ public record SwarmConfig(Dialing dialing, Inbound inbound, Connections connecti
     public record Marks(int high, int low) {
         /** Checks the bounds. */
         public Marks {
-            Check.require(low >= 0 && high >= low, "the watermarks must satisfy 0 <= low <= high");
+            Check.require(
+                    low >= 0 && high >= low,
+                    "the watermarks must satisfy 0 <= low <= high, but they are low " + low + ", high " + high);
         }
     }
 }

@@ -67,7 +67,7 @@ public final class LifetimeMachine implements Machine<DatagramInput<Void>, Datag
 
     public LifetimeMachine(List<Endpoint> reflectors) {
         if (reflectors.isEmpty()) {
-            throw new IllegalArgumentException("the list of reflectors is empty");
+            throw new IllegalArgumentException("the list of reflectors is empty; give at least one STUN server");
         }
         for (Endpoint reflector : reflectors.subList(0, Math.min(REFLECTORS_MAX, reflectors.size()))) {
             for (int seconds : IDLE_TIMES_S) {

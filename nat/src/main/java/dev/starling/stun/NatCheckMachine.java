@@ -100,7 +100,8 @@ public final class NatCheckMachine implements Machine<DatagramInput<Void>, Datag
      */
     public NatCheckMachine(List<Endpoint> reflectors, List<IpAddress> own) {
         if (reflectors.isEmpty() || reflectors.size() > REFLECTORS_MAX) {
-            throw new IllegalArgumentException("a NAT check needs 1 to 16 reflectors, not " + reflectors.size());
+            throw new IllegalArgumentException(
+                    "a NAT check needs 1 to 16 reflectors (STUN servers), not " + reflectors.size());
         }
         servers = reflectors.stream().distinct().toList();
         this.own = List.copyOf(own);

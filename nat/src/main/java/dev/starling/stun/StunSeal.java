@@ -128,7 +128,7 @@ public enum StunSeal {
         if (at + FINGERPRINT_BYTES != message.length
                 || StunFields.u16(message, at + 2) != 4
                 || StunFields.u32(message, at + StunCodec.ATTRIBUTE_HEADER_BYTES) != checksum(message, at)) {
-            throw new IllegalArgumentException("the FINGERPRINT is wrong or is not the last attribute");
+            throw new IllegalArgumentException("the STUN message's FINGERPRINT is wrong or is not the last attribute");
         }
     }
 

@@ -24,7 +24,10 @@ public record TurnLimits(
                 || bytesPerSecond < 1
                 || secondsMax < 1
                 || requestsPerSecond < 1) {
-            throw new IllegalArgumentException("every limit of a TURN server must be at least 1");
+            throw new IllegalArgumentException(
+                    "every limit of a TURN server must be at least 1, but they are allocations " + allocations
+                            + ", ofUser " + ofUser + ", peers " + peers + ", bytesPerSecond " + bytesPerSecond
+                            + ", secondsMax " + secondsMax + ", requestsPerSecond " + requestsPerSecond);
         }
     }
 

@@ -213,7 +213,8 @@ public final class RealWorld implements World {
         Peer peer = host.peer();
         failures.accept(
                 "peer " + peer.label()
-                        + " is closed: it broke an invariant, which is a defect of Starling; please report it",
+                        + " is closed: it broke an invariant (an internal consistency check failed), which is a"
+                        + " defect of Starling; please report it",
                 cause);
         host.closed("it broke an invariant: " + cause);
         broken.accept(peer);
@@ -228,7 +229,7 @@ public final class RealWorld implements World {
 
     private void refuseIfClosed() {
         if (closed) {
-            throw new PeerException(PeerException.Code.CLOSED, "the world is closed; open another");
+            throw new PeerException(PeerException.Code.CLOSED, "the world is closed; open another with RealWorld.open");
         }
     }
 

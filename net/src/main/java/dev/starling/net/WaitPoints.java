@@ -95,7 +95,8 @@ final class WaitPoints {
                     }
                     if (onEventLoop.getAsBoolean()) {
                         throw new IllegalStateException(
-                                "a blocking call on the peer's event loop would deadlock; make it in a handler that World.spawn starts");
+                                "a blocking call on the peer's event loop would deadlock; move the call into a task"
+                                        + " that World.spawn starts");
                     }
                     InterruptedException interrupted = untilChanged(seen, leftNs);
                     if (interrupted != null) {

@@ -84,8 +84,9 @@ public record GnutellaConfig(
                         "the size of a route table must be a power of two from 8 to " + SLOTS_MAX + ", not " + slots);
             }
             if (infinity < 2 || infinity > 8 || pieceBytes < 1 || pieceBytes > 4_096) {
-                throw new IllegalArgumentException("infinity must be from 2 to 8 and pieceBytes from 1 to 4,096, not "
-                        + infinity + " and " + pieceBytes);
+                throw new IllegalArgumentException(
+                        "a route table's infinity (the value of an empty slot) must be from 2 to 8 and"
+                                + " pieceBytes from 1 to 4,096, not " + infinity + " and " + pieceBytes);
             }
         }
     }
@@ -112,8 +113,9 @@ public record GnutellaConfig(
 
     public GnutellaConfig {
         if (ttl < 1 || ttl > hopsMax || hopsMax > ttlAcceptedMax || ttlAcceptedMax > GnutellaMessage.HOPS_MAX) {
-            throw new IllegalArgumentException("1 ≤ ttl ≤ hopsMax ≤ ttlAcceptedMax ≤ 255 does not hold for " + ttl
-                    + ", " + hopsMax + ", " + ttlAcceptedMax);
+            throw new IllegalArgumentException(
+                    "the hop limits must satisfy 1 <= ttl <= hopsMax <= ttlAcceptedMax <= 255, but they are ttl " + ttl
+                            + ", hopsMax " + hopsMax + ", ttlAcceptedMax " + ttlAcceptedMax);
         }
         if (routesMax < 1 || neighboursMax < 1 || resultsMax < 1 || resultsMax > 255) {
             throw new IllegalArgumentException("limits must be at least 1, and resultsMax at most 255: routesMax "

@@ -156,7 +156,7 @@ final class RouteTable {
         int pieces = Math.ceilDiv(sent.length, config.pieceBytes());
         if (pieces > 255) {
             throw new IllegalArgumentException("a table of " + slots + " slots takes " + pieces + " pieces of "
-                    + config.pieceBytes() + " bytes, more than 255");
+                    + config.pieceBytes() + " bytes, more than 255; use fewer slots or a larger pieceBytes");
         }
         List<GnutellaMessage> messages = new ArrayList<>();
         messages.add(new RouteReset(guid, 1, 0, slots, config.infinity()));
@@ -256,7 +256,8 @@ final class RouteTable {
             next++;
             int expectedBytes = target.slots * bits / Byte.SIZE;
             if (compressor == 0 && data.size() > expectedBytes) {
-                throw new IllegalArgumentException("a patch is longer than the expected " + expectedBytes + " bytes");
+                throw new IllegalArgumentException(
+                        "a route table patch is longer than the expected " + expectedBytes + " bytes");
             }
             if (next > count) {
                 apply(
@@ -271,7 +272,7 @@ final class RouteTable {
         private void apply(RouteTable target, byte[] changes, int expectedBytes) {
             if (changes.length != expectedBytes) {
                 throw new IllegalArgumentException(
-                        "a patch has " + changes.length + " bytes instead of " + expectedBytes);
+                        "a route table patch has " + changes.length + " bytes instead of " + expectedBytes);
             }
             int perByte = Byte.SIZE / bits;
             for (int i = 0; i < changes.length; i++) {

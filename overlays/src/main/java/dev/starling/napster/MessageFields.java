@@ -27,12 +27,13 @@ final class MessageFields {
             boolean quoted = first == '"';
             int end = text.indexOf(quoted ? '"' : ' ', at + 1);
             if (end < 0 && quoted) {
-                throw new IllegalArgumentException("a quote that does not end");
+                throw new IllegalArgumentException("a quoted field of the Napster message has no closing quote");
             }
             end = end < 0 ? text.length() : end;
             String field = text.substring(quoted ? at + 1 : at, end);
             if (field.contains("\"")) {
-                throw new IllegalArgumentException("a quote in the middle of a word: " + abbreviate(field));
+                throw new IllegalArgumentException(
+                        "the Napster message has a quote in the middle of a word: " + abbreviate(field));
             }
             fields.all.add(field);
             at = end + 1;
@@ -51,7 +52,7 @@ final class MessageFields {
      */
     String text() {
         if (!hasNext()) {
-            throw new IllegalArgumentException("a field is missing after " + next);
+            throw new IllegalArgumentException("the Napster message ends too early, after field " + next);
         }
         return all.get(next++);
     }

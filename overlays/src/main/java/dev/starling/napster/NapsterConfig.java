@@ -18,8 +18,9 @@ public record NapsterConfig(Duration serviceTime, int queueMax, int usersMax, in
     public NapsterConfig {
         if (serviceTime.isNegative() || queueMax < 1 || usersMax < 1 || filesPerUserMax < 1 || resultsMax < 1) {
             throw new IllegalArgumentException(
-                    "the service time must not be negative and the limits must be at least 1, not " + serviceTime + ", "
-                            + queueMax + ", " + usersMax + ", " + filesPerUserMax + ", " + resultsMax);
+                    "the service time must not be negative and the limits must be at least 1, not serviceTime "
+                            + serviceTime + ", queueMax " + queueMax + ", usersMax " + usersMax + ", filesPerUserMax "
+                            + filesPerUserMax + ", resultsMax " + resultsMax);
         }
     }
 

@@ -34,8 +34,9 @@ public record SwarmingConfig(
     public SwarmingConfig {
         if (pieces < 1 || pieces > 1 << 20 || slots < 1 || slots > 100 || optimisticRounds < 1 || neighboursMax < 1) {
             throw new IllegalArgumentException(
-                    "a swarm needs 1 to 2^20 pieces, 1 to 100 slots and limits of at least 1, not " + pieces + ", "
-                            + slots + ", " + optimisticRounds + ", " + neighboursMax);
+                    "a swarm needs 1 to 2^20 pieces, 1 to 100 slots and limits of at least 1, not pieces " + pieces
+                            + ", slots " + slots + ", optimisticRounds " + optimisticRounds + ", neighboursMax "
+                            + neighboursMax);
         }
         if (!rechokeEvery.isPositive()) {
             throw new IllegalArgumentException("rechokeEvery must be positive, not " + rechokeEvery);

@@ -47,7 +47,8 @@ public final class SwarmingMachine
     public SwarmingMachine(SwarmingConfig config, Duration pieceTime, boolean uploads, BitSet have, int... neighbours) {
         if (!pieceTime.isPositive() || have.length() > config.pieces()) {
             throw new IllegalArgumentException(
-                    "pieceTime must be positive, and the initial pieces must be numbered below " + config.pieces());
+                    "pieceTime must be positive, and the initial pieces must be numbered below " + config.pieces()
+                            + ", but pieceTime is " + pieceTime + " and the highest piece is " + (have.length() - 1));
         }
         this.config = config;
         pieceNs = pieceTime.toNanos();

@@ -42,8 +42,9 @@ public record WorkRules(
                 || tries < 1
                 || !silence.isPositive()) {
             throw new IllegalArgumentException(
-                    "copies must be from 1 to 9, spotChecks from 0 to 1, and the other values positive, not " + copies
-                            + ", " + spotChecks + ", " + trustedAfter + ", " + tries + ", " + silence);
+                    "copies must be from 1 to 9, spotChecks from 0 to 1, and the other values positive,"
+                            + " not copies " + copies + ", spotChecks " + spotChecks + ", trustedAfter " + trustedAfter
+                            + ", tries " + tries + ", silence " + silence);
         }
     }
 

@@ -39,8 +39,8 @@ final class Fields {
             throw new IllegalArgumentException(quote(name) + " is not a valid header name");
         }
         if (isFraming(name)) {
-            throw new IllegalArgumentException(
-                    "the header " + name + " cannot be set, because Starling frames the message");
+            throw new IllegalArgumentException("the header " + name
+                    + " cannot be set, because Starling frames the message and sets this header itself; leave it out");
         }
         for (int i = 0; i < value.length(); i++) {
             char c = value.charAt(i);

@@ -135,7 +135,8 @@ final class JdkExchange extends HttpExchange {
         public void write(byte[] from, int offset, int length) throws IOException {
             active.set(true);
             exchange.response()
-                    .orElseThrow(() -> new IOException("the response headers have not been sent yet"))
+                    .orElseThrow(() -> new IOException(
+                            "the response headers have not been sent yet; call sendResponseHeaders first"))
                     .write(from, offset, length);
             progress();
         }

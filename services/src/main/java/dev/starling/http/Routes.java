@@ -32,7 +32,8 @@ final class Routes implements PeerHttpHandler {
         }
         String prefix = path.endsWith("/") ? path.substring(0, path.length() - 1) : path;
         if (routes.putIfAbsent(prefix, new Route(prefix, Objects.requireNonNull(handler, "handler"))) != null) {
-            throw new IllegalArgumentException("the path " + path + " already has a route");
+            throw new IllegalArgumentException(
+                    "the path " + path + " already has a route; register each path only once");
         }
     }
 

@@ -19,8 +19,8 @@ public record Churn(Lasting session, Lasting absence, double crashes, double for
      */
     public Churn {
         if (!(crashes >= 0 && crashes <= 1 && forgets >= 0 && forgets <= 1)) {
-            throw new IllegalArgumentException(
-                    "crashes and forgets must be between 0 and 1, not " + crashes + " and " + forgets);
+            throw new IllegalArgumentException("the probabilities crashes and forgets must be between 0 and 1, not "
+                    + crashes + " and " + forgets);
         }
     }
 

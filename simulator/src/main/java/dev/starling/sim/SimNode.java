@@ -247,7 +247,8 @@ public final class SimNode<C, E> implements Env<DatagramOutput<E>> {
      */
     public LinkDriver links() {
         if (dead) {
-            throw new IllegalStateException("node " + number + " is dead");
+            throw new IllegalStateException(
+                    "node " + number + " is dead (it was stopped in the simulation), so it cannot be used");
         }
         SimLinkDriver driver = links;
         if (driver == null) {
@@ -330,7 +331,9 @@ public final class SimNode<C, E> implements Env<DatagramOutput<E>> {
     @Override
     public void out(DatagramOutput<E> output) {
         if (!handling) {
-            throw new IllegalStateException("an environment is valid only during handle");
+            throw new IllegalStateException(
+                    "an environment is valid only during handle; do not keep it after the machine's handle"
+                            + " method returns");
         }
         simulator.outbox().add(output);
     }

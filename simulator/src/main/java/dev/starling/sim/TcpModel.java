@@ -77,7 +77,9 @@ public record TcpModel(
                 || receiveBytesMax < receiveBytes
                 || flightBytes < segmentBytes) {
             throw new IllegalArgumentException("windows and flights must hold at least one segment,"
-                    + " and receiveBytesMax must not be less than receiveBytes");
+                    + " and receiveBytesMax must not be less than receiveBytes, but they are segmentBytes "
+                    + segmentBytes + ", windowBytesMax " + windowBytesMax + ", flightBytes " + flightBytes
+                    + ", receiveBytes " + receiveBytes + ", receiveBytesMax " + receiveBytesMax);
         }
         if (rtoBeyondRtt.isNegative() || giveUp.isNegative() || synRetries < 0 || synRetries > 16) {
             throw new IllegalArgumentException(

@@ -71,7 +71,8 @@ public final class ChandyLamportMachine implements Machine<SnapshotInput, Snapsh
 
     private void take(Env<? super SnapshotOutput> env) {
         if (snapshots.full()) {
-            env.out(new SnapshotOutput.Refused(snapshots.config.cutsMax() + " snapshots are already in progress"));
+            env.out(new SnapshotOutput.Refused(
+                    snapshots.config.cutsMax() + " snapshots are already in progress; wait until one has finished"));
             return;
         }
         SnapshotId id = new SnapshotId(snapshots.self, ++taken);

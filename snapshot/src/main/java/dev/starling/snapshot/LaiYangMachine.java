@@ -99,7 +99,9 @@ public final class LaiYangMachine implements Machine<SnapshotInput, SnapshotOutp
         if (!busy()) {
             begin(env);
         } else if (waiting) {
-            env.out(new SnapshotOutput.Refused("a snapshot is in progress, and another one is already waiting"));
+            env.out(new SnapshotOutput.Refused(
+                    "a snapshot is in progress, and another one is already waiting; try again when one has"
+                            + " finished"));
         } else {
             waiting = true;
         }

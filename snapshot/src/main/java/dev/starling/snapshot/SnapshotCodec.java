@@ -69,7 +69,7 @@ public final class SnapshotCodec {
             default -> new Report(in.id(), in.number(Integer.MAX_VALUE), in.process());
         };
         if (in.at != data.length) {
-            throw new IllegalArgumentException((data.length - in.at) + " bytes follow the message");
+            throw new IllegalArgumentException((data.length - in.at) + " unexpected bytes follow the snapshot message");
         }
         return message;
     }
@@ -131,8 +131,8 @@ public final class SnapshotCodec {
         Bytes bytes() {
             int length = number(data.length - at);
             if (length > data.length - at) {
-                throw new IllegalArgumentException(
-                        "a field has " + length + " bytes but " + (data.length - at) + " follow");
+                throw new IllegalArgumentException("a field of a snapshot message declares " + length + " bytes but "
+                        + (data.length - at) + " follow");
             }
             at += length;
             return Bytes.of(data, at - length, length);

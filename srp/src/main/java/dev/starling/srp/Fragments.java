@@ -90,8 +90,8 @@ final class Fragments {
                 metaJson,
                 Bytes.utf8(",\"ts\":" + tsMs + ",\"size\":" + sealed.length() + ",\"indexes\":" + count + "}"));
         if (head.length() > BYTES_EACH) {
-            throw new IllegalArgumentException(
-                    "meta of " + metaJson.length() + " bytes does not fit into the head of fragments: shorten it");
+            throw new IllegalArgumentException("the message's metadata of " + metaJson.length()
+                    + " bytes does not fit into its first packet: shorten it");
         }
         List<Bytes> bodies = new ArrayList<>(count + 1);
         bodies.add(head);

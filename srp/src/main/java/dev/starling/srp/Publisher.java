@@ -90,7 +90,7 @@ final class Publisher {
             return null;
         }
         if (waiting() + packets > OUTBOX_MAX) {
-            fail(command.token(), "the outbox holds " + waiting() + " packets; publish again later");
+            fail(command.token(), "the send queue is full with " + waiting() + " packets; publish again later");
             return null;
         }
         publishHandler.learnComposed(after);

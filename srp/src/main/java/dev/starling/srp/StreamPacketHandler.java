@@ -51,7 +51,8 @@ final class StreamPacketHandler {
                         / SrpPacket.MESSAGE_MAX;
         if (fragments > context.config.limits().fragments()) {
             context.emit(new SrpEvent.Failed(
-                    command.token(), "a message of " + command.message().length() + " bytes is too large"));
+                    command.token(),
+                    "a message of " + command.message().length() + " bytes is too large; send it in smaller parts"));
             return;
         }
         SrpPacket.Builder template = SrpPacket.of(SrpType.STREAM)

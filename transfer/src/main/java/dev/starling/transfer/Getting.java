@@ -314,7 +314,8 @@ public final class Getting implements AutoCloseable {
             if (!offered().equals(before)) {
                 throw new PeerException(
                         PeerException.Code.PROTOCOL,
-                        "the sender offers something else now; ask the sender for a new code");
+                        "the sender now offers other content than when the download began; ask the sender for"
+                                + " a new code");
             }
         } catch (PeerException none) {
             if (none.code() != PeerException.Code.CLOSED) {

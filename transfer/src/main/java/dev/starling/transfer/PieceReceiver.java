@@ -75,7 +75,9 @@ final class PieceReceiver {
         TransferFraming wire = new TransferFraming(pipe);
         byte[] first = wire.read(TransferFraming.LISTING).rest();
         if (first.length < ID_BYTES) {
-            throw new PeerException(PeerException.Code.PROTOCOL, "the sender's listing is too short");
+            throw new PeerException(
+                    PeerException.Code.PROTOCOL,
+                    "the sender's list of files is too short; ask the sender to send it again");
         }
         Bytes id = Bytes.of(first, 0, ID_BYTES);
         Listing listing = decoded(first, Listing::decode);
@@ -107,7 +109,10 @@ final class PieceReceiver {
             try {
                 receivePieces(wire, listing, part, held);
             } catch (BufferUnderflowException | IllegalArgumentException malformed) {
-                throw new PeerException(PeerException.Code.PROTOCOL, "the sender sent a malformed message", malformed);
+                throw new PeerException(
+                        PeerException.Code.PROTOCOL,
+                        "the sender sent a malformed message; ask the sender to send it again",
+                        malformed);
             } finally {
                 exchange.release(id);
             }
@@ -192,7 +197,10 @@ final class PieceReceiver {
                     return;
                 }
                 default ->
-                    throw new PeerException(PeerException.Code.PROTOCOL, "the sender sent an unexpected message");
+                    throw new PeerException(
+                            PeerException.Code.PROTOCOL,
+                            "the sender sent an unexpected message; check that both sides run a current version of"
+                                    + " Starling");
             }
         }
     }

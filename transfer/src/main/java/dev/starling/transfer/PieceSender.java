@@ -186,7 +186,10 @@ final class PieceSender {
                         return Optional.empty();
                     }
                     default ->
-                        throw new PeerException(PeerException.Code.PROTOCOL, "the receiver sent an unexpected message");
+                        throw new PeerException(
+                                PeerException.Code.PROTOCOL,
+                                "the receiver sent an unexpected message; check that both sides run a current version"
+                                        + " of Starling");
                 }
                 changed.run();
             }
@@ -197,8 +200,8 @@ final class PieceSender {
         } catch (BufferUnderflowException | IllegalArgumentException malformed) {
             scheduler.leave(receiver);
             wire.pipe().abort();
-            return Optional.of(
-                    new PeerException(PeerException.Code.PROTOCOL, "the receiver sent a malformed message", malformed));
+            return Optional.of(new PeerException(
+                    PeerException.Code.PROTOCOL, "the receiver sent a malformed message; send it again", malformed));
         }
     }
 }

@@ -46,6 +46,7 @@ interface Pipe extends AutoCloseable {
 
     static PeerException endedEarly() {
         return new PeerException(
-                PeerException.Code.RESET, "the other side closed the connection in the middle of a message");
+                PeerException.Code.RESET,
+                "the other side closed the connection in the middle of a message; repeat the transfer");
     }
 }

@@ -206,11 +206,13 @@ final class SendingSession implements AutoCloseable {
         Map<?, ?> answer = channel.receive();
         if (answer.containsKey("offer")) {
             throw new PeerException(
-                    PeerException.Code.RESET, "the other side is also sending; one of the two must run get");
+                    PeerException.Code.RESET,
+                    "the other side is also sending; one of the two must run get ('starling get CODE') to receive");
         }
         if (!(answer.get("answer") instanceof Map<?, ?>)) {
             throw new PeerException(
-                    PeerException.Code.PROTOCOL, "the other side neither accepted nor rejected the offer");
+                    PeerException.Code.PROTOCOL,
+                    "the other side neither accepted nor rejected the offer; send it again with a new code");
         }
     }
 

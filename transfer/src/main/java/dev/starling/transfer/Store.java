@@ -30,7 +30,9 @@ public interface Store {
      */
     default Part part(Listing listing, int pieceBytes) {
         throw new PeerException(
-                PeerException.Code.UNSUPPORTED, "this store supports only the listing's own piece size");
+                PeerException.Code.UNSUPPORTED,
+                "this store supports only the listing's own piece size; use the piece size that the"
+                        + " Listing was created with");
     }
 
     /**

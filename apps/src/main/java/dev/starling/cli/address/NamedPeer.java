@@ -42,7 +42,8 @@ public record NamedPeer(Multiaddr address, Optional<Ticket> ticket, String label
                 ? Optional.empty()
                 : Optional.of(
                         label + " is not online: its relay does not know it " + code + "; start 'starling expose' or"
-                                + " 'starling host' there, or update the contact if it has another seed now");
+                                + " 'starling host' there, or, if it now uses another seed, store its new ticket with"
+                                + " 'starling contacts add'");
     }
 
     /** Parses a contact name, a ticket, a peer id or a multiaddr. */

@@ -41,8 +41,7 @@ final class SrpBenchCommand extends CliCommand {
             names = "--beside",
             paramLabel = "PORT",
             description =
-                    "Also benchmark a freshly started seed of any implementation at 127.0.0.1:PORT, for comparison."
-                            + " In a checkout, evidence/interop/srp/bench does this with the reference implementation.")
+                    "For comparison, also benchmark another Stream Relay Protocol server, which you have just started at 127.0.0.1:PORT. In Starling's source tree, evidence/interop/srp/bench does this with the protocol's reference implementation.")
     private @Nullable Integer beside;
 
     SrpBenchCommand(Shell shell) {

@@ -101,7 +101,7 @@ public final class ComputeCommand extends CliCommand {
             paramLabel = "N",
             order = 7,
             description = "Number of volunteers that must agree on a result; use 1 if you trust them all."
-                    + " Default: 2, or 1 for a volunteer with ten" + " correct results.")
+                    + " Default: 2, but 1 is enough if that volunteer has already returned ten correct results.")
     private @Nullable Integer copies;
 
     @Option(
@@ -155,7 +155,8 @@ public final class ComputeCommand extends CliCommand {
                 .filter(option -> local && WITH_OTHERS.contains(option))
                 .findFirst()
                 .ifPresent(option -> {
-                    throw usage("--local uses no network, so it cannot be combined with " + option);
+                    throw usage("--local uses no network, so it cannot be combined with " + option
+                            + "; leave out one of them");
                 });
         if (copies != null && (copies < 1 || copies > COPIES_MAX)) {
             throw usage("--copies must be from 1 to " + COPIES_MAX + ", not " + copies);

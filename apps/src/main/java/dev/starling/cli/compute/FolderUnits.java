@@ -46,7 +46,8 @@ record FolderUnits(
         Map<String, Path> undecodable = new HashMap<>();
         Files.createDirectories(results);
         if (Files.isSameFile(inputs, results)) {
-            throw new CommandFailed("results would be written over the inputs: name another folder with --out");
+            throw new CommandFailed("results would be written over the inputs, because --out is the folder of --inputs:"
+                    + " name another folder with --out");
         }
         Files.walkFileTree(inputs, new SimpleFileVisitor<>() {
             @Override

@@ -32,7 +32,9 @@ record SavedJobAddress(@Nullable Identity identity, int port) {
         Matcher stored =
                 FORM.matcher(Files.readString(file, StandardCharsets.ISO_8859_1).strip());
         if (!stored.matches() || Integer.parseInt(stored.group(1)) > PORT_MAX) {
-            throw new IOException(FILE + " is damaged: delete it, and give volunteers the new address");
+            throw new IOException(
+                    FILE + " is damaged: delete it and run the job again; the job then has a new address, which"
+                            + " its volunteers need");
         }
         String seed = stored.group(2);
         return new SavedJobAddress(

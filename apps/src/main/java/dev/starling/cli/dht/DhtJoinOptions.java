@@ -20,13 +20,15 @@ public final class DhtJoinOptions {
             paramLabel = "MULTIADDR",
             converter = StreamAddressConverter.class,
             order = 10,
-            description = "Bootstrap peer of the DHT, or /dnsaddr/NAME for a list; may be repeated.")
+            description =
+                    "Address of a node through which to join the DHT, or /dnsaddr/NAME to read such addresses from DNS; may be repeated.")
     private List<Multiaddr> bootstrap = new ArrayList<>();
 
     @Option(
             names = "--private",
             order = 11,
-            description = "Use a DHT whose nodes have private addresses, such as 127.0.0.1 or 10.0.0.7.")
+            description =
+                    "Accept DHT nodes at private IP addresses, such as 127.0.0.1 or 10.0.0.7, as in a network of your own.")
     private boolean privateAddresses;
 
     public DhtJoinOptions() {}

@@ -72,7 +72,8 @@ final class DhtSession implements AutoCloseable {
         }
         throw new CommandFailed(
                 network.bootstrap().isEmpty()
-                        ? "none of the stored DHT nodes responds; specify --bootstrap MULTIADDR"
+                        ? "none of the stored DHT nodes responds; specify --bootstrap MULTIADDR with the address"
+                                + " of a running DHT node"
                         : "the bootstrap peer responds, but is not a DHT server. A 'starling host' becomes one"
                                 + " when it is publicly reachable, or at once with --dht server");
     }

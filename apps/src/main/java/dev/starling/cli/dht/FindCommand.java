@@ -46,15 +46,15 @@ public final class FindCommand extends CliCommand {
             paramLabel = "PEER|CID|NAME",
             converter = LookupTarget.Converter.class,
             description =
-                    "The peer (contact name, ticket or peer id), content id (CID) or IPNS name (/ipns/k51…) to look up.")
+                    "What to look up: a peer (its peer id, a name from 'starling contacts' or a ticket from 'starling id'), a content id (CID), or an IPNS name (/ipns/k51…).")
     private @Nullable LookupTarget wanted;
 
     @Option(
             names = {"-n", "--count"},
             paramLabel = "N",
             order = 12,
-            description = "For a CID: stop after N providers (peers that have the content),"
-                    + " preferring those that two DHT nodes report. Default: find all.")
+            description =
+                    "When looking up a CID, stop after N providers (peers that have the content). Providers that two DHT nodes confirm are preferred. Default: find all.")
     private @Nullable Integer count;
 
     @Mixin

@@ -54,8 +54,7 @@ public final class ProvideCommand extends CliCommand {
             names = "--once",
             order = 12,
             description =
-                    "Exit as soon as the record is stored. The record points to the 'starling host' that runs on this"
-                            + " machine with the same --key, or to the --announce addresses.")
+                    "Announce the CID once and exit. Another process must then serve the content: either a 'starling host' on this machine with the same --key, or a program at the --announce addresses.")
     private boolean once;
 
     @Option(
@@ -72,8 +71,7 @@ public final class ProvideCommand extends CliCommand {
             converter = AnnouncedAddressConverter.class,
             order = 14,
             description =
-                    "Additional address to advertise, such as that of your own program with the same --key; with --once, only"
-                            + " these addresses are advertised. May be repeated.")
+                    "Additional address at which peers are told to fetch the content, such as the address of your own program that uses the same --key. With --once, only these addresses are advertised. May be repeated.")
     private List<Multiaddr> announce = new ArrayList<>();
 
     @Mixin
@@ -98,7 +96,8 @@ public final class ProvideCommand extends CliCommand {
                     .orElse(List.of());
             if (announce.isEmpty()) {
                 throw new CommandFailed(
-                        "with --once the record would point to a peer that has exited: omit --once, give the --key of"
+                        "with --once the record would point to a peer that has exited, so no peer could fetch"
+                                + " the content: omit --once, give the --key of"
                                 + " a 'starling host' that runs on this machine, or give --announce MULTIADDR"
                                 + " with the address that serves the content");
             }

@@ -89,7 +89,7 @@ public interface CommandEnvironment {
      * @throws CommandFailed if the address cannot be bound
      */
     default WebServer startMonitoring(String host, int port, Function<String, WebServer.Response> responses) {
-        throw new CommandFailed("there are no HTTP servers in this world");
+        throw new CommandFailed("an HTTP server needs the real network, not the simulator");
     }
 
     /** Returns the identity from the key file, or else from the state folder, or else a new one. */
@@ -125,7 +125,8 @@ public interface CommandEnvironment {
 
     /** Returns the access to this machine's files. */
     default FileAccess files() {
-        throw new PeerException(PeerException.Code.UNSUPPORTED, "this world has no files");
+        throw new PeerException(
+                PeerException.Code.UNSUPPORTED, "file access needs the real machine, not the simulator");
     }
 
     /** A registration for status requests, which closing cancels. */

@@ -36,7 +36,7 @@ public final class CommonOptions {
             names = "--color",
             paramLabel = "WHEN",
             order = 103,
-            description = "Use colour always, never, or by default auto (on a terminal).")
+            description = "Colour mode: always, never, or auto (on a terminal). Default: auto.")
     public ColorMode color = ColorMode.AUTO;
 
     @Option(

@@ -65,7 +65,7 @@ public record PastedCommand(String argument, boolean hasOptions) {
         }
         if (!lost.isEmpty()) {
             throw running.usage("the pasted text is a whole command, and its " + String.join(", ", lost)
-                    + " would be lost here; run that command as it stands");
+                    + " would be lost here; run that command as it stands, instead of passing it as an argument");
         }
         return Optional.of(new PastedCommand(command.group("argument"), hasOptions));
     }

@@ -49,7 +49,7 @@ public final class PathConverter implements ITypeConverter<Path> {
                 throw new ParameterException(
                         line,
                         option.longestName()
-                                + " takes a file, not \"-\"; a shell has /dev/stdin and /dev/stdout for pipes");
+                                + " takes a file, not \"-\"; to use a pipe, give /dev/stdin or /dev/stdout");
             }
         }
     }

@@ -14,7 +14,8 @@ final class GroupOptions {
             names = {"--cluster", "--group"},
             paramLabel = "NAME",
             order = 1,
-            description = "Name of the group. Required.")
+            description =
+                    "Name of the group; peers that give the same name and secret receive each other's messages. Required.")
     @Nullable
     String cluster;
 

@@ -30,8 +30,8 @@ final class HexText {
         }
         if (DUMP.matcher(bare).matches()) {
             throw new IllegalArgumentException(
-                    "this is a line of a dump, which begins with an address; to get only the digits,"
-                            + " use xxd -p FILE | tr -d '\\n'");
+                    "this is a line of a dump, which begins with an address, but only hexadecimal digits"
+                            + " are expected; to get only the digits," + " use xxd -p FILE | tr -d '\\n'");
         }
         String digits = BETWEEN.matcher(PREFIX.matcher(bare).replaceAll("")).replaceAll("");
         for (int i = 0; i < digits.length(); i++) {

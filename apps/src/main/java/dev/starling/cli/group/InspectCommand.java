@@ -45,7 +45,7 @@ public final class InspectCommand extends CliCommand {
             fallbackValue = "",
             paramLabel = "HEX|-",
             description =
-                    "Decode the Stream Relay Protocol: one datagram in hex, or - to read one per line from stdin.")
+                    "Treat the input as datagrams of the Stream Relay Protocol (group messages). Give one datagram in hex, or - to read one per line from stdin.")
     private @Nullable String srp;
 
     @Option(names = "--encode", description = "Encode JSON lines to hex instead of decoding.")
@@ -54,7 +54,8 @@ public final class InspectCommand extends CliCommand {
     @Parameters(
             arity = "0..*",
             paramLabel = "LINE",
-            description = "Datagrams in hex, or JSON lines with --encode, to use instead of stdin.")
+            description =
+                    "Input to use instead of stdin: each argument is one datagram in hex, or with --encode one JSON object.")
     private List<String> more = new ArrayList<>();
 
     private boolean refused;
@@ -66,7 +67,8 @@ public final class InspectCommand extends CliCommand {
     @Override
     public int run(Console console) {
         if (srp == null && !encode) {
-            throw usage("missing option --srp: specify the protocol of the datagrams");
+            throw usage("missing option --srp: specify the protocol of the datagrams, as in 'starling inspect"
+                    + " --srp HEX' for the Stream Relay Protocol");
         }
         List<String> given = new ArrayList<>(more);
         if (srp != null && !srp.isEmpty()) {

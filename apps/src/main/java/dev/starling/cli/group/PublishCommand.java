@@ -98,7 +98,7 @@ public final class PublishCommand extends CliCommand {
             order = 24,
             converter = Durations.class,
             description =
-                    "Time for which peers cache the message. The protocol can only shorten it (below 6h) or extend it (above 12h, up to 168h). Default: 12h on group members, 6h on other peers.")
+                    "How long peers keep the message for members that are offline, e.g. 30m. It must be less than 6h, or more than 12h and at most 168h. Default: 12h on group members, 6h on other peers.")
     private @Nullable Duration ttl;
 
     public PublishCommand(Shell shell) {

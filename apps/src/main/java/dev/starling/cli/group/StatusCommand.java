@@ -40,7 +40,7 @@ public final class StatusCommand extends CliCommand {
             paramLabel = "DIR",
             order = 1,
             description =
-                    "Ask the host or seed that uses this state folder, such as a service that runs as another user.")
+                    "Show the status of the host or seed that was started with this --state folder, such as a system service that runs as another user.")
     private @Nullable Path state;
 
     @Option(

@@ -49,14 +49,15 @@ public final class CallCommand extends CliCommand {
             arity = "0..1",
             paramLabel = "PEER",
             converter = NamedPeer.Converter.class,
-            description = "The host to call: a contact name, a ticket, its address, or with --bootstrap its peer id.")
+            description =
+                    "The host to call: its multiaddr, a name from 'starling contacts', a ticket from 'starling id', or its peer id (which needs --bootstrap).")
     private @Nullable NamedPeer address;
 
     @Parameters(
             index = "1",
             arity = "0..1",
             paramLabel = "PROTOCOL",
-            description = "The protocol's id, such as /echo/1.0.0.")
+            description = "The libp2p protocol id for which to open the stream, such as /echo/1.0.0.")
     private @Nullable String protocol;
 
     @Mixin

@@ -71,8 +71,8 @@ public final class HostCommand extends CliCommand {
             converter = StreamAddressConverter.class,
             order = 10,
             description = "Address to listen on; port 0 picks a free port; may be repeated. Default: " + LOOPBACK
-                    + ", or " + ALL_INTERFACES + " with --mdns, --map-ports or a --bootstrap peer on another machine;"
-                    + " in both cases also QUIC and IPv6.")
+                    + ". With --mdns, --map-ports or a --bootstrap peer on another machine, the default is "
+                    + ALL_INTERFACES + ". Both defaults also include QUIC and IPv6.")
     private List<Multiaddr> listen = new ArrayList<>();
 
     @Option(
@@ -121,8 +121,9 @@ public final class HostCommand extends CliCommand {
             paramLabel = "MULTIADDR",
             converter = StreamAddressConverter.class,
             order = 14,
-            description = "Bootstrap peer, or /dnsaddr/NAME for a list in DNS. It is dialed at startup and whenever"
-                    + " there are few connections; may be repeated.")
+            description =
+                    "Address of a peer through which to join the network, or /dnsaddr/NAME to read such addresses from DNS. It is dialed at startup and whenever"
+                            + " there are few connections; may be repeated.")
     private List<Multiaddr> bootstrap = new ArrayList<>();
 
     @Option(
@@ -137,7 +138,7 @@ public final class HostCommand extends CliCommand {
             paramLabel = "MODE",
             order = 14,
             description =
-                    "Role in the Kademlia DHT: server, client, off, or auto (server while the host is publicly reachable). Default: auto.")
+                    "Role in the Kademlia DHT: server (also answers queries), client (only sends them), off, or auto (server while the host is publicly reachable, otherwise client). Default: auto.")
     private DhtMode dht = DhtMode.AUTO;
 
     @Option(
@@ -216,7 +217,8 @@ public final class HostCommand extends CliCommand {
 
     private void checkOptions(Console console) {
         if (certificateKey != null && certificate == null) {
-            throw usage("--certificate-key requires --certificate");
+            throw usage("--certificate-key requires --certificate; add --certificate FILE with the certificate"
+                    + " chain that belongs to the key");
         }
         if (topics.contains("")) {
             throw usage("--topic is empty; specify the topic's name");

@@ -44,7 +44,8 @@ public final class IdentifyCommand extends CliCommand {
             arity = "0..1",
             paramLabel = "PEER",
             converter = NamedPeer.Converter.class,
-            description = "The host to ask: a contact name, a ticket, its address, or with --bootstrap its peer id.")
+            description =
+                    "The host to ask: its multiaddr, a name from 'starling contacts', a ticket from 'starling id', or its peer id (which needs --bootstrap).")
     private @Nullable NamedPeer address;
 
     @Mixin

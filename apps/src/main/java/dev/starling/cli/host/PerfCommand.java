@@ -49,7 +49,7 @@ public final class PerfCommand extends CliCommand {
             paramLabel = "PEER",
             converter = NamedPeer.Converter.class,
             description =
-                    "The host to measure against: a contact name, a ticket, its address, or with --bootstrap its peer id.")
+                    "The host to measure against: its multiaddr, a name from 'starling contacts', a ticket from 'starling id', or its peer id (which needs --bootstrap).")
     private @Nullable NamedPeer address;
 
     @Option(

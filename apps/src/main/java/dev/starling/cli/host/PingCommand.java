@@ -54,7 +54,8 @@ public final class PingCommand extends CliCommand {
             arity = "0..1",
             paramLabel = "PEER",
             converter = NamedPeer.Converter.class,
-            description = "The host to ping: a contact name, a ticket, its address, or with --bootstrap its peer id.")
+            description =
+                    "The host to ping: its multiaddr, a name from 'starling contacts', a ticket from 'starling id', or its peer id (which needs --bootstrap).")
     private @Nullable NamedPeer address;
 
     @Option(

@@ -47,14 +47,15 @@ public final class ConfigCommand extends CliCommand {
             paramLabel = "MULTIADDR",
             converter = StreamAddressConverter.class,
             order = 10,
-            description = "Show the result as if a command were given this bootstrap peer; may be repeated.")
+            description =
+                    "Preview the settings that a command would use with this --bootstrap address; may be repeated. Nothing is saved.")
     private List<Multiaddr> bootstrap = new ArrayList<>();
 
     @Option(
             names = "--key",
             paramLabel = "FILE",
             order = 11,
-            description = "Show the result as if a command were given this private key file.")
+            description = "Preview the settings that a command would use with this --key file. Nothing is saved.")
     private @Nullable Path key;
 
     /**

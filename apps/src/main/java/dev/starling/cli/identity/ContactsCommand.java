@@ -79,13 +79,15 @@ public final class ContactsCommand extends ActionsCommand {
                 index = "1",
                 arity = "0..1",
                 paramLabel = "PEER",
-                description = "Its ticket from 'starling id', its peer id, or a multiaddr that ends with its peer id.")
+                description =
+                        "The peer to store: the ticket that 'starling id' prints on its machine, its peer id, or a multiaddr that ends with its peer id.")
         private @Nullable String peer;
 
         @Option(
                 names = "--force",
                 order = 1,
-                description = "Give the name to this peer even if another has it. It inherits that peer's access.")
+                description =
+                        "Replace an existing contact named NAME. The new peer can then use all services that allow this name.")
         private boolean force;
 
         Add(Shell shell) {
@@ -139,7 +141,7 @@ public final class ContactsCommand extends ActionsCommand {
                     + " second. With --json one line {\"event\":\"removed\",\"name\"}.",
             footer = "  starling contacts remove desktop")
     static final class Remove extends CliCommand {
-        @Parameters(arity = "0..1", paramLabel = "NAME", description = "The name of the contact.")
+        @Parameters(arity = "0..1", paramLabel = "NAME", description = "The name of the contact to remove.")
         private @Nullable String name;
 
         Remove(Shell shell) {

@@ -54,21 +54,23 @@ public final class IdCommand extends CliCommand {
             converter = StreamAddressConverter.class,
             order = 11,
             description =
-                    "Seed or DHT node through which this peer is found; may be repeated. Default: that of 'starling init'.")
+                    "Address of a server ('starling seed' or a DHT node) through which others can find this peer, to put into the ticket; may be repeated. Default: the server that 'starling init' configured.")
     private List<Multiaddr> bootstrap = new ArrayList<>();
 
     @Option(
             names = "--key",
             paramLabel = "FILE",
             order = 12,
-            description = "Show the identity in this private key file instead of that of 'starling init'.")
+            description =
+                    "Show the identity in this private key file. Default: the identity that 'starling init' created.")
     private @Nullable Path key;
 
     @Option(
             names = "--state",
             paramLabel = "DIR",
             order = 13,
-            description = "Show the identity in this state folder instead of that of 'starling init'.")
+            description =
+                    "Show the identity in this folder, which another command uses as its --state. Default: the identity that 'starling init' created.")
     private @Nullable Path state;
 
     public IdCommand(Shell shell) {

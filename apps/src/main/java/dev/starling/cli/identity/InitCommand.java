@@ -59,7 +59,8 @@ public final class InitCommand extends CliCommand {
             arity = "0..1",
             paramLabel = "SEED",
             converter = StreamAddressConverter.class,
-            description = "The seed's address, as HOST:PORT or multiaddr. Default: the public IPFS network.")
+            description =
+                    "Address of your own server that runs 'starling seed --all', as HOST:PORT or multiaddr. Without it, peers find each other in the public IPFS network.")
     private @Nullable Multiaddr seed;
 
     @Option(
@@ -67,7 +68,8 @@ public final class InitCommand extends CliCommand {
             paramLabel = "TIME",
             order = 10,
             converter = Durations.class,
-            description = "Time to wait for the seed's list of services, e.g. 500ms or 30s. Default: 5s.")
+            description =
+                    "Time to wait for the server SEED to report which services it offers, e.g. 500ms or 30s. Default: 5s.")
     private Duration timeout = Duration.ofSeconds(5);
 
     public InitCommand(Shell shell) {

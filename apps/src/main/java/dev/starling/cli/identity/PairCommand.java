@@ -41,29 +41,34 @@ import picocli.CommandLine.Parameters;
         },
         footer = {"  starling pair laptop", "  starling pair desktop 7-crossover-clockwork"})
 public final class PairCommand extends CliCommand {
-    @Parameters(index = "0", arity = "0..1", paramLabel = "NAME", description = "Your name for the other machine.")
+    @Parameters(
+            index = "0",
+            arity = "0..1",
+            paramLabel = "NAME",
+            description = "The contact name under which to store the other machine, such as laptop.")
     private @Nullable String name;
 
     @Parameters(
             index = "1..*",
             arity = "0..*",
             paramLabel = "CODE",
-            description = "The code that the other machine shows. Default: create one.")
+            description =
+                    "The code that 'starling pair' printed on the other machine. Without it, a new code is created and printed.")
     private List<String> code = new ArrayList<>();
 
     @Option(
             names = "--force",
             order = 1,
             description =
-                    "Give the name to the other machine even if another peer has it. It inherits that peer's access.")
+                    "Replace an existing contact named NAME. The new peer can then use all services that allow this name.")
     private boolean force;
 
     @Option(
             names = "--relay-url",
             paramLabel = "URL",
             order = 10,
-            description = "The mailbox server where both sides meet, ws://HOST:PORT/v1. Default: that of the seed of"
-                    + " 'starling init', or magic-wormhole's public one.")
+            description =
+                    "Server through which the two machines find each other (a magic-wormhole mailbox server), as ws://HOST:PORT/v1. Default: the server that 'starling init' configured, or magic-wormhole's public server.")
     private @Nullable String server;
 
     @Option(
@@ -72,14 +77,14 @@ public final class PairCommand extends CliCommand {
             converter = StreamAddressConverter.class,
             order = 11,
             description =
-                    "Seed or DHT node to put into this side's ticket; may be repeated. Default: that of 'starling init'.")
+                    "Address of a server ('starling seed' or a DHT node) through which the other machine can later find this one; may be repeated. Default: the server that 'starling init' configured.")
     private List<Multiaddr> bootstrap = new ArrayList<>();
 
     @Option(
             names = "--key",
             paramLabel = "FILE",
             order = 12,
-            description = "Pair as the identity in this private key file instead of that of 'starling init'.")
+            description = "Private key file with the identity to pair. Default: the key that 'starling init' created.")
     private @Nullable Path key;
 
     public PairCommand(Shell shell) {

@@ -65,7 +65,7 @@ public final class InteropCommand extends CliCommand {
             arity = "0..1",
             paramLabel = "TEST",
             description =
-                    "The test to run: transport (connect and ping), perf (throughput and latency) or kad-dht. Default: transport.")
+                    "The test to run: transport (connect and ping), perf (throughput and latency) or kad-dht (announce and find content in the Kademlia DHT). Default: transport.")
     private Test test = Test.TRANSPORT;
 
     public InteropCommand(Shell shell) {
@@ -125,7 +125,8 @@ public final class InteropCommand extends CliCommand {
         try {
             return Addresses.stream(found);
         } catch (PeerException e) {
-            throw new CommandFailed("the listener's address in Redis is invalid: " + e.getMessage());
+            throw new CommandFailed("the listener's address in Redis is invalid: " + e.getMessage()
+                    + "; check what the listener stores under this TEST_KEY");
         }
     }
 

@@ -40,7 +40,10 @@ public final class AddContentCommand extends IpfsAction {
     @Parameters(arity = "0..1", paramLabel = "PATH", description = "The file or folder to add.")
     private @Nullable Path path;
 
-    @Option(names = "--only-hash", order = 1, description = "Print the CID and exit.")
+    @Option(
+            names = "--only-hash",
+            order = 1,
+            description = "Only compute and print the CID, without serving the content.")
     private boolean onlyHash;
 
     @Option(
@@ -49,7 +52,7 @@ public final class AddContentCommand extends IpfsAction {
             converter = ProfileName.class,
             order = 2,
             description =
-                    "Import settings: unixfs-v1-2025 (the default), or unixfs-v0-2015, which gives Kubo's default CIDs (Qm…).")
+                    "How files are split into blocks, which determines the CID: unixfs-v1-2025 (the default), or unixfs-v0-2015, which gives Kubo's default CIDs (Qm…).")
     private @Nullable ImportProfile profile;
 
     @Option(
@@ -58,10 +61,14 @@ public final class AddContentCommand extends IpfsAction {
             description = "Has no effect, because folders are always added with their content. Kubo requires it.")
     boolean recursive;
 
-    @Option(names = "--hidden", order = 3, description = "Include entries whose names begin with a dot.")
+    @Option(names = "--hidden", order = 3, description = "Include files and folders whose names begin with a dot.")
     private boolean hidden;
 
-    @Option(names = "--car", paramLabel = "FILE", order = 4, description = "Write the content to a CAR file and exit.")
+    @Option(
+            names = "--car",
+            paramLabel = "FILE",
+            order = 4,
+            description = "Write the content to a CAR file (an IPFS archive) and exit.")
     private @Nullable Path car;
 
     @Mixin
@@ -77,7 +84,7 @@ public final class AddContentCommand extends IpfsAction {
             throw usage("missing argument PATH: specify a file or a folder");
         }
         if (onlyHash && car != null) {
-            throw usage("--only-hash and --car exclude each other; --car prints the CID too");
+            throw usage("--only-hash and --car exclude each other; --car prints the CID too, so leave out --only-hash");
         }
         boolean serves = !onlyHash && car == null;
         if (serves) {

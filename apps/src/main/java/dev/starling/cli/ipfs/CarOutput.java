@@ -51,7 +51,7 @@ final class CarOutput {
             try {
                 Files.deleteIfExists(part);
             } catch (IOException e) {
-                console.note("cannot remove the incomplete file " + part);
+                console.note("cannot remove the incomplete file " + part + "; delete it yourself");
             }
         }
     }

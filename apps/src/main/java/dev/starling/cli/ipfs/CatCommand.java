@@ -34,7 +34,7 @@ public final class CatCommand extends IpfsAction {
             paramLabel = "BYTES",
             converter = ByteSize.class,
             order = 1,
-            description = "Number of bytes to skip. Default: 0.")
+            description = "Number of bytes to skip at the start of the file. Default: 0.")
     private long offset;
 
     @Option(
@@ -42,7 +42,7 @@ public final class CatCommand extends IpfsAction {
             paramLabel = "BYTES",
             converter = ByteSize.class,
             order = 2,
-            description = "Number of bytes to write. Default: all.")
+            description = "Number of bytes to write. Default: the rest of the file.")
     private long length = Long.MAX_VALUE;
 
     @Mixin
@@ -56,7 +56,8 @@ public final class CatCommand extends IpfsAction {
     public int run(Console console) {
         IpfsPath path = ContentPath.required(content, this);
         if (console.json()) {
-            throw usage("--json cannot be used here, because stdout carries the file");
+            throw usage("--json cannot be used here, because stdout carries the file; leave out --json, or use"
+                    + " 'starling ipfs get'");
         }
         fetch.check(this);
         try (IpfsSession session = IpfsSession.forFetching(this, console, fetch, /* lasting= */ false)) {

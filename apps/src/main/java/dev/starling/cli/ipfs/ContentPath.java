@@ -13,7 +13,8 @@ import picocli.CommandLine.TypeConversionException;
 
 /** Parses a CID with an optional path, an {@code /ipfs/} or {@code /ipns/} path, an {@code ipfs://} link or a gateway URL. */
 final class ContentPath implements ITypeConverter<IpfsPath> {
-    static final String DESCRIPTION = "CID[/PATH], /ipfs/…, /ipns/…, ipfs://… or the URL of a gateway.";
+    static final String DESCRIPTION =
+            "The content to fetch: CID[/PATH], /ipfs/CID, /ipns/NAME, ipfs://CID, or its URL at an IPFS gateway.";
 
     ContentPath() {}
 

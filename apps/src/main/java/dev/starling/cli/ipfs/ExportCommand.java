@@ -52,7 +52,8 @@ public final class ExportCommand extends IpfsAction {
         if (output != null) {
             CarOutput.checkVacant(output);
         } else if (console.json() || shell().outIsTerminal()) {
-            throw usage("missing option --output FILE: a CAR file cannot be written to a terminal or as JSON");
+            throw usage("missing option --output FILE: a CAR file cannot be written to a terminal or as JSON;"
+                    + " name a file, or redirect stdout without --json");
         }
         fetch.check(this);
         try (IpfsSession session = IpfsSession.forFetching(this, console, fetch, /* lasting= */ false)) {

@@ -28,7 +28,8 @@ final class FetchOptions {
             paramLabel = "URL",
             converter = BaseUrl.class,
             order = 14,
-            description = "HTTP server that names providers, such as https://delegated-ipfs.dev; may be repeated.")
+            description =
+                    "HTTP service to ask which peers have the content, such as https://delegated-ipfs.dev; may be repeated.")
     List<URI> routers = new ArrayList<>();
 
     @Option(
@@ -37,7 +38,7 @@ final class FetchOptions {
             converter = BaseUrl.class,
             order = 15,
             description =
-                    "Trustless HTTP gateway to fetch blocks from, which are verified like all others; may be repeated.")
+                    "URL of an IPFS HTTP gateway to download from; may be repeated. It need not be trusted, because every block is verified.")
     List<URI> gateways = new ArrayList<>();
 
     @Mixin
@@ -48,7 +49,8 @@ final class FetchOptions {
             paramLabel = "BYTES",
             converter = ByteSize.class,
             order = 18,
-            description = "Size of the block cache. Default: 1GiB in the --state folder, or else 16MiB in memory.")
+            description =
+                    "Size of the cache for downloaded blocks. Default: 1GiB on disk with --state, otherwise 16MiB in memory.")
     private @Nullable Long cacheBytes;
 
     void check(CliCommand command) {

@@ -16,7 +16,7 @@ import picocli.CommandLine.Option;
 @Command(
         header = "Open IPFS content in a browser, through a local gateway.",
         description = {
-            "Serves /ipfs/CID and /ipns/NAME read-only over HTTP until Ctrl-C. Each root has its own origin, CID.ipfs.localhost.",
+            "Serves /ipfs/CID and /ipns/NAME read-only over HTTP until Ctrl-C. Each site gets its own browser origin, CID.ipfs.localhost.",
             "",
             "With --json {\"event\":\"gateway\",\"url\",\"port\"}."
         },
@@ -36,7 +36,8 @@ public final class GatewayCommand extends IpfsAction {
             names = "--bind",
             paramLabel = "IP",
             order = 2,
-            description = "Address for HTTP; 0.0.0.0 lets other machines use the gateway. Default: 127.0.0.1.")
+            description =
+                    "Local IP address for the HTTP server; 0.0.0.0 lets other machines use the gateway. Default: 127.0.0.1.")
     private String bind = "127.0.0.1";
 
     @Mixin

@@ -31,14 +31,17 @@ import picocli.CommandLine.Parameters;
             "  starling ipfs import site.car --output site"
         })
 public final class ImportCommand extends IpfsAction {
-    @Parameters(arity = "0..1", paramLabel = "FILE", description = "A CAR file of version 1 or 2.")
+    @Parameters(
+            arity = "0..1",
+            paramLabel = "FILE",
+            description = "The CAR file (an IPFS archive, version 1 or 2) to import.")
     private @Nullable Path file;
 
     @Option(
             names = {"-o", "--output"},
             paramLabel = "PATH",
             order = 1,
-            description = "Unpack the files into this folder or under this new name, and exit.")
+            description = "Unpack the content as PATH, or inside it if it is a folder, and exit instead of serving it.")
     private @Nullable String output;
 
     @Mixin

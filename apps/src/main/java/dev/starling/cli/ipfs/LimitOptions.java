@@ -17,14 +17,14 @@ final class LimitOptions {
             paramLabel = "BYTES",
             converter = ByteSize.class,
             order = 16,
-            description = "Refuse content that is larger than this. Default: 1024GiB.")
+            description = "Refuse content that is larger than this size, e.g. 500MiB. Default: 1024GiB.")
     private @Nullable Long bytesMax;
 
     @Option(
             names = "--max-entries",
             paramLabel = "N",
             order = 17,
-            description = "Refuse content with more files, folders and links. Default: 1000000.")
+            description = "Refuse content with more than N files, folders and links. Default: 1000000.")
     private @Nullable Integer entriesMax;
 
     void check(CliCommand command) {

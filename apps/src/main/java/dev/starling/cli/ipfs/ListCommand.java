@@ -36,7 +36,8 @@ public final class ListCommand extends IpfsAction {
     @Option(
             names = "--names-only",
             order = 1,
-            description = "Print only CIDs and names, for which the entries need not be fetched.")
+            description =
+                    "Print only each entry's CID and name. This is faster, because the entries themselves are not fetched.")
     private boolean namesOnly;
 
     @Mixin

@@ -30,7 +30,8 @@ final class NetworkOptions {
             paramLabel = "MULTIADDR",
             converter = PeerAddressConverter.class,
             order = 9,
-            description = "Peer to connect to; with --bootstrap, its id is enough. May be repeated.")
+            description =
+                    "Address of an IPFS peer to connect to; may be repeated. With --bootstrap, a peer id can be given instead.")
     List<Multiaddr> peers = new ArrayList<>();
 
     @Option(

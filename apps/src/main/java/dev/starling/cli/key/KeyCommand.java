@@ -92,14 +92,15 @@ public final class KeyCommand extends CliCommand {
             index = "0",
             arity = "0..1",
             paramLabel = "ACTION",
-            description = "generate (a new key), show (its peer id) or convert (to another format).")
+            description =
+                    "What to do: generate (create a new key), show (print a key's peer id) or convert (write a key in another format).")
     private @Nullable Action action;
 
     @Parameters(
             index = "1",
             arity = "0..1",
             paramLabel = "FILE",
-            description = "The key to show or to convert; - is stdin.")
+            description = "The key file to show or to convert, or - to read it from stdin.")
     private @Nullable Path file;
 
     @Option(
@@ -145,7 +146,7 @@ public final class KeyCommand extends CliCommand {
             throw usage("missing action: specify generate, show or convert");
         }
         if (raw && format != Format.PROTOBUF) {
-            throw usage("--raw requires --to protobuf");
+            throw usage("--raw requires --to protobuf, because only that format has a binary form");
         }
         switch (action) {
             case GENERATE -> generate(console);

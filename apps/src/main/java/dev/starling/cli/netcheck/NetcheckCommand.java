@@ -56,7 +56,7 @@ public final class NetcheckCommand extends CliCommand {
             order = 10,
             converter = StreamAddressConverter.class,
             description =
-                    "Query the STUN service of the 'starling seed --relay' at this bootstrap address; may be repeated.")
+                    "Address of a server that runs 'starling seed --relay', whose STUN service is then queried; may be repeated.")
     private List<Multiaddr> seeds = new ArrayList<>();
 
     @Option(
@@ -69,7 +69,7 @@ public final class NetcheckCommand extends CliCommand {
             names = "--router",
             order = 12,
             description =
-                    "Test whether the router maps ports by PCP, NAT-PMP or UPnP. The test mapping is removed again. Needs no reflector.")
+                    "Test whether the router maps ports by PCP, NAT-PMP or UPnP. The test mapping is removed again. This test needs no STUN server.")
     private boolean router;
 
     @Option(
@@ -124,8 +124,9 @@ public final class NetcheckCommand extends CliCommand {
                 throw new CommandFailed("no answer from "
                         + String.join(
                                 ", ", endpoints.stream().map(Endpoint::toString).toList())
-                        + ", neither over UDP nor over TCP. Do STUN servers run there, and does the network let UDP out?"
-                        + " A seed answers at port 3478; use --bootstrap with its address to find out whether it runs");
+                        + ", neither over UDP nor over TCP. Check that STUN servers run there and that your"
+                        + " network allows outgoing UDP. A 'starling seed --stun' answers at port 3478; use"
+                        + " --bootstrap with its address to find out whether it runs");
             }
             Optional<Lifetime> lives = Optional.empty();
             if (lifetime && report.udp()) {
@@ -173,8 +174,8 @@ public final class NetcheckCommand extends CliCommand {
         }
         List<Endpoint> endpoints = endpoints(console);
         if (endpoints.size() > NatCheckMachine.REFLECTORS_MAX) {
-            throw usage(
-                    "at most " + NatCheckMachine.REFLECTORS_MAX + " reflectors are allowed, not " + endpoints.size());
+            throw usage("at most " + NatCheckMachine.REFLECTORS_MAX + " reflectors are allowed, not " + endpoints.size()
+                    + "; give --reflector fewer times");
         }
         if (endpoints.stream().map(endpoint -> endpoint.ip().v4()).distinct().count() > 1) {
             throw usage("some reflectors have IPv4 addresses and others IPv6 ones; query them in two separate runs");
@@ -206,10 +207,12 @@ public final class NetcheckCommand extends CliCommand {
             }
         }
         if (found.isEmpty()) {
-            throw new CommandFailed("none of the reflectors' names can be resolved; check the network");
+            throw new CommandFailed(
+                    "none of the reflectors' names can be resolved; check the network and the host names"
+                            + " of these STUN servers, or give IP addresses");
         }
         if (found.stream().anyMatch(endpoint -> endpoint.port() == 0)) {
-            throw usage("a reflector's port cannot be 0; the usual port is 3478");
+            throw usage("a reflector's port cannot be 0; give --reflector the port of the STUN server, usually 3478");
         }
         return found.stream().distinct().toList();
     }

@@ -95,7 +95,9 @@ final class TurnServerCheck {
             }
             long tookMs = world.elapsed().minus(begun).toMillis();
             run.command(new Command.Leave());
-            String missing = relayed.isPresent() ? "nothing came through it" : server + " does not answer";
+            String missing = relayed.isPresent()
+                    ? "it allocated an address, but did not relay the test datagram"
+                    : server + " does not answer";
             return new Result(
                     relayed,
                     tookMs,

@@ -123,7 +123,7 @@ public final class Contacts {
             if (!replace && before.isPresent() && !before.get().equals(ticket.peerId())) {
                 throw new PeerException(
                         PeerException.Code.STORAGE,
-                        "the contact " + name + " is another peer, " + before.get()
+                        "the contact " + name + " already exists and is another peer, " + before.get()
                                 + "; choose another name, or add --force to replace it");
             }
             file.set(keyIn(file, name), ticket.toString());

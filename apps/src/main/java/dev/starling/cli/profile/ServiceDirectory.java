@@ -66,7 +66,7 @@ public record ServiceDirectory(int mailboxPort, int transitPort, int stunPort, S
     private static int port(ProtoReader in) {
         long port = in.number();
         if (port < 0 || port > PORT_MAX) {
-            throw new IllegalArgumentException("invalid port " + port);
+            throw new IllegalArgumentException("its list of services has the invalid port " + port);
         }
         return (int) port;
     }

@@ -51,7 +51,8 @@ public record UserFolders(Path config, Path data) {
         return of(environment)
                 .orElseThrow(() -> new PeerException(
                         PeerException.Code.STORAGE,
-                        "there is no folder for the profile, because HOME is not set or the locale cannot encode it; set HOME or "
+                        "there is no folder for the profile (your identity, contacts and configuration),"
+                                + " because HOME is not set or the locale cannot encode it; set HOME or "
                                 + HOME_VARIABLE));
     }
 
@@ -111,7 +112,7 @@ public record UserFolders(Path config, Path data) {
             throw new PeerException(
                     PeerException.Code.STORAGE,
                     "cannot create the folder " + folder + ": " + FileProblems.text(e) + " (" + HOME_VARIABLE
-                            + " names the folder)",
+                            + " names the folder; set it to a writable one)",
                     e);
         }
     }

@@ -59,22 +59,22 @@ final class AdmissionOptions {
             split = ",",
             order = 40,
             description =
-                    "Peer id, IP address or network (CIDR) that may reserve a relay slot; may be repeated. Any peer can"
-                            + " still reach such a host through the relay. Default: all.")
+                    "Only this peer id, IP address or network (CIDR) may register with the relay to be reachable through it; may be repeated. Any peer can still connect to a registered one. Default: all may register.")
     private List<String> relayAllow = new ArrayList<>();
 
     @Option(
             names = "--relay-max-reservations",
             paramLabel = "N",
             order = 41,
-            description = "The most hosts that the relay serves at once. Default: 4096; maximum: 65536.")
+            description =
+                    "Maximum number of peers that are registered with the relay at once, to be reachable through it. Default: 4096; maximum: 65536.")
     private @Nullable Integer relayReservations;
 
     @Option(
             names = "--relay-max-circuits",
             paramLabel = "N",
             order = 42,
-            description = "The most relayed connections at once. Default and maximum: 4096.")
+            description = "Maximum number of simultaneous connections through the relay. Default and maximum: 4096.")
     private @Nullable Integer relayCircuits;
 
     @Option(
@@ -82,7 +82,8 @@ final class AdmissionOptions {
             paramLabel = "BYTES",
             converter = ByteSize.class,
             order = 43,
-            description = "Bandwidth limit for all relayed connections together, in bytes per second. Default: none.")
+            description =
+                    "Bandwidth limit for all relayed connections together, in bytes per second. Default: no limit.")
     private @Nullable Long relayRate;
 
     @Option(
@@ -91,21 +92,22 @@ final class AdmissionOptions {
             split = ",",
             order = 44,
             description =
-                    "Accept mailbox clients only from this IP address or network (CIDR); may be repeated. Default: all.")
+                    "Accept clients of the --mailbox server only from this IP address or network (CIDR); may be repeated. Default: all.")
     private List<String> mailboxAllow = new ArrayList<>();
 
     @Option(
             names = "--mailbox-max-connections",
             paramLabel = "N",
             order = 45,
-            description = "The most mailbox clients at once. Default and maximum: 2000.")
+            description = "Maximum number of simultaneous clients of the --mailbox server. Default and maximum: 2000.")
     private @Nullable Integer mailboxConnections;
 
     @Option(
             names = "--mailbox-max-mailboxes",
             paramLabel = "N",
             order = 46,
-            description = "The most open mailboxes. Default and maximum: 2000.")
+            description =
+                    "Maximum number of open mailboxes on the --mailbox server; each transfer code uses one. Default and maximum: 2000.")
     private @Nullable Integer mailboxes;
 
     @Option(
@@ -113,7 +115,8 @@ final class AdmissionOptions {
             paramLabel = "BYTES",
             converter = ByteSize.class,
             order = 47,
-            description = "The size of all stored mailbox messages. Default and maximum: 12MiB.")
+            description =
+                    "Maximum total size of the messages that the --mailbox server stores. Default and maximum: 12MiB.")
     private @Nullable Long mailboxStorage;
 
     @Option(
@@ -122,7 +125,7 @@ final class AdmissionOptions {
             converter = ByteSize.class,
             order = 48,
             description =
-                    "Bandwidth limit for the messages of all mailbox clients together, in bytes per second. Default: none.")
+                    "Bandwidth limit for the messages of all mailbox clients together, in bytes per second. Default: no limit.")
     private @Nullable Long mailboxRate;
 
     @Option(
@@ -131,14 +134,15 @@ final class AdmissionOptions {
             split = ",",
             order = 49,
             description =
-                    "Accept transit clients only from this IP address or network (CIDR); may be repeated. Default: all.")
+                    "Accept clients of the --transit relay only from this IP address or network (CIDR); may be repeated. Default: all.")
     private List<String> transitAllow = new ArrayList<>();
 
     @Option(
             names = "--transit-max-connections",
             paramLabel = "N",
             order = 50,
-            description = "The most transit connections at once; a transfer needs two. Default: 2000.")
+            description =
+                    "Maximum number of simultaneous connections to the --transit relay; a transfer needs two. Default: 2000.")
     private @Nullable Integer transitConnections;
 
     @Option(
@@ -146,7 +150,8 @@ final class AdmissionOptions {
             paramLabel = "BYTES",
             converter = ByteSize.class,
             order = 51,
-            description = "Bandwidth limit for all transit connections together, in bytes per second. Default: none.")
+            description =
+                    "Bandwidth limit for all transit connections together, in bytes per second. Default: no limit.")
     private @Nullable Long transitRate;
 
     @Option(
@@ -162,7 +167,7 @@ final class AdmissionOptions {
             names = "--turn-max-allocations",
             paramLabel = "N",
             order = 53,
-            description = "The most TURN allocations at once. Default: 1000.")
+            description = "Maximum number of simultaneous TURN allocations (relayed addresses). Default: 1000.")
     private @Nullable Integer turnAllocations;
 
     @Option(
@@ -170,7 +175,7 @@ final class AdmissionOptions {
             paramLabel = "BYTES",
             converter = ByteSize.class,
             order = 54,
-            description = "Bandwidth limit for all TURN allocations together, in bytes per second. Default: none.")
+            description = "Bandwidth limit for all TURN allocations together, in bytes per second. Default: no limit.")
     private @Nullable Long turnRate;
 
     AdmissionOptions() {}

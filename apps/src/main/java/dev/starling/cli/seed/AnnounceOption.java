@@ -23,7 +23,8 @@ final class AnnounceOption {
             names = "--announce",
             paramLabel = "HOST",
             order = 11,
-            description = "Public IP address or name to advertise. Use it behind a cloud NAT that keeps port numbers.")
+            description =
+                    "Public IP address or DNS name to advertise to peers. Use it if that address is not on a local interface but is forwarded to the same ports, as on many cloud servers.")
     private @Nullable String host;
 
     AnnounceOption() {}

@@ -31,8 +31,8 @@ final class BrowserListener {
             names = "--relay-webrtc",
             paramLabel = "PORT",
             order = 21,
-            description = "UDP port on which the relay accepts browsers by webrtc-direct, or off. Default: with --all,"
-                    + " the port of --listen plus " + PORT_OFFSET + ".")
+            description = "UDP port on which the relay accepts WebRTC connections from browsers (webrtc-direct),"
+                    + " or off. Default: the port of --listen plus " + PORT_OFFSET + " with --all, otherwise off.")
     private @Nullable String port;
 
     BrowserListener() {}

@@ -26,15 +26,14 @@ final class OperationsOptions {
             paramLabel = "LEVEL",
             order = 31,
             description =
-                    "Log to stderr at this level: error, warn, info or debug. Default: info with a configuration file,"
-                            + " --log-format, --metrics, an allow-list or a total limit; otherwise only warnings are printed.")
+                    "Log to stderr at this level: error, warn, info or debug. By default only warnings are printed, but the level is info if you use a configuration file, --log-format, --metrics, or an option that restricts clients or sets a total limit.")
     private @Nullable LogLevel level;
 
     @Option(
             names = "--log-format",
             paramLabel = "FORMAT",
             order = 32,
-            description = "Write each log record as a line of text or json. Default: text.")
+            description = "Format of the log: text, or json (one object per line). Default: text.")
     private @Nullable LogFormat format;
 
     OperationsOptions() {}

@@ -32,8 +32,7 @@ final class RelayOptions {
             names = "--relay",
             order = 20,
             description =
-                    "Also run a libp2p circuit relay (v2) for hosts behind NATs, which also introduces a topic's subscribers to each other."
-                            + " It listens on the TCP port of --listen, and on QUIC.")
+                    "Also run a libp2p circuit relay (v2), which forwards connections to peers behind NATs and helps a topic's subscribers to find each other. It listens on TCP at the port of --listen, and on QUIC (see --relay-quic).")
     private boolean relay;
 
     @Option(

@@ -115,7 +115,7 @@ public final class SeedCommand extends CliCommand {
             names = "--all",
             order = 26,
             description =
-                    "Enable all services: --relay, --stun, --turn, --mailbox, --transit and a Kademlia DHT server. Peers that run 'starling init' get the generated TURN user.")
+                    "Enable all services: --relay, --stun, --turn, --mailbox, --transit and a Kademlia DHT server. Peers that run 'starling init' with this seed's address receive the generated TURN credentials.")
     private boolean all;
 
     /** The number of reservations for which the connection limits were sized at the start. */
@@ -205,7 +205,8 @@ public final class SeedCommand extends CliCommand {
         ServiceSettings settings = next.settings();
         if (reservations(settings) > reservationCapacity) {
             throw new CommandFailed("--relay-max-reservations can be raised above " + reservationCapacity
-                    + " only by a restart, not to " + reservations(settings) + " by a reload");
+                    + " only by a restart, not to " + reservations(settings)
+                    + " by a reload; restart the seed to apply it");
         }
         return new SeedSupervisor.Reloaded(settings, needRestart);
     }

@@ -26,7 +26,7 @@ public final class StunOptions {
             order = 21,
             converter = UdpAddress.Converter.class,
             description =
-                    "Run the STUN server on this address and on the next port. Give it twice, with two local IP addresses and the"
+                    "Run the STUN server at this IP:PORT and at PORT + 1. Give it twice, with two local IP addresses and the"
                             + " same port, so that clients can also test their NAT's filtering.")
     private List<UdpAddress> listen = new ArrayList<>();
 
@@ -62,8 +62,9 @@ public final class StunOptions {
             sockets.add(new Endpoint(each.ip(), each.port() == 0 ? 0 : each.port() + 1));
         }
         if (seed.port() != 0 && sockets.contains(seed)) {
-            throw command.usage("the seed's port " + seed.port() + " is one of the two at which it answers STUN;"
-                    + " choose another with --listen, or with --stun-listen");
+            throw command.usage("the seed's port " + seed.port()
+                    + " is one of the two ports that its STUN server needs; choose another port with"
+                    + " --listen, or move the STUN server with --stun-listen");
         }
         return sockets;
     }

@@ -37,8 +37,7 @@ final class TurnOptions {
             names = "--turn",
             order = 22,
             description =
-                    "Also run a TURN server on the STUN port. Without --turn-user or --turn-secret-file, one user is"
-                            + " generated and printed; with --state it stays the same.")
+                    "Also run a TURN server on the STUN port. Without --turn-user or --turn-secret-file, a user name and password are generated and printed; --state keeps them across restarts.")
     private boolean wanted;
 
     @Option(
@@ -61,7 +60,8 @@ final class TurnOptions {
             names = "--turn-address",
             paramLabel = "IP",
             order = 25,
-            description = "The public IP address of the TURN server. Default: that of --announce or --listen.")
+            description =
+                    "The public IP address of the TURN server. Default: the address given to --announce, or else to --listen.")
     private @Nullable String address;
 
     @Option(

@@ -31,7 +31,7 @@ final class WormholeOptions {
             fallbackValue = MAILBOX_PORT,
             order = 24,
             description =
-                    "Also run a mailbox server, the --relay-url of 'starling send' and 'wormhole send'. Default port: "
+                    "Also run a magic-wormhole mailbox server, through which senders and receivers of files find each other; they name it with --relay-url. Default port: "
                             + MAILBOX_PORT + ".")
     private @Nullable Integer mailbox;
 
@@ -42,7 +42,7 @@ final class WormholeOptions {
             fallbackValue = TRANSIT_PORT,
             order = 24,
             description =
-                    "Also run a transit relay for file transfers without a direct path, limited by --relay-rate. Default port: "
+                    "Also run a transit relay, which forwards the data of 'starling send' if the two sides cannot connect directly; --relay-rate limits its bandwidth. Default port: "
                             + TRANSIT_PORT + ".")
     private @Nullable Integer transit;
 

@@ -25,7 +25,7 @@ public final class DiscoveryOptions {
             converter = StreamAddressConverter.class,
             order = 10,
             description =
-                    "Bootstrap peer: another participant, or a 'starling seed --relay' that introduces participants; may be repeated.")
+                    "Address of a peer through which to find the others: any participant, or a server that runs 'starling seed --relay'; may be repeated.")
     private List<Multiaddr> bootstrap = new ArrayList<>();
 
     @Option(
@@ -46,7 +46,8 @@ public final class DiscoveryOptions {
     @Option(
             names = "--private",
             order = 13,
-            description = "Also dial private addresses that are learned from peers on the internet.")
+            description =
+                    "Also connect to private (LAN) addresses that peers on the internet report. By default, these are ignored.")
     private boolean privateAddresses;
 
     public DiscoveryOptions() {}

@@ -33,7 +33,7 @@ public final class HostSettings {
             split = ",",
             order = 30,
             description =
-                    "Encryption protocols to offer, preferred first. Default: noise,tls (tls,noise in send, get, perf, expose and forward).")
+                    "Encryption protocols to offer to peers, comma-separated, preferred first. Default: tls,noise for the commands send, get, perf, expose and forward; noise,tls for the others.")
     public List<String> security = KNOWN;
 
     @Option(
@@ -41,7 +41,7 @@ public final class HostSettings {
             paramLabel = "DIR",
             order = 31,
             description =
-                    "Folder that stores this peer's identity and known peers. Default: none; the identity is that of 'starling init', or else new in each run.")
+                    "Folder that keeps this peer's private key and known peers between runs. Without it, the peer uses the key that 'starling init' created, or a temporary key if there is none.")
     @Nullable
     Path state;
 
@@ -60,14 +60,15 @@ public final class HostSettings {
             order = 32,
             converter = Durations.class,
             description =
-                    "Time to wait for a connection or a response, e.g. 500ms or 30s. Default: 10s; 1m for DHT lookups.")
+                    "Time to wait for a connection or a response, e.g. 500ms or 30s. Default: 10s, but 1m for a lookup in the DHT.")
     public Duration timeout = Duration.ofSeconds(10);
 
     @Option(
             names = "--trust",
             paramLabel = "FILE",
             order = 33,
-            description = "Additional certificates (PEM) to trust when dialing /tls/ws addresses.")
+            description =
+                    "PEM file with additional certificates to trust when connecting to secure WebSocket (/tls/ws) addresses.")
     @Nullable
     public Path trust;
 

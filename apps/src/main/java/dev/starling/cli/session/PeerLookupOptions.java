@@ -29,8 +29,8 @@ public final class PeerLookupOptions {
             paramLabel = "MULTIADDR",
             converter = StreamAddressConverter.class,
             order = 20,
-            description = "Seed or DHT node through which to find the target, as HOST:PORT or multiaddr."
-                    + " With it, a peer id is enough, even if both sides are behind NATs. May be repeated.")
+            description =
+                    "Server ('starling seed' or a DHT node) through which to find PEER by its peer id, even behind a NAT, as HOST:PORT or multiaddr; may be repeated.")
     List<Multiaddr> bootstrap = new ArrayList<>();
 
     private Optional<NamedPeer> named = Optional.empty();

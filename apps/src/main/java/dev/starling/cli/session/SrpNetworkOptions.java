@@ -26,8 +26,7 @@ public final class SrpNetworkOptions {
             order = 10,
             parameterConsumer = AddressListConsumer.class,
             description =
-                    "Bootstrap peers, usually seeds, as HOST:PORT or multiaddr, separated by spaces or commas; may be"
-                            + " repeated.")
+                    "Peers through which to join the network, usually servers that run 'starling seed', as HOST:PORT or multiaddr, separated by spaces or commas; may be repeated.")
     List<UdpAddress> bootstrap = new ArrayList<>();
 
     @Option(
@@ -36,8 +35,7 @@ public final class SrpNetworkOptions {
             order = 11,
             converter = UdpAddress.Converter.class,
             description =
-                    "UDP address to listen on; port 0 picks a free port. Default: 127.0.0.1:9001 for a seed; for others 127.0.0.1:0"
-                            + " if all bootstrap peers are on this machine, and 0.0.0.0:0 if not.")
+                    "UDP address to listen on; port 0 picks a free port. Default: 127.0.0.1:9001 for 'starling seed'. Other commands use 0.0.0.0:0, or 127.0.0.1:0 if all --bootstrap peers are on this machine.")
     @Nullable
     public UdpAddress listen;
 

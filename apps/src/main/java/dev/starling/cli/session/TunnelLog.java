@@ -125,7 +125,8 @@ public final class TunnelLog implements Consumer<TunnelEvent>, AutoCloseable {
 
     private void reportHiddenRefusals() {
         if (refusals > REFUSALS_IN_WINDOW) {
-            console.note((refusals - REFUSALS_IN_WINDOW) + " further refusals were not shown");
+            console.note((refusals - REFUSALS_IN_WINDOW)
+                    + " further refusals were not shown, because too many connections were refused in a short time");
         }
     }
 

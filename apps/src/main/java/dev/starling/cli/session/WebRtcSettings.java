@@ -15,8 +15,8 @@ public final class WebRtcSettings {
             arity = "0..1",
             split = ",",
             order = 13,
-            description = "Accept browsers by WebRTC at this host's relayed addresses. URL is a comma-separated list of"
-                    + " servers for crossing NATs: stun:HOST:PORT or turn:NAME:PASSWORD@HOST:PORT.")
+            description =
+                    "Accept WebRTC connections from browsers, which first contact this host through its relay. URL is an optional comma-separated list of servers for crossing NATs: stun:HOST:PORT or turn:NAME:PASSWORD@HOST:PORT.")
     private @Nullable List<String> servers;
 
     /** Creates the default settings, in which the option is absent. */

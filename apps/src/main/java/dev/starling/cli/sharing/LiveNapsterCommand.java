@@ -70,14 +70,14 @@ public final class LiveNapsterCommand extends CliCommand {
             names = "--nick",
             paramLabel = "NAME",
             order = 3,
-            description = "Your user name on the server. Default: starling and a number.")
+            description = "Your user name on the server. Default: \"starling\" followed by a number.")
     private @Nullable String nick;
 
     @Option(
             names = "--listen",
             paramLabel = "ADDRESS:PORT",
             order = 4,
-            description = "Address to listen on. Default: any port; for a server " + SERVER + ".")
+            description = "Address to listen on. Default: any free port, or " + SERVER + " with --serve.")
     private @Nullable String listen;
 
     @Mixin

@@ -35,7 +35,7 @@ final class SharingOptions {
             names = "--firewalled",
             order = 13,
             description =
-                    "Declare that this machine accepts no inbound connections, so that it connects to downloaders itself.")
+                    "Use this if a firewall or NAT blocks inbound connections. This peer then uploads by connecting to the downloader.")
     boolean firewalled;
 
     @Option(
@@ -54,7 +54,7 @@ final class SharingOptions {
             throw command.usage("--search is empty; specify one or more words of a file name");
         }
         if (get && search == null) {
-            throw command.usage("--get requires --search");
+            throw command.usage("--get requires --search; add --search WORDS to say which file to download");
         }
         destination = Destination.of(command.shell(), output, command::usage);
     }

@@ -212,7 +212,7 @@ final class SharingSession {
             }
             case "search" -> {
                 if (words.length < 2) {
-                    console.note("search needs words from a file name");
+                    console.note("search needs words from a file name, such as: search moonlight");
                 } else if (!search(network, words[1])) {
                     throw new CommandFailed(network.isConnected() ? "no results" : NOT_CONNECTED);
                 }

@@ -27,7 +27,8 @@ final class AntiEntropySimulation extends ExperimentSimulation {
             names = "--informed",
             paramLabel = "SHARE",
             converter = FractionConverter.class,
-            description = "Fraction of the peers (0 to 1) that have the message at the start. Default: one peer.")
+            description =
+                    "Fraction of the peers (0 to 1) that have the message at the start. Default: exactly one peer has it.")
     private double informed;
 
     @Mixin

@@ -32,7 +32,8 @@ abstract class ExperimentSimulation extends Simulation implements DistributableR
             names = "--threads",
             paramLabel = "N",
             order = 53,
-            description = "Number of parallel runs; it does not affect the results. Default: ${DEFAULT-VALUE}.")
+            description =
+                    "Number of runs to execute in parallel; it does not affect the results. Default: ${DEFAULT-VALUE}.")
     private int threads = 1;
 
     @Option(
@@ -40,11 +41,14 @@ abstract class ExperimentSimulation extends Simulation implements DistributableR
             paramLabel = "HOST:PORT",
             order = 54,
             converter = ClusterAddress.Converter.class,
-            description = "Distribute the runs to other machines as well: the"
-                    + " address of one that runs 'starling lab member'.")
+            description =
+                    "Spread the runs over a cluster of machines that run 'starling lab member'. Give the address of any one of them. Default: only this machine is used.")
     private List<ClusterAddress> cluster = List.of();
 
-    @Option(names = "--cost", order = 55, description = "Print the CPU time and heap size at the end.")
+    @Option(
+            names = "--cost",
+            order = 55,
+            description = "At the end, print the CPU time and the Java heap that the simulation used.")
     private boolean cost;
 
     ExperimentSimulation(Shell shell, int peers) {

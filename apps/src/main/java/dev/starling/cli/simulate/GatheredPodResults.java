@@ -153,7 +153,7 @@ final class GatheredPodResults implements Crew.Hand {
     List<String> command() {
         if (head == null) {
             throw new CommandFailed(
-                    "there is no line of 'starling lab share' in these files; give the logs of the Job's pods");
+                    "these files contain no output of 'starling lab share'; give the logs of the Job's pods");
         }
         String version = BuildInfo.load().name();
         if (!head.starling().equals(version)) {

@@ -34,8 +34,8 @@ final class GossipSimulation extends ExperimentSimulation {
     @Option(
             names = "--policy",
             paramLabel = "WORD",
-            description = "How long a peer passes on a message: forever (in every"
-                    + " round), or die (in one round only). Default: ${DEFAULT-VALUE}.")
+            description =
+                    "How long a peer passes on a message after receiving it: forever (in every later round), or die (in one round, after which it stops). Default: ${DEFAULT-VALUE}.")
     private String policy = "forever";
 
     @Mixin

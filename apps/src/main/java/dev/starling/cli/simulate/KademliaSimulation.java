@@ -60,27 +60,28 @@ final class KademliaSimulation extends ExperimentSimulation {
     @Option(
             names = "--searches",
             paramLabel = "N",
-            description = "Number of lookups per run; churn makes this many of"
-                    + " each kind (for peers and for content). Default: 500.")
+            description =
+                    "Number of lookups per run. With --measure churn, there are N lookups of peers and N lookups of content. Default: 500.")
     private int searches = 500;
 
     @Option(
             names = "--hostile",
             paramLabel = "N",
-            description = "For --measure eclipse: number of hostile nodes that"
-                    + " surround a key and hide its records. Default: 20.")
+            description =
+                    "For --measure eclipse: number of hostile nodes that take ids close to a key in order to hide its records. Default: 20.")
     private @Nullable Integer hostile;
 
     @Option(
             names = "--undefended",
-            description = "For --measure eclipse: turn off the defence, which asks"
-                    + " more nodes when suspiciously many surround the key.")
+            description =
+                    "For --measure eclipse: turn off the defence against the attack. With the defence, a lookup asks more nodes if suspiciously many have ids close to the key.")
     private boolean undefended;
 
     @Option(
             names = "--paths",
             paramLabel = "N",
-            description = "For --measure hops: number of parallel paths per lookup, which share no nodes. Default: 3.")
+            description =
+                    "For --measure hops: number of independent paths that each lookup follows in parallel; no node is on two of them. Default: 3.")
     private @Nullable Integer paths;
 
     KademliaSimulation(Shell shell) {
@@ -90,13 +91,15 @@ final class KademliaSimulation extends ExperimentSimulation {
     @Override
     Experiment experiment() {
         if (measure != Measure.CHURN && (churn != null || minutes != null)) {
-            throw new IllegalArgumentException("--churn and --minutes require --measure churn");
+            throw new IllegalArgumentException(
+                    "--churn and --minutes require --measure churn; use that, or leave out these options");
         }
         if (measure != Measure.ECLIPSE && (hostile != null || undefended)) {
-            throw new IllegalArgumentException("--hostile and --undefended require --measure eclipse");
+            throw new IllegalArgumentException(
+                    "--hostile and --undefended require --measure eclipse; add that, or leave out these options");
         }
         if (measure != Measure.HOPS && paths != null) {
-            throw new IllegalArgumentException("--paths requires --measure hops");
+            throw new IllegalArgumentException("--paths requires --measure hops; add that, or leave out --paths");
         }
         return switch (measure) {
             case CHURN ->

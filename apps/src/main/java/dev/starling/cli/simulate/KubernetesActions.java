@@ -31,7 +31,7 @@ record KubernetesActions(LabCommand lab, String action, List<String> words, int 
             return LabRun.of(command.getLast(), out, true);
         }
         throw new IllegalArgumentException("only the runs of 'simulate NAME' and 'lab run CLAIM'"
-                + " can be shared; put one of these commands after --");
+                + " can be shared among Kubernetes pods; put one of these commands after --");
     }
 
     private PodAssignment shares() {

@@ -108,8 +108,8 @@ public final class LabCommand extends CliCommand {
             index = "0",
             arity = "0..1",
             paramLabel = "ACTION",
-            description = "list or run (claims), compare (broadcast methods), member (offer"
-                    + " this machine), or manifest, share or gather (runs on Kubernetes).")
+            description =
+                    "What to do: list (show the claims), run (test them), compare (measure broadcast methods), member (join a cluster as a worker), or for Kubernetes manifest (print a Job), share (execute one pod's runs) or gather (combine the results).")
     private String action = "";
 
     @Parameters(
@@ -130,37 +130,42 @@ public final class LabCommand extends CliCommand {
     @Option(
             names = "--out",
             paramLabel = "FOLDER",
-            description = "For run all: folder for each claim's results and the report. Default: ${DEFAULT-VALUE}.")
+            description =
+                    "For 'lab run all': folder for each claim's results and the report. Default: ${DEFAULT-VALUE}.")
     private Path out = Path.of("lab-results");
 
-    @Option(names = "--fresh", description = "For run all: also repeat the claims that already have results in --out.")
+    @Option(
+            names = "--fresh",
+            description = "For 'lab run all': also repeat the claims that already have results in --out.")
     private boolean fresh;
 
     @Option(
             names = "--threads",
             paramLabel = "N",
-            description = "Number of parallel runs, from 1 to 64. Default: the number of processors.")
+            description =
+                    "Number of simulation runs to execute in parallel, from 1 to 64. Default: the number of processors.")
     private int threads = Runtime.getRuntime().availableProcessors();
 
     @Option(
             names = "--cluster",
             paramLabel = "HOST:PORT",
             converter = ClusterAddress.Converter.class,
-            description = "Address of a machine that runs 'starling lab member'. With run, distribute"
-                    + " the runs to its cluster of machines; with member, join that cluster.")
+            description =
+                    "Address of any machine in a cluster of workers that run 'starling lab member'. The action run spreads its simulations over that cluster; the action member joins it.")
     private List<ClusterAddress> cluster = List.of();
 
     @Option(
             names = "--listen",
             paramLabel = "HOST:PORT",
             converter = ClusterAddress.Converter.class,
-            description = "For member: the address at which others reach this machine. Default: 127.0.0.1:5701.")
+            description =
+                    "For the action member: the address at which the cluster's other machines reach this one. Default: 127.0.0.1:5701.")
     private @Nullable ClusterAddress listen;
 
     @Option(
             names = "--pods",
             paramLabel = "N",
-            description = "For manifest and share: number of Kubernetes pods that"
+            description = "For 'lab manifest' and 'lab share': number of Kubernetes pods that"
                     + " divide the runs among them. Default: ${DEFAULT-VALUE}.")
     private int pods = 10;
 
@@ -168,27 +173,28 @@ public final class LabCommand extends CliCommand {
             names = "--image",
             paramLabel = "NAME",
             description =
-                    "For manifest: name of the container image built from dist/container. Default: starling:VERSION.")
+                    "For 'lab manifest': the container image of Starling that the pods run; build it from dist/container in the source tree. Default: starling:VERSION.")
     private @Nullable String image;
 
     @Option(
             names = "--peers",
             paramLabel = "N",
-            description = "For compare: number of peers. Default: ${DEFAULT-VALUE}.")
+            description = "For 'lab compare': number of simulated peers. Default: ${DEFAULT-VALUE}.")
     private int peers = 1000;
 
     @Option(
             names = "--dead",
             paramLabel = "SHARE",
             converter = FractionConverter.class,
-            description = "For compare: fraction of the peers (0 to below 1) that are"
+            description = "For 'lab compare': fraction of the peers (0 to below 1) that are"
                     + " down without the others knowing. Default: ${DEFAULT-VALUE}.")
     private double dead;
 
     @Option(
             names = "--runs",
             paramLabel = "N",
-            description = "For compare: number of runs, with random seeds from 1. Default: ${DEFAULT-VALUE}.")
+            description =
+                    "For 'lab compare': number of simulation runs, with the random seeds 1 to N. Default: ${DEFAULT-VALUE}.")
     private int runs = 5;
 
     public LabCommand(Shell shell) {
@@ -226,7 +232,8 @@ public final class LabCommand extends CliCommand {
             }
             case "run" -> {
                 if (name.isEmpty()) {
-                    throw usage("missing claim: specify all, or a name from starling lab list");
+                    throw usage(
+                            "missing claim: specify all, or a name from starling lab list, as in 'starling lab run all'");
                 }
                 runAndReport(console, claims());
             }

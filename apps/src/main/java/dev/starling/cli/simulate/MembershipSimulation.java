@@ -43,21 +43,22 @@ final class MembershipSimulation extends ExperimentSimulation {
     @Option(
             names = {"--rounds", "--periods"},
             paramLabel = "N",
-            description = "Number of protocol rounds before the peers of --fail crash. Default: 20, or 50 for cyclon.")
+            description =
+                    "Number of protocol rounds to run before the crash that --fail causes. Default: 20, or 50 for cyclon.")
     private @Nullable Integer rounds;
 
     @Option(
             names = "--heal-rounds",
             paramLabel = "N",
             description = "Number of protocol rounds after the crash, in which the network"
-                    + " can repair itself. Default: hyparview 10, cyclon 50, swim 60.")
+                    + " can repair itself. Default: 10 for hyparview, 50 for cyclon, 60 for swim.")
     private @Nullable Integer healRounds;
 
     @Option(
             names = "--contacts",
             paramLabel = "N",
             description =
-                    "Number of contact peers through which all others join; not for swim. Default: each peer joins through any member; with --protocol seeds, 1.")
+                    "Number of bootstrap peers through which all others join the network; swim does not use it. Default: 1 with --protocol seeds; otherwise each peer joins through any member.")
     private @Nullable Integer contacts;
 
     @Option(
@@ -90,8 +91,8 @@ final class MembershipSimulation extends ExperimentSimulation {
     @Option(
             names = "--refresh",
             paramLabel = "ROUNDS",
-            description = "For hyparview: ask a contact peer (see --contacts) for a new"
-                    + " neighbour every ROUNDS rounds; 0 disables this. Default: 30.")
+            description =
+                    "For hyparview: each peer asks a bootstrap peer (see --contacts) for a new neighbour every ROUNDS rounds; 0 disables this. Default: 30.")
     private @Nullable Integer refresh;
 
     @Option(

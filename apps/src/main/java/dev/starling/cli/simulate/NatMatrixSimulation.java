@@ -47,7 +47,7 @@ final class NatMatrixSimulation extends Simulation {
             names = "--transport",
             paramLabel = "NAME",
             description =
-                    "Transport: tcp (libp2p streams), quic (the same with QUIC as well) or srp (the Stream Relay Protocol over UDP)."
+                    "Transport to test: tcp (libp2p over TCP), quic (libp2p over both QUIC and TCP) or srp (the Stream Relay Protocol over UDP)."
                             + " Default: ${DEFAULT-VALUE}.")
     private String transport = "tcp";
 

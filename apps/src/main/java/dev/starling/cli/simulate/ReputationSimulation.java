@@ -11,7 +11,7 @@ import picocli.CommandLine.Option;
 /** {@code starling simulate reputation}. */
 @Command(
         header = "Measure reputation systems against colluding peers that serve bad files.",
-        description = "Prints rubbish: the fraction of downloads that are bad.",
+        description = "Prints the fraction of downloads that are bad files (rubbish).",
         footer = "  starling simulate reputation --trust gossip --polluters 0.4")
 final class ReputationSimulation extends ExperimentSimulation {
     @Option(
@@ -32,15 +32,15 @@ final class ReputationSimulation extends ExperimentSimulation {
     @Option(
             names = "--pre-trusted",
             paramLabel = "N",
-            description = "For eigentrust: number of honest peers that all trust"
-                    + " from the start; 0 trusts all equally. Default: 5.")
+            description =
+                    "For eigentrust: number of honest peers that every peer trusts from the start; with 0, all peers start with equal trust. Default: 5.")
     private @Nullable Integer preTrusted;
 
     @Option(
             names = "--cycles",
             paramLabel = "N",
-            description = "Number of cycles (at least 3); each has ten downloads per"
-                    + " honest peer, after which reputations are updated. Default: 12.")
+            description =
+                    "Length of the simulation in cycles (at least 3). In each cycle, every honest peer downloads ten files, and then the reputations are updated. Default: 12.")
     private @Nullable Integer cycles;
 
     ReputationSimulation(Shell shell) {

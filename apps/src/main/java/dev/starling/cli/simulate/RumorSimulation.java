@@ -25,22 +25,22 @@ final class RumorSimulation extends ExperimentSimulation {
     @Option(
             names = "--feedback",
             paramLabel = "on|off",
-            description = "Which contacts count towards --k: only those that"
-                    + " already knew the rumor (on), or all (off). Default: on.")
+            description =
+                    "A peer stops spreading the rumor after contacting --k peers. With on, only peers that already knew the rumor count; with off, all count. Default: on.")
     private SimulationSwitch feedback = SimulationSwitch.on;
 
     @Option(
             names = "--counter",
             paramLabel = "on|off",
-            description = "Whether a peer stops spreading the rumor after exactly --k"
-                    + " contacts (on), or with probability 1/K at each (off). Default: on.")
+            description =
+                    "Whether a peer stops spreading the rumor after contacting exactly --k peers (on), or with probability 1/K after each contact (off). Default: on.")
     private SimulationSwitch counter = SimulationSwitch.on;
 
     @Option(
             names = "--k",
             paramLabel = "K",
             description =
-                    "Number of contacts after which a peer stops spreading; see --counter. Default: ${DEFAULT-VALUE}.")
+                    "Number of peers that a peer contacts before it stops spreading the rumor; --feedback and --counter set how they are counted. Default: ${DEFAULT-VALUE}.")
     private int k = 1;
 
     @Option(

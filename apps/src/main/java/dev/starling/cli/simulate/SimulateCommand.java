@@ -105,7 +105,7 @@ public final class SimulateCommand extends CliCommand {
         }
         if (!(entry.make().apply(shell) instanceof ExperimentSimulation simulation)) {
             throw new IllegalArgumentException("this simulation runs on one machine only; its runs"
-                    + " cannot be shared among pods or cluster members");
+                    + " cannot be shared among pods or cluster members; run it directly with 'starling simulate'");
         }
         new CommandLine(simulation)
                 .setCommandName("starling " + NAME + " " + entry.name())

@@ -19,7 +19,7 @@ abstract class Simulation extends CliCommand {
             names = "--peers",
             paramLabel = "N",
             order = 50,
-            description = "Number of peers. Default: ${DEFAULT-VALUE}.")
+            description = "Number of simulated peers. Default: ${DEFAULT-VALUE}.")
     private int peers;
 
     @Option(
@@ -27,14 +27,15 @@ abstract class Simulation extends CliCommand {
             paramLabel = "N",
             order = 51,
             description =
-                    "Number of runs, with consecutive random seeds. Default: ${DEFAULT-VALUE}, or one run if --seed is given.")
+                    "Number of times to run the simulation, each time with the next random seed. Default: ${DEFAULT-VALUE}. If only --seed is given, it runs once.")
     private int runs;
 
     @Option(
             names = "--seed",
             paramLabel = "N",
             order = 52,
-            description = "Random seed of the first run; without --runs there is only one run. Default: 1.")
+            description =
+                    "Random seed of the first run; the same seed gives the same result. If it is given without --runs, the simulation runs once. Default: 1.")
     private @Nullable Long seed;
 
     /**

@@ -48,8 +48,8 @@ final class SnapshotSimulation extends ExperimentSimulation {
     @Option(
             names = "--neighbours",
             paramLabel = "N",
-            description = "Number of links that each peer makes to peers that"
-                    + " were created before it. Default: ${DEFAULT-VALUE}.")
+            description =
+                    "Number of existing peers to which each new peer connects when the network is built. Default: ${DEFAULT-VALUE}.")
     private int degree = 3;
 
     @Option(

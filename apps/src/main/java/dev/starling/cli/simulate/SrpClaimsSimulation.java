@@ -46,22 +46,21 @@ final class SrpClaimsSimulation extends Simulation {
             paramLabel = "LIST",
             split = ",",
             description =
-                    "Further network sizes, besides --peers, at which the claims \"spread\" and \"churn\" are tested: numbers of peers from 8, separated by commas;"
-                            + " 10000 needs 6 GB of heap. Default: 1024.")
+                    "Additional numbers of peers (comma-separated, each at least 8) with which the experiments spread and churn are repeated; 10000 peers need 6 GB of heap. Default: 1024.")
     private List<Integer> sizes = List.of();
 
     @Option(
             names = "--flooded",
             paramLabel = "N",
-            description = "Number of peers in the absence experiment's run in which other traffic"
-                    + " fills all caches; each needs 14 MB of heap. Default: ${DEFAULT-VALUE}.")
+            description =
+                    "Number of peers for one variant of the experiment absence, which tests whether a message still reaches an offline peer after other traffic has filled all caches. Each peer needs 14 MB of heap. Default: ${DEFAULT-VALUE}.")
     private int flooded = 48;
 
     @Option(
             names = "--flock",
             paramLabel = "N",
             description =
-                    "Run only one test, which sends a message to N peers (at most 1000000) and prints how it spreads."
+                    "Instead of the experiments, run one large test that sends a message to N peers (at most 1000000) and prints how it spreads."
                             + " No report is written. Each peer needs up to 300 kB of heap.")
     private @Nullable Integer flock;
 
@@ -105,7 +104,8 @@ final class SrpClaimsSimulation extends Simulation {
     private boolean flock(int count, Console console, Progress progress, long seed) {
         if (only != null || !sizes.isEmpty()) {
             throw new IllegalArgumentException(
-                    "--flock replaces the other experiments, so it cannot be combined with --only or --sizes");
+                    "--flock replaces the other experiments, so it cannot be combined with --only or"
+                            + " --sizes; leave out --flock or these options");
         }
         FigureTable table = new FigureTable(console, progress);
         SrpClaims.flock(count, seed, progress, table);

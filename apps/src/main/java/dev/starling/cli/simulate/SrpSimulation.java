@@ -90,8 +90,8 @@ final class SrpSimulation extends Simulation {
     @Option(
             names = "--extras",
             paramLabel = "on|off",
-            description = "Besides the --fanout neighbours, also forward each packet to one seed and one"
-                    + " group member, as the protocol's original implementation does. Default: off.")
+            description =
+                    "Whether a peer forwards each packet to one bootstrap server (seed) and one group member in addition to its --fanout neighbours, as the protocol's original implementation does. Default: off.")
     private SimulationSwitch extras = SimulationSwitch.off;
 
     @Option(
@@ -110,8 +110,8 @@ final class SrpSimulation extends Simulation {
     @Option(
             names = "--gaps",
             paramLabel = "on|off",
-            description = "Request a missing packet when a received one names it as"
-                    + " its predecessor. Default: the value of --anti-entropy.")
+            description =
+                    "Whether a peer requests a packet that it has missed as soon as a later packet refers to it. Default: the value of --anti-entropy.")
     private @Nullable SimulationSwitch gaps;
 
     @Option(

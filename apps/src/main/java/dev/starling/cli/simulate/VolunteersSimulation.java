@@ -19,9 +19,8 @@ final class VolunteersSimulation extends ExperimentSimulation {
     @Option(
             names = "--check",
             paramLabel = "WORD",
-            description = "How results are verified: one, two or three (that many must match), boinc (two, but"
-                    + " less often for volunteers with a good record), or trust (as in 'starling compute':"
-                    + " two, or one from a proven volunteer, with spot checks). Default: ${DEFAULT-VALUE}.")
+            description =
+                    "How a result is verified. one, two or three: that many volunteers must return it. boinc: two must, but volunteers with a good record are checked less often. trust: two must, or one with a good record, who is spot-checked, as in 'starling compute'. Default: ${DEFAULT-VALUE}.")
     private String check = "trust";
 
     @Option(
@@ -48,16 +47,16 @@ final class VolunteersSimulation extends ExperimentSimulation {
             names = "--lying",
             paramLabel = "SHARE",
             converter = FractionConverter.class,
-            description = "Probability (0 to 1) that a cheating volunteer returns"
-                    + " a wrong result when --lies allows it. Default: 1.")
+            description =
+                    "Probability (0 to 1) that a cheating volunteer returns a wrong result in a situation in which it may cheat (see --lies). Default: 1.")
     private @Nullable Double lying;
 
     @Option(
             names = "--lies",
             paramLabel = "WORD",
-            description = "When dishonest volunteers return wrong results: any-time,"
-                    + " when-trusted (only after earning trust), or together (only"
-                    + " if two have the same input). Default: ${DEFAULT-VALUE}.")
+            description =
+                    "When dishonest volunteers return wrong results: any-time,"
+                            + " when-trusted (only after earning trust), or together (only if two cheaters were given the same input). Default: ${DEFAULT-VALUE}.")
     private String lies = "any-time";
 
     @Option(

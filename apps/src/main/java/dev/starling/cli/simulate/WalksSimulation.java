@@ -18,17 +18,21 @@ final class WalksSimulation extends ExperimentSimulation {
     @Option(
             names = "--walkers",
             paramLabel = "K",
-            description = "Number of walkers per search: queries that each move"
-                    + " from one random neighbour to the next. Default: 32.")
+            description =
+                    "Number of random walks per search. In each, a query (the walker) moves from peer to peer along random links. Default: 32.")
     private @Nullable Integer walkers;
 
-    @Option(names = "--walk-ttl", paramLabel = "T", description = "Maximum number of steps per walker. Default: 1024.")
+    @Option(
+            names = "--walk-ttl",
+            paramLabel = "T",
+            description = "Maximum number of hops of each random walk. Default: 1024.")
     private @Nullable Integer walkTtl;
 
     @Option(
             names = "--check",
             paramLabel = "N",
-            description = "Number of steps after which a walker asks the searcher whether to continue. Default: 4.")
+            description =
+                    "A random walk asks the searching peer every N hops whether the object has been found, and stops if so. Default: 4.")
     private @Nullable Integer check;
 
     @Option(
@@ -64,8 +68,8 @@ final class WalksSimulation extends ExperimentSimulation {
     @Option(
             names = "--replication",
             paramLabel = "WORD",
-            description = "How the number of copies depends on an object's popularity: uniform"
-                    + " (not at all), proportional or square-root. Default: uniform.")
+            description =
+                    "How many copies each object has: uniform (the same for all), proportional (to its popularity), or square-root (proportional to the square root of its popularity). Default: uniform.")
     private @Nullable String replication;
 
     @Option(

@@ -33,8 +33,7 @@ final class OverlayOptions {
             names = "--kill",
             paramLabel = "WHOM",
             description =
-                    "With --overlay, the peers to kill: server (napster), root (the publisher in gossip, plumtree and gossipsub), a"
-                            + " percentage such as 30%%, or a peer's number.")
+                    "With --overlay, which peers to stop during the run: server (Napster's central server), root (the publishing peer in gossip, plumtree and gossipsub), a percentage such as 30%%, or a peer's number.")
     private @Nullable String kill;
 
     @Option(
@@ -47,14 +46,14 @@ final class OverlayOptions {
             names = "--rounds",
             paramLabel = "N",
             description =
-                    "With --overlay, the number of rounds, each of which spreads one message or runs one search. Default: until Ctrl-C; 15 with --simulated, unless --port is given.")
+                    "With --overlay, the number of rounds, each of which spreads one message or runs one search. Default: no limit, but 15 if --simulated is given without --port.")
     private int rounds;
 
     @Option(
             names = "--gnutella",
             paramLabel = "VERSION",
             description =
-                    "With --overlay gnutella: protocol 0.4, where all are equal, or 0.6, with ultrapeers and leaves."
+                    "With --overlay gnutella: the protocol version, 0.4 (all peers are equal) or 0.6 (well-connected ultrapeers forward searches for the others)."
                             + " Default: 0.4.")
     private String gnutella = "0.4";
 
@@ -133,7 +132,8 @@ final class OverlayOptions {
             throw command.usage("--gnutella: " + e.getMessage());
         }
         if (kind != OverlayKind.GNUTELLA && command.given().contains("--gnutella")) {
-            throw command.usage("--gnutella cannot be combined with --overlay " + kind);
+            throw command.usage(
+                    "--gnutella cannot be combined with --overlay " + kind + "; it applies only to --overlay gnutella");
         }
         if (peers < OverlaySettings.PEERS_MIN || peers > OverlaySettings.PEERS_MAX) {
             throw command.usage("--peers takes " + OverlaySettings.PEERS_MIN + " to " + OverlaySettings.PEERS_MAX
@@ -156,14 +156,14 @@ final class OverlayOptions {
         switch (victims) {
             case Victims.Server v -> {
                 if (kind != OverlayKind.NAPSTER) {
-                    throw command.usage(
-                            "--kill server cannot be combined with --overlay " + kind + ", which has no server");
+                    throw command.usage("--kill server cannot be combined with --overlay " + kind
+                            + ", which has no server; kill a percentage such as 30%, or a peer's number");
                 }
             }
             case Victims.Root v -> {
                 if (kind.searches()) {
-                    throw command.usage(
-                            "--kill root cannot be combined with --overlay " + kind + ", which has no root");
+                    throw command.usage("--kill root cannot be combined with --overlay " + kind
+                            + ", which has no root; kill a percentage such as 30%, or a peer's number");
                 }
             }
             case Victims.Share v -> {

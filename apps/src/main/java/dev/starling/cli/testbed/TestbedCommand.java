@@ -162,9 +162,8 @@ public final class TestbedCommand extends CliCommand {
             index = "0",
             arity = "0..1",
             paramLabel = "ACTION",
-            description = "run (play a scenario), replay (repeat a recording), scenarios (list the"
-                    + " built-in ones) or compare (real with simulated peers); snapshot or"
-                    + " trace query a running testbed. Default: a test that pings and publishes.")
+            description =
+                    "What to do: run (play a scenario), replay (repeat a recording), scenarios (list the built-in ones), compare (measure real against simulated peers), snapshot (record a running testbed's global state) or trace (show its traces). Default: a test that pings and publishes.")
     private String action = "";
 
     @Parameters(
@@ -198,7 +197,8 @@ public final class TestbedCommand extends CliCommand {
     @Option(
             names = "--record",
             paramLabel = "FILE",
-            description = "Save this run's settings and commands to FILE, for testbed replay.")
+            description =
+                    "Save this run's settings and commands to FILE, so that 'starling testbed replay FILE' can repeat it.")
     private @Nullable Path record;
 
     @Option(names = "--once", description = "Run the test once and exit, without the web page and typed commands.")
@@ -233,7 +233,7 @@ public final class TestbedCommand extends CliCommand {
             names = "--page",
             paramLabel = "URL",
             description =
-                    "For snapshot and trace: the page URL that the testbed printed. Default: that of your latest testbed.")
+                    "For the actions snapshot and trace: the running testbed to query, given as the URL that it printed. Default: the testbed that you started last.")
     private String pageAddress = "";
 
     @Option(names = "--no-page", description = "Do not serve the web page.")
@@ -295,7 +295,7 @@ public final class TestbedCommand extends CliCommand {
                 throw usage(option
                         + (action.isEmpty() ? " requires snapshot or trace" : " cannot be combined with " + action)
                         + (SET_BY_FILE.contains(option) && (action.equals("run") || action.equals("replay"))
-                                ? ": the file sets it"
+                                ? ": the file sets it, so change the value in the file"
                                 : ""));
             }
         }
@@ -323,8 +323,8 @@ public final class TestbedCommand extends CliCommand {
     private int mainJob(Console console) {
         int most = simulated ? SIMULATED_PEERS_MAX : PEERS_MAX;
         if (peers < 2 || peers > most) {
-            throw usage(
-                    "--peers takes 2 to " + most + (simulated ? "" : ", with --simulated 10000") + ", not " + peers);
+            throw usage("--peers takes 2 to " + most + (simulated ? "" : ", or up to 10000 with --simulated") + ", not "
+                    + peers);
         }
         port();
         tracing.check(this, record);

@@ -157,7 +157,7 @@ final class TestbedOverlay {
         QueuedCommand command = new QueuedCommand(line, new CompletableFuture<>());
         if (commands.size() >= TYPED_MAX) {
             command.answer.completeExceptionally(new IllegalArgumentException(
-                    TYPED_MAX + " commands are waiting already: \"" + line + "\" is dropped"));
+                    TYPED_MAX + " commands are waiting already: \"" + line + "\" is dropped; type it again later"));
         } else {
             commands.add(command);
         }

@@ -235,7 +235,7 @@ final class TestbedPage implements AutoCloseable, Runs {
             file.transport().simulated();
             ScenarioRun.world(file.seed(), file.links()).close();
         } else if (file.peers() > TestbedCommand.PEERS_MAX) {
-            throw new IllegalArgumentException("a run on sockets has at most " + TestbedCommand.PEERS_MAX
+            throw new IllegalArgumentException("a run on real sockets has at most " + TestbedCommand.PEERS_MAX
                     + " peers, not " + file.peers() + "; start the testbed with --simulated for more");
         } else {
             OpenFileLimit.require(

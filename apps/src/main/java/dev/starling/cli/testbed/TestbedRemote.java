@@ -51,7 +51,7 @@ final class TestbedRemote {
     int snapshot(String peer) {
         JsonNode answer = ask(() -> remote.control(("snapshot " + peer).strip()));
         if (!answer.path("ok").asBoolean(false)) {
-            throw new CommandFailed(answer.path("text").asString("the testbed refuses"));
+            throw new CommandFailed(answer.path("text").asString("the testbed refused the request"));
         }
         JsonNode fields = answer.path("fields");
         if (console.json()) {

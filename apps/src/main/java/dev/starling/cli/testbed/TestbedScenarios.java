@@ -113,7 +113,8 @@ final class TestbedScenarios {
         boolean virtual = simulated || scenario.simulated();
         if (!virtual && scenario.peers() > TestbedCommand.PEERS_MAX) {
             throw new CommandFailed("the scenario " + name + " has " + scenario.peers()
-                    + " peers; on sockets there are at most " + TestbedCommand.PEERS_MAX + ", with --simulated 10000");
+                    + " peers, but a run on real sockets can have at most " + TestbedCommand.PEERS_MAX
+                    + "; add --simulated, which allows 10000");
         }
         if (!virtual) {
             OpenFileLimit.require(
@@ -290,7 +291,8 @@ final class TestbedScenarios {
         try {
             List<String> lines = file(name).lines().toList();
             if (!lines.isEmpty() && !lines.getFirst().stripLeading().startsWith("{")) {
-                throw new CommandFailed(name + " is not a recording; starling testbed run plays scenarios");
+                throw new CommandFailed(name
+                        + " is not a recording made with --record; to play a scenario, use 'starling testbed run'");
             }
             List<String> whole = Recording.whole(lines);
             recording = Recording.parse(whole);

@@ -53,7 +53,7 @@ final class ChannelBrowser implements Browser {
                 } else if (!ownPage || data.isEmpty()) {
                     visit.said(data);
                 } else if (joined.size() + data.length() > MESSAGE_BYTES_MAX) {
-                    refused("a message exceeds 16 MiB");
+                    refused("a message from a browser exceeds the limit of 16 MiB");
                     break;
                 } else {
                     joined.write(data.shared(), 1, data.length() - 1);

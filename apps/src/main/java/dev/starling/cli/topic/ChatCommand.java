@@ -75,8 +75,7 @@ public final class ChatCommand extends CliCommand {
             paramLabel = "FILE",
             order = 2,
             description =
-                    "Read the room's secret from the text file FILE. Default: the variable STARLING_SECRET; without"
-                            + " a secret, anyone who knows the room's name can join.")
+                    "Read the room's secret from the text file FILE. Default: the environment variable STARLING_SECRET; without a secret, anyone who knows the room's name can join.")
     private @Nullable Path secret;
 
     @Option(
@@ -97,8 +96,7 @@ public final class ChatCommand extends CliCommand {
             paramLabel = "URL",
             order = 5,
             description =
-                    "The mailbox server for /send, such as 'starling seed --mailbox'. Only 'starling get' in another network needs it."
-                            + " Default: this peer runs its own.")
+                    "Server through which receivers find the files that you offer with /send, as ws://HOST:PORT/v1; 'starling seed --mailbox' runs one. It is needed only if a receiver uses 'starling get' from another network. Default: a server inside this process.")
     private @Nullable String server;
 
     @Mixin

@@ -176,7 +176,7 @@ final class ChatFiles implements AutoCloseable {
         if (wanted < 1 || wanted > offers.size()) {
             throw new CommandFailed(
                     offers.isEmpty()
-                            ? "no file has been offered in this room"
+                            ? "no file has been offered in this room yet, so /get has nothing to download"
                             : "/get takes a number from 1 to " + offers.size() + ", not \"" + number + "\"");
         }
         Offer offer = offers.get(wanted - 1);

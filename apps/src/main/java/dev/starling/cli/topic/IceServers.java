@@ -58,7 +58,8 @@ public final class IceServers {
             }
         }
         if (secret != null && !usesSecret) {
-            throw command.usage("--turn-secret-file requires --ice turn:HOST:PORT");
+            throw command.usage("--turn-secret-file requires --ice turn:HOST:PORT, which names the server that the"
+                    + " secret belongs to");
         }
     }
 

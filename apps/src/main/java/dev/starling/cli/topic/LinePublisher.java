@@ -105,7 +105,9 @@ final class LinePublisher {
         }
         for (PeerId peer : sentTo) {
             if (!sent.to().contains(peer) && topic.peers().contains(peer)) {
-                notes.accept(peer + " does not keep up; it is not waited for and may miss lines");
+                notes.accept(
+                        peer
+                                + " does not keep up with the published lines; publishing continues, so that peer may miss lines");
             }
         }
         sentTo.clear();

@@ -72,8 +72,7 @@ public final class TopicCommand extends CliCommand {
             converter = StreamAddressConverter.class,
             order = 10,
             description =
-                    "Bootstrap peer: a member of the topic, or a 'starling seed --relay' or 'starling host' through which members"
-                            + " are found; may be repeated.")
+                    "Address of a peer through which to find the topic's members: any member, or a server that runs 'starling seed --relay' or 'starling host'; may be repeated.")
     private List<Multiaddr> bootstrap = new ArrayList<>();
 
     @Option(
@@ -94,7 +93,8 @@ public final class TopicCommand extends CliCommand {
     @Option(
             names = "--private",
             order = 13,
-            description = "Also dial private addresses that are learned from peers on the internet.")
+            description =
+                    "Also connect to private (LAN) addresses that peers on the internet report. By default, these are ignored.")
     private boolean privateAddresses;
 
     @Mixin

@@ -126,7 +126,8 @@ final class PartialDownloadStore implements Store.Part {
     private void refuseLinks(Path file) {
         for (Path at = file; at != null && at.startsWith(target); at = at.getParent()) {
             if (Files.isSymbolicLink(at)) {
-                throw refusal(at + " is a symbolic link, and nothing is written through one");
+                throw refusal(at + " is a symbolic link, and nothing is written through one; remove the link, or choose"
+                        + " another path with --output");
             }
         }
     }

@@ -52,7 +52,7 @@ public final class SeedTorrentCommand extends CliCommand {
             paramLabel = "PATH",
             order = 1,
             description =
-                    "The file or folder with the torrent's data. Default: the torrent's name in the current folder.")
+                    "The file or folder with the torrent's data. Default: the file or folder in the current folder that has the torrent's name.")
     private @Nullable Path files;
 
     @Mixin

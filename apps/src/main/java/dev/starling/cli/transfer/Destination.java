@@ -27,7 +27,8 @@ public record Destination(Path path, boolean folder) {
      */
     public static Destination of(Shell shell, @Nullable String given, Function<String, RuntimeException> usage) {
         if ("-".equals(given)) {
-            throw usage.apply("--output takes a file or a folder, not \"-\"");
+            throw usage.apply("--output takes a file or a folder, not \"-\"; this command cannot write the download"
+                    + " to stdout");
         }
         Path path;
         try {

@@ -63,15 +63,15 @@ public final class GetCommand extends CliCommand {
             names = {"-o", "--output", "--output-file"},
             paramLabel = "PATH",
             order = 1,
-            description = "Path to save to. An existing folder, or a path that ends in /, receives the download"
-                    + " under its own name; - writes a file to stdout"
-                    + " once it is complete. Default: the current folder.")
+            description =
+                    "Path to save to. If it is a folder or ends in /, the download is saved inside it under the sender's file name. With -, a file is written to stdout once it is complete. Default: the current folder.")
     private @Nullable String output;
 
     @Option(
             names = {"-y", "--yes", "--accept-file"},
             order = 2,
-            description = "Do not ask before saving. Without a terminal, get never asks.")
+            description =
+                    "Save without asking for confirmation. The command never asks if it does not run in a terminal.")
     private boolean yes;
 
     @Option(

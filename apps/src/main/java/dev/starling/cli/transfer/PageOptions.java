@@ -37,7 +37,7 @@ final class PageOptions {
             order = 5,
             description =
                     "Serve a web page on the local network instead, where any browser can download the files and upload others."
-                            + " Exits after --to complete downloads, or at Ctrl-C if there is nothing to send.")
+                            + " The command exits after the number of downloads that --to sets; without files, it runs until Ctrl-C.")
     private boolean wanted;
 
     @Option(
@@ -51,7 +51,7 @@ final class PageOptions {
             names = "--into",
             paramLabel = "DIR",
             order = 7,
-            description = "Where uploads to --page are saved. Default: the current folder.")
+            description = "With --page, the folder in which uploaded files are saved. Default: the current folder.")
     private @Nullable Path into;
 
     @Option(
@@ -74,7 +74,7 @@ final class PageOptions {
             throw command.usage((port != null ? "--port" : "--into") + " requires --page");
         }
         if (!wanted && !hostNames.isEmpty()) {
-            throw command.usage("--allow-host requires --page");
+            throw command.usage("--allow-host requires --page; add --page, or leave out --allow-host");
         }
         for (String name : hostNames) {
             if (!name.matches("[\\w-][\\w.-]{0,253}")) {

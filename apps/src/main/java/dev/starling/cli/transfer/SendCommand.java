@@ -91,7 +91,8 @@ public final class SendCommand extends CliCommand {
             names = {"-c", "--code-length"},
             paramLabel = "WORDS",
             order = 4,
-            description = "Number of words in a random code. Default: 2, which gives a guess a chance of 1 in 65,536.")
+            description =
+                    "Number of words in a random code. Default: 2, so that an attacker's one guess succeeds with a chance of 1 in 65,536.")
     private int words = 2;
 
     @Mixin

@@ -31,9 +31,9 @@ final class TransferServerOptions {
             names = "--relay-url",
             paramLabel = "URL",
             order = 10,
-            description =
-                    "Mailbox server through which sender and receiver find each other, as ws://HOST:PORT/v1; both must use the"
-                            + " same. Default: the variable " + SERVER_VARIABLE + ", or magic-wormhole's public one.")
+            description = "Server through which sender and receiver find each other (a magic-wormhole mailbox server),"
+                    + " as ws://HOST:PORT/v1; both must use the same one. Default: the environment variable "
+                    + SERVER_VARIABLE + ", or magic-wormhole's public server.")
     private @Nullable String server;
 
     @Option(
@@ -41,8 +41,8 @@ final class TransferServerOptions {
             paramLabel = "tcp:HOST:PORT",
             order = 11,
             description =
-                    "Relay that carries the data if no direct connection is possible, or \"none\". Default: the variable "
-                            + RELAY_VARIABLE + ", or magic-wormhole's public one.")
+                    "Relay that carries the data if no direct connection is possible, or \"none\". Default: the environment variable "
+                            + RELAY_VARIABLE + ", or magic-wormhole's public relay.")
     private @Nullable String relay;
 
     @Option(
@@ -51,7 +51,7 @@ final class TransferServerOptions {
             converter = StreamAddressConverter.class,
             order = 12,
             description =
-                    "libp2p peer that relays connections and assists hole punching, such as a 'starling seed --relay'; may be repeated.")
+                    "Address of a libp2p relay that helps the two sides to connect through NATs, such as a server that runs 'starling seed --relay'; may be repeated.")
     private List<Multiaddr> bootstrap = new ArrayList<>();
 
     @Option(

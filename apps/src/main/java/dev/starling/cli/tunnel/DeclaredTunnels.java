@@ -47,13 +47,14 @@ public final class DeclaredTunnels {
 
         Optional<String> text(String key) {
             if (list(key).size() > 1) {
-                throw invalid(key, key + " takes one value, not a list");
+                throw invalid(key, key + " takes one value, not a list; remove the brackets and keep one value");
             }
             return list(key).stream().findFirst();
         }
 
         <T> T required(String key, Function<String, T> parser) {
-            String text = text(key).orElseThrow(() -> invalid(key, "the key " + key + " is missing"));
+            String text =
+                    text(key).orElseThrow(() -> invalid(key, "the key " + key + " is missing; add it to this table"));
             try {
                 return parser.apply(text);
             } catch (PeerException e) {

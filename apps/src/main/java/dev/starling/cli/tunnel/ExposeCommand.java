@@ -52,7 +52,8 @@ public final class ExposeCommand extends CliCommand {
             names = "--name",
             paramLabel = "NAME",
             order = 1,
-            description = "The name by which peers ask for this service. Its protocol id is /x/NAME.")
+            description =
+                    "Name of the service, such as ssh, which peers pass to 'starling forward'. Its libp2p protocol id is /x/NAME.")
     private @Nullable String name;
 
     @Option(
@@ -61,10 +62,14 @@ public final class ExposeCommand extends CliCommand {
             order = 2,
             arity = "1..*",
             split = ",",
-            description = "Peers that may connect: contact names, tickets or peer ids; may be repeated.")
+            description =
+                    "Peer that may connect: a name from 'starling contacts', a ticket from 'starling id', or a peer id; may be repeated.")
     private List<String> allowed = new ArrayList<>();
 
-    @Option(names = "--public", order = 3, description = "Let every peer on the internet connect, instead of --allow.")
+    @Option(
+            names = "--public",
+            order = 3,
+            description = "Let every peer on the internet connect; cannot be combined with --allow.")
     private boolean everyone;
 
     @Mixin
@@ -153,7 +158,8 @@ public final class ExposeCommand extends CliCommand {
     private static TunnelDeclaration fromTable(DeclaredTunnels.Table table, Contacts contacts) {
         TunnelAddress server = table.address("target");
         if (table.list("allow").isEmpty() != table.flag("public")) {
-            throw table.invalid("allow", "set either allow = [\"PEER\"] or public = true");
+            throw table.invalid(
+                    "allow", "set either allow = [\"PEER\"] or public = true, to say which peers may connect");
         }
         try {
             return declaration(table.name(), server, table.list("allow"), table.flag("public"), contacts);
@@ -167,7 +173,8 @@ public final class ExposeCommand extends CliCommand {
         Tunnels.protocol(service);
         if (server.path().isEmpty() && server.port() == 0) {
             throw new PeerException(
-                    PeerException.Code.BAD_ADDRESS, "the target " + server + " has port 0; give its server's port");
+                    PeerException.Code.BAD_ADDRESS,
+                    "the target " + server + " has port 0; give the port on which that server listens");
         }
         List<String> allow = new ArrayList<>();
         for (String peer : peers) {

@@ -41,10 +41,15 @@ public final class ForwardCommand extends CliCommand {
             index = "0",
             arity = "0..1",
             paramLabel = "PEER",
-            description = "The peer that exposes the service: a contact name, a ticket, a peer id or a multiaddr.")
+            description =
+                    "The peer that exposes the service: a name from 'starling contacts', a ticket from 'starling id', a peer id or a multiaddr.")
     private @Nullable String peer;
 
-    @Parameters(index = "1", arity = "0..1", paramLabel = "NAME", description = "The name of the service.")
+    @Parameters(
+            index = "1",
+            arity = "0..1",
+            paramLabel = "NAME",
+            description = "The name of the service, as given to 'starling expose --name' on that peer.")
     private @Nullable String name;
 
     @Option(
@@ -65,8 +70,7 @@ public final class ForwardCommand extends CliCommand {
             names = "--keep-open",
             order = 3,
             description =
-                    "With --stdio, do not pass on the end of stdin, and exit when the peer's data ends. Kubo needs"
-                            + " this, because it has no half-close.")
+                    "With --stdio, keep the connection open when stdin ends, and exit when the peer stops sending. Use it if the peer runs Kubo, which would otherwise close both directions.")
     private boolean keepOpen;
 
     @Mixin
@@ -125,7 +129,7 @@ public final class ForwardCommand extends CliCommand {
                             : "missing option: add --local HOST:PORT for a local port, or --stdio for stdin and stdout");
         }
         if (keepOpen && !stdio) {
-            throw usage("--keep-open requires --stdio");
+            throw usage("--keep-open requires --stdio; use --stdio, or leave out --keep-open");
         }
         try {
             return new Route(

@@ -22,8 +22,8 @@ final class TunnelHostOptions {
             paramLabel = "MULTIADDR",
             converter = StreamAddressConverter.class,
             order = 10,
-            description = "Seed or DHT node through which the two sides find each other, as HOST:PORT or multiaddr; may"
-                    + " be repeated. Default: that of 'starling init'.")
+            description =
+                    "Server ('starling seed' or a DHT node) through which the two sides find each other, as HOST:PORT or multiaddr; may be repeated. Default: the server that 'starling init' configured.")
     private List<Multiaddr> bootstrap = new ArrayList<>();
 
     @Option(
@@ -44,7 +44,7 @@ final class TunnelHostOptions {
     @Option(
             names = "--private",
             order = 13,
-            description = "Use a DHT whose nodes have private addresses, such as 10.0.0.7.")
+            description = "Accept DHT nodes at private IP addresses, such as 10.0.0.7, as in a network of your own.")
     private boolean privateAddresses;
 
     @Mixin

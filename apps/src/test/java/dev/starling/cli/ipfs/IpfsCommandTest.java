@@ -150,7 +150,7 @@ class IpfsCommandTest {
         boolean serves = action.equals("add") || action.equals("import");
         assertThat(help)
                 .contains("preferred first. Default: tls,noise.")
-                .contains(serves ? "the identity is that of 'starling init'" : "the identity is new in each run");
+                .contains(serves ? "uses the key that 'starling init' created" : "each run uses a temporary key");
     }
 
     @Test

@@ -169,7 +169,7 @@ class NetcheckCommandTest {
         Result result = Cli.run("netcheck", "--reflector", "127.0.0.1:" + address.split("/", -1)[4]);
         assertThat(host.stop().exitCode()).isEqualTo(130);
         assertThat(result.exitCode()).isEqualTo(ExitCode.FAILED);
-        assertThat(result.err()).contains("A seed answers at port 3478");
+        assertThat(result.err()).contains("A 'starling seed --stun' answers at port 3478");
     }
 
     @Test
@@ -186,6 +186,6 @@ class NetcheckCommandTest {
     void a_seed_at_the_port_of_its_own_stun_server_is_told_so() {
         Result result = Cli.run("seed", "--listen", "127.0.0.1:3478", "--stun");
         assertThat(result.exitCode()).isEqualTo(2);
-        assertThat(result.err()).contains("3478 is one of the two at which it answers STUN");
+        assertThat(result.err()).contains("3478 is one of the two ports that its STUN server needs");
     }
 }

@@ -112,7 +112,7 @@ class LabShareTest {
     @Test
     void files_without_shares_are_said() throws IOException {
         Files.writeString(shares.resolve("notes"), "hello\n");
-        assertThat(gather().err()).contains("there is no line of 'starling lab share' in these files");
+        assertThat(gather().err()).contains("these files contain no output of 'starling lab share'");
         assertThat(Cli.run("lab", "gather", folder.resolve("none").toString()).err())
                 .contains("cannot read", "there is no such file");
     }

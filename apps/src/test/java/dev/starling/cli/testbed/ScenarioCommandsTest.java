@@ -99,7 +99,8 @@ class ScenarioCommandsTest {
         assertThat(new Cli().call("testbed", "run", recording.toString()).err())
                 .contains("it is a recording; replay it with starling testbed replay");
         assertThat(new Cli().call("testbed", "replay", scenario.toString()).err())
-                .contains("s.yaml is not a recording; starling testbed run plays scenarios");
+                .contains(
+                        "s.yaml is not a recording made with --record; to play a scenario, use 'starling testbed run'");
     }
 
     @Test
@@ -234,6 +235,6 @@ class ScenarioCommandsTest {
         Path file = file("many.yaml", "name: many", "peers: 10000", "topology: ring");
         Result result = new Cli().call("testbed", "run", file.toString());
         assertThat(result.exitCode()).isEqualTo(1);
-        assertThat(result.err()).contains("on sockets there are at most 1000, with --simulated 10000");
+        assertThat(result.err()).contains("on real sockets can have at most 1000; add --simulated, which allows 10000");
     }
 }

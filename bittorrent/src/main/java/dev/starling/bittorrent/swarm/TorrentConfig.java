@@ -25,8 +25,9 @@ public record TorrentConfig(
     public TorrentConfig {
         if (slots < 1 || peersMax < 1 || dialingMax < 1 || uploadPerSecond < 0 || port < 0 || port > 65_535) {
             throw new IllegalArgumentException("the upload slots, the peer limit and the dial limit"
-                    + " must be positive, and the port at most 65535, not " + slots + ", " + peersMax + ", "
-                    + dialingMax + " and " + port);
+                    + " must be positive, the upload rate not negative, and the port from 0 to 65535: slots " + slots
+                    + ", peersMax " + peersMax + ", dialingMax " + dialingMax + ", uploadPerSecond " + uploadPerSecond
+                    + ", port " + port);
         }
     }
 

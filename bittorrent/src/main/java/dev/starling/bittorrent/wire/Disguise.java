@@ -166,7 +166,8 @@ public final class Disguise {
         }
         BigInteger theirs = new BigInteger(1, Arrays.copyOf(in, KEY_BYTES));
         if (theirs.compareTo(BigInteger.ONE) <= 0 || theirs.compareTo(PRIME.subtract(BigInteger.ONE)) >= 0) {
-            throw new IllegalArgumentException("the MSE public key is invalid");
+            throw new IllegalArgumentException(
+                    "the peer sent an invalid public key in BitTorrent's encryption handshake (MSE)");
         }
         drop(KEY_BYTES);
         shared = number(theirs.modPow(secret, PRIME));
@@ -223,7 +224,8 @@ public final class Disguise {
                 return true;
             }
             if (searched > PADDING_MAX) {
-                throw new IllegalArgumentException("the stream is not BitTorrent with MSE");
+                throw new IllegalArgumentException(
+                        "the peer's data is not a valid encrypted BitTorrent handshake (MSE)");
             }
         }
         return false;
@@ -238,7 +240,8 @@ public final class Disguise {
             infoHash = known.get().stream()
                     .filter(one -> Bytes.wrap(hash("req2", one.shared())).equals(masked))
                     .findFirst()
-                    .orElseThrow(() -> new IllegalArgumentException("a torrent that is not here"));
+                    .orElseThrow(() -> new IllegalArgumentException(
+                            "the peer asked for a torrent that this client does not have"));
             drop(HASH_BYTES);
             cipher();
         }
@@ -250,7 +253,7 @@ public final class Disguise {
         int offered = header.getInt();
         padding = header.getShort() & 0xffff;
         if (zeros != 0 || padding > PADDING_MAX || (offered & (PLAIN | CIPHER)) == 0) {
-            throw new IllegalArgumentException("the stream is not BitTorrent with MSE");
+            throw new IllegalArgumentException("the peer's data is not a valid encrypted BitTorrent handshake (MSE)");
         }
         drop(HEAD_BYTES);
         // Plaintext is cheaper, so it is selected whenever it is offered.

@@ -112,7 +112,8 @@ public final class WireCodec {
         ByteBuffer data = ByteBuffer.wrap(body);
         int kind = data.get();
         if (data.remaining() < needs(kind)) {
-            throw new IllegalArgumentException("a message of kind " + kind + " with " + data.remaining() + " bytes");
+            throw new IllegalArgumentException("a BitTorrent message of type " + kind + " has an invalid length of "
+                    + data.remaining() + " bytes");
         }
         return switch (kind) {
             case CHOKE, UNCHOKE -> new WireMessage.Choke(kind == CHOKE);

@@ -42,7 +42,7 @@ public record WireHandshake(Bytes infoHash, Bytes peerId, boolean fast, boolean 
      */
     public static WireHandshake decode(byte[] bytes) {
         if (bytes.length != BYTES || !isBeginning(ByteBuffer.wrap(bytes))) {
-            throw new IllegalArgumentException("the handshake is not BitTorrent");
+            throw new IllegalArgumentException("the peer's first bytes are not a BitTorrent handshake");
         }
         return new WireHandshake(
                 Bytes.of(bytes, HASH_AT, PEER_AT - HASH_AT),

@@ -50,7 +50,8 @@ public final class WireReader {
                     continue;
                 }
                 if (length < 0 || length > BODY_BYTES_MAX) {
-                    throw new IllegalArgumentException("a message of " + (length & 0xffffffffL) + " bytes");
+                    throw new IllegalArgumentException(
+                            "a BitTorrent message has an invalid length of " + (length & 0xffffffffL) + " bytes");
                 }
                 body = arrays.apply(Math.min(length, FIRST_BYTES));
                 filled = 0;

@@ -61,7 +61,7 @@ public final class ByteReader {
 
     public int u8() {
         if (at >= end) {
-            throw new MalformedUpdate("the data is truncated");
+            throw new MalformedUpdate("the encoded Yjs data is truncated");
         }
         return bytes[at++] & 0xff;
     }
@@ -106,7 +106,7 @@ public final class ByteReader {
     public int count() {
         long count = varUint();
         if (count > left()) {
-            throw new MalformedUpdate("the data is truncated");
+            throw new MalformedUpdate("the encoded Yjs data is truncated");
         }
         return (int) count;
     }
@@ -126,7 +126,7 @@ public final class ByteReader {
                     .decode(ByteBuffer.wrap(bytes, from, length))
                     .toString();
         } catch (CharacterCodingException e) {
-            throw new MalformedUpdate("a text is not UTF-8");
+            throw new MalformedUpdate("a text in the encoded Yjs data is not UTF-8");
         }
     }
 

@@ -47,7 +47,7 @@ public final class ByteWriter {
     /** Writes an unsigned integer with 7 bits per byte, least significant first. */
     public void varUint(long value) {
         if (value < 0) {
-            throw new IllegalArgumentException(value + " is negative");
+            throw new IllegalArgumentException(value + " is negative, so it cannot be encoded as an unsigned integer");
         }
         long rest = value;
         while (rest > 0x7f) {

@@ -212,7 +212,8 @@ public final class Json {
         @Nullable
         Object value(int depth) {
             if (depth > Values.DEPTH_MAX) {
-                throw new MalformedUpdate("JSON with more than " + Values.DEPTH_MAX + " levels");
+                throw new MalformedUpdate(
+                        "cannot handle JSON with more than " + Values.DEPTH_MAX + " levels of nesting");
             }
             skipWhitespace();
             char first = next();

@@ -193,7 +193,7 @@ public final class Runs {
         long positive() {
             long next = next();
             if (next < 0) {
-                throw new MalformedUpdate("a number is negative");
+                throw new MalformedUpdate("a run-length encoded number in the document update is negative");
             }
             return next;
         }

@@ -130,7 +130,7 @@ public final class Values {
             }
             default ->
                 throw new IllegalArgumentException("a " + given.getClass().getSimpleName()
-                        + " cannot be in a document; texts, numbers, booleans, bytes," + " lists and maps can");
+                        + " cannot be in a document; convert it to a text, number, boolean, bytes, list or map");
         };
     }
 
@@ -257,7 +257,8 @@ public final class Values {
                     write(out, each);
                 });
             }
-            default -> throw new IllegalArgumentException("no plain value: " + value.getClass());
+            default ->
+                throw new IllegalArgumentException("a document cannot store a value of this type: " + value.getClass());
         }
     }
 
@@ -280,7 +281,7 @@ public final class Values {
 
     private static @Nullable Object read(ByteReader in, int depth) {
         if (depth > DEPTH_MAX) {
-            throw new MalformedUpdate("a value with more than " + DEPTH_MAX + " levels");
+            throw new MalformedUpdate("cannot decode a value with more than " + DEPTH_MAX + " levels of nesting");
         }
         int tag = in.u8();
         in.weigh(tag == 118 ? MAP_WEIGHT : WEIGHT);
@@ -314,7 +315,7 @@ public final class Values {
                 yield Collections.unmodifiableList(list);
             }
             case 116 -> Bytes.wrap(in.block());
-            default -> throw new MalformedUpdate("a value of the unknown kind " + tag);
+            default -> throw new MalformedUpdate("cannot decode a value of the unknown kind " + tag);
         };
     }
 }

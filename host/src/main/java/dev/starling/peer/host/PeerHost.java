@@ -48,7 +48,7 @@ public final class PeerHost {
         this.driver = driver;
         options.unusedAddress()
                 .ifPresent(address -> driver.warn(
-                        "not listening at " + address,
+                        "this peer is not listening at " + address,
                         new PeerException(
                                 PeerException.Code.UNSUPPORTED,
                                 "it is an address of the Stream Relay Protocol, which is disabled; use a libp2p address"

@@ -44,7 +44,8 @@ final class TracedProtocol {
         String protocol = line(stream);
         return TraceContext.parse(parent)
                 .map(context -> new Header(context, protocol))
-                .orElseThrow(() -> protocolError("not a traceparent: " + parent));
+                .orElseThrow(
+                        () -> protocolError("the stream's trace header is not a valid W3C traceparent: " + parent));
     }
 
     private static String line(Stream stream) {

@@ -16,7 +16,9 @@ public interface WorldDriver {
      * @throws PeerException with {@code UNSUPPORTED} if the world does not support datagrams
      */
     default DatagramDriver datagrams() {
-        throw new PeerException(PeerException.Code.UNSUPPORTED, "this world does not support datagrams");
+        throw new PeerException(
+                PeerException.Code.UNSUPPORTED,
+                "this world does not support datagrams (UDP); use RealWorld or SimulatedWorld");
     }
 
     /** Runs application code, which may block, on a new thread. A simulation schedules the thread deterministically. */
@@ -49,7 +51,10 @@ public interface WorldDriver {
      * @param cause the exception
      */
     default void broken(Throwable cause) {
-        warn("a peer broke an invariant, which is a defect of Starling; please report it", cause.toString());
+        warn(
+                "a peer broke an invariant (an internal consistency check failed), which is a defect"
+                        + " of Starling; please report it",
+                cause.toString());
     }
 
     /**
@@ -58,7 +63,9 @@ public interface WorldDriver {
      * @throws PeerException with {@code UNSUPPORTED} if the world does not support byte streams
      */
     default LinkDriver links() {
-        throw new PeerException(PeerException.Code.UNSUPPORTED, "this world does not support byte streams");
+        throw new PeerException(
+                PeerException.Code.UNSUPPORTED,
+                "this world does not support byte streams (TCP); use RealWorld or SimulatedWorld");
     }
 
     /**

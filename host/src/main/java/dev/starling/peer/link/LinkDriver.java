@@ -65,7 +65,9 @@ public interface LinkDriver extends Transport, AutoCloseable {
      *     {@code BAD_ADDRESS}
      */
     default TextLink converse(URI server, TextLink.Handler handler) {
-        throw new PeerException(PeerException.Code.UNSUPPORTED, "this world has no WebSocket servers");
+        throw new PeerException(
+                PeerException.Code.UNSUPPORTED,
+                "this world has no WebSocket servers; use RealWorld for this operation");
     }
 
     /**
@@ -76,7 +78,9 @@ public interface LinkDriver extends Transport, AutoCloseable {
      *     {@code BAD_ADDRESS}, {@code UNREACHABLE}, {@code PROTOCOL} for an unexpected response, or {@code TOO_LARGE}
      */
     default byte[] fetch(WebQuestion request) {
-        throw new PeerException(PeerException.Code.UNSUPPORTED, "this world does not support HTTP requests");
+        throw new PeerException(
+                PeerException.Code.UNSUPPORTED,
+                "this world does not support HTTP requests; use RealWorld for this operation");
     }
 
     /**
@@ -87,7 +91,8 @@ public interface LinkDriver extends Transport, AutoCloseable {
      */
     default LocalDiscovery discover(PeerId self, Consumer<? super MdnsEvent> events) {
         throw new PeerException(
-                PeerException.Code.UNSUPPORTED, "this world has no local networks; leave out the option mdns");
+                PeerException.Code.UNSUPPORTED,
+                "this world has no local networks, which multicast DNS needs; leave out the option mdns");
     }
 
     /**

@@ -167,14 +167,17 @@ public record MembershipKnobs(
                     "swim stores the full membership at every peer, so it supports up to " + SWIM_PEERS_MAX
                             + " peers, and peers times failing peers up to " + SWIM_DEAD_MAX + ", not " + peers
                             + " with --fail "
-                            + failing);
+                            + failing + "; lower --peers or --fail");
         }
         if (slowRounds != null && slow == null) {
-            throw new IllegalArgumentException("--slow-rounds has no effect without --slow");
+            throw new IllegalArgumentException(
+                    "--slow-rounds has no effect without --slow; add --slow with a fraction such as 0.1,"
+                            + " or leave out --slow-rounds");
         }
         if (Boolean.FALSE.equals(suspicion) && (suspicionFactor != null || Boolean.TRUE.equals(lifeguard))) {
             throw new IllegalArgumentException(
-                    "--suspicion-factor and --lifeguard have no effect with --suspicion off");
+                    "--suspicion-factor and --lifeguard have no effect with --suspicion off; leave them"
+                            + " out, or use --suspicion on");
         }
         SwimConfig config = swim();
         OptionRange.atLeast("--helpers", or(helpers, config.helpers()), 0);

@@ -59,10 +59,12 @@ public final class SearchSimulations {
         }
         if (modern && (graph != null || asking.pings() != null)) {
             throw new IllegalArgumentException(
-                    "--graph and --pings apply only to 0.4: in 0.6 peers find their links and ping by themselves");
+                    "--graph and --pings apply only to 0.4: in 0.6 peers find their links and ping by"
+                            + " themselves; leave them out, or use --gnutella 0.4");
         }
         if (!modern && (degree != null || leavesMax != null || fit != null)) {
-            throw new IllegalArgumentException("--degree, --leaves and --fit apply only to 0.6");
+            throw new IllegalArgumentException(
+                    "--degree, --leaves and --fit apply only to 0.6; add --gnutella 0.6, or leave them out");
         }
         GnutellaExperiment.Tier usual = GnutellaExperiment.Tier.DEFAULT;
         return new GnutellaExperiment(

@@ -82,7 +82,7 @@ final class DagCbor {
         long number(String key) {
             Long value = numbers.get(key);
             if (value == null) {
-                throw new IllegalArgumentException("the record lacks the integer field " + key);
+                throw new IllegalArgumentException("the IPNS record lacks the integer field " + key);
             }
             return value;
         }
@@ -95,7 +95,7 @@ final class DagCbor {
         Bytes bytes(String key) {
             Bytes value = bytes.get(key);
             if (value == null) {
-                throw new IllegalArgumentException("the record lacks the byte string field " + key);
+                throw new IllegalArgumentException("the IPNS record lacks the byte string field " + key);
             }
             return value;
         }
@@ -119,7 +119,7 @@ final class DagCbor {
             }
         }
         if (in.at != encoded.length()) {
-            throw new IllegalArgumentException("the record's data has trailing bytes after its CBOR map");
+            throw new IllegalArgumentException("the IPNS record's data has trailing bytes after its CBOR map");
         }
         return fields;
     }
@@ -134,7 +134,7 @@ final class DagCbor {
 
         private int next() {
             if (at == in.length()) {
-                throw new IllegalArgumentException("the record's data is truncated");
+                throw new IllegalArgumentException("the IPNS record's data is truncated");
             }
             return in.at(at++) & 0xff;
         }
@@ -149,21 +149,21 @@ final class DagCbor {
             int first = next();
             if (first >>> 5 != major) {
                 throw new IllegalArgumentException(
-                        "the record's data has CBOR major type " + (first >>> 5) + " instead of " + major);
+                        "the IPNS record's data has CBOR major type " + (first >>> 5) + " instead of " + major);
             }
             int low = first & 31;
             if (low < 24) {
                 return low;
             }
             if (low > 27) {
-                throw new IllegalArgumentException("the record's data uses an indefinite or reserved CBOR length");
+                throw new IllegalArgumentException("the IPNS record's data uses an indefinite or reserved CBOR length");
             }
             long value = 0;
             for (int i = 0; i < 1 << (low - 24); i++) {
                 value = value << 8 | next();
             }
             if (value < 0) {
-                throw new IllegalArgumentException("a number in the record exceeds 2^63-1");
+                throw new IllegalArgumentException("a number in the IPNS record exceeds 2^63-1");
             }
             return value;
         }
@@ -171,7 +171,7 @@ final class DagCbor {
         int count(int major) {
             long count = head(major);
             if (count > in.length() - at) {
-                throw new IllegalArgumentException("the record's data is truncated");
+                throw new IllegalArgumentException("the IPNS record's data is truncated");
             }
             return (int) count;
         }
@@ -183,7 +183,7 @@ final class DagCbor {
 
         void skip(int depth) {
             if (depth > DEPTH_MAX) {
-                throw new IllegalArgumentException("the record's data is nested too deeply");
+                throw new IllegalArgumentException("the IPNS record's data is nested too deeply");
             }
             int type = peek();
             switch (type) {

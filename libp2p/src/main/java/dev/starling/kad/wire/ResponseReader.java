@@ -72,7 +72,7 @@ final class ResponseReader {
             }
         }
         if (state != State.TAG || varintBits > 0) {
-            throw new IllegalArgumentException("the response ends inside a field");
+            throw new IllegalArgumentException("the DHT response ends inside a field");
         }
         return KadCodec.decode(retained.toBytes());
     }
@@ -81,13 +81,13 @@ final class ResponseReader {
         if (state != State.LENGTH) {
             messageBytesLeft--;
         } else if (next == 0 && varintBits > 0) {
-            throw new IllegalArgumentException("the length of the response is not a minimal varint");
+            throw new IllegalArgumentException("the length of the DHT response is not a minimal varint");
         }
         varint |= (long) (next & 0x7f) << varintBits;
         varintBits += 7;
         if (next < 0) {
             if (varintBits == VARINT_BITS_MAX) {
-                throw new IllegalArgumentException("a varint has more than ten bytes");
+                throw new IllegalArgumentException("a varint in the DHT response has more than ten bytes");
             }
             return;
         }
@@ -105,8 +105,8 @@ final class ResponseReader {
 
     private void beginMessage(long length) {
         if (length < 0 || length > WIRE_BYTES_MAX) {
-            throw new IllegalArgumentException(
-                    "the response has " + Long.toUnsignedString(length) + " bytes, and the limit is " + WIRE_BYTES_MAX);
+            throw new IllegalArgumentException("the DHT response has " + Long.toUnsignedString(length)
+                    + " bytes, and the limit is " + WIRE_BYTES_MAX);
         }
         messageBytesLeft = length;
         state = State.TAG;
@@ -123,7 +123,8 @@ final class ResponseReader {
             case 1 -> beginBody(Long.BYTES, false);
             case 2 -> state = State.SIZE;
             case 5 -> beginBody(Integer.BYTES, false);
-            default -> throw new IllegalArgumentException("field " + field + " has an invalid wire type");
+            default ->
+                throw new IllegalArgumentException("field " + field + " of the DHT response has an invalid wire type");
         }
     }
 

@@ -44,7 +44,8 @@ final class IpfsDestination implements Destination {
     @Override
     public Item begin(Cid root) {
         if (attempt != null) {
-            throw new IllegalStateException("this destination is being written");
+            throw new IllegalStateException(
+                    "this destination is being written by another download; use a separate destination for each");
         }
         download.refuseIfThere();
         Path target = download.target();

@@ -83,7 +83,8 @@ final class WorkingFiles implements Closeable {
     private static PeerException foreign(Path path) {
         return new PeerException(
                 PeerException.Code.STORAGE,
-                path + " was not left by Starling, and is not replaced; move it, or save somewhere else");
+                path + " exists but is not a partial download of Starling, and is not replaced; move it, or"
+                        + " save somewhere else");
     }
 
     /** Two downloads into the same files would undo each other's work. */

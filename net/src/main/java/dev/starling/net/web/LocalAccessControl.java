@@ -39,7 +39,8 @@ final class LocalAccessControl {
         }
         boolean reads = method.equals("GET") || method.equals("HEAD");
         if (!ourOrigin(headers, reads)) {
-            return refuse(403, "requests from other pages are not answered");
+            return refuse(
+                    403, "requests from other pages are not answered; use the page that this server itself serves");
         }
         if (!METHODS.contains(method)) {
             return refuse(405, "only GET, HEAD and POST are served");

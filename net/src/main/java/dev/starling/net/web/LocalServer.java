@@ -108,7 +108,8 @@ public final class LocalServer implements AutoCloseable {
 
     /** Binds the same port on both loopback addresses, or only on 127.0.0.1 if the machine has no IPv6. */
     private static List<ServerSocket> bind(Settings settings) throws IOException {
-        IOException last = new BindException("no port is free");
+        IOException last =
+                new BindException("no port is free for the web page; choose another port, or 0 for any free port");
         for (int i = 0; i < (settings.port() == 0 ? PORT_TRIES : 1); i++) {
             ServerSocket first = ListeningSocket.open("127.0.0.1", settings.port());
             try {

@@ -49,7 +49,7 @@ class DownloadFolderTest {
     void a_part_of_another_program_is_not_replaced() throws IOException {
         Path theirs = Files.writeString(folder.resolve("nest.part"), "half a film");
         assertThatThrownBy(() -> DownloadFolder.of(folder, "nest").part(nest("a")))
-                .hasMessageContaining("nest.part was not left by Starling");
+                .hasMessageContaining("nest.part exists but is not a partial download of Starling");
         assertThat(theirs).hasContent("half a film");
         assertThat(names()).containsExactly("nest.part");
     }

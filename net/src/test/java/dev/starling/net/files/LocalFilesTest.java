@@ -67,7 +67,8 @@ class LocalFilesTest {
     void a_zipped_folder_does_not_take_over_the_users_part_folder() throws IOException {
         Path mine = Files.writeString(
                 Files.createDirectory(folder.resolve("photos.part")).resolve("a.txt"), "mine");
-        assertThatThrownBy(() -> saveZip("a.txt")).hasMessageContaining("photos.part was not left by Starling");
+        assertThatThrownBy(() -> saveZip("a.txt"))
+                .hasMessageContaining("photos.part exists but is not a partial download of Starling");
         assertThat(mine).hasContent("mine");
     }
 
@@ -86,7 +87,7 @@ class LocalFilesTest {
     void a_file_with_the_name_of_the_record_is_not_overwritten(String content) throws IOException {
         Path mine = Files.writeString(folder.resolve("x.part.has"), content);
         assertThatThrownBy(() -> save(DownloadFolder.of(folder, "x"), Listing.file("x", 1, 0, 0), "1"))
-                .hasMessageContaining("x.part.has was not left by Starling");
+                .hasMessageContaining("x.part.has exists but is not a partial download of Starling");
         assertThat(mine).hasContent(content);
     }
 
@@ -95,7 +96,7 @@ class LocalFilesTest {
         Files.createFile(folder.resolve("x.part.has"));
         Path mine = Files.writeString(folder.resolve("x.part"), "mine");
         assertThatThrownBy(() -> save(DownloadFolder.of(folder, "x"), Listing.file("x", 1, 0, 0), "1"))
-                .hasMessageContaining("x.part was not left by Starling");
+                .hasMessageContaining("x.part exists but is not a partial download of Starling");
         assertThat(mine).hasContent("mine");
     }
 

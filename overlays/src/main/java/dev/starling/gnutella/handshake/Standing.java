@@ -28,7 +28,8 @@ public record Standing(
 
     public Standing {
         if (leaves < 0 || leavesMax < 0 || ultrapeers < 0 || ultrapeersMax < 0) {
-            throw new IllegalArgumentException("link counts must not be negative");
+            throw new IllegalArgumentException("link counts must not be negative, but they are leaves " + leaves
+                    + ", leavesMax " + leavesMax + ", ultrapeers " + ultrapeers + ", ultrapeersMax " + ultrapeersMax);
         }
         others = List.copyOf(others.subList(0, Math.min(OTHERS_MAX, others.size())));
     }

@@ -33,10 +33,12 @@ public record WalkConfig(
     public WalkConfig {
         if (walkers < 1 || walkers > 1 << 16 || ttl < 1 || ttl > 1 << 24 || checkEvery < 1) {
             throw new IllegalArgumentException("a search needs 1 to 65,536 walkers, a TTL from 1 to 2^24 and a check"
-                    + " interval of at least 1 step, not " + walkers + ", " + ttl + ", " + checkEvery);
+                    + " interval of at least 1 step, not walkers " + walkers + ", ttl " + ttl + ", checkEvery "
+                    + checkEvery);
         }
         if (!ringWait.isPositive() || seenMax < 1 || neighboursMax < 1) {
-            throw new IllegalArgumentException("ringWait, seenMax and neighboursMax must be positive");
+            throw new IllegalArgumentException("ringWait, seenMax and neighboursMax must be positive, not " + ringWait
+                    + ", " + seenMax + " and " + neighboursMax);
         }
     }
 

@@ -55,8 +55,8 @@ public record HyParViewConfig(
         if (activeMax < 2 || passiveMax < 1 || shuffleActive < 0 || shufflePassive < 0) {
             throw new IllegalArgumentException(
                     "HyParView needs an active view of at least 2, a passive view of at least 1"
-                            + " and shuffle sizes of at least 0, not " + activeMax + ", " + passiveMax + ", "
-                            + shuffleActive + " and " + shufflePassive);
+                            + " and shuffle sizes of at least 0, not activeMax " + activeMax + ", passiveMax "
+                            + passiveMax + ", shuffleActive " + shuffleActive + ", shufflePassive " + shufflePassive);
         }
         if (activeWalk < 1 || passiveWalk < 0 || passiveWalk > activeWalk) {
             throw new IllegalArgumentException(

@@ -29,7 +29,7 @@ public record SettledUnit(int unit, Outcome outcome, List<String> workers) {
         }
         int colon = text.indexOf(':');
         if (colon < 0) {
-            throw new IllegalArgumentException("an answer is a digest, a colon and steps, not \"" + text + "\"");
+            throw new IllegalArgumentException("a stored result must have the form DIGEST:STEPS, not \"" + text + "\"");
         }
         return new Answer(Bytes.fromHex(text.substring(0, colon)), Long.parseLong(text.substring(colon + 1)));
     }

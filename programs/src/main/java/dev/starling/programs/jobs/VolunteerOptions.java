@@ -17,8 +17,8 @@ public record VolunteerOptions(int cores, long memoryBytes, Duration time) {
     public VolunteerOptions {
         if (cores < 0 || memoryBytes < 1 || !time.isPositive()) {
             throw new IllegalArgumentException(
-                    "a volunteer needs zero or more cores, and positive memory and time, not " + cores + ", "
-                            + memoryBytes + " bytes, " + time);
+                    "a volunteer needs zero or more cores, and positive memory and time, not cores " + cores
+                            + ", memoryBytes " + memoryBytes + ", time " + time);
         }
     }
 }

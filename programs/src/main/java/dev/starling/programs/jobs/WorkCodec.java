@@ -97,7 +97,7 @@ final class WorkCodec {
     static WorkFrame decode(byte[] frame) {
         ProtoReader in = ProtoReader.of(frame);
         if (!in.next()) {
-            throw new IllegalArgumentException("a frame without a type");
+            throw new IllegalArgumentException("a job protocol message has no type");
         }
         Content c = new Content(in.message(), in.field());
         return switch (in.field()) {
@@ -111,13 +111,13 @@ final class WorkCodec {
                 new WorkFrame.Control(new WorkMessage.Return(c.small(0), one(WorkMessage.Why.values(), c.small(1))));
             case DROP -> new WorkFrame.Control(new WorkMessage.Drop(c.small(0)));
             case THANKS -> new WorkFrame.Control(new WorkMessage.Thanks(c.small(0), c.numbers[1]));
-            default -> throw new IllegalArgumentException("a frame of type " + in.field());
+            default -> throw new IllegalArgumentException("a job protocol message has the unknown type " + in.field());
         };
     }
 
     private static <T> T one(T[] all, int ordinal) {
         if (ordinal >= all.length) {
-            throw new IllegalArgumentException("there is no kind " + ordinal);
+            throw new IllegalArgumentException("a job protocol message has the unknown enum value " + ordinal);
         }
         return all[ordinal];
     }
@@ -144,7 +144,8 @@ final class WorkCodec {
                     case RESULT << 8 | 5 -> fifth = in.bytes(CONTENT_MAX);
                     case HERE << 8 | 2 -> {
                         if (held.size() == HELD_MAX) {
-                            throw new IllegalArgumentException("more than " + HELD_MAX + " units at once");
+                            throw new IllegalArgumentException(
+                                    "a job protocol message lists more than " + HELD_MAX + " work units");
                         }
                         held.add(small(in.number()));
                     }
@@ -165,7 +166,7 @@ final class WorkCodec {
 
         private static int small(long number) {
             if (number < 0 || number > Integer.MAX_VALUE) {
-                throw new IllegalArgumentException(number + " is out of range");
+                throw new IllegalArgumentException(number + " is out of range in a job protocol message");
             }
             return (int) number;
         }
@@ -173,7 +174,8 @@ final class WorkCodec {
         /** Builds a Begin frame. The volunteer applies its own time limit. */
         WorkFrame begin() {
             if (second.length() != DIGEST_BYTES) {
-                throw new IllegalArgumentException("a program's digest of " + second.length() + " bytes");
+                throw new IllegalArgumentException(
+                        "a program's digest has the invalid length of " + second.length() + " bytes");
             }
             return new WorkFrame.Begin(
                     text, second, small(2), new Limits(numbers[3], numbers[4], small(5), Duration.ofDays(1)), edition);

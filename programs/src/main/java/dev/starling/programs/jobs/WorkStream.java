@@ -85,7 +85,7 @@ final class WorkStream implements AutoCloseable {
         byte[] rest = stream.readExactly(3);
         long length = (first[0] & 0xffL) << 24 | (rest[0] & 0xff) << 16 | (rest[1] & 0xff) << 8 | (rest[2] & 0xff);
         if (length > WorkCodec.FRAME_MAX) {
-            throw new IllegalArgumentException("a frame of " + length + " bytes");
+            throw new IllegalArgumentException("a job protocol message has the invalid length of " + length + " bytes");
         }
         return WorkCodec.decode(stream.readExactly((int) length));
     }

@@ -208,6 +208,6 @@ public final class Graphs {
                 return;
             }
         }
-        throw new IllegalStateException("the graph's rows do not fit together");
+        throw new IllegalStateException("the graph's adjacency arrays are inconsistent with each other");
     }
 }

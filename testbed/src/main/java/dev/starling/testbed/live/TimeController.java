@@ -40,7 +40,9 @@ final class TimeController {
 
     ControlAnswer execute(Control.OfTime control) {
         if (world == null) {
-            return ControlAnswer.refused("time can be stopped, stepped and sped up with --simulated only");
+            return ControlAnswer.refused(
+                    "time can be stopped, stepped and sped up with --simulated only; restart the testbed"
+                            + " with that option");
         }
         return switch (control) {
             case Control.Pause() -> {

@@ -40,12 +40,14 @@ interface RunningOverlay extends AutoCloseable {
      * part.
      */
     default void partition(List<List<Integer>> parts) {
-        throw new IllegalArgumentException("a partition works only with gossipsub and kademlia");
+        throw new IllegalArgumentException(
+                "a partition works only with gossipsub and kademlia; start one of these overlays to use it");
     }
 
     /** Ends a partition. */
     default void heal() {
-        throw new IllegalArgumentException("a partition works only with gossipsub and kademlia");
+        throw new IllegalArgumentException(
+                "a partition works only with gossipsub and kademlia; start one of these overlays to use it");
     }
 
     /**
@@ -54,7 +56,8 @@ interface RunningOverlay extends AutoCloseable {
      * @return a description of their behaviour
      */
     default String hostile(int count) {
-        throw new IllegalArgumentException("hostile peers work only with gossipsub and kademlia");
+        throw new IllegalArgumentException(
+                "hostile peers work only with gossipsub and kademlia; start one of these overlays to use them");
     }
 
     /** Returns the numbers of the running peers. */

@@ -105,7 +105,8 @@ final class SyntheticFiles {
     /** Verifies received data against the file's content. */
     static void compare(RemoteFile file, long offset, ByteBuffer data) {
         if (!isContent(file.number(), offset, data)) {
-            throw new IllegalArgumentException("not the bytes of " + file.name() + " from " + offset);
+            throw new IllegalArgumentException(
+                    "the downloaded data does not match the content of " + file.name() + " at offset " + offset);
         }
     }
 
