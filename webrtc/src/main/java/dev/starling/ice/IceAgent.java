@@ -527,6 +527,11 @@ public final class IceAgent {
         return selected != null && selected.isRelayed();
     }
 
+    /** Returns the failures of STUN and TURN servers so far. */
+    public List<String> serverProblems() {
+        return List.copyOf(gatherer.problems());
+    }
+
     /** Explains why no pair has become valid. */
     public String diagnosis() {
         List<String> parts = new ArrayList<>();

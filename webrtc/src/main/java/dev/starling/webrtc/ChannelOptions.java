@@ -69,6 +69,14 @@ public final class ChannelOptions {
         return new ChannelOptions(delivery, protocol, (int) inRange("the channel id", id, 1023));
     }
 
+    @Override
+    public String toString() {
+        String limit = delivery.retransmissionsMax() != Delivery.UNLIMITED
+                ? "at most " + delivery.retransmissionsMax() + " retransmissions"
+                : "for at most " + delivery.lifetimeMs() + " ms";
+        return (ordered() ? "ordered, " : "unordered, ") + (reliable() ? "reliable" : limit);
+    }
+
     private ChannelOptions with(Delivery changed) {
         return new ChannelOptions(changed, protocol, negotiatedId);
     }

@@ -27,23 +27,27 @@ public final class WebRtcOptions {
     /**
      * Adds a STUN server, which reports this host's public address.
      *
-     * @param address an IP address and a UDP port, such as {@code 192.0.2.7:3478}
+     * @param address an IP address and a UDP port, such as {@code 192.0.2.7:3478} or {@code stun:192.0.2.7:3478}
      * @throws PeerException with {@code BAD_ADDRESS} for anything else
      */
     public WebRtcOptions stun(String address) {
-        stunServers.add(Addresses.udp(address));
+        stunServers.add(server("stun:", address));
         return this;
     }
 
     /**
      * Adds a TURN server, which relays a connection if no direct path works. It also acts as a STUN server.
      *
-     * @param address an IP address and a UDP port, such as {@code 192.0.2.7:3478}
+     * @param address an IP address and a UDP port, such as {@code 192.0.2.7:3478} or {@code turn:192.0.2.7:3478}
      * @throws PeerException with {@code BAD_ADDRESS} for anything else
      */
     public WebRtcOptions turn(String address, String user, String password) {
-        turnServers.add(new IceConfig.TurnServer(Addresses.udp(address), user, password));
+        turnServers.add(new IceConfig.TurnServer(server("turn:", address), user, password));
         return this;
+    }
+
+    private static Endpoint server(String scheme, String address) {
+        return Addresses.udp(address.startsWith(scheme) ? address.substring(scheme.length()) : address);
     }
 
     /** Sets whether only TURN is used, which hides this host's addresses from the remote peer. The default is false. */

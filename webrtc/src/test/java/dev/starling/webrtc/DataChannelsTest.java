@@ -112,6 +112,26 @@ final class DataChannelsTest {
     }
 
     @Test
+    void relay_only_with_a_rejected_turn_password_fails_before_the_offer_is_sent() {
+        PeerConnection connection = behind(
+                        NatKind.OPEN,
+                        options ->
+                                options.turn("turn:" + server, "ann", "wrong").relayOnly(true))
+                .offer();
+
+        assertThatThrownBy(connection::localDescription)
+                .hasMessageStartingWith("relayOnly leaves no candidate, because the TURN server " + server + " failed");
+    }
+
+    @Test
+    void channel_options_describe_their_guarantees() {
+        assertThat(ChannelOptions.RELIABLE).hasToString("ordered, reliable");
+        assertThat(ChannelOptions.UNRELIABLE).hasToString("unordered, at most 0 retransmissions");
+        assertThat(ChannelOptions.RELIABLE.maxLifetime(Duration.ofMillis(50)))
+                .hasToString("ordered, for at most 50 ms");
+    }
+
+    @Test
     void a_failure_to_connect_names_the_server_that_failed() {
         negotiate(NatKind.SYM, NatKind.SYM, options -> options.turn(server, "ann", "wrong"));
 

@@ -229,6 +229,11 @@ public final class IceSession extends SessionRunner {
 
         @Override
         public void gatheringComplete() {
+            if (relayOnly && candidates.isEmpty()) {
+                String reason = "relayOnly leaves no candidate, because " + String.join("; ", agent.serverProblems());
+                loop.execute(() -> abort("no-candidate", reason));
+                return;
+            }
             gathered = true;
             signals.gatheringComplete();
         }
