@@ -123,7 +123,7 @@ public enum LinkFault {
             case TIMEOUT -> "no answer in time";
             case RESET -> "the other side closed the connection";
             case NO_DESCRIPTOR -> "this process may open no more files; raise the limit (ulimit -n)";
-            case NO_PORT -> "this machine has no address or no port left for it";
+            case NO_PORT -> "this machine has no address of that family (is IPv6 disabled?), or no free port";
             case FORBIDDEN -> "the system forbids it; look at its firewall and sandbox rules";
             case TLS -> TlsFaults.why(cause).orElseGet(() -> text(cause));
             case FINISHED, ABORTED, BAD_ADDRESS, NOT_WEBSOCKET, BAD_FRAME, BROKEN_HANDLER, FAILED -> text(cause);
