@@ -129,6 +129,30 @@ export async function checkRooms (test, seed) {
     require(pages.every(page => page.errors.length === 0), `errors: ${pages.flatMap(page => page.errors)}`)
   })
 
+  await test('rooms: a participant without a camera is played, and the call outlasts a restart of the peer', async () => {
+    const current = await room(), { cone, symmetric } = current
+    await symmetric.evaluate(() => {
+      const capture = navigator.mediaDevices.getUserMedia.bind(navigator.mediaDevices)
+      navigator.mediaDevices.getUserMedia = wanted => (wanted.video ? Promise.reject(new DOMException('', 'NotAllowedError')) : capture(wanted))
+    })
+    for (const page of [cone, symmetric]) await page.click('#call', TIMEOUT)
+    const playedSeconds = () => cone.evaluate(() => [...window.starlingCall?.links.values() ?? []][0]?.tile.querySelector('video').currentTime ?? 0)
+    await until('the remote audio to play', async () => await playedSeconds() > 0.5, 90_000)
+    await shows(symmetric, '#calling', 'missing or not permitted')
+    await symmetric.uncheck('#audio', TIMEOUT)
+    await shows(cone, '#tiles', '(muted)')
+
+    await current.peer.terminate()
+    await cone.waitForFunction(() => window.starlingRoom.people.size === 1, null, TIMEOUT)
+    const before = await playedSeconds()
+    await until('the audio to continue', async () => await playedSeconds() > before + 1, 20_000)
+    current.peer = await cursors()
+    for (const page of [cone, symmetric]) {
+      await page.waitForFunction(() => window.starlingRoom.connected, null, TIMEOUT)
+      await page.click('#call', TIMEOUT)
+    }
+  })
+
   await test('rooms: a wrong key, a damaged link and an absent peer are explained, and the page returns after a restart', async () => {
     const { peer, cone } = await room()
     const other = await visit('web', peer.link.replace(/key=.*/, `key=${'A'.repeat(22)}`))

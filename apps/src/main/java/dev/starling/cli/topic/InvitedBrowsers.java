@@ -48,8 +48,10 @@ final class InvitedBrowsers {
                     }
                 }
             }
-            throw new CommandFailed("--static-url needs a seed that browsers can reach, but no connected peer is one;"
-                    + " give the address of a 'starling seed --all' with --bootstrap");
+            throw new CommandFailed("--static-url needs a seed that browsers can reach, but "
+                    + (peer.connections().isEmpty()
+                            ? "no peer is connected; check the address of --bootstrap, and that its seed is running"
+                            : "no connected peer listens on webrtc-direct; start the seed with --all"));
         }
 
         private static Optional<Seed> of(Connection connection, Duration timeout) {

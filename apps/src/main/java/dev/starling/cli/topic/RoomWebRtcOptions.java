@@ -126,6 +126,7 @@ final class RoomWebRtcOptions {
             Console console) {
         Peer peer = session.peer();
         if (staticUrl != null) {
+            console.note("looking for the seed, which the invitation link has to name");
             seed = Optional.of(session.await("seed", () -> InvitedBrowsers.Seed.find(room.world, peer, timeout)));
         }
         WebRtc rtc = WebRtcSupport.open(command, peer, urls(iceServers(ice)), trustCandidates);
@@ -138,6 +139,10 @@ final class RoomWebRtcOptions {
             InvitedBrowsers invited = new InvitedBrowsers(room, peer, seed.orElseThrow());
             invited.serve(rtc, () -> iceServers(ice));
             print(invited.link(staticUrl), room.name, command, console);
+            if (room.password.isEmpty()) {
+                console.note("the room has no secret, so any peer that knows its name can also join without the link;"
+                        + " add --secret-file to prevent that");
+            }
         }
     }
 

@@ -58,12 +58,17 @@ export class Call {
   /** Switches the local 'audio' or 'video' on or off. */
   send(kind, enabled) {
     for (const track of this.#media.getTracks()) if (track.kind === kind) track.enabled = enabled
+    if (kind === 'audio') this.#room.show({ muted: !enabled })
+  }
+
+  get hasCamera() {
+    return this.#media.getVideoTracks().length > 0
   }
 
   leave() {
     clearInterval(this.#timer)
     this.#room.removeEventListener('people', this.#update)
-    this.#room.show({ call: undefined })
+    this.#room.show({ call: undefined, muted: undefined })
     this.#socket?.close()
     for (const client of this.links.keys()) this.#drop(client)
     for (const track of this.#media.getTracks()) track.stop()
@@ -84,17 +89,28 @@ export class Call {
     return typeof session === 'string' ? session : undefined
   }
 
+  /** The media does not pass through the room's peer, so a working link outlasts an outage of the room. */
+  #isCurrent(client, link) {
+    const state = this.#room.people.get(client)
+    if (state) {
+      Object.assign(link, { state, roomLost: false })
+      return this.#sessionOf(client) === link.session
+    }
+    link.roomLost ||= !this.#room.connected
+    return link.roomLost && link.connection.connectionState === 'connected'
+  }
+
   #update = () => {
-    for (const [client, link] of this.links) if (this.#sessionOf(client) !== link.session) this.#drop(client)
+    for (const [client, link] of this.links) if (!this.#isCurrent(client, link)) this.#drop(client)
     for (const client of this.#room.people.keys()) {
       // Of two participants, the one with the lower id makes the offer.
       if (client > this.#room.id && !this.links.has(client) && this.#admits(client)) this.#offer(client)
     }
     for (const tile of this.#tiles.children) {
-      const client = Number(tile.dataset.client), state = this.#room.people.get(client)
+      const client = Number(tile.dataset.client), state = this.#room.people.get(client) ?? this.links.get(client)?.state
       const waiting = client !== this.#room.id && this.links.get(client).connection.connectionState !== 'connected'
       tile.style.setProperty('--colour', colourOf(state))
-      tile.lastChild.textContent = nameOf(state) + (waiting ? ' (connecting …)' : '')
+      tile.lastChild.textContent = nameOf(state) + (waiting ? ' (connecting …)' : state?.muted ? ' (muted)' : '')
     }
   }
 
@@ -105,9 +121,13 @@ export class Call {
   #link(client, attempt) {
     this.#drop(client)
     const connection = new RTCPeerConnection({ iceServers: this.#iceServers, bundlePolicy: 'max-bundle' })
-    const stream = new MediaStream()
-    const link = { connection, attempt, session: this.#sessionOf(client), tile: this.#tile(client, stream), upMs: performance.now() }
-    connection.ontrack = ({ track }) => stream.addTrack(track)
+    const tracks = []
+    const link = { connection, attempt, session: this.#sessionOf(client), tile: this.#tile(client, null), upMs: performance.now() }
+    connection.ontrack = ({ track }) => {
+      // Chromium does not start an element whose stream gains only an audio track later, so the stream is replaced.
+      tracks.push(track)
+      link.tile.querySelector('video').srcObject = new MediaStream(tracks)
+    }
     connection.onconnectionstatechange = this.#update
     for (const track of this.#media.getTracks()) connection.addTrack(track, this.#media)
     this.links.set(client, link)
@@ -123,7 +143,7 @@ export class Call {
 
   async #offer(client) {
     const link = this.#link(client, crypto.randomUUID())
-    if (this.#media.getVideoTracks().length === 0) link.connection.addTransceiver('video', { direction: 'recvonly' })
+    if (!this.hasCamera) link.connection.addTransceiver('video', { direction: 'recvonly' })
     await this.#describe(client, link)
   }
 

@@ -53,7 +53,7 @@ class Link extends EventTarget {
         `c=IN ${family} ${ip}`, /a=mid:\S+/.exec(offer)[0], `a=ice-ufrag:${credential}`, `a=ice-pwd:${credential}`, `a=fingerprint:sha-256 ${fingerprint}`,
         'a=setup:passive', 'a=sctp-port:5000', 'a=max-message-size:16384', `a=candidate:1 1 UDP 1 ${ip} ${port} typ host`, ''].join('\r\n')
       await connection.setRemoteDescription({ type: 'answer', sdp })
-      await next(channel, 'open', `the seed at ${ip} does not respond on UDP port ${port}`)
+      await next(channel, 'open', `the seed at ${ip} cannot be reached on UDP port ${port}, or has another certificate than the link names`)
       channel.send(await message)
       const { data } = await next(channel, 'message', 'the peer does not respond')
       if (typeof data === 'string') throw new Error(data.slice(0, 200))

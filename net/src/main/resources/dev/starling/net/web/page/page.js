@@ -36,6 +36,7 @@ people()
 $('name').addEventListener('change', () => rename(room, $('name').value.trim()))
 
 const FORBIDDEN = 4403
+const REJECTED = 'did not accept the invitation'
 let waiting = 0, cause = ''
 link?.addEventListener('failed', ({ detail }) => { cause = ` (${detail})` })
 room.addEventListener('status', () => {
@@ -44,6 +45,7 @@ room.addEventListener('status', () => {
   clearTimeout(waiting)
   // The message is delayed, because the next peer usually connects before it could be read.
   if (room.connected) $('status').textContent = cause = ''
+  else if (cause.includes(REJECTED)) $('status').textContent = `You cannot join, because the peer ${REJECTED}. Ask for a new link; what you write here is not sent.`
   else waiting = setTimeout(() => { $('status').textContent = `No peer responds${cause}. Trying again; what you write meanwhile is sent later, if this page stays open.` }, link ? 0 : 1000)
 })
 room.addEventListener('refused', ({ detail: { code, reason } }) => {
@@ -96,6 +98,11 @@ $('copy').addEventListener('click', () => {
 
 // ---- the call
 
+const CANNOT_CALL = 'You cannot join the call'
+const MEDIA_ERRORS = {
+  NotAllowedError: "this page may not use the microphone. Allow it in the browser's settings for this site, and try again",
+  NotFoundError: 'this device has no microphone'
+}
 let call = null
 const callers = () => [...room.people.values()].filter(state => state?.call).length
 const showCall = () => {
@@ -113,9 +120,12 @@ $('call').addEventListener('click', async () => {
     if (!call && callers() >= PARTICIPANTS_MAX) throw new Error(`it is limited to ${PARTICIPANTS_MAX} people`)
     call?.leave()
     call = window.starlingCall = call ? null : await Call.join(room, $('tiles'))
-    for (const kind of ['audio', 'video']) $(kind).checked = true
+    $('audio').checked = true
+    Object.assign($('video'), { checked: call?.hasCamera, disabled: !call?.hasCamera })
+    $('camera').textContent = call?.hasCamera ? 'Camera' : 'Camera (missing or not permitted)'
+    if ($('status').textContent.startsWith(CANNOT_CALL)) $('status').textContent = ''
   } catch (error) {
-    $('status').textContent = `You cannot join the call: ${error.message}.`
+    $('status').textContent = `${CANNOT_CALL}: ${MEDIA_ERRORS[error.name] ?? error.message}.`
   }
   $('call').disabled = false
   showCall()
