@@ -69,7 +69,7 @@ public final class SnapshotCodec {
             default -> new Report(in.id(), in.number(Integer.MAX_VALUE), in.process());
         };
         if (in.at != data.length) {
-            throw new IllegalArgumentException((data.length - in.at) + " unexpected bytes follow the snapshot message");
+            throw new IllegalArgumentException((data.length - in.at) + " bytes follow the end of the snapshot message");
         }
         return message;
     }

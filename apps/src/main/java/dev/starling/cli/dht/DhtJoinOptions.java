@@ -27,8 +27,7 @@ public final class DhtJoinOptions {
     @Option(
             names = "--private",
             order = 11,
-            description =
-                    "Accept DHT nodes at private IP addresses, such as 127.0.0.1 or 10.0.0.7, as in a network of your own.")
+            description = "Accept DHT nodes at private IP addresses, such as 127.0.0.1 or 10.0.0.7.")
     private boolean privateAddresses;
 
     public DhtJoinOptions() {}

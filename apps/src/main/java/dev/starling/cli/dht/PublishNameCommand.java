@@ -11,7 +11,6 @@ import dev.starling.dht.DhtOptions.Mode;
 import dev.starling.encoding.Cid;
 import dev.starling.kad.value.IpnsName;
 import dev.starling.text.Texts;
-import java.util.OptionalInt;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
@@ -22,14 +21,11 @@ import picocli.CommandLine.Parameters;
         header = "Point this peer's IPNS name to a path.",
         description = {
             "The name is derived from the key of --key, --state or 'starling init'. The record lasts 48 hours.",
-            "",
             "With --json {\"event\":\"provided\",\"holders\",\"name\"}."
         },
         footer =
                 "  starling name publish /ipfs/bafkreigh2akiscaildcqabsyg3dfr6chu3fgpregiymsck7e7aqa4s52zy --key site.key --bootstrap /dnsaddr/bootstrap.libp2p.io")
 public final class PublishNameCommand extends CliCommand {
-    private static final int HELP_LINES_MAX = 41;
-
     @Parameters(
             arity = "0..1",
             paramLabel = "VALUE",
@@ -44,11 +40,6 @@ public final class PublishNameCommand extends CliCommand {
 
     public PublishNameCommand(Shell shell) {
         super(shell);
-    }
-
-    @Override
-    public OptionalInt helpLinesMax() {
-        return OptionalInt.of(HELP_LINES_MAX);
     }
 
     @Override

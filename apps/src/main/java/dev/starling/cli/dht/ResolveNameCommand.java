@@ -12,7 +12,6 @@ import dev.starling.encoding.PeerId;
 import dev.starling.kad.value.IpnsName;
 import dev.starling.reach.Ticket;
 import dev.starling.text.Texts;
-import java.util.OptionalInt;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.ITypeConverter;
@@ -27,14 +26,12 @@ import picocli.CommandLine.TypeConversionException;
         footer =
                 "  starling name resolve k51qzi5uqu5dlvj2baxnqndepeb86cbk3ng7n3i46uzyxzyqj2xjonzllnv0v8 --bootstrap /dnsaddr/bootstrap.libp2p.io")
 public final class ResolveNameCommand extends CliCommand {
-    private static final int HELP_LINES_MAX = 41;
-
     @Parameters(
             arity = "0..1",
             paramLabel = "NAME",
             converter = Name.class,
             description =
-                    "The IPNS name to resolve (k51… or 12D3Koo…, with or without /ipns/). A name from 'starling contacts' or a ticket from 'starling id' stands for that peer's IPNS name.")
+                    "The IPNS name (k51… or 12D3Koo…, with or without /ipns/), or its owner's name from 'starling contacts' or ticket from 'starling id'.")
     private @Nullable PeerId name;
 
     @Mixin
@@ -45,11 +42,6 @@ public final class ResolveNameCommand extends CliCommand {
 
     public ResolveNameCommand(Shell shell) {
         super(shell);
-    }
-
-    @Override
-    public OptionalInt helpLinesMax() {
-        return OptionalInt.of(HELP_LINES_MAX);
     }
 
     @Override

@@ -33,7 +33,7 @@ public final class HostSettings {
             split = ",",
             order = 30,
             description =
-                    "Encryption protocols to offer to peers, comma-separated, preferred first. Default: tls,noise for the commands send, get, perf, expose and forward; noise,tls for the others.")
+                    "Encryption protocols to offer, preferred first. Default: tls,noise for send, get, perf, expose and forward; noise,tls for all other commands.")
     public List<String> security = KNOWN;
 
     @Option(
@@ -41,7 +41,7 @@ public final class HostSettings {
             paramLabel = "DIR",
             order = 31,
             description =
-                    "Folder that keeps this peer's private key and known peers between runs. Without it, the peer uses the key that 'starling init' created, or a temporary key if there is none.")
+                    "Folder that keeps this peer's private key and known peers between runs. Without it, the key from 'starling init' or a temporary key is used.")
     @Nullable
     Path state;
 
@@ -67,8 +67,7 @@ public final class HostSettings {
             names = "--trust",
             paramLabel = "FILE",
             order = 33,
-            description =
-                    "PEM file with additional certificates to trust when connecting to secure WebSocket (/tls/ws) addresses.")
+            description = "PEM file with extra certificates to trust for secure WebSocket connections.")
     @Nullable
     public Path trust;
 

@@ -150,7 +150,10 @@ class IpfsCommandTest {
         boolean serves = action.equals("add") || action.equals("import");
         assertThat(help)
                 .contains("preferred first. Default: tls,noise.")
-                .contains(serves ? "uses the key that 'starling init' created" : "each run uses a temporary key");
+                .contains(
+                        serves
+                                ? "the key from 'starling init' or a temporary key is used"
+                                : "each run uses a temporary key");
     }
 
     @Test
