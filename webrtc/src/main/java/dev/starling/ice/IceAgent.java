@@ -306,7 +306,7 @@ public final class IceAgent {
                 !controlling && request.value(StunAttribute.USE_CANDIDATE).isPresent();
         if (!pair.isValid() || (nominating && isStale(pair, env.nowNs()))) {
             // A triggered check (§7.3.1.4).
-            pair.creditBytes += CheckBudget.AMPLIFICATION_MAX * datagram.length - response.length;
+            pair.creditBytes += (long) CheckBudget.AMPLIFICATION_MAX * datagram.length - response.length;
             pair.attempts = Math.min(pair.attempts, ATTEMPTS_MAX - 1);
             pair.dueNs = 0;
         }
