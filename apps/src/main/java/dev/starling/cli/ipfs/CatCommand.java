@@ -7,11 +7,8 @@ import dev.starling.cli.frame.Shell;
 import dev.starling.cli.frame.TerminalSafeOutputStream;
 import dev.starling.ipfs.IpfsPath;
 import java.io.OutputStream;
-import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Command;
-import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
-import picocli.CommandLine.Parameters;
 
 /** {@code starling ipfs cat}. */
 @Command(
@@ -21,14 +18,7 @@ import picocli.CommandLine.Parameters;
             "  starling ipfs cat " + IpfsCommand.EXAMPLE + " --bootstrap /dnsaddr/bootstrap.libp2p.io > photo.jpg",
             "  starling ipfs cat " + IpfsCommand.EXAMPLE + " --offset 1KiB --length 100 --peer /ip4/192.0.2.7/tcp/4001"
         })
-public final class CatCommand extends IpfsAction {
-    @Parameters(
-            arity = "0..1",
-            paramLabel = "CONTENT",
-            converter = ContentPath.class,
-            description = ContentPath.DESCRIPTION)
-    private @Nullable IpfsPath content;
-
+public final class CatCommand extends FetchAction {
     @Option(
             names = "--offset",
             paramLabel = "BYTES",
@@ -45,22 +35,19 @@ public final class CatCommand extends IpfsAction {
             description = "Number of bytes to write. Default: the rest of the file.")
     private long length = Long.MAX_VALUE;
 
-    @Mixin
-    private final FetchOptions fetch = new FetchOptions();
-
     public CatCommand(Shell shell) {
-        super(shell, /* fetches= */ true);
+        super(shell);
     }
 
     @Override
     public int run(Console console) {
-        IpfsPath path = ContentPath.required(content, this);
+        IpfsPath path = content();
         if (console.json()) {
             throw usage("--json cannot be used here, because stdout carries the file; leave out --json, or use"
                     + " 'starling ipfs get'");
         }
-        fetch.check(this);
-        try (IpfsSession session = IpfsSession.forFetching(this, console, fetch, /* lasting= */ false)) {
+        checkFetchOptions();
+        try (IpfsSession session = openSession(console)) {
             session.await(() -> {
                 OutputStream out =
                         shell().outIsTerminal() ? new TerminalSafeOutputStream(shell().out()) : shell().out();

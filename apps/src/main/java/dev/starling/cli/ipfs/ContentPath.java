@@ -1,30 +1,17 @@
 package dev.starling.cli.ipfs;
 
 import dev.starling.cli.dht.ContentLink;
-import dev.starling.cli.frame.CliCommand;
 import dev.starling.ipfs.IpfsPath;
 import dev.starling.peer.http.UrlText;
 import dev.starling.text.Texts;
 import java.net.URLDecoder;
 import java.nio.charset.StandardCharsets;
-import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.ITypeConverter;
 import picocli.CommandLine.TypeConversionException;
 
 /** Parses a CID with an optional path, an {@code /ipfs/} or {@code /ipns/} path, an {@code ipfs://} link or a gateway URL. */
 final class ContentPath implements ITypeConverter<IpfsPath> {
-    static final String DESCRIPTION =
-            "The content to fetch: CID[/PATH], /ipfs/CID, /ipns/NAME, ipfs://CID, or its URL at an IPFS gateway.";
-
     ContentPath() {}
-
-    /** The argument is checked here, because picocli would report only that it is missing and hide other errors. */
-    static IpfsPath required(@Nullable IpfsPath path, CliCommand command) {
-        if (path == null) {
-            throw command.usage("missing argument CONTENT: specify a CID such as bafybei…, or a path or link with one");
-        }
-        return path;
-    }
 
     @Override
     public IpfsPath convert(String text) {

@@ -10,9 +10,7 @@ import java.io.OutputStream;
 import java.nio.file.Path;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Command;
-import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
-import picocli.CommandLine.Parameters;
 
 /** {@code starling ipfs export}. */
 @Command(
@@ -24,14 +22,7 @@ import picocli.CommandLine.Parameters;
         },
         footer = "  starling ipfs export " + IpfsCommand.EXAMPLE
                 + " --output photo.car --bootstrap /dnsaddr/bootstrap.libp2p.io")
-public final class ExportCommand extends IpfsAction {
-    @Parameters(
-            arity = "0..1",
-            paramLabel = "CONTENT",
-            converter = ContentPath.class,
-            description = ContentPath.DESCRIPTION)
-    private @Nullable IpfsPath content;
-
+public final class ExportCommand extends FetchAction {
     @Option(
             names = {"-o", "--output"},
             paramLabel = "FILE",
@@ -39,24 +30,21 @@ public final class ExportCommand extends IpfsAction {
             description = "The CAR file to create. Default: stdout.")
     private @Nullable Path output;
 
-    @Mixin
-    private final FetchOptions fetch = new FetchOptions();
-
     public ExportCommand(Shell shell) {
-        super(shell, /* fetches= */ true);
+        super(shell);
     }
 
     @Override
     public int run(Console console) {
-        IpfsPath path = ContentPath.required(content, this);
+        IpfsPath path = content();
         if (output != null) {
             CarOutput.checkVacant(output);
         } else if (console.json() || shell().outIsTerminal()) {
             throw usage("missing option --output FILE: a CAR file cannot be written to a terminal or as JSON;"
                     + " name a file, or redirect stdout without --json");
         }
-        fetch.check(this);
-        try (IpfsSession session = IpfsSession.forFetching(this, console, fetch, /* lasting= */ false)) {
+        checkFetchOptions();
+        try (IpfsSession session = openSession(console)) {
             if (output != null) {
                 CarOutput.write(session, path, output, console);
             } else {

@@ -8,9 +8,7 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Command;
-import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
-import picocli.CommandLine.Parameters;
 
 /** {@code starling ipfs get}. */
 @Command(
@@ -25,14 +23,7 @@ import picocli.CommandLine.Parameters;
             "  starling ipfs get " + IpfsCommand.EXAMPLE + " --bootstrap /dnsaddr/bootstrap.libp2p.io",
             "  starling ipfs get ipfs://" + IpfsCommand.EXAMPLE + " --output photo.jpg --peer /ip4/192.0.2.7/tcp/4001"
         })
-public final class GetContentCommand extends IpfsAction {
-    @Parameters(
-            arity = "0..1",
-            paramLabel = "CONTENT",
-            converter = ContentPath.class,
-            description = ContentPath.DESCRIPTION)
-    private @Nullable IpfsPath content;
-
+public final class GetContentCommand extends FetchAction {
     @Option(
             names = {"-o", "--output"},
             paramLabel = "PATH",
@@ -40,26 +31,23 @@ public final class GetContentCommand extends IpfsAction {
             description = "Save as PATH, or inside it if it is a folder. Default: current folder.")
     private @Nullable String output;
 
-    @Mixin
-    private final FetchOptions fetch = new FetchOptions();
-
     public GetContentCommand(Shell shell) {
-        super(shell, /* fetches= */ true);
+        super(shell);
     }
 
     @Override
     public int run(Console console) {
-        IpfsPath path = ContentPath.required(content, this);
+        IpfsPath path = content();
         if ("-".equals(output)) {
             throw usage("--output takes a file or a folder, not \"-\"; 'starling ipfs cat' writes a file to stdout");
         }
-        fetch.check(this);
+        checkFetchOptions();
         Path target = ContentDownload.target(shell(), Destination.of(shell(), output, this::usage), path);
         if (output != null && !output.endsWith("/") && Files.isDirectory(Path.of(output))) {
             console.note(output + " is an existing folder, so its files stay as they are, and the content is saved as "
                     + target);
         }
-        try (IpfsSession session = IpfsSession.forFetching(this, console, fetch, /* lasting= */ false)) {
+        try (IpfsSession session = openSession(console)) {
             return ContentDownload.run(shell(), console, session, path, target);
         }
     }

@@ -9,11 +9,8 @@ import dev.starling.ipfs.Ipfs;
 import dev.starling.ipfs.IpfsEntry;
 import dev.starling.ipfs.IpfsPath;
 import java.util.Locale;
-import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Command;
-import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
-import picocli.CommandLine.Parameters;
 
 /** {@code starling ipfs ls}. */
 @Command(
@@ -25,14 +22,7 @@ import picocli.CommandLine.Parameters;
         },
         footer =
                 "  starling ipfs ls /ipns/k51qzi5uqu5dlvj2baxnqndepeb86cbk3ng7n3i46uzyxzyqj2xjonzllnv0v8 --bootstrap /dnsaddr/bootstrap.libp2p.io")
-public final class ListCommand extends IpfsAction {
-    @Parameters(
-            arity = "0..1",
-            paramLabel = "CONTENT",
-            converter = ContentPath.class,
-            description = ContentPath.DESCRIPTION)
-    private @Nullable IpfsPath content;
-
+public final class ListCommand extends FetchAction {
     @Option(
             names = "--names-only",
             order = 1,
@@ -40,18 +30,15 @@ public final class ListCommand extends IpfsAction {
                     "Print only each entry's CID and name. This is faster, because the entries themselves are not fetched.")
     private boolean namesOnly;
 
-    @Mixin
-    private final FetchOptions fetch = new FetchOptions();
-
     public ListCommand(Shell shell) {
-        super(shell, /* fetches= */ true);
+        super(shell);
     }
 
     @Override
     public int run(Console console) {
-        IpfsPath given = ContentPath.required(content, this);
-        fetch.check(this);
-        try (IpfsSession session = IpfsSession.forFetching(this, console, fetch, /* lasting= */ false)) {
+        IpfsPath given = content();
+        checkFetchOptions();
+        try (IpfsSession session = openSession(console)) {
             Ipfs ipfs = session.ipfs();
             IpfsPath path = session.await(() -> ipfs.resolveName(given));
             IpfsEntry top = session.await(() -> ipfs.stat(path));
