@@ -98,7 +98,7 @@ final class Importer {
         if (depth > DagLimits.DEFAULT.depthMax()) {
             throw new PeerException(
                     PeerException.Code.TOO_LARGE,
-                    "the directories are nested more than " + (depth - 1) + " levels deep");
+                    "the directories are nested more than " + (depth - 1) + " levels deep; add a subfolder instead");
         }
         return switch (source) {
             case Source.Symlink(Bytes target) -> new Plan.OfSymlink(target);
@@ -137,7 +137,7 @@ final class Importer {
         for (Pending<Optional<RuntimeException>> result : started) {
             Optional<RuntimeException> other = result.await(READ_TIMEOUT)
                     .orElseThrow(() -> new PeerException(
-                            PeerException.Code.STORAGE, "a file could not be read within 10 minutes"));
+                            PeerException.Code.STORAGE, "a file could not be read within 10 minutes; check the disk or the network share that holds it"));
             failure = failure.or(() -> other);
         }
         if (failure.isPresent()) {
@@ -151,7 +151,7 @@ final class Importer {
             for (Chunk chunk = takeChunk(); chunk != null; chunk = takeChunk()) {
                 if (Thread.currentThread().isInterrupted()) {
                     throw new PeerException(
-                            PeerException.Code.INTERRUPTED, "the import was interrupted", new InterruptedException());
+                            PeerException.Code.INTERRUPTED, "the import was interrupted, so nothing was added", new InterruptedException());
                 }
                 Source.File file = chunk.plan().file();
                 long offset = (long) chunk.index() * layout.chunkBytes();

@@ -105,7 +105,7 @@ final class WaitPoints {
                         }
                         throw new PeerException(
                                 PeerException.Code.INTERRUPTED,
-                                "the thread was interrupted while it waited",
+                                "the operation was cancelled before it finished, because its thread was interrupted while it waited",
                                 interrupted);
                     }
                 }

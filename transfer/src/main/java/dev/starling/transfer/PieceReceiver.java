@@ -83,14 +83,14 @@ final class PieceReceiver {
         Listing listing = decoded(first, Listing::decode);
         int folderMode = decoded(first, Listing::folderMode);
         if (!listing.name().equals(offered.name()) || listing.folder() != offered.folder()) {
-            throw new PeerException(PeerException.Code.PROTOCOL, "the sender's listing does not match its offer");
+            throw new PeerException(PeerException.Code.PROTOCOL, "the sender's listing does not match its offer" + TransferFraming.VIOLATION);
         }
         // The user accepted the offered size, and the free space was checked for it.
         if (listing.bytes() != offered.bytes() || listing.files() != offered.files()) {
             throw new PeerException(
                     PeerException.Code.PROTOCOL,
                     "the sender lists " + listing.bytes() + " bytes in " + listing.files() + " files, but offered "
-                            + offered.bytes() + " in " + offered.files());
+                            + offered.bytes() + " in " + offered.files() + TransferFraming.VIOLATION);
         }
         pieces = listing.pieces();
         try (Store.Part part = store.part(listing)) {
@@ -134,7 +134,7 @@ final class PieceReceiver {
             return decoder.apply(Arrays.copyOfRange(message, ID_BYTES, message.length));
         } catch (IllegalArgumentException wrong) {
             throw new PeerException(
-                    PeerException.Code.PROTOCOL, "the sender's listing is invalid: " + wrong.getMessage(), wrong);
+                    PeerException.Code.PROTOCOL, "the sender's listing is invalid: " + wrong.getMessage() + TransferFraming.VIOLATION, wrong);
         }
     }
 
@@ -169,7 +169,7 @@ final class PieceReceiver {
                             || (at > 0 && piece != begun)
                             || length > listing.bytesOf(piece) - at) {
                         throw new PeerException(
-                                PeerException.Code.PROTOCOL, "the sender sent a piece that does not exist");
+                                PeerException.Code.PROTOCOL, "the sender sent a piece that does not exist" + TransferFraming.VIOLATION);
                     }
                     part.write(
                             (long) piece * listing.pieceBytes() + at,
@@ -192,7 +192,7 @@ final class PieceReceiver {
                     if (has.get() < pieces) {
                         throw new PeerException(
                                 PeerException.Code.PROTOCOL,
-                                "the sender stopped after " + has.get() + " of " + pieces + " pieces");
+                                "the sender stopped after " + has.get() + " of " + pieces + " pieces; ask the sender to send it again, and the download resumes");
                     }
                     return;
                 }
@@ -232,7 +232,7 @@ final class PieceReceiver {
             }
         }
         if (piece < 0 || piece >= pieces) {
-            throw new PeerException(PeerException.Code.PROTOCOL, "the sender referred to a piece that does not exist");
+            throw new PeerException(PeerException.Code.PROTOCOL, "the sender referred to a piece that does not exist" + TransferFraming.VIOLATION);
         }
         int wanted = piece;
         Bytes expected = hash;

@@ -10,6 +10,10 @@ import java.util.concurrent.locks.ReentrantLock;
  * The framing of Starling's transfer protocol: a type byte, a 32-bit length and the body. Several threads may write.
  */
 final class TransferFraming {
+    /** The end of every error about data that the transfer protocol does not allow. */
+    static final String VIOLATION = "; that violates the transfer protocol and is not a problem with your files."
+            + " Update the programs on both sides, and try again";
+
     /** The transfer's id, which receivers use to exchange pieces, followed by the {@link Listing}. */
     static final byte LISTING = 'L';
     /** The number and SHA-256 hash of each piece that the receiver has from an earlier attempt. */
@@ -76,7 +80,7 @@ final class TransferFraming {
             throw new PeerException(
                     PeerException.Code.TOO_LARGE,
                     "the other side sent a message of " + (length & 0xffff_ffffL)
-                            + " bytes, which exceeds the size limit");
+                            + " bytes, which exceeds the size limit" + VIOLATION);
         }
         if (length > input.capacity()) {
             byte[] body = new byte[length];
@@ -110,7 +114,7 @@ final class TransferFraming {
         if (message.kind != kind) {
             throw new PeerException(
                     PeerException.Code.PROTOCOL,
-                    "the other side sent an unexpected message of type '" + (char) message.kind + "'");
+                    "the other side sent an unexpected message of type '" + (char) message.kind + "'" + VIOLATION);
         }
         return message;
     }
@@ -158,7 +162,7 @@ final class TransferFraming {
         BitSet bits = BitSet.valueOf(bytes);
         if (bits.length() > count) {
             throw new PeerException(
-                    PeerException.Code.PROTOCOL, "the other side confirmed a piece that does not exist");
+                    PeerException.Code.PROTOCOL, "the other side confirmed a piece that does not exist" + VIOLATION);
         }
         return bits;
     }

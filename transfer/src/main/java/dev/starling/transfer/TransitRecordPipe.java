@@ -34,7 +34,7 @@ final class TransitRecordPipe implements Pipe {
             throw new PeerException(
                     PeerException.Code.TOO_LARGE,
                     "the other side sent a record of " + (length & 0xffff_ffffL)
-                            + " bytes, which exceeds the size limit");
+                            + " bytes, which exceeds the size limit" + TransferFraming.VIOLATION);
         }
         byte[] content = reading.open(link.readExactly(length));
         if (content == null) {

@@ -93,7 +93,7 @@ public final class DataChannel implements AutoCloseable {
         }
         throwIfFailed();
         if (!isOpen()) {
-            throw new PeerException(PeerException.Code.CLOSED, "the data channel is closed");
+            throw new PeerException(PeerException.Code.CLOSED, "the data channel is closed; open another on its connection");
         }
         bufferedBytes.addAndGet(cost(message.length));
         table.send(this, message.clone(), text);

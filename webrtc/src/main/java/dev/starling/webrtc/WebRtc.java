@@ -1,5 +1,6 @@
 package dev.starling.webrtc;
 
+import dev.starling.peer.PeerException;
 import dev.starling.core.IpAddress;
 import dev.starling.ice.IceConfig;
 import dev.starling.ice.IceCredentials;

@@ -1,5 +1,6 @@
 package dev.starling.webrtc;
 
+import dev.starling.peer.PeerException;
 import dev.starling.core.Endpoint;
 import dev.starling.core.IpAddress;
 import dev.starling.encoding.Multiaddr;

@@ -182,7 +182,7 @@ public final class SubscribeCommand extends CliCommand {
         }
         throw new CommandFailed(String.format(
                 Locale.ROOT,
-                "%s came within %s",
+                "%s came within %s; check --cluster and the secret, or wait longer with --timeout",
                 count == 1 ? "no message" : "fewer than " + count + " messages",
                 Durations.text(timeout == null ? LONG : timeout)));
     }

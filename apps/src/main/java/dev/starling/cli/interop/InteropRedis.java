@@ -118,7 +118,7 @@ public final class InteropRedis {
             Thread.sleep(RETRY_DELAY);
         } catch (InterruptedException e) {
             Thread.currentThread().interrupt();
-            throw new CommandFailed("interrupted while waiting for Redis");
+            throw new CommandFailed("interrupted while waiting for Redis, so the test did not run");
         }
     }
 }

@@ -46,14 +46,14 @@ final class SrpClaimsSimulation extends Simulation {
             paramLabel = "LIST",
             split = ",",
             description =
-                    "Additional numbers of peers (comma-separated, each at least 8) with which the experiments spread and churn are repeated; 10000 peers need 6 GB of heap. Default: 1024.")
+                    "Repeat the experiments 'spread' and 'churn' with these numbers of peers too, such as 1024,4096. Each is at least 8; 10000 peers need 6 GB of heap. Default: 1024.")
     private List<Integer> sizes = List.of();
 
     @Option(
             names = "--flooded",
             paramLabel = "N",
             description =
-                    "Number of peers for one variant of the experiment absence, which tests whether a message still reaches an offline peer after other traffic has filled all caches. Each peer needs 14 MB of heap. Default: ${DEFAULT-VALUE}.")
+                    "Number of peers for one variant of the experiment 'absence', which tests whether a message still reaches an offline peer after other traffic has filled all caches. Each peer needs 14 MB of heap. Default: ${DEFAULT-VALUE}.")
     private int flooded = 48;
 
     @Option(

@@ -102,11 +102,11 @@ final class OverlayOptions {
             return Optional.empty();
         }
         if (!action.isEmpty()) {
-            throw command.usage("--overlay cannot be combined with " + action);
+            throw command.usage("--overlay cannot be combined with " + action + "; leave out one of them");
         }
         for (String option : OTHERS) {
             if (given.contains(option)) {
-                throw command.usage(option + " cannot be combined with --overlay");
+                throw command.usage(option + " cannot be combined with --overlay; leave out one of them");
             }
         }
         OverlaySettings settings = settings(command, peers, seed);

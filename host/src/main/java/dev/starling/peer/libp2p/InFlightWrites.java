@@ -42,7 +42,7 @@ final class InFlightWrites {
     void begin() {
         if (closing) {
             refused = true;
-            throw new PeerException(PeerException.Code.CLOSED, "the peer is being closed");
+            throw new PeerException(PeerException.Code.CLOSED, "the peer is being closed, so this write was not sent");
         }
         inFlight++;
     }

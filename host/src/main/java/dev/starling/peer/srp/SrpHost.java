@@ -139,7 +139,7 @@ public final class SrpHost {
     private DatagramRun<SrpCommand> run() {
         DatagramRun<SrpCommand> open = running;
         if (open == null) {
-            throw new PeerException(PeerException.Code.CLOSED, "peer " + label + " has not been opened");
+            throw new PeerException(PeerException.Code.CLOSED, "peer " + label + " has not been opened yet; use it only after World.peer has returned");
         }
         return open;
     }
@@ -339,7 +339,7 @@ public final class SrpHost {
     private PeerException timeoutException() {
         return new PeerException(
                 PeerException.Code.TIMEOUT,
-                "peer " + label + " did not answer within " + STATUS_WAIT.toSeconds() + " s");
+                "peer " + label + " did not answer within " + STATUS_WAIT.toSeconds() + " s with its status, because its event loop is busy or blocked; try again");
     }
 
     private static PeerStatus.Link linkOf(SrpMachine.Link link) {

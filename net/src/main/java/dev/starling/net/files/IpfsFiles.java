@@ -1,5 +1,6 @@
 package dev.starling.net.files;
 
+import dev.starling.peer.PeerException;
 import dev.starling.ipfs.BlockStore;
 import dev.starling.ipfs.Destination;
 import dev.starling.ipfs.Source;

@@ -45,7 +45,7 @@ final class IdentityFile {
                 throw new PeerException(
                         PeerException.Code.STORAGE,
                         "the secret key " + file + " is a link to " + Files.readSymbolicLink(file)
-                                + ", where no file is; put it there, or, to become another peer, remove the link");
+                                + ", which does not exist; restore that file, or remove the link to create a new identity");
             }
             return Optional.empty();
         } catch (FileSystemException e) {

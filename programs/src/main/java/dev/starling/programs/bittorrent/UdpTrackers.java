@@ -129,7 +129,7 @@ final class UdpTrackers implements AutoCloseable {
                     return answer.get();
                 }
             }
-            throw new PeerException(PeerException.Code.TIMEOUT, "no answer");
+            throw new PeerException(PeerException.Code.TIMEOUT, "no answer; the tracker is down, or UDP is blocked");
         } finally {
             requests.remove(token);
         }

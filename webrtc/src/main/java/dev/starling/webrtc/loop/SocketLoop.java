@@ -1,5 +1,6 @@
 package dev.starling.webrtc.loop;
 
+import dev.starling.peer.PeerException;
 import dev.starling.core.DatagramInput;
 import dev.starling.core.DatagramOutput;
 import dev.starling.core.Endpoint;
