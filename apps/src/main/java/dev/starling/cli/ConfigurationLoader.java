@@ -143,7 +143,8 @@ final class ConfigurationLoader {
     static List<String> asArguments(OptionSpec option, Setting setting) {
         String name = option.longestName();
         if (!option.isMultiValue() && setting.values().size() != 1) {
-            throw new CommandFailed(setting.origin() + ": " + setting.key() + " takes one value, not a list; remove the brackets and keep one value");
+            throw new CommandFailed(setting.origin() + ": " + setting.key()
+                    + " takes one value, not a list; remove the brackets and keep one value");
         }
         if (option.arity().min() > 0) {
             return setting.values().stream()

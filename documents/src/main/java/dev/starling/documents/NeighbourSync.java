@@ -203,7 +203,8 @@ final class NeighbourSync {
             stream.reset();
             throw new PeerException(
                     PeerException.Code.TOO_LARGE,
-                    "a peer sent a document of " + length + " bytes, which exceeds the limit for synchronization; that peer's copy was not merged");
+                    "a peer sent a document of " + length
+                            + " bytes, which exceeds the limit for synchronization; that peer's copy was not merged");
         }
         return length;
     }

@@ -69,7 +69,8 @@ public final class Quest<T> {
      * query.
      */
     public void cancel() {
-        if (result.fail(new PeerException(PeerException.Code.CLOSED, "the query was cancelled before the DHT had answered it"))) {
+        if (result.fail(new PeerException(
+                PeerException.Code.CLOSED, "the query was cancelled before the DHT had answered it"))) {
             onCancel.run();
         }
     }

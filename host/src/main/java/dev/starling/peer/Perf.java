@@ -100,7 +100,8 @@ public final class Perf {
             if (got != downloadBytes) {
                 throw new PeerException(
                         PeerException.Code.PROTOCOL,
-                        "the perf server sent " + got + " bytes instead of the requested " + downloadBytes + ", so the measurement is invalid; run it again");
+                        "the perf server sent " + got + " bytes instead of the requested " + downloadBytes
+                                + ", so the measurement is invalid; run it again");
             }
             Duration end = world.elapsed();
             return new Result(

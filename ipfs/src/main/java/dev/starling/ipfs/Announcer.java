@@ -112,7 +112,9 @@ final class Announcer {
             }
         }
         announcement.withdrawn.complete(true);
-        announcement.result.fail(new PeerException(PeerException.Code.CLOSED, root + " is no longer served, because it was removed before it could be announced"));
+        announcement.result.fail(new PeerException(
+                PeerException.Code.CLOSED,
+                root + " is no longer served, because it was removed before it could be announced"));
     }
 
     /** Stops all announcements, because the peer has closed. */

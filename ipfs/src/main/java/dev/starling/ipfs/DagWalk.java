@@ -162,7 +162,10 @@ final class DagWalk {
             }
         } catch (IllegalArgumentException e) {
             throw new PeerException(
-                    PeerException.Code.PROTOCOL, "the block " + cid + " is malformed: " + e.getMessage() + "; the content itself is invalid, so no provider can supply a valid copy", e);
+                    PeerException.Code.PROTOCOL,
+                    "the block " + cid + " is malformed: " + e.getMessage()
+                            + "; the content itself is invalid, so no provider can supply a valid copy",
+                    e);
         }
         throw new PeerException(
                 PeerException.Code.UNSUPPORTED,

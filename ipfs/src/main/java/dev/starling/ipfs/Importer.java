@@ -136,8 +136,10 @@ final class Importer {
         // A thread that starts after this point finds no chunk, and each of the others has at most one left.
         for (Pending<Optional<RuntimeException>> result : started) {
             Optional<RuntimeException> other = result.await(READ_TIMEOUT)
-                    .orElseThrow(() -> new PeerException(
-                            PeerException.Code.STORAGE, "a file could not be read within 10 minutes; check the disk or the network share that holds it"));
+                    .orElseThrow(
+                            () -> new PeerException(
+                                    PeerException.Code.STORAGE,
+                                    "a file could not be read within 10 minutes; check the disk or the network share that holds it"));
             failure = failure.or(() -> other);
         }
         if (failure.isPresent()) {
@@ -151,7 +153,9 @@ final class Importer {
             for (Chunk chunk = takeChunk(); chunk != null; chunk = takeChunk()) {
                 if (Thread.currentThread().isInterrupted()) {
                     throw new PeerException(
-                            PeerException.Code.INTERRUPTED, "the import was interrupted, so nothing was added", new InterruptedException());
+                            PeerException.Code.INTERRUPTED,
+                            "the import was interrupted, so nothing was added",
+                            new InterruptedException());
                 }
                 Source.File file = chunk.plan().file();
                 long offset = (long) chunk.index() * layout.chunkBytes();

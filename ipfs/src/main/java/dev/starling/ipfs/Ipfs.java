@@ -182,7 +182,10 @@ public final class Ipfs {
             } catch (PeerException e) {
                 throw e.code() == PeerException.Code.NOT_FOUND
                         ? new PeerException(
-                                PeerException.Code.PROTOCOL, car.name() + " is incomplete: " + e.getMessage() + "; get a complete copy of the CAR file", e)
+                                PeerException.Code.PROTOCOL,
+                                car.name() + " is incomplete: " + e.getMessage()
+                                        + "; get a complete copy of the CAR file",
+                                e)
                         : e;
             }
             return reached;

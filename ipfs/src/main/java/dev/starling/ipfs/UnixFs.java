@@ -52,7 +52,10 @@ final class UnixFs implements AutoCloseable {
     }
 
     static PeerException invalid(Cid cid, @Nullable String reason) {
-        return new PeerException(PeerException.Code.PROTOCOL, "the block " + cid + " is not valid UnixFS: " + reason + "; the content itself is invalid, so no provider can supply a valid copy");
+        return new PeerException(
+                PeerException.Code.PROTOCOL,
+                "the block " + cid + " is not valid UnixFS: " + reason
+                        + "; the content itself is invalid, so no provider can supply a valid copy");
     }
 
     private static PeerException notFound(String message) {
@@ -240,7 +243,8 @@ final class UnixFs implements AutoCloseable {
     List<Link> entries(IpfsPath path, Link link) {
         UnixFsNode node = fetch(link);
         if (node instanceof UnixFsNode.File || node instanceof UnixFsNode.Symlink) {
-            throw new PeerException(PeerException.Code.UNSUPPORTED, path + " is not a directory, so it has no entries; check the path");
+            throw new PeerException(
+                    PeerException.Code.UNSUPPORTED, path + " is not a directory, so it has no entries; check the path");
         }
         List<List<Link>> result = new ArrayList<>(1);
         long[] count = {0};

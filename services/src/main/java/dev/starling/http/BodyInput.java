@@ -84,7 +84,8 @@ final class BodyInput extends InputStream {
             return -1;
         }
         if (closed) {
-            throw new PeerException(PeerException.Code.CLOSED, "the HTTP body was closed before its end, so the rest cannot be read");
+            throw new PeerException(
+                    PeerException.Code.CLOSED, "the HTTP body was closed before its end, so the rest cannot be read");
         }
         try {
             return decode(into, offset, length);

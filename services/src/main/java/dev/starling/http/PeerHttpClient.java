@@ -96,7 +96,9 @@ public final class PeerHttpClient {
         long startNs = host.home().nowNs();
         if (!Arrays.equals(fetch(request, WellKnownProtocols.BYTES_MAX, PeerException.Code.PROTOCOL), payload)) {
             throw new PeerException(
-                    PeerException.Code.PROTOCOL, server + " responded to an HTTP ping with other bytes than were sent, which violates the ping protocol");
+                    PeerException.Code.PROTOCOL,
+                    server
+                            + " responded to an HTTP ping with other bytes than were sent, which violates the ping protocol");
         }
         return Duration.ofNanos(host.home().nowNs() - startNs);
     }

@@ -43,11 +43,16 @@ final class WellKnownProtocols {
         SortedMap<String, String> paths = new TreeMap<>();
         try (JsonParser in = JSON.createParser(ObjectReadContext.empty(), bytes)) {
             if (in.nextToken() != JsonToken.START_OBJECT) {
-                throw new PeerException(PeerException.Code.PROTOCOL, "the server's list of protocols is unusable, because " + PATH + " is not a JSON object");
+                throw new PeerException(
+                        PeerException.Code.PROTOCOL,
+                        "the server's list of protocols is unusable, because " + PATH + " is not a JSON object");
             }
             readMap(in, paths, true);
         } catch (JacksonException e) {
-            throw new PeerException(PeerException.Code.PROTOCOL, "the server's list of protocols is unusable, because " + PATH + " is not valid JSON", e);
+            throw new PeerException(
+                    PeerException.Code.PROTOCOL,
+                    "the server's list of protocols is unusable, because " + PATH + " is not valid JSON",
+                    e);
         }
         return Collections.unmodifiableSortedMap(paths);
     }

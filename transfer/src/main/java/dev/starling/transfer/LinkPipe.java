@@ -160,7 +160,9 @@ final class LinkPipe implements SocketPipe, LinkHandler {
                 silentSteps = unreadBytes == before ? silentSteps + 1 : 0;
                 if (silentSteps == TIMEOUT_STEPS) {
                     throw new PeerException(
-                            PeerException.Code.TIMEOUT, "no data has arrived for " + timeout.toSeconds() + " s; the other side or the network has stopped, so start the transfer again");
+                            PeerException.Code.TIMEOUT,
+                            "no data has arrived for " + timeout.toSeconds()
+                                    + " s; the other side or the network has stopped, so start the transfer again");
                 }
                 before = unreadBytes;
                 change = host.pending();

@@ -61,7 +61,9 @@ record LoopbackPolicy(boolean loopbackAllowed) {
                 });
         // The host reports its own timeout with the reason of each attempt; the margin is for a busy loop.
         return result.await(timeout.plusSeconds(2))
-                .orElseThrow(() -> new PeerException(PeerException.Code.TIMEOUT, "no connection with " + peer + " in time; check that the other side is still running"));
+                .orElseThrow(() -> new PeerException(
+                        PeerException.Code.TIMEOUT,
+                        "no connection with " + peer + " in time; check that the other side is still running"));
     }
 
     private static boolean isLoopback(String host) {

@@ -89,14 +89,17 @@ final class PieceExchange {
                         address.peerId().isPresent() ? address : address.encapsulate(Multiaddr.parse("/p2p/" + from)))
                 .toList();
         if (whole.isEmpty()) {
-            throw new PeerException(PeerException.Code.UNKNOWN_PEER, from + " has announced no address, so pieces cannot be fetched from that receiver");
+            throw new PeerException(
+                    PeerException.Code.UNKNOWN_PEER,
+                    from + " has announced no address, so pieces cannot be fetched from that receiver");
         }
         ProtocolHost host = ProtocolHost.of(peer);
         Connection first =
                 machine.connect(host, from, BootstrapRelays.addTo(whole, from, host, Duration.ZERO), CONNECT_TIMEOUT);
         Connection connection = DirectConnection.await(peer, first, DirectConnection.TIMEOUT)
-                .orElseThrow(
-                        () -> new PeerException(PeerException.Code.UNREACHABLE, from + " is reached only by a relay, so pieces are not fetched from that receiver"));
+                .orElseThrow(() -> new PeerException(
+                        PeerException.Code.UNREACHABLE,
+                        from + " is reached only by a relay, so pieces are not fetched from that receiver"));
         try (Stream stream = connection.open(PROTOCOL)) {
             stream.timeout(RESPONSE_TIMEOUT);
             stream.write(ByteBuffer.allocate(PieceReceiver.ID_BYTES + Integer.BYTES)

@@ -83,7 +83,9 @@ final class PieceReceiver {
         Listing listing = decoded(first, Listing::decode);
         int folderMode = decoded(first, Listing::folderMode);
         if (!listing.name().equals(offered.name()) || listing.folder() != offered.folder()) {
-            throw new PeerException(PeerException.Code.PROTOCOL, "the sender's listing does not match its offer" + TransferFraming.VIOLATION);
+            throw new PeerException(
+                    PeerException.Code.PROTOCOL,
+                    "the sender's listing does not match its offer" + TransferFraming.VIOLATION);
         }
         // The user accepted the offered size, and the free space was checked for it.
         if (listing.bytes() != offered.bytes() || listing.files() != offered.files()) {
@@ -134,7 +136,9 @@ final class PieceReceiver {
             return decoder.apply(Arrays.copyOfRange(message, ID_BYTES, message.length));
         } catch (IllegalArgumentException wrong) {
             throw new PeerException(
-                    PeerException.Code.PROTOCOL, "the sender's listing is invalid: " + wrong.getMessage() + TransferFraming.VIOLATION, wrong);
+                    PeerException.Code.PROTOCOL,
+                    "the sender's listing is invalid: " + wrong.getMessage() + TransferFraming.VIOLATION,
+                    wrong);
         }
     }
 
@@ -169,7 +173,8 @@ final class PieceReceiver {
                             || (at > 0 && piece != begun)
                             || length > listing.bytesOf(piece) - at) {
                         throw new PeerException(
-                                PeerException.Code.PROTOCOL, "the sender sent a piece that does not exist" + TransferFraming.VIOLATION);
+                                PeerException.Code.PROTOCOL,
+                                "the sender sent a piece that does not exist" + TransferFraming.VIOLATION);
                     }
                     part.write(
                             (long) piece * listing.pieceBytes() + at,
@@ -192,7 +197,8 @@ final class PieceReceiver {
                     if (has.get() < pieces) {
                         throw new PeerException(
                                 PeerException.Code.PROTOCOL,
-                                "the sender stopped after " + has.get() + " of " + pieces + " pieces; ask the sender to send it again, and the download resumes");
+                                "the sender stopped after " + has.get() + " of " + pieces
+                                        + " pieces; ask the sender to send it again, and the download resumes");
                     }
                     return;
                 }
@@ -232,7 +238,9 @@ final class PieceReceiver {
             }
         }
         if (piece < 0 || piece >= pieces) {
-            throw new PeerException(PeerException.Code.PROTOCOL, "the sender referred to a piece that does not exist" + TransferFraming.VIOLATION);
+            throw new PeerException(
+                    PeerException.Code.PROTOCOL,
+                    "the sender referred to a piece that does not exist" + TransferFraming.VIOLATION);
         }
         int wanted = piece;
         Bytes expected = hash;

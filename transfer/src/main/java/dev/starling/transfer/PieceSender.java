@@ -117,7 +117,9 @@ final class PieceSender {
             message = wire.read();
         }
         if (message.kind() != TransferFraming.HAVE) {
-            throw new PeerException(PeerException.Code.PROTOCOL, "the receiver did not send its list of pieces" + TransferFraming.VIOLATION);
+            throw new PeerException(
+                    PeerException.Code.PROTOCOL,
+                    "the receiver did not send its list of pieces" + TransferFraming.VIOLATION);
         }
         confirm(message.body(), hashes, right);
         return right;

@@ -261,7 +261,9 @@ final class SendingSession implements AutoCloseable {
         }
         Object answer = JsonValues.parse(Bytes.wrap(pipe.record()).text());
         if (answer == null) {
-            throw new PeerException(PeerException.Code.PROTOCOL, "the receiver's acknowledgement is not valid JSON" + TransferFraming.VIOLATION);
+            throw new PeerException(
+                    PeerException.Code.PROTOCOL,
+                    "the receiver's acknowledgement is not valid JSON" + TransferFraming.VIOLATION);
         }
         pipe.close();
         if (!(answer instanceof Map<?, ?> fields) || !"ok".equals(fields.get("ack"))) {

@@ -144,7 +144,8 @@ public final class Transfers {
             stream.reset();
             throw new PeerException(
                     PeerException.Code.RESET,
-                    "no transfer is waiting for " + stream.connection().remote() + "; it has ended, or that peer has not used its code");
+                    "no transfer is waiting for " + stream.connection().remote()
+                            + "; it has ended, or that peer has not used its code");
         }
         session.accept(new StreamPipe(stream));
     }

@@ -139,7 +139,9 @@ final class TransitConnector implements AutoCloseable {
             return taken(early.get());
         }
         if (closed) {
-            throw new PeerException(PeerException.Code.CLOSED, "this attempt to connect was cancelled, because the transfer no longer needs it");
+            throw new PeerException(
+                    PeerException.Code.CLOSED,
+                    "this attempt to connect was cancelled, because the transfer no longer needs it");
         }
         List<Hints.Place> relays = new ArrayList<>(theirs.relays());
         relay.filter(own -> !relays.contains(own)).ifPresent(relays::add);
@@ -319,7 +321,9 @@ final class TransitConnector implements AutoCloseable {
     @Override
     public void close() {
         closed = true;
-        keys.fail(new PeerException(PeerException.Code.CLOSED, "the transfer was stopped before it had a connection to the other side; start it again"));
+        keys.fail(new PeerException(
+                PeerException.Code.CLOSED,
+                "the transfer was stopped before it had a connection to the other side; start it again"));
         dialings.forEach(Dialing::cancel);
         listenings.forEach(Listening::close);
         handshaking.forEach(LinkPipe::abort);

@@ -93,7 +93,8 @@ public final class DataChannel implements AutoCloseable {
         }
         throwIfFailed();
         if (!isOpen()) {
-            throw new PeerException(PeerException.Code.CLOSED, "the data channel is closed; open another on its connection");
+            throw new PeerException(
+                    PeerException.Code.CLOSED, "the data channel is closed; open another on its connection");
         }
         bufferedBytes.addAndGet(cost(message.length));
         table.send(this, message.clone(), text);

@@ -1,10 +1,10 @@
 package dev.starling.webrtc;
 
-import dev.starling.peer.PeerException;
 import dev.starling.core.IpAddress;
 import dev.starling.ice.IceConfig;
 import dev.starling.ice.IceCredentials;
 import dev.starling.peer.Peer;
+import dev.starling.peer.PeerException;
 import dev.starling.peer.Pending;
 import dev.starling.peer.Subscription;
 import dev.starling.peer.protocol.HostProtocol;

@@ -1,11 +1,11 @@
 package dev.starling.webrtc;
 
-import dev.starling.peer.PeerException;
 import dev.starling.core.Endpoint;
 import dev.starling.core.IpAddress;
 import dev.starling.encoding.Multiaddr;
 import dev.starling.ice.IceConfig;
 import dev.starling.peer.Addresses;
+import dev.starling.peer.PeerException;
 import dev.starling.peerstore.PeerBook;
 import java.time.Duration;
 import java.util.ArrayList;

@@ -130,11 +130,13 @@ final class LineUnits implements WorkUnits {
     public synchronized void store(String name, byte[] result) throws IOException {
         String text = new String(result, StandardCharsets.UTF_8);
         if (!Arrays.equals(text.getBytes(StandardCharsets.UTF_8), result)) {
-            throw new IllegalArgumentException("its result is not UTF-8 text; use a folder with one file per input as --inputs");
+            throw new IllegalArgumentException(
+                    "its result is not UTF-8 text; use a folder with one file per input as --inputs");
         }
         text = text.stripTrailing();
         if (text.contains("\n") || text.contains("\r")) {
-            throw new IllegalArgumentException("its result has several lines; use a folder with one file per input as --inputs");
+            throw new IllegalArgumentException(
+                    "its result has several lines; use a folder with one file per input as --inputs");
         }
         part.add(name + " " + text);
         results.put(Integer.parseInt(name), text);

@@ -118,7 +118,9 @@ public final class StreamPipe {
             }
         }
         throw new CommandFailed("the stream for " + stream.protocol()
-                + (code.equals("reset") ? " was reset by the other side, which has aborted the exchange; its own output may show why" : " was closed (" + code + ")"));
+                + (code.equals("reset")
+                        ? " was reset by the other side, which has aborted the exchange; its own output may show why"
+                        : " was closed (" + code + ")"));
     }
 
     private void send(Stream stream, InputStream in) {

@@ -40,7 +40,10 @@ public record ServiceDirectory(int mailboxPort, int transitPort, int stunPort, S
             stream.timeout(timeout);
             return decode(ProtoReader.of(stream.readAll(BYTES_MAX)));
         } catch (IllegalArgumentException e) {
-            throw new PeerException(PeerException.Code.PROTOCOL, "the seed sent a malformed list of services; check that it runs a current version of Starling", e);
+            throw new PeerException(
+                    PeerException.Code.PROTOCOL,
+                    "the seed sent a malformed list of services; check that it runs a current version of Starling",
+                    e);
         }
     }
 

@@ -214,7 +214,10 @@ final class SharingSession {
                 if (words.length < 2) {
                     console.note("search needs words from a file name, such as: search moonlight");
                 } else if (!search(network, words[1])) {
-                    throw new CommandFailed(network.isConnected() ? "no results have arrived; try fewer or other words" : NOT_CONNECTED);
+                    throw new CommandFailed(
+                            network.isConnected()
+                                    ? "no results have arrived; try fewer or other words"
+                                    : NOT_CONNECTED);
                 }
             }
             case "get" -> get(network, words.length < 2 ? "" : words[1]);

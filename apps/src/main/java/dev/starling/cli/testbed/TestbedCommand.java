@@ -292,7 +292,10 @@ public final class TestbedCommand extends CliCommand {
         }
         for (String option : given()) {
             if (OWN.contains(option) && !used.contains(option)) {
-                throw usage(option + (action.isEmpty() ? " requires snapshot or trace, as in 'starling testbed trace'" : " cannot be combined with " + action)
+                throw usage(option
+                        + (action.isEmpty()
+                                ? " requires snapshot or trace, as in 'starling testbed trace'"
+                                : " cannot be combined with " + action)
                         + (SET_BY_FILE.contains(option) && (action.equals("run") || action.equals("replay"))
                                 ? ": the file sets it, so change the value in the file"
                                 : ""));

@@ -65,7 +65,10 @@ final class RoomTunnels implements HostProtocol, Transport {
             try {
                 return new Request(id, hops, PeerId.of(Bytes.wrap(target)));
             } catch (IllegalArgumentException e) {
-                throw new PeerException(PeerException.Code.PROTOCOL, "a tunnel request has no valid peer id, so it was ignored; a member of the room may run another version of Starling", e);
+                throw new PeerException(
+                        PeerException.Code.PROTOCOL,
+                        "a tunnel request has no valid peer id, so it was ignored; a member of the room may run another version of Starling",
+                        e);
             }
         }
 

@@ -46,7 +46,10 @@ final class WebRtcRoom {
      */
     PeerConnection answer(WebRtc rtc, String offer, boolean ownPage) {
         if (!places.tryAcquire()) {
-            throw new PeerException(PeerException.Code.BUSY, CONNECTIONS_MAX + " browsers are connected by WebRTC, which is the limit; try again when one has left");
+            throw new PeerException(
+                    PeerException.Code.BUSY,
+                    CONNECTIONS_MAX
+                            + " browsers are connected by WebRTC, which is the limit; try again when one has left");
         }
         try {
             PeerConnection connection = rtc.answer(offer);

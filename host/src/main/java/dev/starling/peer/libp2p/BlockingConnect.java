@@ -116,7 +116,8 @@ final class BlockingConnect implements ConnectRequests.Callback {
         }
         PeerException timedOut = new PeerException(
                 PeerException.Code.TIMEOUT,
-                "no connection with " + peer.map(PeerId::toString).orElse(String.valueOf(to)) + " within " + Times.text(timeout) + "; check that the peer is running, or allow more time");
+                "no connection with " + peer.map(PeerId::toString).orElse(String.valueOf(to)) + " within "
+                        + Times.text(timeout) + "; check that the peer is running, or allow more time");
         if (!result.fail(timedOut)) {
             // The result has just arrived, so the caller must take ownership of the connection.
             return result.await(Duration.ZERO).orElseThrow(() -> timedOut);

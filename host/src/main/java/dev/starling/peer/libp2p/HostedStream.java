@@ -213,7 +213,11 @@ final class HostedStream implements Stream, StreamListener {
 
     @Override
     public void released() {
-        markFailed(new PeerException(PeerException.Code.CLOSED, "the stream for " + protocol + " has ended, so it can no longer be used; open a new stream"), false);
+        markFailed(
+                new PeerException(
+                        PeerException.Code.CLOSED,
+                        "the stream for " + protocol + " has ended, so it can no longer be used; open a new stream"),
+                false);
         connection.host().streamClosed(this, "finished");
     }
 
@@ -510,7 +514,8 @@ final class HostedStream implements Stream, StreamListener {
         }
         if (writeClosed) {
             throw new PeerException(
-                    PeerException.Code.CLOSED, "the stream for " + protocol + " was closed for writing, so nothing more can be written to it");
+                    PeerException.Code.CLOSED,
+                    "the stream for " + protocol + " was closed for writing, so nothing more can be written to it");
         }
     }
 
@@ -562,7 +567,11 @@ final class HostedStream implements Stream, StreamListener {
             }
         }
         markFailed(
-                new PeerException(PeerException.Code.RESET, "the stream for " + protocol + " was reset locally by this application, so it can no longer be used"), true);
+                new PeerException(
+                        PeerException.Code.RESET,
+                        "the stream for " + protocol
+                                + " was reset locally by this application, so it can no longer be used"),
+                true);
         connection.loop().execute(() -> {
             connection.feed(new ConnectionInput.Reset(number));
             connection.forget(number);

@@ -191,7 +191,9 @@ final class PeerSearches {
         private PeerException failure() {
             PeerException known = failure;
             return known == null
-                    ? new PeerException(PeerException.Code.UNREACHABLE, "timed out while looking for " + peer + "; check that it is online, or give its address")
+                    ? new PeerException(
+                            PeerException.Code.UNREACHABLE,
+                            "timed out while looking for " + peer + "; check that it is online, or give its address")
                     : known;
         }
 

@@ -76,7 +76,8 @@ final class PingService implements HostProtocol {
             if (!mine || !left.isPositive()) {
                 throw new PeerException(
                         PeerException.Code.TIMEOUT,
-                        connection.remote() + " did not answer the earlier pings within " + Times.text(timeout) + ", so no further ping was sent; the connection may be lost");
+                        connection.remote() + " did not answer the earlier pings within " + Times.text(timeout)
+                                + ", so no further ping was sent; the connection may be lost");
             }
             return sendPing(connection, queue, left);
         } finally {

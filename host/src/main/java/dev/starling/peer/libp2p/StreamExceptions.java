@@ -62,7 +62,8 @@ final class StreamExceptions {
     static PeerException truncated(String protocol, int received, int expected) {
         return new PeerException(
                 PeerException.Code.RESET,
-                "the stream for " + protocol + " ended after " + received + " of " + expected + " bytes; the other side has closed it too early");
+                "the stream for " + protocol + " ended after " + received + " of " + expected
+                        + " bytes; the other side has closed it too early");
     }
 
     static PeerException tooLarge(String protocol, int bytesMax) {

@@ -62,7 +62,8 @@ public final class TextStreams {
         } catch (IllegalArgumentException e) {
             throw new PeerException(
                     PeerException.Code.BAD_ADDRESS,
-                    server + " does not contain a peer id; expected libp2p://PEER-ID/PROTOCOL-ID with the id of the server's peer",
+                    server
+                            + " does not contain a peer id; expected libp2p://PEER-ID/PROTOCOL-ID with the id of the server's peer",
                     e);
         }
         Client client = new Client(host.home(), server.getPath(), handler);

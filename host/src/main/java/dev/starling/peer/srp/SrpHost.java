@@ -139,7 +139,9 @@ public final class SrpHost {
     private DatagramRun<SrpCommand> run() {
         DatagramRun<SrpCommand> open = running;
         if (open == null) {
-            throw new PeerException(PeerException.Code.CLOSED, "peer " + label + " has not been opened yet; use it only after World.peer has returned");
+            throw new PeerException(
+                    PeerException.Code.CLOSED,
+                    "peer " + label + " has not been opened yet; use it only after World.peer has returned");
         }
         return open;
     }
@@ -339,7 +341,8 @@ public final class SrpHost {
     private PeerException timeoutException() {
         return new PeerException(
                 PeerException.Code.TIMEOUT,
-                "peer " + label + " did not answer within " + STATUS_WAIT.toSeconds() + " s with its status, because its event loop is busy or blocked; try again");
+                "peer " + label + " did not answer within " + STATUS_WAIT.toSeconds()
+                        + " s with its status, because its event loop is busy or blocked; try again");
     }
 
     private static PeerStatus.Link linkOf(SrpMachine.Link link) {

@@ -248,7 +248,8 @@ public final class Session implements AutoCloseable {
         if (block != null) {
             complete(request, block);
         } else if (offline) {
-            throw new PeerException(PeerException.Code.NOT_FOUND, "the block " + request.cid() + " is missing from the local content");
+            throw new PeerException(
+                    PeerException.Code.NOT_FOUND, "the block " + request.cid() + " is missing from the local content");
         } else {
             requestRemotely(request);
         }
@@ -280,7 +281,9 @@ public final class Session implements AutoCloseable {
     private @Nullable Arrival takeArrival(boolean wait) {
         if (Thread.currentThread().isInterrupted()) {
             throw new PeerException(
-                    PeerException.Code.INTERRUPTED, "the retrieval was interrupted before all blocks had arrived", new InterruptedException());
+                    PeerException.Code.INTERRUPTED,
+                    "the retrieval was interrupted before all blocks had arrived",
+                    new InterruptedException());
         }
         while (true) {
             Pending<Boolean> signal;
@@ -301,7 +304,9 @@ public final class Session implements AutoCloseable {
             }
             flush();
             if (signal.await(waitMax).isEmpty()) {
-                throw new PeerException(PeerException.Code.CLOSED, "the peer has stopped running, so the content cannot be fetched; open a new peer");
+                throw new PeerException(
+                        PeerException.Code.CLOSED,
+                        "the peer has stopped running, so the content cannot be fetched; open a new peer");
             }
         }
     }
@@ -343,7 +348,8 @@ public final class Session implements AutoCloseable {
     /** Cancels the requests. A thread that waits in this session fails with {@code CLOSED}. */
     @Override
     public void close() {
-        fail(new PeerException(PeerException.Code.CLOSED, "the retrieval was closed, so no more content can be read from it"));
+        fail(new PeerException(
+                PeerException.Code.CLOSED, "the retrieval was closed, so no more content can be read from it"));
         if (!closed) {
             closed = true;
             client.accept(new WantInput.Close(id));

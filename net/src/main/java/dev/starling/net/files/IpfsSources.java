@@ -123,7 +123,9 @@ final class IpfsSources {
                     int count = channel.read(into, position);
                     if (count < 0) {
                         throw new PeerException(
-                                PeerException.Code.STORAGE, path + " has become shorter since it was first read; add it again when it no longer changes");
+                                PeerException.Code.STORAGE,
+                                path
+                                        + " has become shorter since it was first read; add it again when it no longer changes");
                     }
                     position += count;
                 }

@@ -84,7 +84,8 @@ final class LocalPaths {
             if (element.isEmpty() || element.equals(".") || element.equals("..")) {
                 throw new PeerException(
                         PeerException.Code.STORAGE,
-                        "the sender lists the path \"" + entry.path() + "\", which does not name a file in its folder, so the download was refused; ask the sender to check the names");
+                        "the sender lists the path \"" + entry.path()
+                                + "\", which does not name a file in its folder, so the download was refused; ask the sender to check the names");
             }
             foreignEnd += 1 + element.length();
             local.append(depth == 0 ? "" : "/");

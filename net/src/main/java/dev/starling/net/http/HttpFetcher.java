@@ -170,7 +170,9 @@ public final class HttpFetcher implements AutoCloseable {
             if (status == 206
                     && !range.matches("(?i)bytes[ =]" + question.begin().getAsLong() + "-.*")) {
                 throw new PeerException(
-                        PeerException.Code.PROTOCOL, url.host() + " answers with another range than was requested, so its data cannot be used; try another server");
+                        PeerException.Code.PROTOCOL,
+                        url.host()
+                                + " answers with another range than was requested, so its data cannot be used; try another server");
             }
             body = rangeIgnored ? skipAndRead(connection, url, question) : readAtMost(connection, question.bytesMax());
         } catch (IOException | RuntimeException e) {
@@ -207,7 +209,8 @@ public final class HttpFetcher implements AutoCloseable {
             if (connection.skip(begin - connection.position()) == 0) {
                 throw new PeerException(
                         PeerException.Code.PROTOCOL,
-                        url.host() + " has a file of only " + connection.position() + " bytes, which is shorter than expected; the server has another version of it");
+                        url.host() + " has a file of only " + connection.position()
+                                + " bytes, which is shorter than expected; the server has another version of it");
             }
         }
         return connection.readNBytes(question.bytesMax());
@@ -264,14 +267,20 @@ public final class HttpFetcher implements AutoCloseable {
         try (InputStream unpacked = new GZIPInputStream(new ByteArrayInputStream(body))) {
             return readAtMost(unpacked, bytesMax);
         } catch (ZipException | EOFException e) {
-            throw new PeerException(PeerException.Code.PROTOCOL, "the HTTP server's answer is not valid gzip data, although it says so; try again, or use another server", e);
+            throw new PeerException(
+                    PeerException.Code.PROTOCOL,
+                    "the HTTP server's answer is not valid gzip data, although it says so; try again, or use another server",
+                    e);
         }
     }
 
     private static byte[] readAtMost(InputStream in, int bytesMax) throws IOException {
         byte[] bytes = in.readNBytes(bytesMax);
         if (in.read() >= 0) {
-            throw new PeerException(PeerException.Code.TOO_LARGE, "the answer has more than " + bytesMax + " bytes, which is the limit for this HTTP request; check the URL");
+            throw new PeerException(
+                    PeerException.Code.TOO_LARGE,
+                    "the answer has more than " + bytesMax
+                            + " bytes, which is the limit for this HTTP request; check the URL");
         }
         return bytes;
     }

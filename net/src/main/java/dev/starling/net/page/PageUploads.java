@@ -116,7 +116,9 @@ final class PageUploads implements AutoCloseable {
             return known;
         }
         if (closed) {
-            throw new PeerException(PeerException.Code.CLOSED, "the page is closed, because its command has ended; start it again to upload files");
+            throw new PeerException(
+                    PeerException.Code.CLOSED,
+                    "the page is closed, because its command has ended; start it again to upload files");
         }
         if (uploads.size() >= AT_ONCE_MAX) {
             evictIdle();

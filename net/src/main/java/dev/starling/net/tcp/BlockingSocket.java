@@ -52,7 +52,10 @@ final class BlockingSocket implements DetachedLink {
             return count;
         } catch (SocketTimeoutException silent) {
             throw new PeerException(
-                    PeerException.Code.TIMEOUT, "nothing was received for " + atMost.toSeconds() + " s; the other side or the network has stopped responding", silent);
+                    PeerException.Code.TIMEOUT,
+                    "nothing was received for " + atMost.toSeconds()
+                            + " s; the other side or the network has stopped responding",
+                    silent);
         } catch (IOException gone) {
             throw failed("cannot read: ", gone);
         }

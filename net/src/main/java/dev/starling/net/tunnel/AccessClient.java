@@ -61,7 +61,10 @@ final class AccessClient {
             stream.closeWrite();
             return Optional.of(AccessResponse.decode(stream.readAll(AccessRequest.BYTES_MAX)));
         } catch (IllegalArgumentException e) {
-            throw new PeerException(PeerException.Code.PROTOCOL, "the peer sent a malformed tunnel access response; check that it runs a current version of Starling", e);
+            throw new PeerException(
+                    PeerException.Code.PROTOCOL,
+                    "the peer sent a malformed tunnel access response; check that it runs a current version of Starling",
+                    e);
         } catch (PeerException e) {
             // go-libp2p resets the stream when data follows a proposal that it has rejected.
             if (e.code() == PeerException.Code.PROTOCOL || e.code() == PeerException.Code.RESET) {

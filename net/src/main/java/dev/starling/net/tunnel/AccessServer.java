@@ -63,7 +63,10 @@ final class AccessServer implements HostProtocol {
         try {
             request = AccessRequest.decode(stream.readAll(AccessRequest.BYTES_MAX));
         } catch (IllegalArgumentException e) {
-            throw new PeerException(PeerException.Code.PROTOCOL, "malformed tunnel access request from a peer, which was refused; that peer may not run a current version of Starling", e);
+            throw new PeerException(
+                    PeerException.Code.PROTOCOL,
+                    "malformed tunnel access request from a peer, which was refused; that peer may not run a current version of Starling",
+                    e);
         }
         long status = decide(request, stream);
         List<Multiaddr> nearby = status == AccessResponse.GRANTED

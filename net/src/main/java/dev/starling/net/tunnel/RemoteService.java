@@ -211,7 +211,10 @@ public final class RemoteService {
                 Thread.sleep(POLL_INTERVAL);
             } catch (InterruptedException e) {
                 Thread.currentThread().interrupt();
-                throw new PeerException(PeerException.Code.INTERRUPTED, "interrupted while connecting to the exposed service, so the connection was not forwarded", e);
+                throw new PeerException(
+                        PeerException.Code.INTERRUPTED,
+                        "interrupted while connecting to the exposed service, so the connection was not forwarded",
+                        e);
             }
         }
         return first.relayed() ? direct().orElse(first) : first;

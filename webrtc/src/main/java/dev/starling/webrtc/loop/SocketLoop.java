@@ -1,6 +1,5 @@
 package dev.starling.webrtc.loop;
 
-import dev.starling.peer.PeerException;
 import dev.starling.core.DatagramInput;
 import dev.starling.core.DatagramOutput;
 import dev.starling.core.Endpoint;
@@ -9,6 +8,7 @@ import dev.starling.core.IpAddress;
 import dev.starling.core.Machine;
 import dev.starling.datachannel.Session;
 import dev.starling.ice.Pacer;
+import dev.starling.peer.PeerException;
 import dev.starling.peer.link.DatagramJob;
 import dev.starling.peer.link.DatagramRun;
 import dev.starling.peer.link.LinkLoop;
