@@ -77,7 +77,7 @@ final class StatelessResets {
         header[0] = (byte) (FIXED_BIT | (header[0] & (FIXED_BIT - 1)));
         ByteBuf out = context.alloc().directBuffer(RESET_BYTES);
         out.writeBytes(header).writeBytes(token(packet.getLong(packet.readerIndex() + 1)));
-        context.writeAndFlush(new DatagramPacket(out, sender));
         socket.transport.resetSent();
+        context.writeAndFlush(new DatagramPacket(out, sender));
     }
 }

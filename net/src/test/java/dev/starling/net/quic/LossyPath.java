@@ -17,9 +17,11 @@ import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.Executors;
 import java.util.concurrent.RejectedExecutionException;
 import java.util.concurrent.ScheduledExecutorService;
+import java.util.concurrent.Semaphore;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.DoubleSupplier;
+import java.util.stream.Stream;
 
 /** A path on loopback that takes its time and loses packets, both ways: each by a draw from the seed. */
 final class LossyPath implements AutoCloseable {
@@ -35,6 +37,11 @@ final class LossyPath implements AutoCloseable {
     /** Each who sends here has a socket of his own towards the other end. */
     private final Map<SocketAddress, DatagramSocket> far = new ConcurrentHashMap<>();
 
+    private final Set<Integer> farPorts = ConcurrentHashMap.newKeySet();
+    /** The sender of the datagrams with which {@link #drain} marks the end of each socket's queue. */
+    private final DatagramSocket marker = socket();
+
+    private final Semaphore marks = new Semaphore(0);
     private final Set<SocketAddress> answered = ConcurrentHashMap.newKeySet();
     private final Set<ByteBuffer> neverComing = ConcurrentHashMap.newKeySet();
     private final ScheduledExecutorService late = Executors.newSingleThreadScheduledExecutor();
@@ -57,6 +64,16 @@ final class LossyPath implements AutoCloseable {
         return made;
     }
 
+    /** Returns a socket with a port that the server has not seen, although the kernel may assign a closed one again. */
+    private DatagramSocket farSocket() throws SocketException {
+        DatagramSocket made = socket();
+        while (!farPorts.add(made.getLocalPort())) {
+            made.close();
+            made = socket();
+        }
+        return made;
+    }
+
     /** Returns the number of clients to which the server has sent a packet, whether or not the path delivered it. */
     int answeredClients() {
         return answered.size();
@@ -68,7 +85,7 @@ final class LossyPath implements AutoCloseable {
 
     private DatagramSocket begin(SocketAddress client) {
         try {
-            DatagramSocket made = socket();
+            DatagramSocket made = farSocket();
             Way<SocketAddress> back = from -> {
                 answered.add(client);
                 return client;
@@ -100,6 +117,15 @@ final class LossyPath implements AutoCloseable {
     /** Drops everything that the clients send. */
     void mute() {
         loss = 1;
+    }
+
+    /** Waits until every datagram that has been sent to the path has been either dropped or accepted for delivery. */
+    void drain() throws IOException, InterruptedException {
+        for (DatagramSocket socket :
+                Stream.concat(Stream.of(near), far.values().stream()).toList()) {
+            marker.send(new DatagramPacket(new byte[1], 1, socket.getLocalSocketAddress()));
+            marks.acquire();
+        }
     }
 
     /** Ends all loss, except for copies of what was lost. */
@@ -134,6 +160,10 @@ final class LossyPath implements AutoCloseable {
                     in.receive(packet);
                     byte[] bytes = Arrays.copyOf(buffer, packet.getLength());
                     SocketAddress from = packet.getSocketAddress();
+                    if (from.equals(marker.getLocalSocketAddress())) {
+                        marks.release();
+                        continue;
+                    }
                     send(
                             through.of(from),
                             new DatagramPacket(bytes, bytes.length, towards.of(from)),
@@ -175,6 +205,7 @@ final class LossyPath implements AutoCloseable {
     public void close() {
         late.shutdownNow();
         near.close();
+        marker.close();
         far.values().forEach(DatagramSocket::close);
     }
 }

@@ -74,6 +74,8 @@ final class StatelessResetTest {
             path.cut();
             restarting.close();
             Peer restarted = listening(2, port, new CompletableFuture<>());
+            // The CONNECTION_CLOSE frame must be lost, even if the path's threads are slow.
+            path.drain();
             path.restore();
 
             assertThatThrownBy(() -> connection.ping(SOON)).isInstanceOf(PeerException.class);
