@@ -71,6 +71,17 @@ final class HandshakeLimiter implements QuicTokenHandler {
         return tokens.isValid(token, from, clock.getAsLong()) ? RetryTokens.idAt() : -1;
     }
 
+    /**
+     * Accepts a token only with a connection id of the length that a Retry assigns. Netty would make the first bytes of a
+     * longer id the new connection's id, even if they are the id of another connection.
+     */
+    @Override
+    public TokenValidationResult validateToken(ByteBuf token, InetSocketAddress from, ByteBuf destinationId) {
+        return destinationId.readableBytes() == PacketDemultiplexer.ID_BYTES
+                ? QuicTokenHandler.super.validateToken(token, from, destinationId)
+                : TokenValidationResult.invalidToken();
+    }
+
     @Override
     public int maxTokenLength() {
         return RetryTokens.BYTES_MAX;

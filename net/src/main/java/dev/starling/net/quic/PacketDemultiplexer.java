@@ -20,6 +20,9 @@ final class PacketDemultiplexer extends ChannelInboundHandlerAdapter {
     /** The length that quinn uses too. It is enough for one socket, and a shorter id leaves more room for data. */
     static final int ID_BYTES = 8;
 
+    /** The value of {@link #currentId} for a packet whose destination connection id cannot be a local one. */
+    static final long NO_ID = 0;
+
     /**
      * A client pads its Initial packet to this size, and a server does not respond to smaller ones (RFC 9000 §14.1).
      */
@@ -82,7 +85,10 @@ final class PacketDemultiplexer extends ChannelInboundHandlerAdapter {
         dialed.remove(id);
     }
 
-    /** Returns the destination connection id of the packet that the server codec is processing. */
+    /**
+     * Returns the destination connection id of the packet that the server codec is processing, or {@link #NO_ID}. The
+     * packet's sender may be given the stateless reset token of this id, so it is never the id of an earlier packet.
+     */
     long currentId() {
         return currentId;
     }
@@ -97,6 +103,7 @@ final class PacketDemultiplexer extends ChannelInboundHandlerAdapter {
     private void route(ChannelHandlerContext context, DatagramPacket packet) {
         ByteBuf in = packet.content();
         socket.beginBurst();
+        currentId = NO_ID;
         if (PacketHeader.hasLocalId(in)) {
             currentId = PacketHeader.destinationId(in);
             if (dialed.containsKey(currentId)) {

@@ -4,6 +4,7 @@ import io.netty.channel.ChannelHandler;
 import io.netty.handler.codec.quic.QuicClientCodecBuilder;
 import io.netty.handler.codec.quic.QuicCodecBuilder;
 import io.netty.handler.codec.quic.QuicCongestionControlAlgorithm;
+import io.netty.handler.codec.quic.QuicConnectionIdGenerator;
 import io.netty.handler.codec.quic.QuicServerCodecBuilder;
 import java.nio.ByteBuffer;
 import java.util.concurrent.TimeUnit;
@@ -34,11 +35,17 @@ final class QuicCodecs {
                 .build();
     }
 
-    /** @param connections the handler of each new connection */
+    /**
+     * Connection ids are random. By default, Netty derives each id from the previous one, so a client that reused another
+     * connection's retired id would be issued that connection's current id and its stateless reset token.
+     *
+     * @param connections the handler of each new connection
+     */
     static ChannelHandler server(QuicSocket socket, QuicTls tls, HandshakeLimiter limiter, ChannelHandler connections) {
         return configured(new QuicServerCodecBuilder(), socket.transport.options())
                 .sslEngineProvider(from -> tls.serverEngine(from.alloc(), socket.loop.random()))
                 .tokenHandler(limiter)
+                .connectionIdAddressGenerator(QuicConnectionIdGenerator.randomGenerator())
                 .activeConnectionIdLimit(PATHS_MAX)
                 .resetTokenGenerator(id -> ByteBuffer.wrap(socket.resets.token(id.getLong(id.position()))))
                 .handler(connections)
