@@ -2,17 +2,14 @@ package dev.starling.net.quic;
 
 import io.netty.buffer.ByteBuf;
 import io.netty.buffer.ByteBufUtil;
-import io.netty.buffer.Unpooled;
 import io.netty.channel.ChannelHandlerContext;
 import io.netty.channel.ChannelOutboundHandlerAdapter;
 import io.netty.channel.ChannelPromise;
 import io.netty.channel.socket.DatagramPacket;
 import io.netty.channel.unix.SegmentedDatagramPacket;
-import io.netty.handler.codec.quic.QuicChannel;
 import io.netty.util.collection.LongObjectHashMap;
 import io.netty.util.collection.LongObjectMap;
 import java.net.InetSocketAddress;
-import java.nio.charset.StandardCharsets;
 import java.util.Arrays;
 import java.util.HashMap;
 import java.util.Map;
@@ -50,7 +47,6 @@ final class PacketSender extends ChannelOutboundHandlerAdapter {
     private boolean flushAsked;
     private boolean writingFin;
     private long bytes;
-    private @Nullable CloseLoopGuard closing;
     /** The pending bare FINs by destination. */
     private final Map<InetSocketAddress, PendingFins> pendingFins = new HashMap<>();
 
@@ -125,17 +121,6 @@ final class PacketSender extends ChannelOutboundHandlerAdapter {
         return pending;
     }
 
-    /** Closes a connection with an application's CONNECTION_CLOSE frame, which has error code 0 and this reason. */
-    void closeByApplication(QuicChannel connection, String reason) {
-        CloseLoopGuard outer = closing;
-        closing = new CloseLoopGuard(connection);
-        try {
-            connection.close(true, 0, Unpooled.copiedBuffer(reason, StandardCharsets.UTF_8));
-        } finally {
-            closing = outer;
-        }
-    }
-
     /** Passes the datagrams of a dial's handshake to its handler instead of sending them. */
     void intercept(long id, OutboundHandshake handshake) {
         handshakes.put(id, handshake);
@@ -162,7 +147,7 @@ final class PacketSender extends ChannelOutboundHandlerAdapter {
     @Override
     public void write(ChannelHandlerContext context, Object message, ChannelPromise promise) {
         DatagramPacket packet = socket.aliases.outbound((DatagramPacket) message);
-        if ((closing != null && !closing.permits(packet)) || (!handshakes.isEmpty() && isHeld(packet))) {
+        if (!handshakes.isEmpty() && isHeld(packet)) {
             packet.release();
             promise.trySuccess();
             return;

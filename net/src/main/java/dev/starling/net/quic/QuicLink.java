@@ -11,6 +11,7 @@ import dev.starling.secure.Secured;
 import dev.starling.swarm.ConnectionMachine;
 import dev.starling.swarm.ConnectionSetup;
 import dev.starling.swarm.ConnectionStack;
+import io.netty.buffer.Unpooled;
 import io.netty.channel.ChannelHandlerContext;
 import io.netty.channel.ChannelInboundHandlerAdapter;
 import io.netty.handler.codec.quic.QuicChannel;
@@ -381,7 +382,7 @@ final class QuicLink extends ChannelInboundHandlerAdapter implements SecuredLink
             if (handshake != null && handshake.isHolding()) {
                 socket.close(handshake::abandon);
             } else {
-                socket.close(() -> socket.sender.closeByApplication(channel, closeReason));
+                socket.close(() -> channel.close(true, 0, Unpooled.copiedBuffer(closeReason, StandardCharsets.UTF_8)));
             }
         }
     }

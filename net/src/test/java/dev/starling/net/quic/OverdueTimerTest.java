@@ -23,7 +23,7 @@ import org.junit.jupiter.api.Timeout;
 /** Closing a connection always returns control to its event loop. */
 @Tag("system")
 @Timeout(60)
-final class CloseLoopGuardTest {
+final class OverdueTimerTest {
     @Test
     void a_close_ends_although_the_probe_timeout_of_the_handshake_is_overdue() throws Exception {
         CompletableFuture<QuicLink> dialed = new CompletableFuture<>();
