@@ -55,7 +55,7 @@ final class DhtService implements HostProtocol {
     private static final long BOOTSTRAP_WAIT_NS = 10 * SECOND;
 
     private static final KadNews PEER_CLOSED =
-            new KadNews.Failed(KadNews.Reason.LEFT, "the peer was closed, so its DHT can no longer be used");
+            new KadNews.Failed(KadNews.Reason.LEFT, "the local peer was closed, so its DHT can no longer be used");
 
     /** A query that is waiting because the routing table is empty. */
     private record DeferredQuery(long query, LongFunction<KadWish> command) {}
@@ -470,7 +470,7 @@ final class DhtService implements HostProtocol {
         if (leaving) {
             // The event loop of a closed peer runs no more tasks.
             pending.fail(new PeerException(
-                    PeerException.Code.CLOSED, "the peer was closed, so its DHT can no longer be used"));
+                    PeerException.Code.CLOSED, "the local peer was closed, so its DHT can no longer be used"));
             return query;
         }
         host.home()

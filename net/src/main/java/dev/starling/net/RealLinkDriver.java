@@ -58,7 +58,8 @@ final class RealLinkDriver implements LinkDriver, ProxyDialer, OnDemandListener 
      */
     private synchronized QuicTransport quic() {
         if (closed) {
-            throw new PeerException(PeerException.Code.CLOSED, "the peer is closed; open another with World.peer");
+            throw new PeerException(
+                    PeerException.Code.CLOSED, "the local peer is closed; open another with World.peer");
         }
         if (quicFailure != null) {
             throw quicFailure;

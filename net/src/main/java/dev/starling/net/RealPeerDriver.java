@@ -105,7 +105,8 @@ final class RealPeerDriver implements WorldDriver {
     @Override
     public synchronized LinkDriver links() {
         if (closed) {
-            throw new PeerException(PeerException.Code.CLOSED, "the peer is closed; open another");
+            throw new PeerException(
+                    PeerException.Code.CLOSED, "the local peer is closed, so it can no longer be used; open a new one");
         }
         LinkDriver made = links;
         if (made == null) {

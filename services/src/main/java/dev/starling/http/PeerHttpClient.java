@@ -112,7 +112,9 @@ public final class PeerHttpClient {
             result.complete(payload);
         });
         return result.await(limits.idleTimeout())
-                .orElseThrow(() -> new PeerException(PeerException.Code.CLOSED, "the peer is closed"));
+                .orElseThrow(() -> new PeerException(
+                        PeerException.Code.CLOSED,
+                        "the local peer is closed, so it can no longer be used; open a new one"));
     }
 
     private byte[] fetch(PeerHttpRequest request, int bytesMax, PeerException.Code forOtherStatus) {

@@ -77,7 +77,10 @@ final class SocketTransport {
         synchronized (lock) {
             // The peer interrupts the receiving thread when it closes. The application's thread was not interrupted.
             failure = cause.code() == PeerException.Code.INTERRUPTED
-                    ? new PeerException(PeerException.Code.CLOSED, "the peer is closed", cause)
+                    ? new PeerException(
+                            PeerException.Code.CLOSED,
+                            "the local peer is closed, so it can no longer be used; open a new one",
+                            cause)
                     : cause;
         }
         readable.signal();

@@ -56,7 +56,8 @@ final class SimDatagramDriver implements LinkEnvironment.Datagrams {
     @Override
     public <C, E> DatagramRun<C> open(DatagramJob<C, E> job) {
         if (closed) {
-            throw new PeerException(PeerException.Code.CLOSED, "the peer is closed; open another");
+            throw new PeerException(
+                    PeerException.Code.CLOSED, "the local peer is closed, so it can no longer be used; open a new one");
         }
         SimDatagramRun<C, E> run =
                 new SimDatagramRun<>(simulator, added(simulator.add(job.machine(), host, job.events())), job, traffic);

@@ -244,7 +244,7 @@ public final class RealEnvironment implements CommandEnvironment {
             };
         } catch (IOException e) {
             throw new CommandFailed("cannot listen on " + host + ", port " + port + ": " + e.getMessage()
-                    + "; choose another port for the mailbox server");
+                    + "; choose another port with --mailbox");
         }
     }
 

@@ -226,7 +226,8 @@ final class ChatFiles implements AutoCloseable {
     private void refuseForeignLoopback(Offer offer, URI server) {
         if (isForeignLoopback(server)) {
             throw new CommandFailed(TerminalText.inline(offer.name() + " is offered at " + server)
-                    + ", which is this machine, but no member of the room runs here; ask the sender to send it again");
+                    + ", which works only on the sender's machine, and the sender cannot be reached otherwise;"
+                    + " check that the sender is still in the room, and ask for the file again");
         }
     }
 

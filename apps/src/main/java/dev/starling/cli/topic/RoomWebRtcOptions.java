@@ -64,7 +64,7 @@ final class RoomWebRtcOptions {
         }
         if (signalling != null && !signalling.isEmpty() && !isUrl(signalling, "wss?://.+")) {
             throw command.usage("--y-webrtc takes a ws:// or wss:// URL, not \"" + signalling
-                    + "\"; put the room's name before the option");
+                    + "\"; if that is the room, put the room's name before the option");
         }
     }
 

@@ -293,7 +293,8 @@ final class ConnectRequests {
 
     /** Fails all pending requests after the world has closed the links. */
     void closed() {
-        PeerException cause = new PeerException(PeerException.Code.CLOSED, "the peer is closed");
+        PeerException cause = new PeerException(
+                PeerException.Code.CLOSED, "the local peer is closed, so it can no longer be used; open a new one");
         List.copyOf(requests.values())
                 .forEach(request -> request.spec.callback().failed(cause));
     }

@@ -213,11 +213,7 @@ final class HostedStream implements Stream, StreamListener {
 
     @Override
     public void released() {
-        markFailed(
-                new PeerException(
-                        PeerException.Code.CLOSED,
-                        "the stream for " + protocol + " has ended, so it can no longer be used; open a new stream"),
-                false);
+        markFailed(StreamExceptions.ended(protocol), false);
         connection.host().streamClosed(this, "finished");
     }
 
@@ -361,7 +357,7 @@ final class HostedStream implements Stream, StreamListener {
         throw new PeerException(
                 PeerException.Code.CLOSED,
                 writes.closing()
-                        ? "the peer is being closed"
+                        ? "the local peer is being closed"
                         : "the stream for " + protocol + " was closed for reading");
     }
 
@@ -566,12 +562,7 @@ final class HostedStream implements Stream, StreamListener {
                 return;
             }
         }
-        markFailed(
-                new PeerException(
-                        PeerException.Code.RESET,
-                        "the stream for " + protocol
-                                + " was reset locally by this application, so it can no longer be used"),
-                true);
+        markFailed(StreamExceptions.resetLocally(protocol), true);
         connection.loop().execute(() -> {
             connection.feed(new ConnectionInput.Reset(number));
             connection.forget(number);

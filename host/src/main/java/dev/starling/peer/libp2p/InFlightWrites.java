@@ -42,7 +42,8 @@ final class InFlightWrites {
     void begin() {
         if (closing) {
             refused = true;
-            throw new PeerException(PeerException.Code.CLOSED, "the peer is being closed, so this write was not sent");
+            throw new PeerException(
+                    PeerException.Code.CLOSED, "the local peer is being closed, so this write was not sent");
         }
         inFlight++;
     }

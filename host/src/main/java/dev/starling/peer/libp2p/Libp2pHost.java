@@ -206,7 +206,9 @@ public final class Libp2pHost implements AutoCloseable {
 
     private void pollReachable(Pending<Boolean> reachable) {
         if (closed) {
-            reachable.fail(new PeerException(PeerException.Code.CLOSED, "the peer is closed"));
+            reachable.fail(new PeerException(
+                    PeerException.Code.CLOSED,
+                    "the local peer is closed, so it can no longer be used; open a new one"));
         } else if (protocols.makeReachable()) {
             reachable.complete(true);
         } else if (!reachable.isDone()) {
@@ -310,7 +312,8 @@ public final class Libp2pHost implements AutoCloseable {
      */
     public Connection connect(Optional<PeerId> peer, List<Multiaddr> to, boolean forceNew, Duration timeout) {
         if (closed) {
-            throw new PeerException(PeerException.Code.CLOSED, "the peer is closed");
+            throw new PeerException(
+                    PeerException.Code.CLOSED, "the local peer is closed, so it can no longer be used; open a new one");
         }
         return swarm.connect(peer, to, forceNew, timeout);
     }

@@ -174,6 +174,8 @@ final class PingService implements HostProtocol {
             made.complete(random);
         });
         return made.await(timeout)
-                .orElseThrow(() -> new PeerException(PeerException.Code.CLOSED, "the peer is closed"));
+                .orElseThrow(() -> new PeerException(
+                        PeerException.Code.CLOSED,
+                        "the local peer is closed, so it can no longer be used; open a new one"));
     }
 }

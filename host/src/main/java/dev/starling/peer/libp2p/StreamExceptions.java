@@ -59,6 +59,17 @@ final class StreamExceptions {
         return new PeerException(cause.code(), String.valueOf(cause.getMessage()), cause);
     }
 
+    static PeerException ended(String protocol) {
+        return new PeerException(
+                Code.CLOSED,
+                "the stream for " + protocol + " has ended, so it can no longer be used; open a new stream");
+    }
+
+    static PeerException resetLocally(String protocol) {
+        return new PeerException(
+                Code.RESET, "the stream for " + protocol + " was reset locally, so it can no longer be used");
+    }
+
     static PeerException truncated(String protocol, int received, int expected) {
         return new PeerException(
                 PeerException.Code.RESET,

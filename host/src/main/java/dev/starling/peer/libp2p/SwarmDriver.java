@@ -586,7 +586,8 @@ final class SwarmDriver implements ConnectionLifecycleListener {
 
     /** Fails all pending requests after the world has closed the links. */
     void closed() {
-        searches.closed(new PeerException(PeerException.Code.CLOSED, "the peer is closed"));
+        searches.closed(new PeerException(
+                PeerException.Code.CLOSED, "the local peer is closed, so it can no longer be used; open a new one"));
         requests.closed();
     }
 }

@@ -148,7 +148,7 @@ final class PendingCommands {
         } else {
             publishing.stored.fail(new PeerException(
                     PeerException.Code.STORAGE,
-                    "the message is published but could not be made durable; see the warning about the state folder"));
+                    "the message is published but could not be saved to disk; see the warning about the state folder"));
         }
     }
 

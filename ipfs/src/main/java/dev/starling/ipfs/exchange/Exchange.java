@@ -201,7 +201,8 @@ public final class Exchange implements HostProtocol {
     }
 
     private static PeerException closedFailure() {
-        return new PeerException(PeerException.Code.CLOSED, "the peer was closed");
+        return new PeerException(
+                PeerException.Code.CLOSED, "the local peer was closed, so it can no longer be used; open a new one");
     }
 
     // ---- sources

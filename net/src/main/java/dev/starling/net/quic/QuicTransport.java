@@ -263,7 +263,8 @@ public final class QuicTransport implements Transport, AutoCloseable {
             }
         }
         channel.close().awaitUninterruptibly();
-        throw new PeerException(PeerException.Code.CLOSED, "the peer is closed; open another");
+        throw new PeerException(
+                PeerException.Code.CLOSED, "the local peer is closed, so it can no longer be used; open a new one");
     }
 
     @Override
@@ -283,7 +284,8 @@ public final class QuicTransport implements Transport, AutoCloseable {
 
     private synchronized QuicTransport anonymous() {
         if (closed) {
-            throw new PeerException(PeerException.Code.CLOSED, "the peer is closed; open another");
+            throw new PeerException(
+                    PeerException.Code.CLOSED, "the local peer is closed, so it can no longer be used; open a new one");
         }
         if (anonymous == null) {
             anonymous = new QuicTransport(links, Identity.generate(new SecureRandom()), options);

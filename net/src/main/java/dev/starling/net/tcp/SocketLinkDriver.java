@@ -430,7 +430,8 @@ public final class SocketLinkDriver implements LinkDriver, DriverLoop.Owner, Cha
     }
 
     private static PeerException closed() {
-        return new PeerException(PeerException.Code.CLOSED, "the peer is closed; open another");
+        return new PeerException(
+                PeerException.Code.CLOSED, "the local peer is closed, so it can no longer be used; open a new one");
     }
 
     @Override

@@ -57,7 +57,7 @@ final class Splice {
             receive();
             sendingEnded.await();
         } catch (InterruptedException | PeerException e) {
-            abort("the peer was closed");
+            abort("the local peer was closed");
         }
         LocalSockets.closeInOrder(socket);
         stream.close();
@@ -155,7 +155,7 @@ final class Splice {
                 abort(localFailure(e));
             }
         } catch (InterruptedException e) {
-            abort("the peer was closed");
+            abort("the local peer was closed");
         } finally {
             sendingEnded.countDown();
         }

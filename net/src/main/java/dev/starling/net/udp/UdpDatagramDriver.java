@@ -61,7 +61,8 @@ public final class UdpDatagramDriver implements DatagramDriver {
 
     private void refuseIfClosed() {
         if (closed) {
-            throw new PeerException(PeerException.Code.CLOSED, "the peer is closed; open another");
+            throw new PeerException(
+                    PeerException.Code.CLOSED, "the local peer is closed, so it can no longer be used; open a new one");
         }
     }
 

@@ -154,7 +154,7 @@ public final class SimLinkDriver implements LinkDriver {
     @Override
     public Listening listen(Multiaddr address, LinkAcceptor acceptor) {
         if (closed) {
-            throw new PeerException(PeerException.Code.CLOSED, "the peer is closed; cannot listen on " + address);
+            throw new PeerException(PeerException.Code.CLOSED, "the local peer is closed; cannot listen on " + address);
         }
         TransportAddress wanted = parseSupported(address)
                 .orElseThrow(() -> new PeerException(

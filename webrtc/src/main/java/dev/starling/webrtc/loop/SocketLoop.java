@@ -331,7 +331,8 @@ public final class SocketLoop implements LinkLoop {
 
     /** Aborts the remaining sessions and stops the loop. */
     void close() {
-        execute(() -> List.copyOf(sessions).forEach(session -> session.abort(Session.CLOSED, "the peer was closed")));
+        execute(() ->
+                List.copyOf(sessions).forEach(session -> session.abort(Session.CLOSED, "the local peer was closed")));
         closed = true;
         run.close();
     }
