@@ -120,7 +120,7 @@ public final class StreamPipe {
         throw new CommandFailed("the stream for " + stream.protocol()
                 + (code.equals("reset")
                         ? " was reset by the other side, which has aborted the exchange; its own output may show why"
-                        : " was closed (" + code + ")"));
+                        : " has ended before all data was exchanged (" + code + "); try again"));
     }
 
     private void send(Stream stream, InputStream in) {

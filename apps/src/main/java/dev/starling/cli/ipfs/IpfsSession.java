@@ -187,7 +187,7 @@ final class IpfsSession implements AutoCloseable {
         } catch (PeerException e) {
             if (offline && e.code() == PeerException.Code.TIMEOUT) {
                 throw new CommandFailed(
-                        "a file has changed or become unreadable since it was hashed; run the command again");
+                        "one of the added files has changed or become unreadable since it was hashed; run the command again");
             }
             String message = String.valueOf(e.getMessage());
             throw new CommandFailed(message + advice(e.code(), message));

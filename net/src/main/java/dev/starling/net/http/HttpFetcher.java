@@ -251,7 +251,12 @@ public final class HttpFetcher implements AutoCloseable {
             case 401 ->
                 url.credentials().isEmpty() ? ": it needs USER:PASSWORD@ in the URL" : ": it rejects the password";
             case 407 -> ": the proxy needs a valid USER:PASSWORD@ in its URL";
-            default -> "";
+            case 403 -> ": it refuses this HTTP request; check the URL, or use another server";
+            case 404, 410 -> ": it has nothing at this URL; check the URL";
+            default ->
+                status == 429 || status >= 500
+                        ? ": the HTTP server is busy or failing; try again later"
+                        : ", which is not an HTTP status for success; check the URL";
         };
         return new PeerException(
                 PeerException.Code.PROTOCOL,

@@ -460,10 +460,14 @@ public final class Job implements AutoCloseable {
             suspended = true;
             finished.fail(new PeerException(
                     PeerException.Code.STORAGE,
-                    "cannot store a result: " + e.getMessage(),
+                    "cannot store a result: " + e.getMessage()
+                            + "; check the free space and the permissions, and run the job again",
                     new UncheckedIOException(e)));
         } catch (RuntimeException e) {
-            finished.fail(new PeerException(PeerException.Code.STORAGE, "cannot store a result: " + e.getMessage(), e));
+            finished.fail(new PeerException(
+                    PeerException.Code.STORAGE,
+                    "the job has stopped, because its callback for results and progress threw " + e,
+                    e));
         } finally {
             release();
         }
