@@ -23,7 +23,7 @@ final class TextExchange {
             throw new PeerException(
                     PeerException.Code.TOO_LARGE,
                     "an exchanged text has at most " + CHARS_MAX + " characters, not " + text.length()
-                            + "; send it instead");
+                            + "; transfer a longer text in one direction at a time, with send");
         }
         WormholePlan plan = new WormholePlan(
                 options.code(),

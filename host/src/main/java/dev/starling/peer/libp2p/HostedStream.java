@@ -101,7 +101,7 @@ final class HostedStream implements Stream, StreamListener {
             return;
         }
         if (full) {
-            abort(PeerException.Code.BUSY, "was reset for lack of memory for its data", ConnectionResources.CODE);
+            abort(PeerException.Code.BUSY, StreamExceptions.NO_MEMORY, ConnectionResources.CODE);
             return;
         }
         if (unsignalledBytes == 0) {

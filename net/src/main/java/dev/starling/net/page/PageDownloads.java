@@ -150,7 +150,10 @@ final class PageDownloads {
             done += count;
             Optional<String> changed = done == bytes ? all.changed(entry) : Optional.empty();
             if (changed.isPresent()) {
-                throw new PeerException(PeerException.Code.STORAGE, changed.get() + ": the download was aborted");
+                throw new PeerException(
+                        PeerException.Code.STORAGE,
+                        "the download was aborted, because a file changed while it was being sent: " + changed.get()
+                                + "; send it again when it no longer changes");
             }
             leaving.accept(done);
             out.write(buffer, 0, count);

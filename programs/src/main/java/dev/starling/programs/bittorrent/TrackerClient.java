@@ -204,8 +204,9 @@ final class TrackerClient implements AutoCloseable {
         } catch (PeerException e) {
             Optional<String> reason = e.getCause() instanceof HttpStatusException status
                     ? HttpTracker.failureReason(status.body())
+                            .map(why -> "the tracker answers with status " + status.status() + ": " + why)
                     : Optional.empty();
-            throw reason.isPresent() ? new PeerException(e.code(), e.getMessage() + ": " + reason.get(), e) : e;
+            throw reason.isPresent() ? new PeerException(e.code(), reason.get(), e) : e;
         }
         Announce.Response answer = HttpTracker.parseResponse(body);
         HttpTracker.trackerId(body).ifPresent(id -> one.trackerIds().put(tracker, id));
