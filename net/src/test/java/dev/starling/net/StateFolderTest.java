@@ -105,7 +105,7 @@ class StateFolderTest {
         Files.createSymbolicLink(file, elsewhere);
         assertThat(identity()).isEqualTo(first);
         Path away = Files.move(elsewhere, temp.resolve("away"));
-        assertThat(refused()).hasMessageContaining("is a link to " + elsewhere + ", where no file is");
+        assertThat(refused()).hasMessageContaining("is a link to " + elsewhere + ", which does not exist");
         Files.move(away, elsewhere);
         assertThat(identity()).isEqualTo(first);
     }
