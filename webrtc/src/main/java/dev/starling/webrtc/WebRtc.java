@@ -5,6 +5,7 @@ import dev.starling.ice.IceConfig;
 import dev.starling.ice.IceCredentials;
 import dev.starling.peer.Peer;
 import dev.starling.peer.PeerException;
+import dev.starling.peer.PeerOptions;
 import dev.starling.peer.Pending;
 import dev.starling.peer.Subscription;
 import dev.starling.peer.protocol.HostProtocol;
