@@ -105,7 +105,8 @@ final class PieceSender {
     static PeerException changed(String what) {
         return new PeerException(
                 PeerException.Code.STORAGE,
-                "it changed while it was being sent: " + what + "; send it again when it no longer changes");
+                "the sender's content changed while it was being sent: " + what
+                        + "; the sender must start again when it no longer changes");
     }
 
     private BitSet confirmed(TransferFraming wire) {

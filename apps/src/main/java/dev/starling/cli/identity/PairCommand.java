@@ -110,7 +110,8 @@ public final class PairCommand extends CliCommand {
         Ticket other = exchange(own, given, mailbox, console);
         if (other.peerId().equals(own.peerId())) {
             throw new CommandFailed(
-                    "the other side has this user's own identity; run 'starling init' and 'starling pair' on the other machine");
+                    "the other side has this user's own identity; run 'starling pair' on the other machine."
+                            + " If its profile is a copy of this one, move that copy away and run 'starling init' there first");
         }
         Contacts.add(folders, contact, other, force);
         console.result(
