@@ -87,10 +87,13 @@ final class FinNotices {
         });
     }
 
+    boolean isRemoteStarling() {
+        return stream != null || channel.peerAllowedStreams(QuicStreamType.UNIDIRECTIONAL) == STREAMS;
+    }
+
     /** Queues a notice, unless the remote peer does not accept notices or has left a full window of them unread. */
     void add(long ended, long bytes, long nowNs) {
-        boolean taken = stream != null || channel.peerAllowedStreams(QuicStreamType.UNIDIRECTIONAL) == STREAMS;
-        if (taken && batch.size() < WINDOW_BYTES) {
+        if (isRemoteStarling() && batch.size() < WINDOW_BYTES) {
             batch.writeBytes(pair(ended, bytes));
             deadlineNs = Math.min(deadlineNs, nowNs + BATCH_DELAY_NS);
         }

@@ -66,6 +66,9 @@ final class QuicStream extends ChannelInboundHandlerAdapter {
 
     private PacketSender.@Nullable PendingFins pendingFin;
     private long sent;
+    /** The bytes that had been sent when the remote peer's FIN was emitted. */
+    private long sentBeforeRemoteFin;
+
     private long handedAt;
     private final long lostBefore;
     private final StopSendingWatch stopWatch;
@@ -493,6 +496,11 @@ final class QuicStream extends ChannelInboundHandlerAdapter {
         }
     }
 
+    /** Returns the bytes of a finished stream that the remote application may not have read yet. */
+    long unansweredBytes() {
+        return finished && !resetHere && resetCode == NO_CODE ? sent - sentBeforeRemoteFin : 0;
+    }
+
     boolean isAbandoned() {
         return finished && unwanted && !over;
     }
@@ -515,6 +523,7 @@ final class QuicStream extends ChannelInboundHandlerAdapter {
         }
         if (ended && !finEmitted) {
             finEmitted = true;
+            sentBeforeRemoteFin = sent;
             env.out(new MuxOutput.Finished(number));
         }
         if (resetCode != NO_CODE && !(finished && ended)) {

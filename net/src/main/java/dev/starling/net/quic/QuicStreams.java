@@ -68,6 +68,7 @@ final class QuicStreams implements Multiplexer {
     private final SendCapacity capacity;
     private final QuiescenceDetector quiescence;
     private final DeliveryProbe delivery;
+    private final ReadGrace grace = new ReadGrace();
     /** The total number of bytes passed to quiche. */
     private long submittedBytes;
     /** The bytes passed to quiche that it has not accepted yet. */
@@ -418,6 +419,8 @@ final class QuicStreams implements Multiplexer {
         for (QuicStream next = withEvents.poll(); next != null && !closed; next = withEvents.poll()) {
             next.hasEvents = false;
             next.emitEvents(env);
+            // A Starling peer still reads what it has received after the connection has closed.
+            grace.update(next.number, notices.isRemoteStarling() ? 0 : next.unansweredBytes(), env.nowNs());
             if (next.isAbandoned()) {
                 lingering.putIfAbsent(next.number, env.nowNs() + limits.lingerNs());
             }
@@ -520,9 +523,10 @@ final class QuicStreams implements Multiplexer {
         if (goingAway && !closed) {
             notices.send(env.nowNs());
         }
+        boolean read = goingAway && grace.isOver(env.nowNs());
         if (goingAway && !closed && waiting == 0 && isUnused() && notices.isEmpty()) {
-            if (delivery.isDelivered(capacity.submittedBytes() + notices.batchesSent())
-                    || (unconfirmedFins.isEmpty() && quiescence.isSettled(env.nowNs()))) {
+            boolean settled = unconfirmedFins.isEmpty() && quiescence.isSettled(env.nowNs());
+            if ((delivery.isDelivered(capacity.submittedBytes() + notices.batchesSent()) || settled) && read) {
                 close(MuxEnd.NORMAL, "no stream is left after going away", env);
             } else {
                 link.markBlocked();
@@ -548,7 +552,7 @@ final class QuicStreams implements Multiplexer {
         }
         long linger = lingering.isEmpty() ? Env.NEVER : lingering.firstEntry().getValue();
         long stuck = isBlocked() ? stuckNs : Env.NEVER;
-        long again = Math.min(notices.deadlineNs(), unconfirmedFins.deadlineNs());
+        long again = Math.min(Math.min(notices.deadlineNs(), unconfirmedFins.deadlineNs()), grace.deadlineNs());
         return Math.min(Math.min(stuck, linger), Math.min(quiescence.deadlineNs(), again));
     }
 
