@@ -103,6 +103,12 @@ final class Endurance {
                 after = Remains.of(peers);
                 Checks.say("after:  %s", summary(after));
             }
+            // A one-shot timer of a closed connection stays queued until it is due. A leak stays for longer.
+            long end = System.nanoTime() + SETTLING.toNanos();
+            while (!grownCollections(before, after).isEmpty() && System.nanoTime() < end) {
+                Thread.sleep(1000);
+                after = Remains.of(peers);
+            }
             compare(before, after);
             counters(peers);
             long began = System.nanoTime();
@@ -302,6 +308,14 @@ final class Endurance {
                         remains.heapBytes() >> 10);
     }
 
+    private static List<String> grownCollections(Remains before, Remains after) {
+        List<String> grown = Growth.of(before.collections(), after.collections(), 0);
+        // Not a map of what exists but of names of counters: a reason that occurs for the first time.
+        grown.removeIf(line -> line.startsWith("[].streamHost.counts ")
+                || line.startsWith("[].streamHost.swarm.machine.tally.counts "));
+        return grown;
+    }
+
     private void compare(Remains before, Remains after) {
         checks.check(
                 after.sockets() <= before.sockets(),
@@ -322,10 +336,7 @@ final class Endurance {
         List<String> threads = new ArrayList<>(after.virtualThreads());
         before.virtualThreads().forEach(threads::remove);
         checks.check(threads.isEmpty(), "no virtual thread is left%s", Growth.text(threads));
-        List<String> grown = Growth.of(before.collections(), after.collections(), 0);
-        // Not a map of what exists but of names of counters: a reason that occurs for the first time.
-        grown.removeIf(line -> line.startsWith("[].streamHost.counts ")
-                || line.startsWith("[].streamHost.swarm.machine.tally.counts "));
+        List<String> grown = grownCollections(before, after);
         checks.check(
                 grown.isEmpty(),
                 "no collection of any peer has an entry more than before, of %d looked at%s",
