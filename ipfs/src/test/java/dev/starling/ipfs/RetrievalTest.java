@@ -71,6 +71,16 @@ class RetrievalTest extends SimulatedPeers {
     }
 
     @Test
+    void a_peer_closes_promptly_after_a_download() {
+        Cid root = serving.add(Source.file(randomBytes(CHUNK + 5)), V0);
+        start(peer, DIRECT, provider).get(IpfsPath.of(root), new MemoryDestination());
+        Duration began = world.elapsed();
+        peer.close();
+
+        assertThat(world.elapsed().minus(began)).isLessThan(Duration.ofMillis(200));
+    }
+
+    @Test
     @Tag("slow")
     void a_sharded_directory_of_many_files_takes_few_round_trips() {
         IpfsPath many =

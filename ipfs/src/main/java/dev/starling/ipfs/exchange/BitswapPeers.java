@@ -68,6 +68,14 @@ final class BitswapPeers {
         }
     }
 
+    void closeStreams() {
+        for (State state : peers.values()) {
+            if (state.streams != null) {
+                state.streams.close();
+            }
+        }
+    }
+
     /** Returns the streams to a peer, unless it has no usable connection. */
     Optional<OutboundStreams> streams(PeerId peer) {
         State state = peers.get(peer);

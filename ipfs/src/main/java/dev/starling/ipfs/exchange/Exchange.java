@@ -77,6 +77,7 @@ public final class Exchange implements HostProtocol {
     private final Deque<String> discoveredGateways = new ArrayDeque<>();
     private final Set<PeerId> providers = new HashSet<>();
     private final Map<Long, OpenSession> sessions = new ConcurrentHashMap<>();
+    private final Set<InboundStream> inboundStreams = ConcurrentHashMap.newKeySet();
     private final AtomicLong lastSession = new AtomicLong();
     private long timerNs = Env.NEVER;
     private volatile boolean closed;
@@ -191,7 +192,19 @@ public final class Exchange implements HostProtocol {
     public Optional<Pending<Boolean>> leave() {
         closed = true;
         sessions.values().forEach(open -> open.session().fail(closedFailure()));
+        // A connection would wait half a second for these streams before it closes.
+        inboundStreams.forEach(InboundStream::close);
+        host.home().execute(peers::closeStreams);
         return Optional.empty();
+    }
+
+    /** Tracks the open inbound streams. May be called from any thread. */
+    void setOpen(InboundStream stream, boolean open) {
+        if (open) {
+            inboundStreams.add(stream);
+        } else {
+            inboundStreams.remove(stream);
+        }
     }
 
     @Override

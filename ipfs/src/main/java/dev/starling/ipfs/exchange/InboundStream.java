@@ -52,6 +52,12 @@ final class InboundStream implements StreamUse.Result<Boolean>, BitswapStream.Ob
     @Override
     public void opened(OpenedStream opened) {
         stream = opened;
+        exchange.setOpen(this, true);
+    }
+
+    /** Resets the stream. May be called from any thread. */
+    void close() {
+        connection.loop().execute(() -> Objects.requireNonNull(stream).reset());
     }
 
     @Override
@@ -118,6 +124,7 @@ final class InboundStream implements StreamUse.Result<Boolean>, BitswapStream.Ob
     @Override
     public void ended(String code, String reason) {
         over = true;
+        exchange.setOpen(this, false);
         releaseIncomplete();
         if (code.equals("malformed") || code.equals("no-memory") || code.equals("stalled")) {
             host.count("bitswap-" + code);

@@ -59,6 +59,15 @@ final class OutboundStreams {
         });
     }
 
+    /** Ends the current stream after its messages. May be called from any thread. */
+    void close() {
+        connection.loop().execute(() -> {
+            if (current != null) {
+                current.finish();
+            }
+        });
+    }
+
     private final class Sender implements StreamUse.Result<Boolean> {
         private final Deque<Mark> marks = new ArrayDeque<>();
         private final LinkLoop.Timer timer = connection.loop().timer(this::check);
@@ -85,6 +94,13 @@ final class OutboundStreams {
             pieces.forEach(piece -> written += piece.remaining());
             marks.add(new Mark(written, onSent));
             pieces.forEach(Objects.requireNonNull(stream)::write);
+        }
+
+        void finish() {
+            if (!finishing && !over) {
+                finishing = true;
+                Objects.requireNonNull(stream).finish();
+            }
         }
 
         private void check() {
