@@ -186,6 +186,16 @@ public final class CounterCatalog {
                             "events",
                             "Changes of the client's address on accepted QUIC connections"),
                     counter(
+                            "links.quic-sends-failed",
+                            "links.quic.failed.sends",
+                            "errors",
+                            "Sends of QUIC packets that the kernel refused"),
+                    counter(
+                            "links.quic-sends-withheld",
+                            "links.quic.withheld.sends",
+                            "events",
+                            "Sends of QUIC packets to unvalidated addresses that the amplification limit stopped"),
+                    counter(
                             "net.socket.sent",
                             "udp.sent.datagrams",
                             "datagrams",

@@ -143,7 +143,13 @@ final class OutboundHandshake extends ChannelInboundHandlerAdapter {
 
     @Override
     public void exceptionCaught(ChannelHandlerContext context, Throwable cause) {
-        dialing.failed(LinkFault.of(cause), LinkFault.explain(cause));
+        failed(cause);
+    }
+
+    void failed(Throwable cause) {
+        Optional<String> refusal =
+                connection == null ? Optional.empty() : socket.tls().refusal(connection.sslEngine());
+        dialing.failed(LinkFault.of(cause), refusal.orElseGet(() -> LinkFault.explain(cause)));
     }
 
     @Override

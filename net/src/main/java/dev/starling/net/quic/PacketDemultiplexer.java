@@ -97,6 +97,9 @@ final class PacketDemultiplexer extends ChannelInboundHandlerAdapter {
     public void channelRead(ChannelHandlerContext context, Object message) {
         DatagramPacket packet = (DatagramPacket) message;
         socket.transport.counts().bytesIn.add(packet.content().readableBytes());
+        if (!socket.hasLinkWith(packet.sender())) {
+            socket.guard.received(packet.sender(), packet.content().readableBytes());
+        }
         route(context, packet);
     }
 

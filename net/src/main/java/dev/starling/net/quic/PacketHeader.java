@@ -6,6 +6,7 @@ import java.util.OptionalLong;
 /** Reads the unprotected fields of the first packet in a datagram (RFC 9000 §17), without moving the buffer's indices. */
 final class PacketHeader {
     private static final int LONG_FORM = 0x80;
+    private static final int FIXED_BIT = 0x40;
     private static final int LONG_TYPE = 0x30;
     private static final int INITIAL = 0x00;
     private static final int HANDSHAKE = 0x20;
@@ -16,6 +17,11 @@ final class PacketHeader {
 
     static boolean isLong(ByteBuf packet) {
         return packet.isReadable() && (packet.getByte(packet.readerIndex()) & LONG_FORM) != 0;
+    }
+
+    /** Tests whether a datagram that this peer has written begins with a short header. A hole punch has no header at all. */
+    static boolean isShort(ByteBuf packet) {
+        return packet.isReadable() && (packet.getByte(packet.readerIndex()) & (LONG_FORM | FIXED_BIT)) == FIXED_BIT;
     }
 
     /** Tests whether a packet with a long header is an Initial packet, or is not of version 1. */

@@ -153,11 +153,23 @@ final class PacketSender extends ChannelOutboundHandlerAdapter {
             return;
         }
         bytes += packet.content().readableBytes();
+        if (wouldAmplify(packet)) {
+            socket.transport.withheld();
+            packet.release();
+            promise.trySuccess();
+            return;
+        }
         socket.transport.counts().bytesOut.add(packet.content().readableBytes());
         if (!pendingFins.isEmpty()) {
             copy(packet);
         }
         context.write(packet, promise);
+    }
+
+    private boolean wouldAmplify(DatagramPacket packet) {
+        return PacketHeader.isShort(packet.content())
+                && !socket.hasLinkWith(packet.recipient())
+                && !socket.guard.take(packet.recipient(), packet.content().readableBytes());
     }
 
     private boolean isHeld(DatagramPacket packet) {

@@ -21,8 +21,11 @@ final class PathAliases {
         newByOld.put(old, current);
     }
 
-    void remove(InetSocketAddress old, InetSocketAddress current) {
+    void removeInbound(InetSocketAddress old, InetSocketAddress current) {
         oldByNew.remove(current, old);
+    }
+
+    void removeOutbound(InetSocketAddress old, InetSocketAddress current) {
         newByOld.remove(old, current);
     }
 

@@ -12,11 +12,11 @@ import java.util.concurrent.TimeUnit;
 /** Configures Netty's codecs: the transport parameters and the congestion controller. */
 final class QuicCodecs {
     /**
-     * The UDP payload that every IPv6 path carries: 1280 bytes minus the IPv6 and UDP headers (RFC 8200 §5). quiche can
+     * The UDP payload that every path of QUIC must carry (RFC 9000 §14). quiche can
      * discover a larger MTU, but only once and only for a connection's first path, so it would send packets that are too
      * large after a change of the route or the address.
      */
-    static final int PACKET_BYTES = 1232;
+    static final int PACKET_BYTES = 1200;
 
     /**
      * The number of addresses that the client of a connection can have in turn. quiche keeps every path that it has

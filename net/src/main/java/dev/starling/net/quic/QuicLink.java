@@ -12,6 +12,7 @@ import dev.starling.swarm.ConnectionMachine;
 import dev.starling.swarm.ConnectionSetup;
 import dev.starling.swarm.ConnectionStack;
 import io.netty.buffer.Unpooled;
+import io.netty.channel.ChannelFuture;
 import io.netty.channel.ChannelHandlerContext;
 import io.netty.channel.ChannelInboundHandlerAdapter;
 import io.netty.handler.codec.quic.QuicChannel;
@@ -22,6 +23,7 @@ import io.netty.handler.codec.quic.QuicStreamChannel;
 import io.netty.handler.codec.quic.QuicStreamLimitChangedEvent;
 import io.netty.handler.codec.quic.QuicStreamType;
 import io.netty.util.ReferenceCountUtil;
+import io.netty.util.concurrent.Future;
 import java.net.InetSocketAddress;
 import java.nio.ByteBuffer;
 import java.nio.charset.StandardCharsets;
@@ -38,10 +40,11 @@ final class QuicLink extends ChannelInboundHandlerAdapter implements SecuredLink
     /** The value of {@code Connection.muxer}. libp2p has no protocol id for a transport's native multiplexing. */
     private static final String MUXER = "/quic-v1";
 
-    /** An alias lasts for a ping, a probe timeout and the probe's acknowledgement, with a margin for losses. */
-    private static final int ALIAS_ROUND_TRIPS = 12;
+    /** The longest time for which an abort waits for room in the congestion window. */
+    static final long CLOSE_DELAY_NS_MAX = 500_000_000L;
 
-    private static final long ALIAS_NS_MIN = 500_000_000L;
+    /** The default of {@code max_ack_delay} (RFC 9000 §18.2). */
+    private static final long ACK_DELAY_NS = 25_000_000L;
 
     private static final ByteBuffer POLL_SIGNAL = ByteBuffer.allocate(1).asReadOnlyBuffer();
 
@@ -62,6 +65,7 @@ final class QuicLink extends ChannelInboundHandlerAdapter implements SecuredLink
     private @Nullable LinkHandler handler;
     private @Nullable QuicStreams streams;
     private @Nullable KeepAlive keepAlive;
+    private @Nullable Migration migration;
     private boolean dialed;
     /** Whether the remote peer has opened its stream of {@link FinNotices}. */
     private boolean noticeStreamOpen;
@@ -285,35 +289,38 @@ final class QuicLink extends ChannelInboundHandlerAdapter implements SecuredLink
         } else if (event instanceof QuicStreamLimitChangedEvent) {
             scheduleNotification();
         } else if (event instanceof QuicPathEvent.PeerMigrated migrated) {
-            senderOf(migrated).ifPresent(this::migrate);
+            senderOf(migrated).ifPresent(migration()::pathChanged);
+        } else if (event instanceof QuicPathEvent.New added) {
+            senderOf(added).ifPresent(migration()::pathAdded);
         }
     }
 
-    /** Returns the sender of the current packet if the event names it. Netty's events have the port's bytes swapped. */
+    /** Returns the sender of the current packet if the event names it. */
     private Optional<InetSocketAddress> senderOf(QuicPathEvent event) {
-        int port = event.remote().getPort();
         return channel.remoteSocketAddress() instanceof InetSocketAddress sender
-                        && sender.getAddress().equals(event.remote().getAddress())
-                        && (sender.getPort() == port || sender.getPort() == Character.reverseBytes((char) port))
+                        && ActivePath.isSame(event.remote(), sender)
                 ? Optional.of(sender)
                 : Optional.empty();
     }
 
-    /** Handles a validated change of the client's address. See {@link PathAliases}. */
-    private void migrate(InetSocketAddress to) {
-        InetSocketAddress from = remoteSocket;
-        if (to.equals(from) || socket.aliases.isAliased(to)) {
-            return;
+    private Migration migration() {
+        if (migration == null) {
+            migration = new Migration(socket, this);
         }
+        return migration;
+    }
+
+    /** Records a validated change of the client's address. */
+    void moveTo(InetSocketAddress to) {
+        InetSocketAddress from = remoteSocket;
         remoteSocket = to;
         socket.migrated(this, from);
-        socket.aliases.add(from, to);
-        QuicConnectionPathStats now = path.stats();
-        long aliasNs = ALIAS_NS_MIN + ALIAS_ROUND_TRIPS * (now == null ? 0 : now.rtt());
-        socket.loop.io().schedule(() -> socket.aliases.remove(from, to), aliasNs, TimeUnit.NANOSECONDS);
+    }
+
+    /** Makes the remote peer send a packet. */
+    void ping() {
         KeepAlive pinger = keepAlive;
         if (pinger != null) {
-            // quiche changes its path only for a packet from the client.
             afterBurst(pinger::ping);
         }
     }
@@ -382,9 +389,31 @@ final class QuicLink extends ChannelInboundHandlerAdapter implements SecuredLink
             if (handshake != null && handshake.isHolding()) {
                 socket.close(handshake::abandon);
             } else {
-                socket.close(() -> channel.close(true, 0, Unpooled.copiedBuffer(closeReason, StandardCharsets.UTF_8)));
+                close(() -> channel.close(true, 0, Unpooled.copiedBuffer(closeReason, StandardCharsets.UTF_8)));
             }
         }
+    }
+
+    /**
+     * quiche sends CONNECTION_CLOSE only if it fits into the congestion window, and Netty tries only once. A connection that
+     * is aborted while it sends therefore first drops its unsent data, and waits for the acknowledgements of the rest.
+     */
+    private void close(Runnable closing) {
+        QuicStreams present = streams;
+        QuicConnectionPathStats now =
+                ending == LinkFault.ABORTED && present != null && present.isFull() ? path.stats() : null;
+        if (present == null || now == null) {
+            socket.close(closing);
+            return;
+        }
+        socket.close(present::dropData);
+        long delayNs = Math.min(CLOSE_DELAY_NS_MAX, 2 * now.rtt() + ACK_DELAY_NS);
+        Future<?> timer = socket.loop.io().schedule(closing, delayNs, TimeUnit.NANOSECONDS);
+        channel.closeFuture().addListener(closed -> timer.cancel(false));
+    }
+
+    ChannelFuture closeFuture() {
+        return channel.closeFuture();
     }
 
     @Override
@@ -400,6 +429,9 @@ final class QuicLink extends ChannelInboundHandlerAdapter implements SecuredLink
         KeepAlive timer = keepAlive;
         if (timer != null) {
             timer.stop();
+        }
+        if (migration != null) {
+            migration.close();
         }
         socket.remove(this);
         QuicStreams present = streams;

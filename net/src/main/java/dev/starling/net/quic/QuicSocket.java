@@ -3,10 +3,10 @@ package dev.starling.net.quic;
 import dev.starling.encoding.Multiaddr;
 import dev.starling.net.loop.DriverLoop;
 import dev.starling.net.loop.EventLoops;
-import dev.starling.net.tcp.LinkFault;
 import dev.starling.peer.link.LinkAcceptor;
 import dev.starling.secure.Secured;
 import io.netty.channel.AdaptiveRecvByteBufAllocator;
+import io.netty.channel.ChannelException;
 import io.netty.channel.ChannelFuture;
 import io.netty.channel.ChannelHandler;
 import io.netty.channel.ChannelHandlerContext;
@@ -17,6 +17,7 @@ import io.netty.channel.RecvByteBufAllocator;
 import io.netty.channel.epoll.EpollChannelOption;
 import io.netty.channel.epoll.EpollDatagramChannel;
 import io.netty.channel.socket.DatagramChannel;
+import io.netty.channel.unix.IntegerUnixChannelOption;
 import io.netty.handler.codec.quic.EpollQuicUtils;
 import io.netty.handler.codec.quic.QuicChannel;
 import io.netty.handler.codec.quic.QuicChannelOption;
@@ -51,10 +52,14 @@ final class QuicSocket {
     private static final int SEGMENTS_MAX = 53;
     private static final int SOCKET_BUFFER_BYTES = 4 << 20;
 
+    /** Linux's IP_PMTUDISC_PROBE, which sets the don't-fragment bit and ignores ICMP (RFC 9000 §14 and §14.2.1). */
+    private static final int PMTUDISC_PROBE = 3;
+
     final QuicTransport transport;
     final DriverLoop loop;
     final DatagramChannel channel;
     final PathAliases aliases = new PathAliases();
+    final AmplificationGuard guard = new AmplificationGuard();
     final StatelessResets resets;
     final PacketDemultiplexer demultiplexer;
     final PacketSender sender;
@@ -100,9 +105,19 @@ final class QuicSocket {
         channel.config().setRecvByteBufAllocator(new FixedRecvByteBufAllocator(BURST_BYTES).maxMessagesPerRead(16));
         if (channel instanceof EpollDatagramChannel) {
             channel.config().setOption(EpollChannelOption.UDP_GRO, true);
+            forbidFragmentation(channel);
             segments = EpollQuicUtils.newSegmentedAllocator(SEGMENTS_MAX);
         } else {
             segments = SegmentedDatagramPacketAllocator.NONE;
+        }
+    }
+
+    private static void forbidFragmentation(DatagramChannel epoll) {
+        epoll.config().setOption(new IntegerUnixChannelOption("IP_MTU_DISCOVER", 0, 10), PMTUDISC_PROBE);
+        try {
+            epoll.config().setOption(new IntegerUnixChannelOption("IPV6_MTU_DISCOVER", 41, 23), PMTUDISC_PROBE);
+        } catch (ChannelException notIpv6) {
+            // An IPv4 socket has no such option.
         }
     }
 
@@ -113,7 +128,7 @@ final class QuicSocket {
      */
     @Nullable
     Throwable bind(InetSocketAddress at, @Nullable QuicTls loaded) {
-        channel.pipeline().addLast(sender, demultiplexer);
+        channel.pipeline().addLast(new SendFailures(transport::sendFailed), sender, demultiplexer);
         ChannelFuture registered = loop.io().register(channel).awaitUninterruptibly();
         if (!registered.isSuccess()) {
             return registered.cause();
@@ -189,6 +204,7 @@ final class QuicSocket {
     void dial(QuicDialAttempt dialing, InetSocketAddress to, QuicTls loaded) {
         addCodecs(loaded);
         long id = demultiplexer.newId();
+        OutboundHandshake handshake = new OutboundHandshake(this, dialing, to, id);
         Future<QuicChannel> connecting = QuicChannel.newBootstrap(channel)
                 .option(ChannelOption.CONNECT_TIMEOUT_MILLIS, (int)
                         transport.options().handshake().toMillis())
@@ -201,7 +217,7 @@ final class QuicSocket {
                             loaded.forget(connection.sslEngine());
                             closeIfUnused();
                         });
-                        connection.pipeline().addLast(new OutboundHandshake(QuicSocket.this, dialing, to, id));
+                        connection.pipeline().addLast(handshake);
                     }
                 })
                 .localConnectionAddress(new QuicConnectionAddress(ByteBuffer.allocate(PacketDemultiplexer.ID_BYTES)
@@ -211,7 +227,7 @@ final class QuicSocket {
                 .connect();
         connecting.addListener(done -> {
             if (!done.isSuccess()) {
-                dialing.failed(LinkFault.of(done.cause()), LinkFault.explain(done.cause()));
+                handshake.failed(done.cause());
             }
         });
     }
@@ -237,6 +253,7 @@ final class QuicSocket {
 
     private void add(QuicLink link) {
         links.computeIfAbsent(link.remote(), first -> new ArrayList<>(1)).add(link);
+        guard.forget(link.remote());
     }
 
     private void remove(QuicLink link, InetSocketAddress at) {
@@ -249,6 +266,10 @@ final class QuicSocket {
         remove(link, from);
         add(link);
         transport.migrated();
+    }
+
+    boolean hasLinkWith(InetSocketAddress remote) {
+        return links.containsKey(remote);
     }
 
     List<QuicLink> linksWith(InetSocketAddress remote) {
@@ -398,8 +419,11 @@ final class QuicSocket {
         }
     }
 
-    void abortAll() {
+    /** Aborts all connections, and returns the futures of their ends. */
+    List<ChannelFuture> abortAll() {
         accepting = false;
-        links.values().stream().flatMap(List::stream).toList().forEach(QuicLink::abort);
+        List<QuicLink> all = links.values().stream().flatMap(List::stream).toList();
+        all.forEach(QuicLink::abort);
+        return all.stream().map(QuicLink::closeFuture).toList();
     }
 }

@@ -356,9 +356,13 @@ final class QuicStreams implements Multiplexer {
         all.values().forEach(QuicStream::readAll);
     }
 
-    void release() {
+    void dropData() {
         all.values().forEach(QuicStream::release);
         unconfirmedFins.clear();
+    }
+
+    void release() {
+        dropData();
         end.release();
     }
 

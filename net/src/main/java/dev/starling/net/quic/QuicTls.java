@@ -60,6 +60,8 @@ final class QuicTls {
     private final QuicSslContext server;
     /** The verified host key of each handshake in progress. */
     private final Map<SSLEngine, PublicKey> verifiedKeys = new ConcurrentHashMap<>();
+    /** The reasons for which certificates were refused, because Netty discards the exceptions. */
+    private final Map<SSLEngine, String> refusals = new ConcurrentHashMap<>();
 
     /**
      * Creates the certificate.
@@ -126,23 +128,34 @@ final class QuicTls {
         return Optional.of(new Secured(key, id, Optional.empty(), PROTOCOL));
     }
 
+    /** Returns the reason for which the remote certificate of a handshake was refused, if it was. */
+    Optional<String> refusal(@Nullable SSLEngine engine) {
+        return Optional.ofNullable(engine).map(refusals::get);
+    }
+
     /** Discards the state of a handshake. */
     void forget(@Nullable SSLEngine engine) {
         if (engine != null) {
             verifiedKeys.remove(engine);
+            refusals.remove(engine);
         }
+    }
+
+    private CertificateException refuse(SSLEngine engine, String reason) {
+        refusals.put(engine, "the remote peer's certificate was refused: " + reason);
+        return new CertificateException(reason);
     }
 
     private void check(X509Certificate[] chain, SSLEngine engine) throws CertificateException {
         if (chain.length != 1) {
-            throw new CertificateException("a peer must present one certificate, not " + chain.length);
+            throw refuse(engine, "a peer must present one certificate, not " + chain.length);
         }
         try {
             RemoteCertificate certificate =
                     RemoteCertificate.verify(Bytes.wrap(chain[0].getEncoded()), clock.epochMs());
             verifiedKeys.put(engine, certificate.hostKey());
         } catch (CertificateRefused refused) {
-            throw new CertificateException(refused.code() + ": " + refused.getMessage(), refused);
+            throw refuse(engine, String.valueOf(refused.getMessage()));
         }
     }
 

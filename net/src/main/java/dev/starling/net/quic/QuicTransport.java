@@ -15,6 +15,7 @@ import dev.starling.peer.link.LinkAcceptor;
 import dev.starling.peer.link.LinkLoop;
 import dev.starling.peer.link.Listening;
 import dev.starling.peer.link.Transport;
+import io.netty.channel.ChannelFuture;
 import io.netty.channel.socket.DatagramChannel;
 import io.netty.channel.socket.SocketProtocolFamily;
 import java.net.InetAddress;
@@ -30,6 +31,7 @@ import java.util.SortedMap;
 import java.util.TreeMap;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionException;
+import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.atomic.LongAdder;
 import java.util.concurrent.locks.Lock;
@@ -48,6 +50,8 @@ public final class QuicTransport implements Transport, AutoCloseable {
     private final LongAdder refused = new LongAdder();
     private final LongAdder resetsSent = new LongAdder();
     private final LongAdder migrations = new LongAdder();
+    private final LongAdder sendsFailed = new LongAdder();
+    private final LongAdder sendsWithheld = new LongAdder();
     /** All open sockets. */
     private final List<QuicSocket> sockets = new ArrayList<>();
     /** The sockets that only dial. */
@@ -123,6 +127,14 @@ public final class QuicTransport implements Transport, AutoCloseable {
 
     void resetSent() {
         resetsSent.increment();
+    }
+
+    void sendFailed() {
+        sendsFailed.increment();
+    }
+
+    void withheld() {
+        sendsWithheld.increment();
     }
 
     void migrated() {
@@ -409,7 +421,11 @@ public final class QuicTransport implements Transport, AutoCloseable {
                 "quic-resets-sent",
                 resetsSent.sum(),
                 "quic-migrations",
-                migrations.sum()));
+                migrations.sum(),
+                "quic-sends-failed",
+                sendsFailed.sum(),
+                "quic-sends-withheld",
+                sendsWithheld.sum()));
     }
 
     // ---- closing
@@ -444,7 +460,11 @@ public final class QuicTransport implements Transport, AutoCloseable {
             // A process that exits while the library is being unpacked would leave it in the temporary folder.
             awaitLoaded();
         }
-        last.forEach(socket -> socket.loop.io().submit(socket::abortAll).awaitUninterruptibly());
+        List<ChannelFuture> closing = new ArrayList<>();
+        last.forEach(socket ->
+                socket.loop.io().submit(() -> closing.addAll(socket.abortAll())).awaitUninterruptibly());
+        long endNs = System.nanoTime() + 2 * QuicLink.CLOSE_DELAY_NS_MAX;
+        closing.forEach(end -> end.awaitUninterruptibly(endNs - System.nanoTime(), TimeUnit.NANOSECONDS));
         last.forEach(socket -> socket.channel.close().awaitUninterruptibly());
         // Links are notified in a task that follows the one that closes their socket.
         last.forEach(socket -> socket.loop.io().submit(() -> {}).awaitUninterruptibly());

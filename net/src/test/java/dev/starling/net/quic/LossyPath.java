@@ -14,6 +14,7 @@ import java.util.Map;
 import java.util.Random;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.ExecutionException;
 import java.util.concurrent.Executors;
 import java.util.concurrent.RejectedExecutionException;
 import java.util.concurrent.ScheduledExecutorService;
@@ -46,6 +47,9 @@ final class LossyPath implements AutoCloseable {
     private final Set<ByteBuffer> neverComing = ConcurrentHashMap.newKeySet();
     private final ScheduledExecutorService late = Executors.newSingleThreadScheduledExecutor();
     private final AtomicInteger answersLeft = new AtomicInteger(Integer.MAX_VALUE);
+    /** The datagram that a client has sent last. */
+    volatile byte[] lastFromClient = new byte[0];
+
     final AtomicInteger lost = new AtomicInteger();
     final AtomicInteger passed = new AtomicInteger();
 
@@ -128,6 +132,11 @@ final class LossyPath implements AutoCloseable {
         }
     }
 
+    /** Waits until the datagrams that have been accepted for delivery have been sent on. */
+    void awaitDelivery() throws InterruptedException, ExecutionException {
+        late.schedule(() -> {}, delayNs, TimeUnit.NANOSECONDS).get();
+    }
+
     /** Ends all loss, except for copies of what was lost. */
     void restore() {
         loss = 0;
@@ -163,6 +172,9 @@ final class LossyPath implements AutoCloseable {
                     if (from.equals(marker.getLocalSocketAddress())) {
                         marks.release();
                         continue;
+                    }
+                    if (in.equals(near)) {
+                        lastFromClient = bytes;
                     }
                     send(
                             through.of(from),

@@ -7,10 +7,19 @@ import dev.starling.peer.Connection;
 import dev.starling.peer.Peer;
 import dev.starling.peer.Stream;
 import dev.starling.testing.Eventually;
+import java.io.IOException;
+import java.net.DatagramPacket;
+import java.net.DatagramSocket;
+import java.net.InetAddress;
+import java.net.InetSocketAddress;
+import java.nio.ByteBuffer;
+import java.nio.channels.DatagramChannel;
 import java.time.Duration;
+import java.util.Arrays;
 import java.util.List;
 import java.util.SplittableRandom;
 import java.util.concurrent.CopyOnWriteArrayList;
+import java.util.concurrent.CountDownLatch;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
@@ -91,6 +100,78 @@ final class MigrationTest {
 
             assertThat(download.readAll(8 << 20)).hasSize(8 << 20);
             assertThat(server.status().counters()).containsEntry("links.quic-migrations", 1L);
+        }
+    }
+
+    /** Opens a stream on which the server sends 50 kB once the latch opens. */
+    private Stream awaitedResponse(Connection connection, CountDownLatch send) {
+        server.handle("/later", stream -> {
+            stream.write(stream.readExactly(1));
+            send.await();
+            stream.write(new byte[50_000]);
+        });
+        Stream stream = connection.open("/later");
+        // An idle connection would be pinged only after ten seconds.
+        stream.timeout(Duration.ofSeconds(6));
+        stream.write(new byte[1]);
+        stream.readExactly(1);
+        return stream;
+    }
+
+    @Test
+    void the_server_reaches_an_idle_client_after_the_alias_has_expired() throws Exception {
+        try (LossyPath path = new LossyPath(QuicPeers.port(server), 0, Duration.ofMillis(1), 1)) {
+            Connection connection = connect(path);
+            CountDownLatch send = new CountDownLatch(1);
+            Stream stream = awaitedResponse(connection, send);
+            path.rebind();
+            awaitMigrations(connection, 1);
+            // The alias lasts a little over half a second, and its end cannot be observed.
+            world.sleep(Duration.ofSeconds(2));
+            send.countDown();
+
+            assertThat(stream.readAll(50_000)).hasSize(50_000);
+        }
+    }
+
+    /** Waits until the server has processed all earlier datagrams, by drawing a stateless reset from it. */
+    private static void awaitReset(InetSocketAddress listener) throws IOException {
+        try (DatagramSocket stranger = new DatagramSocket(0, InetAddress.getLoopbackAddress())) {
+            byte[] unknown = new byte[100];
+            unknown[0] = 0x40;
+            stranger.setSoTimeout((int) SOON.toMillis());
+            stranger.send(new DatagramPacket(unknown, unknown.length, listener));
+            stranger.receive(new DatagramPacket(unknown, unknown.length));
+        }
+    }
+
+    @Test
+    void a_forged_datagram_draws_at_most_three_times_its_size_and_the_data_still_arrives() throws Exception {
+        InetSocketAddress listener = new InetSocketAddress(InetAddress.getLoopbackAddress(), QuicPeers.port(server));
+        try (LossyPath path = new LossyPath(QuicPeers.port(server), 0, Duration.ZERO, 1);
+                DatagramChannel victim = DatagramChannel.open()) {
+            Connection connection = connect(path);
+            CountDownLatch send = new CountDownLatch(1);
+            Stream stream = awaitedResponse(connection, send);
+            Eventually.holds(SOON, () -> (path.lastFromClient[0] & 0x80) == 0);
+            byte[] forged = Arrays.copyOf(Arrays.copyOf(path.lastFromClient, 1 + PacketDemultiplexer.ID_BYTES), 40);
+            // A packet of the client would correct the destination.
+            path.mute();
+            path.drain();
+            path.awaitDelivery();
+            victim.configureBlocking(false);
+            victim.send(ByteBuffer.wrap(forged), listener);
+            awaitReset(listener);
+            send.countDown();
+            Eventually.holds(SOON, () -> server.status().counters().get("links.quic-sends-withheld") > 0);
+            path.restore();
+            connection.ping(SOON);
+
+            assertThat(stream.readAll(50_000)).hasSize(50_000);
+            ByteBuffer received = ByteBuffer.allocate(1 << 16);
+            while (victim.receive(received) != null) {
+                assertThat(received.position()).isLessThanOrEqualTo(3 * forged.length);
+            }
         }
     }
 }

@@ -26,11 +26,20 @@ import java.util.function.Consumer;
 /** Peers with limits of their own for QUIC. */
 final class QuicPeers implements AutoCloseable {
     final List<String> failures = new ArrayList<>();
-    private final IoLoops loops = IoLoops.open(LinkOptions.DEFAULT.loops(1), WorldClock.system(), this::failed);
-    private final SocketLinkDriver links = loops.driver();
+    private final IoLoops loops;
+    private final SocketLinkDriver links;
     private final RealWorld world = RealWorld.open(this::failed);
     private final Map<PeerId, QuicTransport> transports = new LinkedHashMap<>();
     private int opened;
+
+    QuicPeers() {
+        this(WorldClock.system());
+    }
+
+    QuicPeers(WorldClock clock) {
+        loops = IoLoops.open(LinkOptions.DEFAULT.loops(1), clock, this::failed);
+        links = loops.driver();
+    }
 
     /** A protocol's transport is given addresses with peer ids, the world's without. */
     private record Placed(QuicTransport quic) implements Transport {

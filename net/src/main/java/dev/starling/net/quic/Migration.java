@@ -1,0 +1,83 @@
+package dev.starling.net.quic;
+
+import io.netty.handler.codec.quic.QuicConnectionPathStats;
+import java.net.InetSocketAddress;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.concurrent.TimeUnit;
+import org.jspecify.annotations.Nullable;
+
+/** Follows the client of one connection to a new address, by means of {@link PathAliases}. Confined to the socket's loop. */
+final class Migration {
+    /** An alias lasts for a ping, a probe timeout and the probe's acknowledgement, with a margin for losses. */
+    private static final int ALIAS_ROUND_TRIPS = 12;
+
+    private static final long ALIAS_NS_MIN = 500_000_000L;
+
+    private final QuicSocket socket;
+    private final QuicLink link;
+    private final List<InetSocketAddress> paths = new ArrayList<>();
+    /** The abandoned address to which an alias has made quiche return. */
+    private @Nullable InetSocketAddress oldPath;
+    /** Ends the outbound half of an alias whose inbound half has expired. */
+    private @Nullable Runnable endAlias;
+
+    Migration(QuicSocket socket, QuicLink link) {
+        this.socket = socket;
+        this.link = link;
+    }
+
+    /** Handles an authentic packet from a new address, which quiche now validates. */
+    void pathAdded(InetSocketAddress from) {
+        paths.add(from);
+        socket.guard.addPath(from, link);
+        // quiche replaces unused paths, so a client can add any number of them.
+        if (paths.size() > QuicCodecs.PATHS_MAX) {
+            socket.guard.removePath(paths.removeFirst(), link);
+        }
+    }
+
+    /** Handles quiche's change to a validated path. */
+    void pathChanged(InetSocketAddress to) {
+        if (socket.aliases.isAliased(to)) {
+            oldPath = to;
+            return;
+        }
+        InetSocketAddress abandoned = oldPath == null ? link.remote() : oldPath;
+        leaveOldPath();
+        if (to.equals(link.remote())) {
+            return;
+        }
+        link.moveTo(to);
+        socket.aliases.add(abandoned, to);
+        QuicConnectionPathStats now = link.path().stats();
+        long aliasNs = ALIAS_NS_MIN + ALIAS_ROUND_TRIPS * (now == null ? 0 : now.rtt());
+        socket.loop.io().schedule(() -> expire(abandoned, to), aliasNs, TimeUnit.NANOSECONDS);
+        // quiche changes its path only for a packet from the client.
+        link.ping();
+    }
+
+    /** quiche sends to the old address until the client's next packet, so those packets are still redirected. */
+    private void expire(InetSocketAddress old, InetSocketAddress current) {
+        socket.aliases.removeInbound(old, current);
+        if (old.equals(oldPath) && current.equals(link.remote())) {
+            endAlias = () -> socket.aliases.removeOutbound(old, current);
+            socket.linksWith(current).forEach(QuicLink::ping);
+        } else {
+            socket.aliases.removeOutbound(old, current);
+        }
+    }
+
+    void close() {
+        leaveOldPath();
+        paths.forEach(address -> socket.guard.removePath(address, link));
+    }
+
+    private void leaveOldPath() {
+        oldPath = null;
+        if (endAlias != null) {
+            endAlias.run();
+            endAlias = null;
+        }
+    }
+}

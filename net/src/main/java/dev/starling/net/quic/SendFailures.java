@@ -1,0 +1,54 @@
+package dev.starling.net.quic;
+
+import io.netty.buffer.ByteBuf;
+import io.netty.channel.ChannelFutureListener;
+import io.netty.channel.ChannelHandlerContext;
+import io.netty.channel.ChannelOutboundHandlerAdapter;
+import io.netty.channel.ChannelPromise;
+import io.netty.channel.socket.DatagramPacket;
+import io.netty.channel.unix.Errors;
+import io.netty.channel.unix.SegmentedDatagramPacket;
+import java.nio.channels.ClosedChannelException;
+import java.util.Set;
+
+/**
+ * Counts the sends that the kernel refuses, and stops using segmentation offload once it has refused that. Linux does so
+ * on IPsec routes and on some devices, where only single packets would pass. quiche retransmits what was lost.
+ */
+final class SendFailures extends ChannelOutboundHandlerAdapter {
+    /** Linux's EIO, EINVAL and EMSGSIZE, which Netty reports as negative numbers. */
+    private static final Set<Integer> OFFLOAD_ERRORS = Set.of(-5, -22, -90);
+
+    private final ChannelFutureListener afterPacket;
+    private final ChannelFutureListener afterSegments;
+    private boolean offloadRefused;
+
+    SendFailures(Runnable count) {
+        afterPacket = sent -> {
+            if (!sent.isSuccess() && !(sent.cause() instanceof ClosedChannelException)) {
+                count.run();
+            }
+        };
+        afterSegments = sent -> {
+            afterPacket.operationComplete(sent);
+            offloadRefused |= sent.cause() instanceof Errors.NativeIoException error
+                    && OFFLOAD_ERRORS.contains(error.expectedErr());
+        };
+    }
+
+    @Override
+    public void write(ChannelHandlerContext context, Object message, ChannelPromise promise) {
+        if (!(message instanceof SegmentedDatagramPacket several)) {
+            context.write(message, promise.unvoid().addListener(afterPacket));
+        } else if (!offloadRefused) {
+            context.write(message, promise.unvoid().addListener(afterSegments));
+        } else {
+            ByteBuf rest = several.content();
+            while (rest.readableBytes() > several.segmentSize()) {
+                ByteBuf segment = rest.readRetainedSlice(several.segmentSize());
+                write(context, new DatagramPacket(segment, several.recipient()), context.newPromise());
+            }
+            write(context, new DatagramPacket(rest, several.recipient()), promise);
+        }
+    }
+}
