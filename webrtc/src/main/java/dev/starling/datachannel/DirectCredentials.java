@@ -12,7 +12,9 @@ public record DirectCredentials(IceCredentials client, IceCredentials server) {
     /** Returns new credentials for version 1 or 2. */
     public static DirectCredentials generate(int version, RandomGenerator random) {
         IceCredentials own = IceCredentials.generate(random);
-        String text = (version == 1 ? V1 : V2) + own.password();
+        // In version 1, every check discloses the text twice. It only has to be unique, and a short one keeps the
+        // checks small.
+        String text = version == 1 ? V1 + own.ufrag() : V2 + own.password();
         IceCredentials server = new IceCredentials(text, text);
         return new DirectCredentials(version == 1 ? server : own, server);
     }

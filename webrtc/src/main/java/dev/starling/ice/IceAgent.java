@@ -173,7 +173,7 @@ public final class IceAgent {
         budget.signalled(bytes);
     }
 
-    /** Exempts this agent from the {@link CheckBudget}, because the local host has chosen the address to dial. */
+    /** Exempts this agent from the {@link CheckBudget}, because the application has supplied the address to dial. */
     public void dialing() {
         dialing = true;
     }

@@ -80,6 +80,8 @@ final class ConnectRequests {
     private final Map<Long, PendingRequest> requests = new HashMap<>();
     /** The requests by the tokens of their unanswered {@link SwarmInput.Connect} inputs. */
     private final Map<Long, PendingRequest> byDial = new HashMap<>();
+    /** The addresses without peer ids that the application has supplied, with the numbers of their open requests. */
+    private final Map<Multiaddr, Integer> trusted = new HashMap<>();
 
     /**
      * @param tokens supplies numbers that are never used twice
@@ -114,6 +116,15 @@ final class ConnectRequests {
         PendingRequest request = new PendingRequest(token, spec);
         requests.put(token, request);
         request.begin();
+    }
+
+    /** Returns whether the application has supplied an address, rather than a remote peer or the peer store. */
+    boolean isTrusted(Multiaddr address) {
+        return trusted.containsKey(location(address));
+    }
+
+    private static Multiaddr location(Multiaddr address) {
+        return address.withoutPeerId().orElse(address);
     }
 
     void cancel(long token) {
@@ -165,6 +176,7 @@ final class ConnectRequests {
         private final long sinceNs = home.nowNs();
         private final Set<Long> dials = new LinkedHashSet<>();
         private final Map<Multiaddr, SwarmOutput.Unreachable.Attempt> attempts = new LinkedHashMap<>();
+        private final List<Multiaddr> supplied = new ArrayList<>();
         private final Set<String> problems = new LinkedHashSet<>();
         private SwarmOutput.@Nullable Unreachable failure;
         private NameResolver.@Nullable Lookup lookup;
@@ -237,6 +249,12 @@ final class ConnectRequests {
         }
 
         private void dial(List<Multiaddr> to) {
+            if (spec.source().isEmpty() && isOpen()) {
+                for (Multiaddr address : to) {
+                    supplied.add(location(address));
+                    trusted.merge(location(address), 1, Integer::sum);
+                }
+            }
             long dial = tokens.getAsLong();
             dials.add(dial);
             byDial.put(dial, this);
@@ -263,6 +281,8 @@ final class ConnectRequests {
 
         private void end() {
             requests.remove(token);
+            supplied.forEach(address -> trusted.computeIfPresent(address, (key, open) -> open > 1 ? open - 1 : null));
+            supplied.clear();
             if (lookup != null) {
                 lookup.cancel();
             }

@@ -17,7 +17,6 @@ import dev.starling.peer.libp2p.cache.SecurityProtocolCache;
 import dev.starling.peer.libp2p.resources.ConnectionResources;
 import dev.starling.peer.link.Dialing;
 import dev.starling.peer.link.Link;
-import dev.starling.peer.link.LinkDriver;
 import dev.starling.peer.link.LinkHandler;
 import dev.starling.peer.link.LinkLoop;
 import dev.starling.peer.link.LoopEnv;
@@ -53,7 +52,7 @@ final class SwarmDriver implements ConnectionLifecycleListener {
     private static final String GATED = SwarmInput.GATED;
 
     private final Libp2pHost host;
-    private final LinkDriver links;
+    private final TransportRegistry links;
     private final LinkLoop home;
     private final PeerBook book = new PeerBook(PeerBookConfig.DEFAULT);
     private final SwarmMachine machine;
@@ -85,7 +84,7 @@ final class SwarmDriver implements ConnectionLifecycleListener {
     private final AtomicLong tokens = new AtomicLong();
     private boolean handling;
 
-    SwarmDriver(Libp2pHost host, LinkDriver links, HostOptions options) {
+    SwarmDriver(Libp2pHost host, TransportRegistry links, HostOptions options) {
         this.host = host;
         this.links = links;
         home = links.home();
@@ -242,6 +241,7 @@ final class SwarmDriver implements ConnectionLifecycleListener {
         }
         Dialing dialing = links.dial(
                 attempt.expected().map(attempt.address()::withPeerId).orElse(attempt.address()),
+                requests.isTrusted(attempt.address()),
                 link -> arrived(attempt, link),
                 (code, reason) -> {
                     if (dials.remove(number) != null) {

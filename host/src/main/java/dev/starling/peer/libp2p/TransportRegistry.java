@@ -121,12 +121,23 @@ final class TransportRegistry implements LinkDriver, ProxyDialer {
 
     @Override
     public Dialing dial(Multiaddr address, LinkAcceptor connected, Dialing.Failure failure) {
+        return dial(address, true, connected, failure);
+    }
+
+    @Override
+    public Dialing dialUntrusted(Multiaddr address, LinkAcceptor connected, Dialing.Failure failure) {
+        return dial(address, false, connected, failure);
+    }
+
+    Dialing dial(Multiaddr address, boolean trusted, LinkAcceptor connected, Dialing.Failure failure) {
         Optional<Transport> other = protocolTransport(address);
         if (other.isPresent()) {
             // The failure callback must never run inside this call, whatever the transport does.
             Dialing.Failure later = (code, reason) -> home().execute(() -> failure.failed(code, reason));
             try {
-                return other.get().dial(address, connected, later);
+                return trusted
+                        ? other.get().dial(address, connected, later)
+                        : other.get().dialUntrusted(address, connected, later);
             } catch (RuntimeException e) {
                 failed.accept("a transport's dial", e);
                 later.failed(

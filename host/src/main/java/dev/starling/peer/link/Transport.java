@@ -37,6 +37,14 @@ public interface Transport {
     Dialing dial(Multiaddr address, LinkAcceptor connected, Dialing.Failure failure);
 
     /**
+     * Dials like {@link #dial} an address that a remote peer may have supplied. It could belong to a third party, so a
+     * transport may send less to it until it responds.
+     */
+    default Dialing dialUntrusted(Multiaddr address, LinkAcceptor connected, Dialing.Failure failure) {
+        return dial(address, connected, failure);
+    }
+
+    /**
      * Dials like {@link #dial}, but from a listening port if possible. If the remote peer dials that port at the same
      * time, the NATs and firewalls on both sides treat the inbound packets as responses.
      */

@@ -164,21 +164,21 @@ final class DirectTransport implements Transport {
 
     @Override
     public Dialing dial(Multiaddr address, LinkAcceptor connected, Dialing.Failure failure) {
-        return dial(address, random -> host.identity(), connected, failure);
+        return dial(new Attempt(address, true, connected, failure), random -> host.identity());
+    }
+
+    @Override
+    public Dialing dialUntrusted(Multiaddr address, LinkAcceptor connected, Dialing.Failure failure) {
+        return dial(new Attempt(address, false, connected, failure), random -> host.identity());
     }
 
     @Override
     public Dialing dialUnnamed(Multiaddr address, LinkAcceptor connected, Dialing.Failure failure) {
-        return dial(address, Identity::generate, connected, failure);
+        return dial(new Attempt(address, false, connected, failure), Identity::generate);
     }
 
-    private Dialing dial(
-            Multiaddr address,
-            Function<RandomGenerator, Identity> identity,
-            LinkAcceptor connected,
-            Dialing.Failure failure) {
-        Attempt attempt = new Attempt(address, connected, failure);
-        if (WebRtcAddresses.fingerprints(address).isEmpty()) {
+    private Dialing dial(Attempt attempt, Function<RandomGenerator, Identity> identity) {
+        if (WebRtcAddresses.fingerprints(attempt.address).isEmpty()) {
             attempt.failed("bad-address", "it has no SHA-256 /certhash; use the whole address that the peer prints");
             return attempt;
         }
@@ -195,8 +195,9 @@ final class DirectTransport implements Transport {
     /** One dial, from a socket of its own. */
     private final class Attempt implements Dialing, Dialing.Failure {
         final Endpoint endpoint;
+        final Multiaddr address;
         volatile @Nullable SocketLoop loop;
-        private final Multiaddr address;
+        private final boolean trusted;
         private final LinkAcceptor acceptor;
         private final Dialing.Failure failure;
         /** The session until it has been handed to the acceptor. */
@@ -204,8 +205,9 @@ final class DirectTransport implements Transport {
 
         private volatile boolean cancelled;
 
-        Attempt(Multiaddr address, LinkAcceptor acceptor, Dialing.Failure failure) {
+        Attempt(Multiaddr address, boolean trusted, LinkAcceptor acceptor, Dialing.Failure failure) {
             this.address = address;
+            this.trusted = trusted;
             this.acceptor = acceptor;
             this.failure = failure;
             endpoint = address.endpoint().orElseThrow();
@@ -219,8 +221,9 @@ final class DirectTransport implements Transport {
                 connecting = null;
                 return acceptor.accepted(link);
             };
-            session.startDial(new SessionLink(session, noise(identity, false, address.peerId()), handOver, this));
-            // The address implies the answer that the server would have sent.
+            session.startDial(
+                    new SessionLink(session, noise(identity, false, address.peerId()), handOver, this), trusted);
+            // The address implies the answer that the server would have sent, and it counts as the signalling.
             session.setRemote(
                     new SessionDescription(
                             credentials.server(),
@@ -232,7 +235,7 @@ final class DirectTransport implements Transport {
                             List.of(Candidate.of(Candidate.Type.HOST, 0, endpoint)),
                             true,
                             List.of(SessionDescription.Section.DATA)),
-                    0);
+                    address.bytes().length());
         }
 
         @Override

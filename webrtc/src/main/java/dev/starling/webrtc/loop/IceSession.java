@@ -1,6 +1,7 @@
 package dev.starling.webrtc.loop;
 
 import dev.starling.core.Endpoint;
+import dev.starling.core.Env;
 import dev.starling.dtls.DtlsCertificate;
 import dev.starling.dtls.DtlsMachine;
 import dev.starling.dtls.Fingerprint;
@@ -70,9 +71,15 @@ public final class IceSession extends SessionRunner {
         agent = new IceAgent(config, credentials, offerer, loop.ip(), loop.pacer(), new FromAgent(), loop.random());
     }
 
-    /** Opens the socket for a dial by webrtc-direct, which has no signalling and needs no local candidates. */
-    public void startDial(Handler handler) {
-        agent.dialing();
+    /**
+     * Opens the socket for a dial by webrtc-direct, which needs no local candidates.
+     *
+     * @param trusted whether the application has supplied the address, so that no amplification limit applies
+     */
+    public void startDial(Handler handler, boolean trusted) {
+        if (trusted) {
+            agent.dialing();
+        }
         open(handler, () -> {});
     }
 
@@ -90,6 +97,7 @@ public final class IceSession extends SessionRunner {
             public void opened(Endpoint bound) {
                 local = bound;
                 opened.run();
+                wake();
             }
 
             @Override
@@ -285,6 +293,10 @@ public final class IceSession extends SessionRunner {
 
     @Override
     long tickPath() {
+        if (local.port() == 0) {
+            // A check would be dropped, because the socket is not open yet.
+            return Env.NEVER;
+        }
         agent.tick(loop.env());
         return agent.deadlineNs();
     }

@@ -17,10 +17,12 @@ import dev.starling.peer.Stream;
 import dev.starling.peer.World;
 import dev.starling.peer.protocol.HostConnection;
 import dev.starling.peer.protocol.ProtocolHost;
+import dev.starling.peerstore.PeerBook;
 import dev.starling.reach.RelayService;
 import dev.starling.relay.RelayLimits;
 import dev.starling.sim.NatKind;
 import dev.starling.sim.SimulatedWorld;
+import dev.starling.sim.Simulator;
 import dev.starling.testing.Tier;
 import dev.starling.webrtc.WebRtc;
 import java.nio.ByteBuffer;
@@ -238,12 +240,8 @@ final class TransportsTest {
         assertThat(server.status().counters()).containsEntry("host.webrtc-negotiation-refused", 1L);
     }
 
-    @Test
-    void a_dial_back_uses_another_identity() {
-        Peer server = listener();
-        Peer tester = peer(options -> {});
-        Pending<Object> result = world.pending();
-        ProtocolHost.Answer answer = new ProtocolHost.Answer() {
+    private static ProtocolHost.Answer completing(Pending<Object> result) {
+        return new ProtocolHost.Answer() {
             @Override
             public void connected(HostConnection connection) {
                 result.complete(connection.remote());
@@ -254,7 +252,50 @@ final class TransportsTest {
                 result.fail(cause);
             }
         };
-        ProtocolHost.of(tester).tryOut(server.peerId(), server.addresses().getFirst(), SOON, answer);
+    }
+
+    private Peer connectUntrusted(int version, Multiaddr address, Pending<Object> result) {
+        Peer client = world.peer(
+                options -> options.srp(false).protocol(WebRtc.transports(rtc -> rtc.directVersion(version))));
+        ProtocolHost.of(client)
+                .connectUntrusted(
+                        address.peerId().orElseThrow(),
+                        List.of(address),
+                        PeerBook.ANYBODY.orElseThrow(),
+                        SOON,
+                        completing(result));
+        return client;
+    }
+
+    @ParameterizedTest
+    @ValueSource(ints = {1, 2})
+    void an_address_from_a_remote_peer_is_dialed_but_receives_at_most_three_times_its_bytes_if_it_is_silent(
+            int version) {
+        Peer server = listener();
+        Multiaddr address = server.addresses().getFirst();
+        Pending<Object> reached = world.pending();
+        Peer first = connectUntrusted(version, address, reached);
+        assertThat(reached.await(SOON)).contains(server.peerId());
+
+        simulation().crash(server);
+        simulation().crash(first);
+        Simulator network = simulation().simulator();
+        long datagrams = network.sent();
+        long bytes = network.sentBytes();
+        connectUntrusted(version, address, world.pending());
+        simulation().run(SOON);
+
+        assertThat(network.sent() - datagrams).isEqualTo(2);
+        assertThat(network.sentBytes() - bytes)
+                .isLessThanOrEqualTo(3L * address.bytes().length());
+    }
+
+    @Test
+    void a_dial_back_uses_another_identity() {
+        Peer server = listener();
+        Peer tester = peer(options -> {});
+        Pending<Object> result = world.pending();
+        ProtocolHost.of(tester).tryOut(server.peerId(), server.addresses().getFirst(), SOON, completing(result));
 
         assertThat(result.await(SOON)).contains(server.peerId());
         assertThat(server.connections())
