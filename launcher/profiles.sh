@@ -4,7 +4,7 @@
 # The JVM maps a whole cache before it starts, so each kind of command has its own.
 readonly CACHES='version texts ping quic streams codes files ipfs general'
 
-use() { # use CACHE JARS ARGUMENT_FILE…
+use() { # use CACHE|none JARS ARGUMENT_FILE…
   cache=$1 jars=$2
   shift 2
   argument_files=$*
@@ -29,7 +29,8 @@ select_profile() { # select_profile ARGUMENT…
       esac
       ;;
     'host '*' --perf '*) use streams standard server streams ciphers bulk native-curves ;;
-    'host '*) use streams standard server streams ciphers native-curves ;;
+    'host '*' --echo '*) use streams standard server streams ciphers native-curves ;;
+    'host '*) use none standard server streams ciphers native-curves host ;;
     'perf '*) use streams standard streams ciphers dial bulk native-curves ;;
     'call '*) use streams standard streams ciphers dial native-curves ;;
     'expose '*) use streams standard server streams tunnel ciphers native-curves ;;
