@@ -1,6 +1,7 @@
 package dev.starling.net.quic;
 
 import io.netty.handler.codec.quic.QuicConnectionPathStats;
+import io.netty.util.concurrent.Future;
 import java.net.InetSocketAddress;
 import java.util.ArrayList;
 import java.util.List;
@@ -52,20 +53,33 @@ final class Migration {
         socket.aliases.add(abandoned, to);
         QuicConnectionPathStats now = link.path().stats();
         long aliasNs = ALIAS_NS_MIN + ALIAS_ROUND_TRIPS * (now == null ? 0 : now.rtt());
-        socket.loop.io().schedule(() -> expire(abandoned, to), aliasNs, TimeUnit.NANOSECONDS);
+        socket.loop.io().schedule(() -> expire(abandoned, to, aliasNs), aliasNs, TimeUnit.NANOSECONDS);
         // quiche changes its path only for a packet from the client.
         link.ping();
     }
 
     /** quiche sends to the old address until the client's next packet, so those packets are still redirected. */
-    private void expire(InetSocketAddress old, InetSocketAddress current) {
+    private void expire(InetSocketAddress old, InetSocketAddress current, long aliasNs) {
         socket.aliases.removeInbound(old, current);
         if (old.equals(oldPath) && current.equals(link.remote())) {
-            endAlias = () -> socket.aliases.removeOutbound(old, current);
+            Future<?> silence = socket.loop.io().schedule(() -> fallBack(old), aliasNs, TimeUnit.NANOSECONDS);
+            endAlias = () -> {
+                silence.cancel(false);
+                socket.aliases.removeOutbound(old, current);
+            };
             socket.linksWith(current).forEach(QuicLink::ping);
         } else {
             socket.aliases.removeOutbound(old, current);
         }
+    }
+
+    /**
+     * The client has not responded from its new address. It may have returned to the old one, for which quiche reports no
+     * change. If it has not, its next packet starts another migration.
+     */
+    private void fallBack(InetSocketAddress old) {
+        leaveOldPath();
+        link.moveTo(old);
     }
 
     void close() {

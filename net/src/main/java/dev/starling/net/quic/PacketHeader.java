@@ -19,9 +19,9 @@ final class PacketHeader {
         return packet.isReadable() && (packet.getByte(packet.readerIndex()) & LONG_FORM) != 0;
     }
 
-    /** Tests whether a datagram that this peer has written begins with a short header. A hole punch has no header at all. */
-    static boolean isShort(ByteBuf packet) {
-        return packet.isReadable() && (packet.getByte(packet.readerIndex()) & (LONG_FORM | FIXED_BIT)) == FIXED_BIT;
+    /** Tests whether a datagram that this peer has written is a QUIC packet. A hole punch is not. */
+    static boolean isQuic(ByteBuf packet) {
+        return packet.isReadable() && (packet.getByte(packet.readerIndex()) & (LONG_FORM | FIXED_BIT)) != 0;
     }
 
     /** Tests whether a packet with a long header is an Initial packet, or is not of version 1. */

@@ -167,7 +167,7 @@ final class PacketSender extends ChannelOutboundHandlerAdapter {
     }
 
     private boolean wouldAmplify(DatagramPacket packet) {
-        return PacketHeader.isShort(packet.content())
+        return PacketHeader.isQuic(packet.content())
                 && !socket.hasLinkWith(packet.recipient())
                 && !socket.guard.take(packet.recipient(), packet.content().readableBytes());
     }

@@ -104,20 +104,20 @@ final class QuicSocket {
         channel.config().setOption(ChannelOption.SO_SNDBUF, SOCKET_BUFFER_BYTES);
         channel.config().setRecvByteBufAllocator(new FixedRecvByteBufAllocator(BURST_BYTES).maxMessagesPerRead(16));
         if (channel instanceof EpollDatagramChannel) {
-            channel.config().setOption(EpollChannelOption.UDP_GRO, true);
-            forbidFragmentation(channel);
+            setIfSupported(EpollChannelOption.UDP_GRO, true);
+            setIfSupported(new IntegerUnixChannelOption("IP_MTU_DISCOVER", 0, 10), PMTUDISC_PROBE);
+            setIfSupported(new IntegerUnixChannelOption("IPV6_MTU_DISCOVER", 41, 23), PMTUDISC_PROBE);
             segments = EpollQuicUtils.newSegmentedAllocator(SEGMENTS_MAX);
         } else {
             segments = SegmentedDatagramPacketAllocator.NONE;
         }
     }
 
-    private static void forbidFragmentation(DatagramChannel epoll) {
-        epoll.config().setOption(new IntegerUnixChannelOption("IP_MTU_DISCOVER", 0, 10), PMTUDISC_PROBE);
+    private <T> void setIfSupported(ChannelOption<T> option, T value) {
         try {
-            epoll.config().setOption(new IntegerUnixChannelOption("IPV6_MTU_DISCOVER", 41, 23), PMTUDISC_PROBE);
-        } catch (ChannelException notIpv6) {
-            // An IPv4 socket has no such option.
+            channel.config().setOption(option, value);
+        } catch (ChannelException unsupported) {
+            // An IPv4 socket has no IPv6 options, and sandboxes such as gVisor lack others. QUIC works without them.
         }
     }
 

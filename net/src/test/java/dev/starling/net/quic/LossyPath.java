@@ -149,6 +149,14 @@ final class LossyPath implements AutoCloseable {
         far.clear();
     }
 
+    /** Gives each client a new address, and returns the action that gives it the previous one back. */
+    Runnable rebindForAWhile() {
+        Map<SocketAddress, DatagramSocket> previous = Map.copyOf(far);
+        far.clear();
+        return () ->
+                previous.forEach((client, socket) -> far.put(client, socket).close());
+    }
+
     /** Drops the server's datagrams after this many. */
     LossyPath answersAtMost(int datagrams) {
         answersLeft.set(datagrams);

@@ -134,6 +134,20 @@ final class MigrationTest {
         }
     }
 
+    @Test
+    void a_client_may_return_to_its_old_address_while_the_alias_lasts() throws Exception {
+        try (LossyPath path = new LossyPath(QuicPeers.port(server), 0, Duration.ofMillis(1), 1)) {
+            Connection connection = connect(path);
+            connection.ping(SOON);
+            Runnable back = path.rebindForAWhile();
+            awaitMigrations(connection, 1);
+            connection.ping(SOON);
+            back.run();
+
+            assertThat(connection.ping(SOON)).isPositive();
+        }
+    }
+
     /** Waits until the server has processed all earlier datagrams, by drawing a stateless reset from it. */
     private static void awaitReset(InetSocketAddress listener) throws IOException {
         try (DatagramSocket stranger = new DatagramSocket(0, InetAddress.getLoopbackAddress())) {
