@@ -213,8 +213,8 @@ final class BootstrapDialer {
 
     private void requestConnection(Optional<PeerId> peer, List<Multiaddr> to) {
         open++;
-        connect.accept(
-                new ConnectRequests.ConnectRequest(peer, to, false, DIAL_TIMEOUT_NS, new DialCallback(peer, to)));
+        connect.accept(new ConnectRequests.ConnectRequest(peer, to, false, DIAL_TIMEOUT_NS, new DialCallback(peer, to))
+                .asTrusted());
     }
 
     private final class DialCallback implements ConnectRequests.Callback {

@@ -56,6 +56,8 @@ final class ConnectRequests {
      * @param peer the expected peer, or empty to accept any peer
      * @param source the remote peer that supplied {@code to}; empty if the application did
      * @param forceNew whether to dial a new connection even if one exists
+     * @param trusted whether {@code to} certainly comes from the application. Protocols also dial what remote peers have told
+     *     them, such as the relay in a circuit address, without naming a source
      */
     record ConnectRequest(
             Optional<PeerId> peer,
@@ -63,10 +65,25 @@ final class ConnectRequests {
             Optional<IpAddress> source,
             boolean forceNew,
             long timeoutNs,
-            Callback callback) {
+            Callback callback,
+            boolean trusted) {
+        ConnectRequest(
+                Optional<PeerId> peer,
+                List<Multiaddr> to,
+                Optional<IpAddress> source,
+                boolean forceNew,
+                long timeoutNs,
+                Callback callback) {
+            this(peer, to, source, forceNew, timeoutNs, callback, false);
+        }
+
         /** A request for addresses that the application has supplied. */
         ConnectRequest(Optional<PeerId> peer, List<Multiaddr> to, boolean forceNew, long timeoutNs, Callback callback) {
             this(peer, to, Optional.empty(), forceNew, timeoutNs, callback);
+        }
+
+        ConnectRequest asTrusted() {
+            return new ConnectRequest(peer, to, source, forceNew, timeoutNs, callback, true);
         }
     }
 
@@ -249,7 +266,7 @@ final class ConnectRequests {
         }
 
         private void dial(List<Multiaddr> to) {
-            if (spec.source().isEmpty() && isOpen()) {
+            if (spec.trusted() && isOpen()) {
                 for (Multiaddr address : to) {
                     supplied.add(location(address));
                     trusted.merge(location(address), 1, Integer::sum);

@@ -517,7 +517,7 @@ final class SwarmDriver implements ConnectionLifecycleListener {
         long token = tokens.incrementAndGet();
         BlockingConnect call = new BlockingConnect(host, book, bootstrap, peer, forceNew);
         home.execute(() -> searches.submit(
-                token, new ConnectRequests.ConnectRequest(peer, to, forceNew, timeout.toNanos(), call)));
+                token, new ConnectRequests.ConnectRequest(peer, to, forceNew, timeout.toNanos(), call).asTrusted()));
         return call.await(to, timeout, () -> home.execute(() -> searches.cancel(token)));
     }
 

@@ -174,7 +174,9 @@ final class DirectTransport implements Transport {
 
     @Override
     public Dialing dialUnnamed(Multiaddr address, LinkAcceptor connected, Dialing.Failure failure) {
-        return dial(new Attempt(address, false, connected, failure), Identity::generate);
+        // AutoNAT dials only the client's own IP address, unless the client has first sent far more than the checks
+        // have.
+        return dial(new Attempt(address, true, connected, failure), Identity::generate);
     }
 
     private Dialing dial(Attempt attempt, Function<RandomGenerator, Identity> identity) {

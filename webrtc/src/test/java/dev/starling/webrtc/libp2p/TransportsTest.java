@@ -291,6 +291,19 @@ final class TransportsTest {
     }
 
     @Test
+    void the_limit_also_applies_to_the_relay_in_a_circuit_address() {
+        Peer relay = listener();
+        Multiaddr circuit = Multiaddr.parse(relay.addresses().getFirst() + "/p2p-circuit/p2p/"
+                + world.newIdentity().peerId());
+        simulation().crash(relay);
+        long datagrams = simulation().simulator().sent();
+        connectUntrusted(1, circuit, world.pending());
+        simulation().run(SOON);
+
+        assertThat(simulation().simulator().sent() - datagrams).isEqualTo(2);
+    }
+
+    @Test
     void a_dial_back_uses_another_identity() {
         Peer server = listener();
         Peer tester = peer(options -> {});
