@@ -9,6 +9,7 @@ import dev.starling.cli.Cli.Result;
 import dev.starling.cli.Cli.Running;
 import dev.starling.cli.Json;
 import dev.starling.identity.Hashes;
+import dev.starling.testing.Eventually;
 import java.io.BufferedReader;
 import java.io.ByteArrayOutputStream;
 import java.io.IOException;
@@ -25,6 +26,7 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.SplittableRandom;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
@@ -45,6 +47,8 @@ class TorrentSourcesTest {
     private final ServerSocket server = new ServerSocket(0, 50, InetAddress.getByName("127.0.0.1"));
     private final String web = "http://127.0.0.1:" + server.getLocalPort();
     private final Path folder;
+    /** The web seed responds once this is complete. */
+    private volatile CompletableFuture<Boolean> seedReady = CompletableFuture.completedFuture(true);
 
     TorrentSourcesTest(@TempDir Path folder) throws IOException {
         this.folder = folder;
@@ -56,13 +60,22 @@ class TorrentSourcesTest {
         IntStream.range(0, 3).forEach(index -> served.put("/my files/set/" + index, file(index)));
         Thread.ofVirtual().start(() -> {
             while (!server.isClosed()) {
-                try (Socket socket = server.accept()) {
-                    answer(socket);
+                try {
+                    Socket socket = server.accept();
+                    Thread.ofVirtual().start(() -> answerAndClose(socket));
                 } catch (IOException closed) {
-                    // The client or the test has closed its socket.
+                    // The test is over.
                 }
             }
         });
+    }
+
+    private void answerAndClose(Socket socket) {
+        try (socket) {
+            answer(socket);
+        } catch (IOException closed) {
+            // The client has closed its socket.
+        }
     }
 
     private void answer(Socket socket) throws IOException {
@@ -74,6 +87,9 @@ class TorrentSourcesTest {
         String path = head.isEmpty()
                 ? ""
                 : URI.create(head.getFirst().split(" ", 3)[1]).getPath();
+        if (path.startsWith("/my files/")) {
+            seedReady.join();
+        }
         String status = served.containsKey(path) ? "200 OK" : "403 Forbidden";
         socket.getOutputStream().write(("HTTP/1.0 " + status + "\r\n\r\n").getBytes(StandardCharsets.US_ASCII));
         socket.getOutputStream()
@@ -133,14 +149,19 @@ class TorrentSourcesTest {
     }
 
     @Test
-    void the_seventh_web_seed_is_used_and_failures_are_reported_without_passwords() {
+    void the_seventh_web_seed_is_used_and_failures_are_reported_without_passwords() throws InterruptedException {
         List<byte[]> seeds = IntStream.range(0, 7)
                 .mapToObj(i -> Bencode.text(web + (i < 6 ? "/gone" + i : "/my files/")))
                 .toList();
         String tracker = web.replace("//", "//ann:secret@") + "/announce";
         served.put("/t", torrent(Map.of("url-list", Bencode.list(seeds), "announce", Bencode.text(tracker))));
+        seedReady = new CompletableFuture<>();
 
-        Result result = Cli.run(command("torrent", "get", web + "/t", "--output", folder.toString()));
+        Cli.Running download = new Cli().start(command("torrent", "get", web + "/t", "--output", folder.toString()));
+        // The download would otherwise race the tracker's response.
+        Eventually.passes(() -> assertThat(download.notes()).contains("/gone", "passkey unknown"));
+        seedReady.complete(true);
+        Result result = download.end();
 
         assertComplete(result);
         assertThat(List.of(result.err(), result.lines().getLast()))
