@@ -11,6 +11,7 @@ import io.netty.handler.codec.quic.QuicChannel;
 import io.netty.util.concurrent.Future;
 import java.net.InetSocketAddress;
 import java.nio.charset.StandardCharsets;
+import java.util.Objects;
 import java.util.Optional;
 import java.util.concurrent.TimeUnit;
 import org.jspecify.annotations.Nullable;
@@ -25,6 +26,8 @@ final class InboundHandshake extends ChannelInboundHandlerAdapter {
     private @Nullable IpAddress counted;
     private @Nullable InetSocketAddress from;
     private @Nullable Future<?> end;
+    private @Nullable QuicChannel admitted;
+    private boolean diverted;
 
     InboundHandshake(QuicSocket socket, HandshakeLimiter handshakeLimiter, LinkAcceptor served) {
         this.socket = socket;
@@ -48,8 +51,19 @@ final class InboundHandshake extends ChannelInboundHandlerAdapter {
             return;
         }
         counted = ip;
+        admitted = connection;
+        socket.sender.watch(this);
         long ms = socket.transport.options().handshake().toMillis();
         end = socket.loop.io().schedule(() -> connection.close(false, 0, text("too slow")), ms, TimeUnit.MILLISECONDS);
+    }
+
+    /**
+     * Notes whether this handshake's packets are being sent to another address than its first. Netty sends them to the
+     * sender of the last datagram, but quiche takes the completed handshake as the validation of the first address, which
+     * the client may have forged (RFC 9000 §8.1).
+     */
+    void checkDestination() {
+        diverted |= admitted != null && !Objects.equals(from, admitted.remoteSocketAddress());
     }
 
     private static ByteBuf text(String reason) {
@@ -61,6 +75,11 @@ final class InboundHandshake extends ChannelInboundHandlerAdapter {
         QuicChannel connection = (QuicChannel) context.channel();
         InetSocketAddress at = from;
         endHandshake();
+        if (diverted) {
+            socket.transport.refused();
+            connection.close(false, REFUSED, text("the address changed during the handshake"));
+            return;
+        }
         Optional<Secured> remote = socket.tls().authenticatedPeer(connection.sslEngine());
         if (remote.isEmpty() || at == null) {
             connection.close(true, 0, text("no certificate"));
@@ -75,6 +94,7 @@ final class InboundHandshake extends ChannelInboundHandlerAdapter {
         IpAddress ip = counted;
         if (ip != null) {
             handshakeLimiter.release(ip);
+            socket.sender.stopWatching(this);
             counted = null;
         }
         Future<?> timer = end;

@@ -62,24 +62,36 @@ final class Migration {
     private void expire(InetSocketAddress old, InetSocketAddress current, long aliasNs) {
         socket.aliases.removeInbound(old, current);
         if (old.equals(oldPath) && current.equals(link.remote())) {
-            Future<?> silence = socket.loop.io().schedule(() -> fallBack(old), aliasNs, TimeUnit.NANOSECONDS);
+            long received = packetsOnActivePath();
+            Future<?> watch = socket.loop
+                    .io()
+                    .scheduleWithFixedDelay(() -> checkReturn(old, received), aliasNs, aliasNs, TimeUnit.NANOSECONDS);
             endAlias = () -> {
-                silence.cancel(false);
+                watch.cancel(false);
                 socket.aliases.removeOutbound(old, current);
             };
             socket.linksWith(current).forEach(QuicLink::ping);
+            // The alias has hidden the change from the other connections of the client's socket.
+            socket.linksWith(old).forEach(QuicLink::ping);
         } else {
             socket.aliases.removeOutbound(old, current);
         }
     }
 
     /**
-     * The client has not responded from its new address. It may have returned to the old one, for which quiche reports no
-     * change. If it has not, its next packet starts another migration.
+     * Follows a client that has returned to its old address, for which quiche reports no change. Silence alone does not
+     * show that, because the new path may be losing packets.
      */
-    private void fallBack(InetSocketAddress old) {
-        leaveOldPath();
-        link.moveTo(old);
+    private void checkReturn(InetSocketAddress old, long receivedBefore) {
+        if (packetsOnActivePath() > receivedBefore && link.path().leadsTo(old)) {
+            leaveOldPath();
+            link.moveTo(old);
+        }
+    }
+
+    private long packetsOnActivePath() {
+        QuicConnectionPathStats now = link.path().stats();
+        return now == null ? 0 : now.recv();
     }
 
     void close() {

@@ -97,6 +97,11 @@ final class PacketDemultiplexer extends ChannelInboundHandlerAdapter {
     public void channelRead(ChannelHandlerContext context, Object message) {
         DatagramPacket packet = (DatagramPacket) message;
         socket.transport.counts().bytesIn.add(packet.content().readableBytes());
+        if (packet.sender().getPort() == 0) {
+            // The kernel would refuse the response with the same error with which it refuses segmentation offload.
+            packet.release();
+            return;
+        }
         if (!socket.hasLinkWith(packet.sender())) {
             socket.guard.received(packet.sender(), packet.content().readableBytes());
         }

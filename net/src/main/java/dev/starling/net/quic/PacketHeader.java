@@ -1,6 +1,7 @@
 package dev.starling.net.quic;
 
 import io.netty.buffer.ByteBuf;
+import io.netty.buffer.ByteBufUtil;
 import java.util.OptionalLong;
 
 /** Reads the unprotected fields of the first packet in a datagram (RFC 9000 §17), without moving the buffer's indices. */
@@ -41,6 +42,12 @@ final class PacketHeader {
     /** Returns the destination connection id of a packet for which {@link #hasLocalId} holds. */
     static long destinationId(ByteBuf packet) {
         return packet.getLong(packet.readerIndex() + (isLong(packet) ? ID_LENGTH_AT + 1 : 1));
+    }
+
+    /** Returns the destination connection id of a long header that this peer has written. */
+    static byte[] longDestinationId(ByteBuf packet) {
+        int lengthAt = packet.readerIndex() + ID_LENGTH_AT;
+        return ByteBufUtil.getBytes(packet, lengthAt + 1, packet.getUnsignedByte(lengthAt));
     }
 
     /** Returns the source connection id of a packet that this peer has written, if it has a long header. */

@@ -12,8 +12,10 @@ import io.netty.util.collection.LongObjectMap;
 import java.net.InetSocketAddress;
 import java.util.Arrays;
 import java.util.HashMap;
+import java.util.HashSet;
 import java.util.Map;
 import java.util.OptionalLong;
+import java.util.Set;
 import java.util.concurrent.RejectedExecutionException;
 import java.util.concurrent.TimeUnit;
 import org.jspecify.annotations.Nullable;
@@ -52,6 +54,8 @@ final class PacketSender extends ChannelOutboundHandlerAdapter {
 
     /** The dials whose handshake packets are held back, by local connection id. */
     private final LongObjectMap<OutboundHandshake> handshakes = new LongObjectHashMap<>();
+
+    private final Set<InboundHandshake> inboundHandshakes = new HashSet<>();
 
     /**
      * The bare FINs pending for one destination. They are sent before other data, so a large packet shows that they
@@ -130,6 +134,15 @@ final class PacketSender extends ChannelOutboundHandlerAdapter {
         handshakes.remove(id);
     }
 
+    /** Lets an inbound handshake check its destination whenever a handshake packet is sent. */
+    void watch(InboundHandshake handshake) {
+        inboundHandshakes.add(handshake);
+    }
+
+    void stopWatching(InboundHandshake handshake) {
+        inboundHandshakes.remove(handshake);
+    }
+
     /** Sends a datagram that was held back or is repeated. */
     void send(byte[] datagram, InetSocketAddress to) {
         if (socket.channel.isActive()) {
@@ -151,6 +164,9 @@ final class PacketSender extends ChannelOutboundHandlerAdapter {
             packet.release();
             promise.trySuccess();
             return;
+        }
+        if (PacketHeader.isLong(packet.content())) {
+            inboundHandshakes.forEach(InboundHandshake::checkDestination);
         }
         bytes += packet.content().readableBytes();
         if (wouldAmplify(packet)) {

@@ -57,7 +57,10 @@ final class QuicHolePuncher implements Dialing {
             over = true;
             socket.transport
                     .home()
-                    .execute(() -> failure.failed(LinkFault.TIMEOUT.code, "no connection arrived from " + address));
+                    .execute(() -> failure.failed(
+                            LinkFault.TIMEOUT.code,
+                            "no QUIC connection arrived from " + address
+                                    + "; a firewall may block UDP, or a NAT may change its ports"));
             return;
         }
         byte[] noise = new byte[PACKET_BYTES];

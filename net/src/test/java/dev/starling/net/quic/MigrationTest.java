@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import dev.starling.net.RealWorld;
 import dev.starling.peer.Connection;
 import dev.starling.peer.Peer;
+import dev.starling.peer.PeerException;
 import dev.starling.peer.Stream;
 import dev.starling.testing.Eventually;
 import java.io.IOException;
@@ -145,6 +146,46 @@ final class MigrationTest {
             back.run();
 
             assertThat(connection.ping(SOON)).isPositive();
+        }
+    }
+
+    @Test
+    void an_outage_after_a_change_is_not_taken_for_a_return_to_the_old_address() throws Exception {
+        try (LossyPath path = new LossyPath(QuicPeers.port(server), 0, Duration.ofMillis(1), 1)) {
+            Connection connection = connect(path);
+            CountDownLatch send = new CountDownLatch(1);
+            Stream stream = awaitedResponse(connection, send);
+            path.rebind();
+            awaitMigrations(connection, 1);
+            connection.ping(SOON);
+            path.cut();
+            // The outage outlasts both halves of the alias, whose end cannot be observed.
+            world.sleep(Duration.ofSeconds(2));
+            path.restore();
+            send.countDown();
+
+            assertThat(stream.readAll(50_000)).hasSize(50_000);
+            assertThat(server.status().counters()).containsEntry("links.quic-migrations", 1L);
+        }
+    }
+
+    @Test
+    void a_handshake_does_not_validate_an_address_from_which_the_client_has_moved() throws Exception {
+        try (LossyPath path = new LossyPath(QuicPeers.port(server), 0, Duration.ZERO, 1).deaf()) {
+            Thread.ofVirtual().start(() -> {
+                try {
+                    connect(path);
+                } catch (PeerException refused) {
+                    // The client may or may not finish its own handshake before the refusal arrives.
+                }
+            });
+            Eventually.holds(SOON, () -> path.answeredClients() == 1);
+            path.rebind();
+            path.drain();
+            path.hearing();
+
+            Eventually.holds(SOON, () -> server.status().counters().get("links.quic-handshakes-refused") > 0);
+            assertThat(server.connections()).isEmpty();
         }
     }
 
