@@ -10,6 +10,7 @@ import dev.starling.encoding.MultiaddrProtocol;
 import dev.starling.encoding.PeerId;
 import dev.starling.holepunch.PathSignallingStream;
 import dev.starling.peer.Connection.Identified;
+import dev.starling.peer.libp2p.identify.AddressSelection;
 import dev.starling.peer.link.LinkLoop;
 import dev.starling.peer.protocol.HostConnection;
 import dev.starling.peer.protocol.HostProtocol;
@@ -66,6 +67,10 @@ public final class RelayService implements HostProtocol {
      * others, but is not protected.
      */
     private static final int WEIGHT = 10;
+
+    private static final int RESERVATION_ADDRESSES_MAX = 32;
+    /** The rest of a response is for the voucher and the fields' headers. */
+    private static final int RESERVATION_ADDRESS_BYTES_MAX = RelayCodec.MESSAGE_BYTES_MAX - 512;
 
     /**
      * The age from which a connection counts as lasting. js-libp2p makes its AutoNAT dial-backs under its own id and
@@ -356,7 +361,9 @@ public final class RelayService implements HostProtocol {
                     .map(address -> address.withPeerId(self))
                     .toList();
             // rust-libp2p rejects a reservation that lists no address.
-            List<Multiaddr> named = own.isEmpty() ? List.of(Multiaddr.parse("/p2p/" + self)) : own;
+            List<Multiaddr> named = own.isEmpty()
+                    ? List.of(Multiaddr.parse("/p2p/" + self))
+                    : AddressSelection.fit(own, RESERVATION_ADDRESSES_MAX, RESERVATION_ADDRESS_BYTES_MAX);
             RelayMessage granted = RelayMessage.granted(
                     Reservation.granted(
                             host().identity(),

@@ -19,6 +19,9 @@ import java.util.concurrent.atomic.AtomicInteger;
 public final class LocalIdentifyInfo {
     static final String PROTOCOL_VERSION = "ipfs/0.1.0";
 
+    /** This leaves room for the protocol ids in an identify message of 4,096 bytes, which every implementation accepts. */
+    private static final int ADDRESS_BYTES_MAX = 2560;
+
     /** The addresses and the signed record for one network scope. */
     private record Advertisement(List<Multiaddr> addresses, SignedEnvelope record) {}
 
@@ -35,7 +38,8 @@ public final class LocalIdentifyInfo {
 
         Advertisement to(NetworkScope audience) {
             return advertisements.computeIfAbsent(audience, scope -> {
-                List<Multiaddr> useful = all.stream().filter(scope::canUse).toList();
+                List<Multiaddr> useful = AddressSelection.fit(
+                        all.stream().filter(scope::canUse).toList(), IdentifyMessage.ADDRESSES_MAX, ADDRESS_BYTES_MAX);
                 return new Advertisement(useful, PeerRecord.seal(identity, sequence, useful));
             });
         }

@@ -1,0 +1,81 @@
+package dev.starling.sim;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import dev.starling.core.Bytes;
+import dev.starling.encoding.Multiaddr;
+import dev.starling.encoding.MultiaddrProtocol;
+import dev.starling.identify.IdentifyMessage;
+import dev.starling.peer.Connection;
+import dev.starling.peer.Peer;
+import dev.starling.peer.Stream;
+import dev.starling.reach.RelayService;
+import dev.starling.relay.RelayCodec;
+import dev.starling.relay.RelayLimits;
+import java.time.Duration;
+import java.util.Arrays;
+import java.util.List;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
+
+/** A host with more addresses than fit into a message still identifies itself and grants reservations. */
+final class ManyAddressesTest {
+    private static final Duration SOON = Duration.ofSeconds(20);
+    private static final String IP = "/ip4/11.0.%d.1";
+    private static final String LONG_NAME =
+            "/dns4/relay-%d.a-long-name-of-a-cluster.in-a-region-of-a-provider.with-an-account.example";
+    /** A HopMessage of the type RESERVE, with its length. */
+    private static final byte[] RESERVE = {2, 0x08, 0};
+
+    private final SimulatedWorld world = SimulatedWorld.seeded(3);
+
+    @AfterEach
+    void close() {
+        world.close();
+    }
+
+    private Connection connectToRelayAt(String hosts) {
+        Peer relay = world.peer(options -> {
+            options.srp(false).listen("/ip4/0.0.0.0/tcp/4001").protocol(new RelayService(RelayLimits.DEFAULT));
+            for (String transport : List.of("/tcp/5001", "/udp/5001/quic-v1")) {
+                for (int i = 0; i < 250; i++) {
+                    options.announce(hosts.formatted(i) + transport);
+                }
+            }
+        });
+        List<Multiaddr> listening = relay.addresses().stream()
+                .filter(address -> address.toString().contains("/tcp/4001"))
+                .toList();
+        return world.peer(options -> options.srp(false)).connect(listening, SOON);
+    }
+
+    @ParameterizedTest
+    @ValueSource(strings = {IP, LONG_NAME})
+    void identify_lists_every_transport(String hosts) {
+        IdentifyMessage message =
+                connectToRelayAt(hosts).identified().await(SOON).orElseThrow().message();
+
+        assertThat(message.listenAddresses())
+                .anyMatch(address -> address.has(MultiaddrProtocol.TCP))
+                .anyMatch(address -> address.has(MultiaddrProtocol.QUIC_V1));
+    }
+
+    @ParameterizedTest
+    @ValueSource(strings = {IP, LONG_NAME})
+    void a_reservation_fits_into_the_message_that_other_implementations_accept(String hosts) {
+        try (Stream hop = connectToRelayAt(hosts).open(RelayCodec.HOP.protocol())) {
+            hop.write(RESERVE);
+            byte[] framed = hop.readAll(RelayCodec.MESSAGE_BYTES_MAX);
+
+            // The length prefix has two bytes.
+            assertThat(RelayCodec.HOP
+                            .decode(Bytes.of(Arrays.copyOfRange(framed, 2, framed.length)))
+                            .reservation()
+                            .orElseThrow()
+                            .addresses())
+                    .anyMatch(address -> address.has(MultiaddrProtocol.TCP))
+                    .anyMatch(address -> address.has(MultiaddrProtocol.QUIC_V1));
+        }
+    }
+}
