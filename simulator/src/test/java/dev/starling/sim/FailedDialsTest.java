@@ -16,6 +16,7 @@ import java.util.List;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /** A dial that nobody answers says what stands before both sides, as far as anybody can know, and what helps. */
@@ -104,6 +105,20 @@ final class FailedDialsTest {
         Peer caller = world.peer(options -> options.srp(false).bootstrap(address));
         assertThat(why(caller, "/p2p/" + world.newIdentity().peerId()))
                 .contains("no bootstrap peer is connected", address);
+    }
+
+    @ParameterizedTest
+    @CsvSource({"/ip4/0.0.0.0/udp/4001/quic-v1, true", "/ip4/0.0.0.0/tcp/4001, false"})
+    void only_a_silent_quic_address_draws_advice_about_udp(String listen, boolean advised) {
+        Peer there = world.peer(options -> options.srp(false).listen(listen));
+        String address = there.addresses().getFirst().toString();
+        world.crash(there);
+        Peer dialer = world.peer(options -> options.srp(false));
+        Peer joiner = world.peer(options -> options.srp(false).bootstrap(address));
+
+        assertThat(why(dialer, address).contains("allow UDP to that port")).isEqualTo(advised);
+        assertThat(why(joiner, "/p2p/" + world.newIdentity().peerId()).contains("allows UDP to its port"))
+                .isEqualTo(advised);
     }
 
     @ParameterizedTest

@@ -160,9 +160,12 @@ final class IpfsSession implements AutoCloseable {
         if (needsPeer
                 && !network.peers.isEmpty()
                 && host.await("connect", () -> reached.await(timeout)).isEmpty()) {
-            throw new CommandFailed("no connection to "
-                    + network.peers.stream().map(Multiaddr::toString).collect(Collectors.joining(" or ")) + " within "
-                    + Durations.text(timeout) + "; check the address, or wait longer with --timeout");
+            throw new CommandFailed(
+                    "no connection to "
+                            + network.peers.stream().map(Multiaddr::toString).collect(Collectors.joining(" or "))
+                            + " within "
+                            + Durations.text(timeout)
+                            + "; check the address and that no firewall blocks its TCP or UDP port, or wait longer with --timeout");
         }
     }
 

@@ -1,6 +1,7 @@
 package dev.starling.peer.libp2p;
 
 import dev.starling.encoding.Multiaddr;
+import dev.starling.encoding.MultiaddrProtocol;
 import dev.starling.encoding.PeerId;
 import dev.starling.peer.Connection;
 import dev.starling.peer.PeerException;
@@ -81,6 +82,9 @@ final class BlockingConnect implements ConnectRequests.Callback {
                 addresses.addAll(book.addresses(id, host.transports().home().nowNs())));
         if (attempts.isEmpty()) {
             bootstrap.diagnosis().ifPresent(parts::add);
+        } else if (attempts.stream().allMatch(BlockingConnect::isSilentQuicDial)) {
+            parts.add(
+                    "QUIC needs UDP, which a firewall may block: allow UDP to that port, or use the peer's TCP address");
         }
         parts.addAll(host.protocols().whyUnreached(peer, List.copyOf(addresses)));
         result.fail(parts.size() == 1 ? why : new PeerException(why.code(), String.join("; ", parts), why));
@@ -92,6 +96,12 @@ final class BlockingConnect implements ConnectRequests.Callback {
      */
     private static boolean isUnanswered(Attempt attempt) {
         return UNANSWERED.contains(attempt.code()) && !attempt.reason().contains("secure");
+    }
+
+    private static boolean isSilentQuicDial(Attempt attempt) {
+        return (attempt.code().equals("unfinished") || attempt.code().equals("timeout"))
+                && attempt.address().has(MultiaddrProtocol.QUIC_V1)
+                && !attempt.address().has(MultiaddrProtocol.P2P_CIRCUIT);
     }
 
     /**

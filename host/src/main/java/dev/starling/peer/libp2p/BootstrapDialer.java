@@ -2,6 +2,7 @@ package dev.starling.peer.libp2p;
 
 import dev.starling.core.Env;
 import dev.starling.encoding.Multiaddr;
+import dev.starling.encoding.MultiaddrProtocol;
 import dev.starling.encoding.PeerId;
 import dev.starling.peer.PeerException;
 import dev.starling.peer.link.LinkLoop;
@@ -129,9 +130,11 @@ final class BootstrapDialer {
             return Optional.of("no bootstrap peer is connected: " + String.join("; ", wrongPeerWarnings.values()));
         }
         String what = lastFailure.isEmpty() ? addresses.getFirst() + ": no answer yet" : lastFailure;
+        String needed = addresses.stream().allMatch(address -> address.has(MultiaddrProtocol.QUIC_V1))
+                ? "UDP to its port, or add its TCP address"
+                : "outbound connections to its port; some allow only ports 80 and 443";
         return Optional.of("no bootstrap peer is connected (" + what
-                + "): check that one is running and that this network allows outbound connections"
-                + " to its port; some allow only ports 80 and 443");
+                + "): check that one is running and that this network allows " + needed);
     }
 
     /** Schedules or cancels the next round after the number of connections has changed. */
