@@ -194,6 +194,10 @@ def relay_cpu() -> None:
 
 
 def ping() -> None:
+    bare = [sys.executable, Path(__file__).with_name('bare_ping.py')]
+    with Process('b', *bare, 'serve', 7001):
+        await_port('b', 7001)
+        show('bare TCP, download, same connection', float(run('a', *bare, 'ping', B, 7001, SECONDS // 2 + 1)), 'ms')
     perf_host()
     for transport in TRANSPORTS:
         for direction in ('download', 'upload'):
