@@ -35,24 +35,31 @@
     <plugins>
       <plugin>
         <!-- For programs that were compiled when this was a part of the testbed. -->
-        <groupId>org.codehaus.mojo</groupId>
-        <artifactId>exec-maven-plugin</artifactId>
-        <version>3.5.0</version>
+        <groupId>org.apache.maven.plugins</groupId>
+        <artifactId>maven-antrun-plugin</artifactId>
+        <version>3.1.0</version>
         <executions>
           <execution>
             <id>released-methods</id>
             <phase>process-classes</phase>
             <goals>
-              <goal>exec</goal>
+              <goal>run</goal>
             </goals>
             <configuration>
-              <executable>${java.home}/bin/java</executable>
-              <arguments>
-                <argument>-XX:TieredStopAtLevel=1</argument>
-                <argument>${project.basedir}/../host/src/build/ReleasedMethods.java</argument>
-                <argument>lab</argument>
-                <argument>${project.build.outputDirectory}</argument>
-              </arguments>
+              <target>
+                <!-- Starting the program takes over half a second, so it runs only for a class that lacks the methods. -->
+                <apply executable="${java.home}/bin/java" addsourcefile="false" failonerror="true">
+                  <arg value="-XX:TieredStopAtLevel=1"/>
+                  <arg value="${project.basedir}/../host/src/build/ReleasedMethods.java"/>
+                  <arg value="lab"/>
+                  <arg value="${project.build.outputDirectory}"/>
+                  <fileset file="${project.build.outputDirectory}/dev/starling/testbed/lab/Laboratory.class">
+                    <not>
+                      <contains text="Ldev/starling/testbed/Progress;" encoding="ISO-8859-1"/>
+                    </not>
+                  </fileset>
+                </apply>
+              </target>
             </configuration>
           </execution>
         </executions>
