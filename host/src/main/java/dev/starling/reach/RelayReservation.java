@@ -5,6 +5,7 @@ import dev.starling.encoding.Multiaddr;
 import dev.starling.encoding.MultiaddrProtocol;
 import dev.starling.encoding.PeerId;
 import dev.starling.peer.PeerException;
+import dev.starling.peer.libp2p.identify.AddressSelection;
 import dev.starling.peer.link.LinkLoop;
 import dev.starling.peer.protocol.HostConnection;
 import dev.starling.peer.protocol.OpenedStream;
@@ -178,11 +179,12 @@ final class RelayReservation {
                 .filter(address -> !address.has(MultiaddrProtocol.P2P_CIRCUIT))
                 .filter(address -> address.peerId().equals(Optional.of(relay))
                         && address.withoutPeerId().isPresent())
-                .limit(ADDRESSES_MAX)
                 .map(address -> address.encapsulate(RelayClient.ANYWHERE))
                 .toList();
         // If the relay lists no address, use the address of this connection.
-        addresses = circuitAddresses.isEmpty() ? List.of(RelayClient.circuit(connection)) : circuitAddresses;
+        addresses = circuitAddresses.isEmpty()
+                ? List.of(RelayClient.circuit(connection))
+                : AddressSelection.fit(circuitAddresses, ADDRESSES_MAX);
         publishAddresses();
         LinkLoop home = host.home();
         long seconds = Math.clamp(reservation.expiresAtS() - home.epochMs() / 1000, SHORTEST_S, LONGEST_S);

@@ -11,6 +11,7 @@ import dev.starling.peer.Connection;
 import dev.starling.peer.Peer;
 import dev.starling.peer.PeerException;
 import dev.starling.peer.Subscription;
+import dev.starling.peer.libp2p.identify.AddressSelection;
 import dev.starling.peer.protocol.ProtocolHost;
 import dev.starling.text.Texts;
 import java.time.Duration;
@@ -79,7 +80,10 @@ public final class Ticket {
 
     /** Returns a ticket with a running peer's current addresses and its bootstrap peers. This method does not block. */
     public static Ticket of(Peer peer) {
-        return of(peer.peerId(), peer.addresses(), ProtocolHost.of(peer).bootstrap());
+        return of(
+                peer.peerId(),
+                AddressSelection.fit(peer.addresses(), ADDRESSES_MAX),
+                ProtocolHost.of(peer).bootstrap());
     }
 
     private static List<Multiaddr> limited(List<Multiaddr> all) {

@@ -10,12 +10,14 @@ import dev.starling.peer.Connection;
 import dev.starling.peer.Peer;
 import dev.starling.peer.Stream;
 import dev.starling.reach.RelayService;
+import dev.starling.reach.Ticket;
 import dev.starling.relay.RelayCodec;
 import dev.starling.relay.RelayLimits;
 import java.time.Duration;
 import java.util.Arrays;
 import java.util.List;
 import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
@@ -28,15 +30,15 @@ final class ManyAddressesTest {
     /** A HopMessage of the type RESERVE, with its length. */
     private static final byte[] RESERVE = {2, 0x08, 0};
 
-    private final SimulatedWorld world = SimulatedWorld.seeded(3);
+    private final SimulatedWorld world = SimulatedWorld.seeded(3).quic();
 
     @AfterEach
     void close() {
         world.close();
     }
 
-    private Connection connectToRelayAt(String hosts) {
-        Peer relay = world.peer(options -> {
+    private Peer relayAt(String hosts) {
+        return world.peer(options -> {
             options.srp(false).listen("/ip4/0.0.0.0/tcp/4001").protocol(new RelayService(RelayLimits.DEFAULT));
             for (String transport : List.of("/tcp/5001", "/udp/5001/quic-v1")) {
                 for (int i = 0; i < 250; i++) {
@@ -44,21 +46,49 @@ final class ManyAddressesTest {
                 }
             }
         });
-        List<Multiaddr> listening = relay.addresses().stream()
-                .filter(address -> address.toString().contains("/tcp/4001"))
-                .toList();
-        return world.peer(options -> options.srp(false)).connect(listening, SOON);
+    }
+
+    private Connection connectToRelayAt(String hosts) {
+        return world.peer(options -> options.srp(false)).connect(relayAt(hosts).addresses(), SOON);
+    }
+
+    @Test
+    void a_client_of_the_relay_is_reachable_through_each_of_its_transports() {
+        String relay = relayAt(IP).addresses().getFirst().toString();
+        world.nextNat(NatKind.SYM);
+        Peer client = world.peer(
+                options -> options.srp(false).listen("/ip4/0.0.0.0/tcp/4001").bootstrap(relay));
+        world.run(Duration.ofSeconds(5));
+
+        assertThat(client.addresses())
+                .filteredOn(address -> address.has(MultiaddrProtocol.P2P_CIRCUIT))
+                .anyMatch(address -> address.has(MultiaddrProtocol.TCP))
+                .anyMatch(address -> address.has(MultiaddrProtocol.QUIC_V1));
+    }
+
+    @Test
+    void a_ticket_lists_every_transport() {
+        Peer peer = world.peer(options -> {
+            for (int i = 0; i < Ticket.ADDRESSES_MAX; i++) {
+                options.listen("/ip4/0.0.0.0/tcp/" + (4001 + i));
+            }
+            options.srp(false).listen("/ip4/0.0.0.0/udp/4001/quic-v1");
+        });
+
+        assertThat(Ticket.of(peer).addresses())
+                .anyMatch(address -> address.has(MultiaddrProtocol.TCP))
+                .anyMatch(address -> address.has(MultiaddrProtocol.QUIC_V1));
     }
 
     @ParameterizedTest
     @ValueSource(strings = {IP, LONG_NAME})
-    void identify_lists_every_transport(String hosts) {
+    void identify_lists_the_last_announced_address_of_every_transport(String hosts) {
         IdentifyMessage message =
                 connectToRelayAt(hosts).identified().await(SOON).orElseThrow().message();
 
+        String last = hosts.formatted(249);
         assertThat(message.listenAddresses())
-                .anyMatch(address -> address.has(MultiaddrProtocol.TCP))
-                .anyMatch(address -> address.has(MultiaddrProtocol.QUIC_V1));
+                .contains(Multiaddr.parse(last + "/tcp/5001"), Multiaddr.parse(last + "/udp/5001/quic-v1"));
     }
 
     @ParameterizedTest

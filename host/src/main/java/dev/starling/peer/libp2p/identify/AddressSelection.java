@@ -23,9 +23,15 @@ public final class AddressSelection {
 
     private AddressSelection() {}
 
+    /** Like {@link #fit(List, int, int)}, without a limit on the size. */
+    public static List<Multiaddr> fit(List<Multiaddr> addresses, int countMax) {
+        return fit(addresses, countMax, Integer.MAX_VALUE);
+    }
+
     /**
      * Returns the addresses that fit both limits, in their original order. Every combination of transport and network scope
-     * gets its first address before any gets its second.
+     * gets one address before any gets two. Later addresses are preferred, because a host lists its confirmed and announced
+     * addresses after those of its interfaces.
      *
      * @param bytesMax the limit of the addresses' total size in binary form
      */
@@ -40,7 +46,7 @@ public final class AddressSelection {
         Map<Kind, Integer> counts = new HashMap<>();
         Map<Multiaddr, Integer> ranks = new HashMap<>();
         List<Multiaddr> distinct = addresses.stream().distinct().toList();
-        distinct.forEach(address -> ranks.put(address, counts.merge(Kind.of(address), 1, Integer::sum)));
+        distinct.reversed().forEach(address -> ranks.put(address, counts.merge(Kind.of(address), 1, Integer::sum)));
         Set<Multiaddr> selected = new HashSet<>();
         int bytesLeft = bytesMax;
         for (Multiaddr address : distinct.stream()
