@@ -22,6 +22,8 @@ final class Migration {
     private @Nullable InetSocketAddress oldPath;
     /** Ends the outbound half of an alias whose inbound half has expired. */
     private @Nullable Runnable endAlias;
+    /** The packets that the old path had received at the last check. */
+    private long received;
 
     Migration(QuicSocket socket, QuicLink link) {
         this.socket = socket;
@@ -62,10 +64,10 @@ final class Migration {
     private void expire(InetSocketAddress old, InetSocketAddress current, long aliasNs) {
         socket.aliases.removeInbound(old, current);
         if (old.equals(oldPath) && current.equals(link.remote())) {
-            long received = packetsOnActivePath();
+            received = packetsOnActivePath();
             Future<?> watch = socket.loop
                     .io()
-                    .scheduleWithFixedDelay(() -> checkReturn(old, received), aliasNs, aliasNs, TimeUnit.NANOSECONDS);
+                    .scheduleWithFixedDelay(() -> checkReturn(old), aliasNs, aliasNs, TimeUnit.NANOSECONDS);
             endAlias = () -> {
                 watch.cancel(false);
                 socket.aliases.removeOutbound(old, current);
@@ -82,8 +84,12 @@ final class Migration {
      * Follows a client that has returned to its old address, for which quiche reports no change. Silence alone does not
      * show that, because the new path may be losing packets.
      */
-    private void checkReturn(InetSocketAddress old, long receivedBefore) {
-        if (packetsOnActivePath() > receivedBefore && link.path().leadsTo(old)) {
+    private void checkReturn(InetSocketAddress old) {
+        long before = received;
+        // While another connection's alias lasts, packets from the new address are counted for the old one.
+        boolean aliased = socket.aliases.isPresentedAs(link.remote(), old);
+        received = aliased ? Long.MAX_VALUE : packetsOnActivePath();
+        if (!aliased && received > before && link.path().leadsTo(old)) {
             leaveOldPath();
             link.moveTo(old);
         }

@@ -44,6 +44,10 @@ final class PathAliases {
         return newByOld.containsKey(old);
     }
 
+    boolean isPresentedAs(InetSocketAddress current, InetSocketAddress old) {
+        return old.equals(oldByNew.get(current));
+    }
+
     /** Returns a received packet as quiche is to see it. */
     DatagramPacket inbound(DatagramPacket packet) {
         InetSocketAddress old = oldByNew.isEmpty() ? null : oldByNew.get(packet.sender());

@@ -29,6 +29,7 @@ import org.junit.jupiter.params.provider.CsvSource;
 @Timeout(60)
 final class ConnectionIdsTest {
     private static final InetSocketAddress ANY_PORT = new InetSocketAddress("127.0.0.1", 0);
+    private static final InetSocketAddress SENDER = new InetSocketAddress("127.0.0.1", 9);
     private static final Identity IDENTITY = Identity.generate(new SplittableRandom(99));
 
     @ParameterizedTest
@@ -93,7 +94,7 @@ final class ConnectionIdsTest {
     }
 
     private static long idAfter(QuicSocket socket, ByteBuf content) throws Exception {
-        var packet = new io.netty.channel.socket.DatagramPacket(content, socket.channel.localAddress(), ANY_PORT);
+        var packet = new io.netty.channel.socket.DatagramPacket(content, socket.channel.localAddress(), SENDER);
         return socket.loop
                 .io()
                 .submit(() -> {

@@ -180,8 +180,8 @@ final class MigrationTest {
                 }
             });
             Eventually.holds(SOON, () -> path.answeredClients() == 1);
-            path.rebind();
             path.drain();
+            path.rebind();
             path.hearing();
 
             Eventually.holds(SOON, () -> server.status().counters().get("links.quic-handshakes-refused") > 0);
