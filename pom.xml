@@ -95,6 +95,8 @@
     <surefire.tuning>-XX:TieredStopAtLevel=1 -XX:+UseSerialGC</surefire.tuning>
     <!-- Test JVMs per module. Modules whose tests only compute set two; tests on real sockets would be delayed by a second. -->
     <surefire.forks>1</surefire.forks>
+    <!-- For the last modules of the build, which would leave a core idle in the fast tier but have socket tests in the others. -->
+    <surefire.forks.late>2</surefire.forks.late>
     <!-- The test tier (CONTRIBUTING.md). The profiles system-tests and all-tests change these. -->
     <starling.test.tier>fast</starling.test.tier>
     <groups/>
@@ -464,7 +466,7 @@
           <forkCount>${surefire.forks}</forkCount>
           <!-- The address of a test's page does not take the place of the user's testbed's. -->
           <environmentVariables>
-            <XDG_RUNTIME_DIR>${project.build.directory}/runtime</XDG_RUNTIME_DIR>
+            <XDG_RUNTIME_DIR>${project.build.directory}/runtime-${surefire.forkNumber}</XDG_RUNTIME_DIR>
             <!-- Tests do not use the identity and the configuration of the developer. -->
             <STARLING_HOME>${project.build.directory}/no-profile</STARLING_HOME>
           </environmentVariables>
@@ -525,6 +527,7 @@
       <id>system-tests</id>
       <properties>
         <surefire.tuning/>
+        <surefire.forks.late>1</surefire.forks.late>
         <groups>system</groups>
         <excludedGroups>slow</excludedGroups>
       </properties>
@@ -535,6 +538,7 @@
       <properties>
         <starling.test.tier>full</starling.test.tier>
         <surefire.tuning/>
+        <surefire.forks.late>1</surefire.forks.late>
         <excludedGroups/>
       </properties>
     </profile>

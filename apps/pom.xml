@@ -10,6 +10,7 @@
   <artifactId>starling-apps</artifactId>
   <properties>
     <surefire.args>-Xmx1g --enable-native-access=ALL-UNNAMED</surefire.args>
+    <surefire.forks>${surefire.forks.late}</surefire.forks>
     <!-- Plugins can read the start time of the build only through a project property. -->
     <maven.build.timestamp.format>yyyyMMdd'T'HHmmss.SSSX</maven.build.timestamp.format>
     <starling.build.start>${maven.build.timestamp}</starling.build.start>

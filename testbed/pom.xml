@@ -8,6 +8,9 @@
     <relativePath>../pom.xml</relativePath>
   </parent>
   <artifactId>starling-testbed</artifactId>
+  <properties>
+    <surefire.forks>${surefire.forks.late}</surefire.forks>
+  </properties>
   <dependencies>
     <dependency>
       <groupId>dev.starling</groupId>

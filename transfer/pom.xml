@@ -10,6 +10,7 @@
   <artifactId>starling-transfer</artifactId>
   <properties>
     <maven.compiler.release>21</maven.compiler.release>
+    <surefire.forks>2</surefire.forks>
   </properties>
   <dependencies>
     <dependency>
