@@ -253,6 +253,15 @@ final class DhtService implements HostProtocol {
         if (!known.isEmpty()) {
             feed(new KadInput.Known(known));
         }
+        host.connections().forEach(this::replayIdentify);
+    }
+
+    /** Handles a peer that identified itself before this DHT was joined. */
+    private void replayIdentify(HostConnection connection) {
+        Pending<Identified> earlier = connection.identified();
+        if (earlier.isDone()) {
+            earlier.onValue(known -> host.home().execute(() -> identified(connection, known)));
+        }
     }
 
     @Override

@@ -69,6 +69,16 @@ final class DhtTest {
     }
 
     @Test
+    void a_peer_that_joins_long_after_it_has_connected_finds_its_bootstrap_node() {
+        Dht.on(seed, DhtOptions.open().mode(Mode.SERVER));
+        Peer late = joining();
+        world.run(Duration.ofSeconds(10));
+
+        assertThat(Dht.on(late, DhtOptions.open().mode(Mode.CLIENT)).awaitMembers(1, Duration.ofSeconds(2)))
+                .isTrue();
+    }
+
+    @Test
     void a_peer_is_reached_by_nothing_but_its_id() {
         network(12);
         Peer wanted = joining();

@@ -48,7 +48,8 @@ public interface HostProtocol {
 
     /**
      * Called on the host's event loop when a remote peer has sent or updated its identify information. This happens
-     * only between {@link #connected} and {@link #disconnected}.
+     * only between {@link #connected} and {@link #disconnected}. It is not repeated for a protocol that is added later,
+     * which reads {@link HostConnection#identified()} of the existing connections instead.
      */
     default void identified(HostConnection connection, Identified identified) {}
 
