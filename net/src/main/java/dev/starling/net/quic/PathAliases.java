@@ -16,7 +16,7 @@ import java.util.Map;
  * returns to the old path, detects its losses, and then migrates again. Confined to the socket's loop.
  */
 final class PathAliases {
-    /** A shorter connection id would too often match the packets of the migrated connection by chance. */
+    /** With a shorter connection id, packets of the migrated connection would too often be a false match. */
     private static final int ID_BYTES_MIN = 4;
 
     private final Map<InetSocketAddress, InetSocketAddress> oldByNew = new HashMap<>();
