@@ -56,6 +56,15 @@
     </dependency>
   </dependencies>
   <build>
+    <resources>
+      <resource>
+        <directory>src/main/resources</directory>
+      </resource>
+      <resource>
+        <directory>${project.build.directory}/browser-libraries/files</directory>
+        <targetPath>dev/starling/testbed/web/static/lib</targetPath>
+      </resource>
+    </resources>
     <plugins>
       <plugin>
         <!-- The browser's libraries: of each jar the one file that the page loads, and its licence. -->
@@ -70,9 +79,9 @@
               <goal>unpack</goal>
             </goals>
             <configuration>
-              <outputDirectory>${project.build.outputDirectory}/dev/starling/testbed/web/static/lib</outputDirectory>
-              <!-- Also when the classes were removed and the plugin's own notes were not. -->
-              <overWriteReleases>true</overWriteReleases>
+              <!-- Each version is unpacked once. Unpacking in every build would change the jar and recompile all modules that use it. -->
+              <outputDirectory>${project.build.directory}/browser-libraries/files</outputDirectory>
+              <markersDirectory>${project.build.directory}/browser-libraries/markers</markersDirectory>
               <artifactItems>
                 <artifactItem>
                   <groupId>org.webjars.npm</groupId>
