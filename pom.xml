@@ -93,6 +93,8 @@
     <surefire.args>-Xmx1g</surefire.args>
     <!-- The fast tier's JVMs end before the optimizing compiler pays off. -->
     <surefire.tuning>-XX:TieredStopAtLevel=1 -XX:+UseSerialGC</surefire.tuning>
+    <!-- For modules whose tests run long or encrypt much: only optimized code uses the processor's cipher instructions. -->
+    <surefire.tuning.long>-XX:+UseSerialGC -XX:Tier4InvocationThreshold=50000 -XX:Tier4MinInvocationThreshold=6000 -XX:Tier4CompileThreshold=150000 -XX:Tier4BackEdgeThreshold=400000</surefire.tuning.long>
     <!-- Test JVMs per module. Modules whose tests only compute set two; tests on real sockets would be delayed by a second. -->
     <surefire.forks>1</surefire.forks>
     <!-- For the last modules of the build, which would leave a core idle in the fast tier but have socket tests in the others. -->
@@ -527,6 +529,7 @@
       <id>system-tests</id>
       <properties>
         <surefire.tuning/>
+        <surefire.tuning.long/>
         <surefire.forks.late>1</surefire.forks.late>
         <groups>system</groups>
         <excludedGroups>slow</excludedGroups>
@@ -538,6 +541,7 @@
       <properties>
         <starling.test.tier>full</starling.test.tier>
         <surefire.tuning/>
+        <surefire.tuning.long/>
         <surefire.forks.late>1</surefire.forks.late>
         <excludedGroups/>
       </properties>

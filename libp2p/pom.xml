@@ -11,6 +11,7 @@
   <properties>
     <maven.compiler.release>21</maven.compiler.release>
     <surefire.forks>2</surefire.forks>
+    <surefire.tuning>${surefire.tuning.long}</surefire.tuning>
   </properties>
   <dependencies>
     <dependency>
