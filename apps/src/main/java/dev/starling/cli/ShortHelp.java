@@ -70,10 +70,24 @@ final class ShortHelp {
         usage.description(Arrays.stream(usage.description())
                 .takeWhile(paragraph -> !paragraph.isEmpty())
                 .toArray(String[]::new));
-        for (text = full(); !fits(text) && described > OPTIONS_MIN; text = full()) {
-            described--;
+        text = full();
+        return fits(text) ? text : withFewerOptions();
+    }
+
+    /** Describes as many options as fit. It bisects, because a layout is slow and omitting an option never lengthens it. */
+    private String withFewerOptions() {
+        int accepted = Math.min(OPTIONS_MIN, options.size());
+        int tooMany = options.size();
+        while (tooMany - accepted > 1) {
+            described = (accepted + tooMany) / 2;
+            if (fits(full())) {
+                accepted = described;
+            } else {
+                tooMany = described;
+            }
         }
-        return text;
+        described = accepted;
+        return full();
     }
 
     private boolean fits(String text) {
