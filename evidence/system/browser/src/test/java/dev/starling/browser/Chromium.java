@@ -137,6 +137,12 @@ final class Chromium implements AutoCloseable {
         }
     }
 
+    /** Waits until the page has drawn a further frame and its transitions have ended. */
+    static void awaitTransitions(Page page) {
+        page.evaluate("() => new Promise(done => requestAnimationFrame(() => requestAnimationFrame(done)))");
+        page.waitForFunction("() => !document.getAnimations().some(animation => animation instanceof CSSTransition)");
+    }
+
     /** A finger goes upwards from the middle of an element, and the page follows it. */
     static void scrollsUnderAFinger(Page page, String selector) {
         BoundingBox box = page.locator(selector).boundingBox();

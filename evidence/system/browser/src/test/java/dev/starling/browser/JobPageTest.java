@@ -152,7 +152,7 @@ final class JobPageTest {
     }
 
     private static void looksWell(Page page, String name) {
-        page.waitForTimeout(900);
+        Chromium.awaitTransitions(page);
         Chromium.screenshot(page, name);
         int hangsOver = (int) page.evaluate(
                 "() => Math.max(0, document.documentElement.scrollWidth - document.documentElement.clientWidth)");

@@ -208,12 +208,11 @@ final class LessonsTest {
     }
 
     private static void crossesAreSeen(Page page, int crosses) {
-        page.waitForTimeout(1500);
         page.waitForFunction("""
                         crosses => {
-                          const { ghosts, nodes, place } = starling.network();
+                          const { atRest, ghosts, nodes, place } = starling.network();
                           const far = (one, other) => Math.hypot(one.x - other.x, one.y - other.y);
-                          return ghosts.filter(ghost => nodes.every(node => far(place(ghost), place(node)) > 14)).length === crosses;
+                          return atRest && ghosts.filter(ghost => nodes.every(node => far(place(ghost), place(node)) > 14)).length === crosses;
                         }""", crosses);
     }
 

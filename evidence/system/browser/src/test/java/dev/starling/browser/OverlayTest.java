@@ -105,7 +105,7 @@ final class OverlayTest {
         page.navigate(running.page.url());
         page.waitForSelector("#rounds td");
         page.waitForFunction("() => document.querySelectorAll('#walks button').length > 0");
-        page.waitForTimeout(900);
+        Chromium.awaitTransitions(page);
         // The picture has the room that is there.
         assertThat((boolean) page.evaluate("() => document.querySelector('main > section').clientWidth"
                         + " > 0.9 * document.getElementById('main').clientWidth"))

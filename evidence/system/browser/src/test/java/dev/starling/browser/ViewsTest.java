@@ -35,7 +35,7 @@ final class ViewsTest {
         try (Chromium chromium = Chromium.start();
                 Testbed testbed = Testbed.simulated(6, "ring", 2)) {
             Page page = open(chromium, testbed);
-            page.waitForTimeout(2500);
+            page.waitForFunction("() => starling.network().atRest && starling.network().links.length >= 6");
             @SuppressWarnings("unchecked")
             Map<String, Number> place = (Map<String, Number>) page.evaluate(
                     "() => { const p = starling.network().place(3), c = document.getElementById('net-moving').getBoundingClientRect();"
@@ -84,7 +84,12 @@ final class ViewsTest {
             // Bend it so that a message's arrival lies before the cut and its sending behind it.
             page.click("#st-in");
             page.click("#st-in");
-            page.waitForTimeout(500);
+            page.waitForFunction("""
+                    () => {
+                      const d = starling.spacetime();
+                      return Array.from({ length: d.messages }, (_, i) => d.message(i))
+                        .some(m => m.state === 1 && m.sent > d.from + 0.2 * (d.to - d.from) && m.end < d.to);
+                    }""");
             page.evaluate("""
                     () => {
                       const d = starling.spacetime(), c = document.getElementById('st-canvas');

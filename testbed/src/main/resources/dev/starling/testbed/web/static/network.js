@@ -402,7 +402,7 @@ export function drawn() {
   return {
     nodes: nodes().filter(node => at.has(node.number)).map(node => node.number),
     links: [...store.links.keys()].filter(key => key.split(' ').every(number => at.has(Number(number)))),
-    cut: [...store.cutPairs], flying: inFlight(), radius: radius(scene()),
+    cut: [...store.cutPairs], flying: inFlight(), radius: radius(scene()), atRest: !graphDirty && !hotNow && at === settled,
     place: number => screen(number), word: number => wordOf(nodeOf(number)), key: linkKey, ghosts: ghosts(),
   };
 }
