@@ -14,6 +14,8 @@ import java.time.LocalTime;
 import java.time.ZoneId;
 import java.time.temporal.ChronoUnit;
 import java.util.List;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
@@ -82,6 +84,7 @@ class ComputeCommandTest {
     }
 
     @Test
+    @Tag("system")
     void with_helpers_in_sight_it_is_the_same_and_goes_on_where_it_was() throws IOException {
         Path inputs = Files.createDirectories(folder.resolve("in"));
         Files.writeString(inputs.resolve("ten"), "10");
@@ -108,6 +111,29 @@ class ComputeCommandTest {
         assertThat(Cli.run(arguments).lines())
                 .containsExactly("{\"event\":\"summary\",\"units\":2,\"done\":2,\"failed\":0,\"computations\":1}");
         assertThat(folder.resolve("out/word")).hasContent("25");
+    }
+
+    @Test
+    void two_volunteers_compute_a_job_for_a_submitter_that_uses_no_cores() throws IOException, InterruptedException {
+        String lines =
+                Files.writeString(folder.resolve("numbers.jsonl"), "10\n100\n").toString();
+        String out = folder.resolve("out").toString();
+        Cli.Running job = new Cli().start("compute", PRIMES, "--inputs", lines, "--out", out, "--cores", "0");
+        job.until("needs 2 volunteers");
+        Matcher invitation =
+                Pattern.compile("volunteer --bootstrap (\\S+/p2p/\\w+)").matcher(job.err());
+        assertThat(invitation.find()).isTrue();
+        String[] volunteer = {"volunteer", "--always", "--cores", "1", "--bootstrap", invitation.group(1)};
+        Cli.Running first = new Cli().start(volunteer);
+        Cli.Running second = new Cli().start(volunteer);
+        try {
+            Result result = job.end();
+            assertThat(result.exitCode()).as(result.err()).isZero();
+            assertThat(folder.resolve("out/numbers.jsonl")).hasContent("4\n25");
+        } finally {
+            first.stop();
+            second.stop();
+        }
     }
 
     @Test
