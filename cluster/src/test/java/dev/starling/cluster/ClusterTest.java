@@ -141,6 +141,7 @@ class ClusterTest {
     }
 
     @Test
+    @Tag("slow")
     void when_all_members_are_killed_this_machine_goes_on_alone() throws Exception {
         CountDownLatch begun = new CountDownLatch(1);
         ClusterMember only = member(words -> seed -> {

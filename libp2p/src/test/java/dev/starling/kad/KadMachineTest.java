@@ -318,6 +318,7 @@ final class KadMachineTest {
     }
 
     @Test
+    @Tag("slow")
     void joining_takes_as_many_questions_however_long_the_world_has_been_there() {
         assertThat(questions(new Town(9, KadConfig.DEFAULT).run(HOUR)))
                 .isEqualTo(questions(new Town(9, KadConfig.DEFAULT)));

@@ -11,6 +11,7 @@ import dev.starling.identity.AesGcm;
 import dev.starling.testing.Allocated;
 import java.nio.ByteBuffer;
 import java.util.random.RandomGenerator;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** What a record costs in garbage. */
@@ -63,6 +64,7 @@ class TlsGarbageTest {
     }
 
     @Test
+    @Tag("slow")
     void thirty_megabytes_make_no_garbage_but_the_ciphers() {
         Side alice = TlsSides.alice().begin();
         Side bob = TlsSides.bob().begin();

@@ -26,6 +26,7 @@ final class InboundFloodTest {
     }
 
     @Test
+    @Tag("slow")
     void ten_thousand_half_open_connections_hold_sixty_four_places_and_the_honest_get_in() {
         int kept = 0;
         for (int i = 0; i < 10_000; i++) {

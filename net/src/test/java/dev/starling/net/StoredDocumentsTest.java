@@ -14,6 +14,7 @@ import java.util.List;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.function.Consumer;
 import java.util.stream.Stream;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
@@ -53,6 +54,7 @@ class StoredDocumentsTest {
     }
 
     @Test
+    @Tag("slow")
     void a_document_beyond_16_mebibytes_is_stored_whole() {
         String line = "x".repeat(1_000_000);
         withDocument(plan -> {
@@ -69,6 +71,7 @@ class StoredDocumentsTest {
     }
 
     @Test
+    @Tag("slow")
     void overwritten_values_do_not_accumulate_on_the_disk() {
         withDocument(plan -> {
             for (int i = 0; i < 500; i++) {

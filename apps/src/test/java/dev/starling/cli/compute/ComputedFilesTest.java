@@ -121,6 +121,7 @@ class ComputedFilesTest {
     }
 
     @Test
+    @Tag("slow")
     void what_needs_more_memory_than_there_is_says_so_also_with_others_in_sight() throws IOException {
         Path inputs = Files.createDirectories(folder.resolve("in"));
         try (RandomAccessFile large = new RandomAccessFile(inputs.resolve("a").toFile(), "rw")) {

@@ -135,7 +135,7 @@ class SharingCommandsTest {
     }
 
     @Test
-    @Tag("system")
+    @Tag("slow")
     void a_search_that_finds_nothing_fails() throws Exception {
         Running alone = new Cli().start("gnutella", "--listen", "127.0.0.1:0");
         Result nothing =

@@ -47,6 +47,7 @@ class LabMemberTest {
     }
 
     @Test
+    @Tag("slow")
     void where_nobody_answers_is_said_with_what_to_do() throws Exception {
         Running gone = member();
         String address = address(gone);

@@ -10,6 +10,7 @@ import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -61,6 +62,7 @@ class LabShareTest {
                 "simulate membership --peers 100 --runs 3 --suspicion OFF --protocol swim",
                 "lab run plumtree-cost"
             })
+    @Tag("slow")
     void gathered_they_say_what_one_machine_says(String command) throws IOException {
         pods(3, command);
         Result alone = Cli.run((command + " --json").split(" "));

@@ -15,6 +15,7 @@ class TopicsExperimentTest {
     }
 
     @Test
+    @Tag("slow")
     void everybody_gets_everything_within_a_few_steps() {
         TopicsExperiment.Run run = TopicsExperiment.run(settings(200, 1000, 0), 1);
 

@@ -8,6 +8,7 @@ import dev.starling.epidemic.rumor.RumorConfig.Variant;
 import dev.starling.lab.Theory;
 import java.util.ArrayList;
 import java.util.List;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** The tables of Demers et al. 1987, N = 1000, and the equations behind them. */
@@ -19,6 +20,7 @@ class DemersTest {
     }
 
     @Test
+    @Tag("slow")
     void every_push_variant_leaves_e_to_the_minus_traffic() {
         for (boolean feedback : new boolean[] {true, false}) {
             for (boolean counter : new boolean[] {true, false}) {
@@ -54,6 +56,7 @@ class DemersTest {
     }
 
     @Test
+    @Tag("slow")
     void pulling_with_feedback_and_counter_gives_table_3() {
         double[][] table = {{3.1e-2, 2.7, 9.97, 17.63}, {5.8e-4, 4.5, 10.07, 15.39}, {4e-6, 6.1, 10.08, 14.00}};
         for (int k = 1; k <= table.length; k++) {

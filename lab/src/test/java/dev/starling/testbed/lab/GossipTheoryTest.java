@@ -37,6 +37,7 @@ class GossipTheoryTest {
     }
 
     @Test
+    @Tag("slow")
     void half_of_the_messages_lost_costs_less_than_twice_the_rounds() {
         double whole = runs(GossipExperiment.among(N, Mode.PUSH, 1), 10).mean("roundsToAll");
         double lossy =
@@ -69,6 +70,7 @@ class GossipTheoryTest {
     }
 
     @Test
+    @Tag("slow")
     void a_round_of_push_obeys_its_recurrence_from_where_it_is() {
         double[] share =
                 GossipExperiment.among(100_000, Mode.PUSH, 2).loss(0.1).run(7).row("infectedByRound");
@@ -79,6 +81,7 @@ class GossipTheoryTest {
     }
 
     @Test
+    @Tag("slow")
     void a_round_of_pull_needs_a_question_and_an_answer_to_arrive() {
         double[] share =
                 GossipExperiment.among(100_000, Mode.PULL, 2).loss(0.1).run(7).row("infectedByRound");

@@ -21,6 +21,7 @@ final class DeliveryProbeTest {
     private static final Duration SOON = Duration.ofSeconds(20);
 
     @Test
+    @Tag("slow")
     void acknowledgements_of_earlier_data_do_not_end_a_connection_whose_last_packet_is_lost() throws Exception {
         CompletableFuture<Integer> received = new CompletableFuture<>();
         try (QuicPeers peers = new QuicPeers()) {

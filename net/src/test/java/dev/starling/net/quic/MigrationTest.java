@@ -86,6 +86,7 @@ final class MigrationTest {
     }
 
     @Test
+    @Tag("slow")
     void a_download_resumes_although_the_client_has_nothing_to_send() throws Exception {
         server.handle("/download", stream -> stream.write(new byte[12 << 20]));
         try (LossyPath path = new LossyPath(QuicPeers.port(server), 0, Duration.ofMillis(10), 1);
@@ -120,6 +121,7 @@ final class MigrationTest {
     }
 
     @Test
+    @Tag("slow")
     void the_server_reaches_an_idle_client_after_the_alias_has_expired() throws Exception {
         try (LossyPath path = new LossyPath(QuicPeers.port(server), 0, Duration.ofMillis(1), 1)) {
             Connection connection = connect(path);

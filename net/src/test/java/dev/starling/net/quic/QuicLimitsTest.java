@@ -106,6 +106,7 @@ class QuicLimitsTest {
     }
 
     @Test
+    @Tag("slow")
     void a_connection_on_which_nothing_is_said_stays_until_the_way_is_gone() throws Exception {
         QuicOptions short_ = QuicOptions.DEFAULT.times(IDLE, Duration.ofSeconds(10));
         CompletableFuture<ConnectionEvent.Closed> there = new CompletableFuture<>();

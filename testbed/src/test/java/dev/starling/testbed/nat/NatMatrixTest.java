@@ -42,6 +42,7 @@ class NatMatrixTest {
     }
 
     @Test
+    @Tag("slow")
     void who_gets_out_to_the_webs_ports_alone_reaches_everybody_over_a_relay_there() {
         NatRouter hotel = NatRouter.parse("tcp443").orElseThrow();
         List<NatRouter> kinds = List.of(hotel, NatRouter.of(NatKind.OPEN), NatRouter.of(NatKind.BLOCKED));

@@ -26,6 +26,7 @@ class OverlayBothWorldsTest {
 
     @ParameterizedTest
     @EnumSource(names = {"PLUMTREE", "GOSSIPSUB", "KADEMLIA", "GNUTELLA", "NAPSTER"})
+    @Tag("slow")
     void the_same_are_reached_on_sockets_and_in_virtual_time(OverlayKind kind) {
         OverlaySettings settings = OverlaySettings.of(kind, PEERS, 7);
         List<String> broken = new ArrayList<>();

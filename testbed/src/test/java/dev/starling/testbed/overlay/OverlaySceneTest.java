@@ -32,6 +32,7 @@ class OverlaySceneTest {
 
     @ParameterizedTest
     @EnumSource(names = {"GOSSIP", "PLUMTREE", "GOSSIPSUB"})
+    @Tag("slow")
     void a_message_comes_to_each_from_somebody_who_had_it(OverlayKind kind) {
         try (SimulatedWorld world = SimulatedWorld.seeded(5);
                 OverlayJob job = job(world, kind)) {
