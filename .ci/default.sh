@@ -34,3 +34,4 @@ step 300 evidence/interop/webrtc/run --quick
 step 300 evidence/interop/port-mapping/run --quick
 step 300 evidence/interop/zipkin/run
 step 300 evidence/system/tunnels/run --quick
+step 300 evidence/system/rooms/run --quick

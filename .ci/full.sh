@@ -56,6 +56,7 @@ step 300 env LEAKS=paranoid evidence/system/endurance/run --connects 500 --dials
 step 300 evidence/system/attack/run 30
 step 300 evidence/system/snapshots/run 1000
 step 600 evidence/system/offline/run
+step 600 evidence/system/crash/run 20 300
 
 # CostTest and FramesTest measure and need an idle machine. LooksTest only takes screenshots.
 part browser

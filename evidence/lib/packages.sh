@@ -11,12 +11,17 @@ need_debian() {
     [[ $(dpkg-query -W -f '${db:Status-Status}' "${wanted%:*}" 2>/dev/null) == installed ]] || missing+=("${wanted%:*}")
   done
   ((${#missing[@]} > 0)) || return 0
-  if [[ ${CI:-} != true || $EUID != 0 ]] || ! type -P apt-get >/dev/null; then
+  if ! may_install; then
     skip_all "packages are missing; install them with: sudo apt-get install --no-install-recommends ${missing[*]}"
   fi
   echo "Installing ${missing[*]} from Debian."
   apt_install "${missing[@]}" >"$WORK/apt.log" 2>&1 || abort "apt-get cannot install ${missing[*]}" "$WORK/apt.log"
 }
+
+may_install() { [[ ${CI:-} == true && $EUID == 0 ]] && type -P apt-get >/dev/null; }
+
+# install_in_ci PACKAGE[:PROGRAM]…: like need_debian, for packages without which the script can still run most of its checks.
+install_in_ci() { ! may_install || need_debian "$@"; }
 
 # Installs packages without starting their services: Debian's maintainer scripts obey exit code 101 of policy-rc.d.
 apt_install() (

@@ -84,6 +84,7 @@ completion() {
   expect 'options are completed' grep -q '^options:.*--cluster' "$WORK/out"
   expect 'values are completed' grep -qi '^values:.*zsh' "$WORK/out"
   "${bounded[@]}" "$ROOT/starling" completion zsh >"$WORK/completion" 2>"$WORK/err"
+  install_in_ci zsh
   if type -P zsh >/dev/null; then
     expect 'zsh reads the completion script' zsh -n "$WORK/completion"
   else

@@ -23,6 +23,7 @@ compile_tools() {
 # those private. Where namespaces are not available, the checks still run, and those ports have to be free.
 prepare() {
   need_debian jq curl
+  install_in_ci iproute2:ip
   compile_tools || abort 'the tools do not compile'
   if isolated || { type -P ip && unshare --net --mount --pid --fork --mount-proc --map-root-user true; } >/dev/null 2>&1; then
     isolate

@@ -7,8 +7,9 @@ import harness
 from harness import STARLING, Starling, finish, start, until
 
 FILTER = sys.argv[1] if len(sys.argv) > 1 else ''
-# The checks of quick mode: each program once as the seeder and once as the downloader.
-QUICK = ('seeds by a magnet link and a UDP tracker', 'downloads by a magnet link and an HTTP tracker')
+# The checks of quick mode: each program as the seeder, two as downloaders, and uTP. Transmission needs half a minute to download.
+QUICK = ('seeds by a magnet link and a UDP tracker', 'libtorrent downloads by a magnet link and an HTTP tracker',
+         'aria2 downloads by a magnet link and an HTTP tracker', 'seeds by uTP alone')
 # Seconds between requests to the tracker, which answers at most twenty a second.
 TRACKER_INTERVAL = 0.15
 folder = tempfile.mkdtemp(prefix='torrents')

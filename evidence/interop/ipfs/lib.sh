@@ -6,7 +6,7 @@ HELIA=$ROOT/evidence/interop/ipfs/helia.mjs
 
 need_kubo() {
   need_debian python3
-  find_conda kubo ipfs || skip_all 'neither ipfs nor micromamba is installed'
+  find_conda kubo ipfs || skip_all 'Kubo is missing; put ipfs on the PATH, or install micromamba'
 }
 
 need_helia() {

@@ -208,7 +208,7 @@ async function older () {
 
 prepare(CURRENT)
 prepare(OLDER)
-const only = process.argv[2] ?? (quick ? 'starling-seeds' : undefined)
+const only = process.argv[2] ? [process.argv[2]] : quick && ['starling-seeds', 'older']
 for (const [name, scenario] of [
   ['starling-seeds', () => current('starling seeds', starling, {})],
   ['reference-seeds', () => current('reference seeds', reference, { version: CURRENT, keepalive: KEEPALIVE_MS })],
@@ -216,7 +216,7 @@ for (const [name, scenario] of [
   ['older', older],
   ['crowd', () => crowd(process.argv[3])]
 ]) {
-  if (only && only !== name) continue
+  if (only && !only.includes(name)) continue
   try {
     await scenario()
   } catch (error) {

@@ -172,7 +172,7 @@ await test('channels: at 20 % loss, unreliable messages are skipped and reliable
 })
 
 for (const initiator of [true, false]) {
-  await test(`channels: simple-peer ${initiator ? 'offers' : 'answers'}`, async () => {
+  await quickTest(`channels: simple-peer ${initiator ? 'offers' : 'answers'}`, async () => {
     const [browser, peer] = await Promise.all([testPage('web'), publicChannels()])
     const signal = description => browser.evaluate(description => window.simple.signal(description), description)
     let described
@@ -191,7 +191,7 @@ for (const initiator of [true, false]) {
   })
 }
 
-await test('channels: libdatachannel offers, and answers', async () => {
+await quickTest('channels: libdatachannel offers, and answers', async () => {
   const [peer, other] = await Promise.all([publicChannels(), nodeHost('other', 'datachannel-host.mjs')])
   for (const [offerer, answerer] of [[other, peer], [peer, other]]) {
     const { id, sdp } = await describe(offerer, 'offer')
