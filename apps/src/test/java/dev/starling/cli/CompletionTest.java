@@ -12,6 +12,7 @@ import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
 import java.util.concurrent.TimeUnit;
+import java.util.stream.Collectors;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -55,11 +56,14 @@ class CompletionTest {
     private String offers(String shell, Path script, String... words) throws IOException, InterruptedException {
         String line = "starling " + String.join(" ", words);
         String zsh = "autoload -U +X compinit && compinit -u; autoload -U +X bashcompinit && bashcompinit\n";
+        // zsh's bashcompinit calls a completion function with these options.
+        String emulation = "emulate sh; setopt kshglob noshglob braceexpand nokshautoload\n";
         List<String> command = new ArrayList<>(List.of(
                 shell,
                 "-c",
                 (shell.equals("zsh") ? zsh : "")
                         + "source \"$1\" || exit 9; shift\n"
+                        + (shell.equals("zsh") ? emulation : "")
                         + "COMP_WORDS=(starling \"$@\") COMP_CWORD=$# COMP_LINE='" + line
                         + "' COMP_POINT=${#COMP_LINE}\n"
                         + "_starling_or_code; printf '%s\\n' \"${COMPREPLY[@]}\"",
@@ -73,7 +77,9 @@ class CompletionTest {
         String output = new String(process.getInputStream().readAllBytes(), StandardCharsets.UTF_8);
         assertThat(process.waitFor(10, TimeUnit.SECONDS)).isTrue();
         assertThat(process.exitValue()).as(output).isZero();
-        return output;
+        // bash's compgen removes the candidates that do not match, whereas zsh removes them afterwards.
+        String typed = shell.equals("zsh") ? words[words.length - 1] : "";
+        return output.lines().filter(offer -> offer.startsWith(typed)).collect(Collectors.joining("\n"));
     }
 
     private static boolean isInstalled(String shell) {
