@@ -55,7 +55,7 @@ make_sharded() {
 for n in range(1300): open(f"{sys.argv[1]}/{n:0200}", "w").write(f"{sys.argv[1]} {n}")' "$1"
 }
 
-# cid_in LOG: prints the first CID that a command has printed as JSON.
-cid_in() { sed -nE 's/.*"cid":"([^"]*)".*/\1/p' "$WORK/$1" | head -n 1; }
+# cid_in LOG: waits until a command has printed a CID as JSON, and prints the first one.
+cid_in() { wait_for_match "$WORK/$1" '"cid":"[^"]*"' >/dev/null && sed -nE 's/.*"cid":"([^"]*)".*/\1/p' "$WORK/$1" | head -n 1; }
 
 same_tree() { diff -r --no-dereference "$1" "$2"; }
