@@ -3,6 +3,8 @@
 
 part readme
 step 600 ./starling testbed --once --json
+# On the JDK 25, Maven compiles in its own process, which is faster. The full tier leaves Maven on the caller's Java.
+[[ -n ${listing:-} ]] || find_jdk
 step 1200 mvn -B -ntp verify
 
 part lint
