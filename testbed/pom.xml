@@ -61,11 +61,23 @@
         <directory>src/main/resources</directory>
       </resource>
       <resource>
-        <directory>${project.build.directory}/browser-libraries/files</directory>
+        <directory>${project.build.directory}/browser-libraries</directory>
         <targetPath>dev/starling/testbed/web/static/lib</targetPath>
       </resource>
     </resources>
     <plugins>
+      <plugin>
+        <groupId>org.apache.maven.plugins</groupId>
+        <artifactId>maven-resources-plugin</artifactId>
+        <dependencies>
+          <dependency>
+            <!-- This version copies a file whose content differs. Earlier ones compare dates, and unpacked files have old dates. -->
+            <groupId>org.apache.maven.shared</groupId>
+            <artifactId>maven-filtering</artifactId>
+            <version>3.3.2</version>
+          </dependency>
+        </dependencies>
+      </plugin>
       <plugin>
         <!-- The browser's libraries: of each jar the one file that the page loads, and its licence. -->
         <groupId>org.apache.maven.plugins</groupId>
@@ -79,9 +91,9 @@
               <goal>unpack</goal>
             </goals>
             <configuration>
-              <!-- Each version is unpacked once. Unpacking in every build would change the jar and recompile all modules that use it. -->
-              <outputDirectory>${project.build.directory}/browser-libraries/files</outputDirectory>
-              <markersDirectory>${project.build.directory}/browser-libraries/markers</markersDirectory>
+              <!-- Unpacking into the classes would change the jar in every build and recompile all modules that use it. -->
+              <outputDirectory>${project.build.directory}/browser-libraries</outputDirectory>
+              <overWriteReleases>true</overWriteReleases>
               <artifactItems>
                 <artifactItem>
                   <groupId>org.webjars.npm</groupId>
