@@ -25,6 +25,7 @@ let drawnAt = 0;
 let began = null; // The last redraw, until its cost is measured: {ms, links}
 const costMs = { links: 0, peers: 0 };
 let graphDirty = true;
+let layoutPending = false; // Whether the worker has yet to answer the latest graph.
 let fitted = false; // Whether the user has panned or zoomed, which disables automatic fitting.
 let hotNow = true;
 let tree = null;
@@ -50,6 +51,7 @@ function nodes() {
 
 function sendGraph() {
   graphDirty = false;
+  layoutPending = true;
   const links = [...store.links.values()];
   const all = nodes();
   const ring = /^(ring|line)$/.test(store.run.topology ?? '');
@@ -72,6 +74,7 @@ function sendGraph() {
 
 worker.onmessage = event => {
   const { positions, hot, first } = event.data;
+  layoutPending &&= !first;
   if (calm.matches && hot && !first) {
     return; // With reduced motion, show only the initial and final positions.
   }
@@ -402,7 +405,7 @@ export function drawn() {
   return {
     nodes: nodes().filter(node => at.has(node.number)).map(node => node.number),
     links: [...store.links.keys()].filter(key => key.split(' ').every(number => at.has(Number(number)))),
-    cut: [...store.cutPairs], flying: inFlight(), radius: radius(scene()), atRest: !graphDirty && !hotNow && at === settled,
+    cut: [...store.cutPairs], flying: inFlight(), radius: radius(scene()), atRest: !graphDirty && !layoutPending && !hotNow && at === settled,
     place: number => screen(number), word: number => wordOf(nodeOf(number)), key: linkKey, ghosts: ghosts(),
   };
 }
