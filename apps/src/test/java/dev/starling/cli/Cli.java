@@ -168,11 +168,6 @@ public final class Cli {
             return cli.out();
         }
 
-        /** Returns what the command has written to stderr so far. */
-        public String err() {
-            return cli.err();
-        }
-
         /** Waits for the first line on stdout. */
         public String firstLine() {
             Eventually.passes(() -> {

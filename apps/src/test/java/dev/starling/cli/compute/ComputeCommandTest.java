@@ -118,15 +118,16 @@ class ComputeCommandTest {
         String lines =
                 Files.writeString(folder.resolve("numbers.jsonl"), "10\n100\n").toString();
         String out = folder.resolve("out").toString();
-        Cli.Running job = new Cli().start("compute", PRIMES, "--inputs", lines, "--out", out, "--cores", "0");
+        Cli.Running job = new Cli().start("compute", PRIMES, "--inputs", lines, "--out", out, "--cores", "0", "--json");
         job.until("needs 2 volunteers");
         Matcher invitation =
-                Pattern.compile("volunteer --bootstrap (\\S+/p2p/\\w+)").matcher(job.err());
+                Pattern.compile("volunteer --bootstrap (\\S+/p2p/\\w+)").matcher(job.notes());
         assertThat(invitation.find()).isTrue();
         String[] volunteer = {"volunteer", "--always", "--cores", "1", "--bootstrap", invitation.group(1)};
         Cli.Running first = new Cli().start(volunteer);
         Cli.Running second = new Cli().start(volunteer);
         try {
+            job.until("\"summary\"", Duration.ofMinutes(4));
             Result result = job.end();
             assertThat(result.exitCode()).as(result.err()).isZero();
             assertThat(folder.resolve("out/numbers.jsonl")).hasContent("4\n25");
