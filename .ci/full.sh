@@ -7,6 +7,7 @@ step 300 ./starling testbed --simulated --once --json
 step 300 ./starling testbed --transport tcp --once --json
 
 part junit
+[[ -n ${listing:-} ]] || install_in_ci zsh # for CompletionTest
 step 2400 mvn -B -ntp -T1 -P all-tests verify
 
 part java21
