@@ -26,6 +26,16 @@ final class TimeLineTest {
         return page;
     }
 
+    /** Waits until the live view equals the last observed moment. */
+    private static void awaitLastMoment(Page page) {
+        page.waitForFunction("() => { const shown = " + SHOWN + """
+                ; const live = shown();
+                starling.travel(1e18);
+                const last = shown();
+                document.getElementById('tl-now').click();
+                return live === last; }""");
+    }
+
     private static void obey(Testbed testbed, String... commands) {
         for (String command : commands) {
             assertThat(testbed.live().submit(command).join().ok()).as(command).isTrue();
@@ -52,7 +62,7 @@ final class TimeLineTest {
             page.waitForFunction("() => starling.store.clock.paused");
             page.waitForFunction("all => starling.store.next >= all", (int)
                     testbed.live().log().count());
-            page.waitForTimeout(800);
+            awaitLastMoment(page);
 
             String now = (String) page.evaluate(SHOWN);
             travel(page, Long.MAX_VALUE);
