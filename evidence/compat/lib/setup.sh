@@ -6,7 +6,7 @@
 . "$ROOT/evidence/compat/lib/listing.sh"
 
 # The scripts in interface/ that every run uses, in their order.
-PROBES=(options exit-codes json-offline json-peers routes-testbed routes-applications)
+PROBES=(options exit-codes json-offline json-peers json-profile routes-testbed routes-applications routes-ipfs)
 QUICK_SCENARIO=split-brain.yaml
 
 # Compiles the tools that do not depend on Starling's classes, and packs the clock agent.
