@@ -18,6 +18,8 @@ module dev.starling.net {
     requires jdk.zipfs; // magic-wormhole sends folders as zip files with permissions.
 
     exports dev.starling.net;
+    exports dev.starling.net.disk to
+            dev.starling.apps;
     exports dev.starling.net.files;
     exports dev.starling.net.ipfs to
             dev.starling.apps;

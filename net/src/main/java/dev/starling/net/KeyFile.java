@@ -2,6 +2,7 @@ package dev.starling.net;
 
 import dev.starling.identity.Identity;
 import dev.starling.identity.KeyFormat;
+import dev.starling.net.disk.StagedFile;
 import dev.starling.net.store.SecretFile;
 import dev.starling.peer.PeerException;
 import java.io.IOException;
@@ -61,7 +62,8 @@ public final class KeyFile {
             }
             return KeyFormat.decode(content);
         } catch (IllegalArgumentException e) {
-            throw problem("there is no usable key in " + name + ": " + e.getMessage());
+            throw problem("there is no usable key in " + name + ": " + e.getMessage()
+                    + (content.length == 0 ? "; restore it from a backup, or remove it and create a new key" : ""));
         }
     }
 
@@ -76,11 +78,10 @@ public final class KeyFile {
      */
     public static void write(Path file, Identity identity, KeyFormat format, boolean replace) {
         try {
-            if (replace || OutputFile.isPipeOrDevice(file)) {
-                OutputFile.replaceSecret(file, format.encode(identity));
+            if (replace || StagedFile.isPipeOrDevice(file)) {
+                StagedFile.replace(file, format.encode(identity), StagedFile.Access.OWNER_ONLY);
             } else {
-                OutputFile.refuseFolder(file);
-                SecretFile.create(file, format.encode(identity));
+                StagedFile.create(file, format.encode(identity), StagedFile.Access.OWNER_ONLY);
             }
         } catch (FileAlreadyExistsException e) {
             throw problem(

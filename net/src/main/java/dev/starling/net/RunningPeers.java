@@ -1,5 +1,6 @@
 package dev.starling.net;
 
+import dev.starling.net.disk.OwnerOnly;
 import java.io.IOException;
 import java.net.ConnectException;
 import java.net.StandardProtocolFamily;
@@ -14,7 +15,6 @@ import java.nio.file.AccessDeniedException;
 import java.nio.file.DirectoryStream;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.nio.file.attribute.PosixFilePermissions;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Comparator;
@@ -84,8 +84,7 @@ public final class RunningPeers {
         }
         Path file = folder.get().resolve(ProcessHandle.current().pid() + SUFFIX);
         try {
-            Files.createDirectories(
-                    folder.get(), PosixFilePermissions.asFileAttribute(PosixFilePermissions.fromString("rwx------")));
+            Files.createDirectories(folder.get(), OwnerOnly.folder());
             Files.deleteIfExists(file);
             ServerSocketChannel server = ServerSocketChannel.open(StandardProtocolFamily.UNIX);
             server.bind(UnixDomainSocketAddress.of(file));

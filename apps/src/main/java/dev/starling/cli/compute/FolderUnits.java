@@ -1,19 +1,20 @@
 package dev.starling.cli.compute;
 
 import dev.starling.cli.frame.CommandFailed;
+import dev.starling.net.disk.TemporaryPath;
 import java.io.IOException;
 import java.nio.file.FileVisitResult;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.SimpleFileVisitor;
 import java.nio.file.StandardCopyOption;
+import java.nio.file.StandardOpenOption;
 import java.nio.file.attribute.BasicFileAttributes;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
-import java.util.concurrent.atomic.AtomicLong;
 
 /**
  * Work units from a folder: each file is one input, and its result gets the same name in the result folder.
@@ -31,13 +32,9 @@ record FolderUnits(
         Map<String, Path> undecodable)
         implements WorkUnits {
     private static final long INPUT_MAX = 1L << 30;
-    /** The prefix of temporary files. Hidden files are never inputs, so it cannot collide with a result. */
-    private static final String PART = ".starling-part-";
 
     /** The JVM puts this character in place of bytes that it cannot decode. */
     private static final char UNDECODABLE = '\ufffd';
-
-    private static final AtomicLong PARTS = new AtomicLong();
 
     static FolderUnits of(Path named, Path results) throws IOException {
         Path inputs = Files.isSymbolicLink(named) ? named.toRealPath() : named;
@@ -113,12 +110,9 @@ record FolderUnits(
     public void store(String name, byte[] result) throws IOException {
         Path to = resolve(results, name, undecodable);
         Files.createDirectories(to.toAbsolutePath().getParent());
-        Path part = results.resolve(PART + PARTS.getAndIncrement());
-        try {
-            Files.write(part, result);
-            Files.move(part, to, StandardCopyOption.ATOMIC_MOVE, StandardCopyOption.REPLACE_EXISTING);
-        } finally {
-            Files.deleteIfExists(part);
+        try (TemporaryPath part = TemporaryPath.in(results)) {
+            Files.write(part.path(), result, StandardOpenOption.CREATE_NEW);
+            Files.move(part.path(), to, StandardCopyOption.ATOMIC_MOVE, StandardCopyOption.REPLACE_EXISTING);
         }
     }
 

@@ -2,11 +2,11 @@ package dev.starling.cli.compute;
 
 import dev.starling.core.Bytes;
 import dev.starling.identity.Identity;
+import dev.starling.net.disk.StagedFile;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.nio.file.StandardCopyOption;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import org.jspecify.annotations.Nullable;
@@ -26,7 +26,7 @@ record SavedJobAddress(@Nullable Identity identity, int port) {
     /** Reads the values of an earlier run. Without one, returns no identity and port 0. */
     static SavedJobAddress read(Path folder) throws IOException {
         Path file = folder.resolve(FILE);
-        if (!Files.exists(file)) {
+        if (Files.notExists(file)) {
             return new SavedJobAddress(null, 0);
         }
         Matcher stored =
@@ -47,15 +47,8 @@ record SavedJobAddress(@Nullable Identity identity, int port) {
     }
 
     void write(Path folder) throws IOException {
-        // A temporary file is readable only by its owner.
-        Path next = Files.createTempFile(folder, FILE, ".new");
-        try {
-            Files.writeString(
-                    next, port + (identity == null ? "" : " " + identity.seed().hex()) + "\n");
-            Files.move(next, folder.resolve(FILE), StandardCopyOption.ATOMIC_MOVE, StandardCopyOption.REPLACE_EXISTING);
-        } finally {
-            Files.deleteIfExists(next);
-        }
+        String text = port + (identity == null ? "" : " " + identity.seed().hex()) + "\n";
+        StagedFile.replace(folder.resolve(FILE), text.getBytes(StandardCharsets.UTF_8), StagedFile.Access.OWNER_ONLY);
     }
 
     static void delete(Path folder) throws IOException {

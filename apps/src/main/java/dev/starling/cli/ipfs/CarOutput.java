@@ -8,13 +8,13 @@ import dev.starling.cli.frame.JsonLine;
 import dev.starling.cli.frame.TerminalText;
 import dev.starling.encoding.Cid;
 import dev.starling.ipfs.IpfsPath;
+import dev.starling.net.disk.StagedFile;
 import java.io.BufferedOutputStream;
 import java.io.IOException;
 import java.io.OutputStream;
 import java.nio.file.Files;
 import java.nio.file.LinkOption;
 import java.nio.file.Path;
-import java.nio.file.StandardOpenOption;
 
 /** The new CAR file of a command. It appears under its name only when it is complete, because a truncated one can look valid. */
 final class CarOutput {
@@ -29,15 +29,12 @@ final class CarOutput {
 
     /** Writes the file and prints the result. */
     static void write(IpfsSession session, IpfsPath content, Path file, Console console) {
-        Path part = file.resolveSibling(".starling-" + ProcessHandle.current().pid() + ".car.part");
-        try {
-            Cid root;
-            try (OutputStream out =
-                    new BufferedOutputStream(Files.newOutputStream(part, StandardOpenOption.CREATE_NEW), 64 << 10)) {
-                root = session.await(() -> session.ipfs().exportCar(content, out));
-            }
-            long bytes = Files.size(part);
-            Files.move(part, file);
+        try (StagedFile staged = new StagedFile(file, StagedFile.Access.DEFAULT)) {
+            OutputStream out = new BufferedOutputStream(staged.output(), 64 << 10);
+            Cid root = session.await(() -> session.ipfs().exportCar(content, out));
+            out.flush();
+            staged.publishNew();
+            long bytes = Files.size(file);
             console.result(
                     () -> JsonLine.event("exported")
                             .with("cid", root.toString())
@@ -47,12 +44,6 @@ final class CarOutput {
                             + ByteSize.text((double) bytes) + ")");
         } catch (IOException e) {
             throw new CommandFailed("cannot write " + file + ": " + FileErrors.text(e));
-        } finally {
-            try {
-                Files.deleteIfExists(part);
-            } catch (IOException e) {
-                console.note("cannot remove the incomplete file " + part + "; delete it yourself");
-            }
         }
     }
 }

@@ -1,14 +1,13 @@
 package dev.starling.cli.profile;
 
 import dev.starling.net.FileProblems;
+import dev.starling.net.disk.OwnerOnly;
 import dev.starling.peer.PeerException;
 import java.io.IOException;
-import java.nio.file.FileSystems;
 import java.nio.file.Files;
 import java.nio.file.InvalidPathException;
 import java.nio.file.LinkOption;
 import java.nio.file.Path;
-import java.nio.file.attribute.PosixFilePermissions;
 import java.util.Locale;
 import java.util.Map;
 import java.util.Optional;
@@ -102,12 +101,7 @@ public record UserFolders(Path config, Path data) {
             if (Files.isDirectory(folder)) {
                 return;
             }
-            if (FileSystems.getDefault().supportedFileAttributeViews().contains("posix")) {
-                Files.createDirectories(
-                        folder, PosixFilePermissions.asFileAttribute(PosixFilePermissions.fromString("rwx------")));
-            } else {
-                Files.createDirectories(folder);
-            }
+            Files.createDirectories(folder, OwnerOnly.folder());
         } catch (IOException e) {
             throw new PeerException(
                     PeerException.Code.STORAGE,

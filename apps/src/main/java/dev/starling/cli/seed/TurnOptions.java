@@ -12,12 +12,13 @@ import dev.starling.core.Endpoint;
 import dev.starling.core.IpAddress;
 import dev.starling.identity.Hashes;
 import dev.starling.identity.Identity;
+import dev.starling.net.disk.StagedFile;
 import dev.starling.turn.TurnServerMachine;
 import dev.starling.turn.TurnUsers;
 import java.io.IOException;
+import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.nio.file.StandardCopyOption;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.Base64;
@@ -171,20 +172,13 @@ final class TurnOptions {
         return new PreparedServer(machine, at, generated, Optional.of(credentialsFile));
     }
 
-    /** Replaces a file atomically. A temporary file is created with access for its owner only. */
     private static void writePrivately(Path file, String text) {
         try {
             Path target = file.toAbsolutePath();
             if (Files.exists(target) && !Files.isRegularFile(target)) {
                 throw new IOException("it is not a regular file");
             }
-            Path temporary = Files.createTempFile(target.getParent(), ".turn-", ".tmp");
-            try {
-                Files.writeString(temporary, text);
-                Files.move(temporary, target, StandardCopyOption.ATOMIC_MOVE);
-            } finally {
-                Files.deleteIfExists(temporary);
-            }
+            StagedFile.replace(target, text.getBytes(StandardCharsets.UTF_8), StagedFile.Access.OWNER_ONLY);
         } catch (IOException e) {
             throw new CommandFailed("cannot write the TURN credentials to " + file + ": " + FileErrors.text(e)
                     + "; give --turn-credentials-file a file in a writable folder");

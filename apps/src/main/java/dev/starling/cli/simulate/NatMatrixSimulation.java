@@ -6,13 +6,14 @@ import dev.starling.cli.frame.FileErrors;
 import dev.starling.cli.frame.JsonLine;
 import dev.starling.cli.frame.Progress;
 import dev.starling.cli.frame.Shell;
+import dev.starling.net.OutputFile;
 import dev.starling.testbed.nat.NatHeatMap;
 import dev.starling.testbed.nat.NatMatrix;
 import dev.starling.testbed.nat.NatPairExperiment;
 import dev.starling.testbed.nat.NatPairExperiment.Transport;
 import dev.starling.testbed.nat.NatRouter;
 import java.io.IOException;
-import java.nio.file.Files;
+import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -123,7 +124,7 @@ final class NatMatrixSimulation extends Simulation {
 
     private static void draw(Path file, NatMatrix matrix) {
         try {
-            Files.writeString(file, NatHeatMap.svg(matrix));
+            OutputFile.replace(file, NatHeatMap.svg(matrix).getBytes(StandardCharsets.UTF_8));
         } catch (IOException e) {
             throw new CommandFailed("cannot write " + file + ": " + FileErrors.text(e));
         }

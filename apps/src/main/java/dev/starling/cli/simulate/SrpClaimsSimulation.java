@@ -6,9 +6,11 @@ import dev.starling.cli.frame.Console;
 import dev.starling.cli.frame.FileErrors;
 import dev.starling.cli.frame.Progress;
 import dev.starling.cli.frame.Shell;
+import dev.starling.net.OutputFile;
 import dev.starling.testbed.srp.ClaimsReport;
 import dev.starling.testbed.srp.SrpClaims;
 import java.io.IOException;
+import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
@@ -93,7 +95,7 @@ final class SrpClaimsSimulation extends Simulation {
         FigureTable table = new FigureTable(console, progress);
         ClaimsReport findings = SrpClaims.run(plan, progress, table);
         try {
-            Files.writeString(report, findings.html(plan));
+            OutputFile.replace(report, findings.html(plan).getBytes(StandardCharsets.UTF_8));
         } catch (IOException e) {
             throw new CommandFailed("cannot write " + report + ": " + FileErrors.text(e));
         }

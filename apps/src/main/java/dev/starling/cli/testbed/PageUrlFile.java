@@ -1,14 +1,13 @@
 package dev.starling.cli.testbed;
 
 import dev.starling.cli.frame.PathConverter;
+import dev.starling.net.disk.OwnerOnly;
+import dev.starling.net.disk.StagedFile;
 import java.io.IOException;
+import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.nio.file.StandardOpenOption;
-import java.nio.file.attribute.PosixFilePermission;
-import java.nio.file.attribute.PosixFilePermissions;
 import java.util.Optional;
-import java.util.Set;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -16,8 +15,6 @@ import org.jspecify.annotations.Nullable;
  * Only its owner can read it, and it is deleted when the testbed exits.
  */
 final class PageUrlFile implements AutoCloseable {
-    private static final Set<PosixFilePermission> OWNER = PosixFilePermissions.fromString("rw-------");
-    private static final Set<PosixFilePermission> OWNERS_FOLDER = PosixFilePermissions.fromString("rwx------");
 
     private final @Nullable Path path;
     private final String address;
@@ -43,12 +40,10 @@ final class PageUrlFile implements AutoCloseable {
             return new PageUrlFile(null, address);
         }
         try {
-            Files.createDirectories(path.getParent(), PosixFilePermissions.asFileAttribute(OWNERS_FOLDER));
-            Files.deleteIfExists(path);
-            Files.createFile(path, PosixFilePermissions.asFileAttribute(OWNER));
-            Files.writeString(path, address + "\n", StandardOpenOption.TRUNCATE_EXISTING);
+            Files.createDirectories(path.getParent(), OwnerOnly.folder());
+            StagedFile.replace(path, (address + "\n").getBytes(StandardCharsets.UTF_8), StagedFile.Access.OWNER_ONLY);
             return new PageUrlFile(path, address);
-        } catch (IOException | UnsupportedOperationException e) {
+        } catch (IOException e) {
             return new PageUrlFile(null, address);
         }
     }

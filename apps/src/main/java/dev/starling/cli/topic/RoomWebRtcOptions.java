@@ -9,6 +9,7 @@ import dev.starling.cli.frame.QrCodeRenderer;
 import dev.starling.cli.session.HostSession;
 import dev.starling.cli.session.WebRtcSupport;
 import dev.starling.document.wire.Json;
+import dev.starling.net.OutputFile;
 import dev.starling.peer.Peer;
 import dev.starling.webrtc.WebRtc;
 import java.io.IOException;
@@ -92,8 +93,10 @@ final class RoomWebRtcOptions {
                             target + " exists and is not part of an earlier export; choose an empty folder");
                 }
             }
+            // This file marks the folder as an export. It comes first, so that an interrupted export can be repeated.
+            OutputFile.replace(folder.resolve("link.js"), Objects.requireNonNull(files.get("link.js")));
             for (Map.Entry<String, byte[]> file : files.entrySet()) {
-                Files.write(folder.resolve(file.getKey()), file.getValue());
+                OutputFile.replace(folder.resolve(file.getKey()), file.getValue());
             }
         } catch (IOException e) {
             throw new CommandFailed("cannot write the page to " + folder + ": " + FileErrors.text(e));

@@ -10,18 +10,16 @@ import dev.starling.cli.frame.FileAccess;
 import dev.starling.cli.frame.FileErrors;
 import dev.starling.cli.frame.Progress;
 import dev.starling.cli.frame.Shell;
+import dev.starling.net.disk.StagedFile;
 import dev.starling.peer.PeerException;
 import dev.starling.peer.http.UrlText;
 import dev.starling.programs.bittorrent.TorrentMaker;
 import dev.starling.text.Texts;
 import dev.starling.transfer.Listing;
 import java.io.IOException;
-import java.io.OutputStream;
 import java.net.URI;
 import java.nio.file.FileAlreadyExistsException;
-import java.nio.file.Files;
 import java.nio.file.Path;
-import java.nio.file.StandardOpenOption;
 import java.util.ArrayList;
 import java.util.HashSet;
 import java.util.List;
@@ -105,7 +103,7 @@ public final class CreateTorrentCommand extends CliCommand {
             given.notes().forEach(console::note);
             reportLosses(given.contents().listing(), console);
             Path file = output == null ? Path.of(made.name() + ".torrent") : output;
-            writeNew(file, made.encode());
+            StagedFile.create(file, made.encode(), StagedFile.Access.DEFAULT);
             console.result(
                     () -> TorrentFormatter.json("created", made)
                             .with("file", file.toString())
@@ -121,17 +119,6 @@ public final class CreateTorrentCommand extends CliCommand {
             throw new CommandFailed(String.valueOf(e.getMessage()));
         } finally {
             progress.clear();
-        }
-    }
-
-    /** Removes the file if it cannot be written completely, so that the command can be repeated. */
-    private static void writeNew(Path file, byte[] content) throws IOException {
-        OutputStream out = Files.newOutputStream(file, StandardOpenOption.CREATE_NEW);
-        try (out) {
-            out.write(content);
-        } catch (IOException e) {
-            Files.deleteIfExists(file);
-            throw e;
         }
     }
 

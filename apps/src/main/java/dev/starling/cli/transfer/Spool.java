@@ -4,12 +4,12 @@ import dev.starling.cli.frame.CommandFailed;
 import dev.starling.cli.frame.FileErrors;
 import dev.starling.cli.frame.Output;
 import dev.starling.cli.frame.Shell;
+import dev.starling.net.disk.OwnerOnly;
+import dev.starling.net.disk.TemporaryPath;
 import java.io.IOException;
 import java.io.InputStream;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.util.List;
-import java.util.stream.Stream;
 
 /**
  * A private temporary folder for data from or to a pipe. An offer states the size in advance, and pieces arrive in any order, so the data of a pipe
@@ -21,6 +21,7 @@ final class Spool implements AutoCloseable {
     private static final int FIFO = 0010000;
 
     private final Shell shell;
+    private final TemporaryPath temporary;
     private final Path folder;
 
     Spool(Shell shell) {
@@ -28,7 +29,8 @@ final class Spool implements AutoCloseable {
         String named = shell.variable("TMPDIR");
         Path parent = Path.of(named.isEmpty() ? System.getProperty("java.io.tmpdir", ".") : named);
         try {
-            folder = Files.createTempDirectory(parent, "starling-");
+            temporary = TemporaryPath.in(parent);
+            folder = Files.createDirectory(temporary.path(), OwnerOnly.folder());
         } catch (IOException e) {
             throw new CommandFailed("cannot create a temporary folder in " + parent + ": " + FileErrors.text(e)
                     + "; name another place with TMPDIR");
@@ -81,14 +83,7 @@ final class Spool implements AutoCloseable {
     @Override
     public void close() {
         try {
-            List<Path> files;
-            try (Stream<Path> all = Files.list(folder)) {
-                files = all.toList();
-            }
-            for (Path file : files) {
-                Files.delete(file);
-            }
-            Files.delete(folder);
+            temporary.close();
         } catch (IOException e) {
             throw new CommandFailed("cannot remove the temporary folder " + folder + ": " + FileErrors.text(e));
         }

@@ -1,5 +1,6 @@
 package dev.starling.net.files;
 
+import dev.starling.net.disk.TemporaryPath;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -29,13 +30,10 @@ final class FilePermissions {
         if (!isPosix(folder)) {
             return NONE;
         }
-        Path probe = Files.createTempFile(
-                folder.toAbsolutePath(), ".starling-", "", PosixFilePermissions.asFileAttribute(permissions(ALL)));
-        try {
+        try (TemporaryPath temporary = TemporaryPath.in(folder)) {
+            Path probe = Files.createFile(temporary.path(), PosixFilePermissions.asFileAttribute(permissions(ALL)));
             int allowed = of(probe);
             return isChangeable(probe) ? new FilePermissions(allowed) : NONE;
-        } finally {
-            Files.delete(probe);
         }
     }
 

@@ -5,6 +5,7 @@ import static java.nio.file.LinkOption.NOFOLLOW_LINKS;
 import dev.starling.encoding.Cid;
 import dev.starling.ipfs.Destination;
 import dev.starling.net.FileProblems;
+import dev.starling.net.disk.FileTrees;
 import dev.starling.peer.PeerException;
 import dev.starling.transfer.Listing;
 import java.io.IOException;
@@ -155,7 +156,7 @@ final class IpfsDestination implements Destination {
         try (WorkingFiles files = current.files()) {
             current.channels().close();
             if (!resumable && !files.isResumed()) {
-                WorkingFiles.deleteTree(files.data());
+                FileTrees.delete(files.data());
             }
         } catch (IOException | UncheckedIOException ignored) {
             // The caller reports the failure that ended the download, and the next attempt finds what is left.

@@ -1,5 +1,7 @@
 package dev.starling.net.files;
 
+import dev.starling.net.disk.OwnerOnly;
+import dev.starling.net.disk.TemporaryPath;
 import java.io.File;
 import java.io.IOException;
 import java.nio.file.Files;
@@ -34,17 +36,13 @@ record NameRules(boolean folds, boolean windows, boolean countsBytes) {
 
     /** Finds the rules of a folder by creating files in a temporary subfolder. Returns the platform's usual rules if that fails. */
     static NameRules probe(Path folder) {
-        try {
-            Path probe = Files.createTempDirectory(folder.toAbsolutePath(), ".starling-");
-            try {
-                Files.createFile(probe.resolve("case"));
-                boolean folds = Files.exists(probe.resolve("CASE"))
-                        || (accepts(probe, "\u00e9") && Files.exists(probe.resolve("e\u0301")));
-                return new NameRules(
-                        folds, ON_WINDOWS || !accepts(probe, "a:?\"b"), !accepts(probe, "\u8a9e".repeat(100)));
-            } finally {
-                WorkingFiles.deleteTree(probe);
-            }
+        try (TemporaryPath temporary = TemporaryPath.in(folder)) {
+            Path probe = Files.createDirectory(temporary.path(), OwnerOnly.folder());
+            Files.createFile(probe.resolve("case"));
+            boolean folds = Files.exists(probe.resolve("CASE"))
+                    || (accepts(probe, "\u00e9") && Files.exists(probe.resolve("e\u0301")));
+            return new NameRules(folds, ON_WINDOWS || !accepts(probe, "a:?\"b"), !accepts(probe, "\u8a9e".repeat(100)));
+
         } catch (IOException notWritable) {
             return new NameRules(ON_WINDOWS, ON_WINDOWS, true);
         }

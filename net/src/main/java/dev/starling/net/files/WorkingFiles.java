@@ -3,6 +3,7 @@ package dev.starling.net.files;
 import static java.nio.file.LinkOption.NOFOLLOW_LINKS;
 
 import dev.starling.identity.Hashes;
+import dev.starling.net.disk.FileTrees;
 import dev.starling.peer.PeerException;
 import dev.starling.transfer.Listing;
 import java.io.Closeable;
@@ -18,9 +19,7 @@ import java.nio.file.Path;
 import java.nio.file.StandardOpenOption;
 import java.util.Arrays;
 import java.util.BitSet;
-import java.util.List;
 import java.util.stream.IntStream;
-import java.util.stream.Stream;
 
 /**
  * The exclusive claim on the two names that a download uses until it is complete. {@code NAME.part} holds the data. The record
@@ -140,7 +139,7 @@ final class WorkingFiles implements Closeable {
                     part + " belongs to another download or another version, and is not replaced; remove it, or save"
                             + " somewhere else");
         }
-        deleteTree(part);
+        FileTrees.delete(part);
         channel.truncate(0).write(ByteBuffer.wrap(shape));
         return false;
     }
@@ -185,20 +184,6 @@ final class WorkingFiles implements Closeable {
         }
     }
 
-    /** Deletes a file or a folder, if it exists, without following links. */
-    static void deleteTree(Path top) throws IOException {
-        if (!Files.exists(top, NOFOLLOW_LINKS)) {
-            return;
-        }
-        List<Path> all;
-        try (Stream<Path> walk = Files.walk(top)) {
-            all = walk.toList();
-        }
-        for (Path one : all.reversed()) {
-            Files.delete(one);
-        }
-    }
-
     /**
      * Checks that the target does not exist.
      *
@@ -238,7 +223,7 @@ final class WorkingFiles implements Closeable {
     void publish(Path result, Path target) throws IOException {
         checkVacant(target);
         Files.move(result, target);
-        deleteTree(part);
+        FileTrees.delete(part);
         close();
     }
 

@@ -1,5 +1,6 @@
 package dev.starling.net.files;
 
+import dev.starling.net.disk.FileTrees;
 import dev.starling.peer.PeerException;
 import dev.starling.transfer.Listing;
 import dev.starling.transfer.Store;
@@ -62,7 +63,7 @@ final class ZippedPart implements Store.Part {
         packed = working.data().resolve(ZIP);
         try {
             // The wormhole protocol cannot resume.
-            WorkingFiles.deleteTree(working.data());
+            FileTrees.delete(working.data());
             modes.makePrivate(Files.createDirectory(working.data()));
             zip = FileChannel.open(
                     packed, StandardOpenOption.CREATE_NEW, StandardOpenOption.READ, StandardOpenOption.WRITE);
@@ -192,7 +193,7 @@ final class ZippedPart implements Store.Part {
         try (working) {
             zip.close();
             if (!complete) {
-                WorkingFiles.deleteTree(working.data());
+                FileTrees.delete(working.data());
             }
         } catch (IOException e) {
             throw DownloadFolder.cannotWrite(packed, e);

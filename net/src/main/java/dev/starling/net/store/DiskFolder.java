@@ -1,5 +1,6 @@
 package dev.starling.net.store;
 
+import dev.starling.net.disk.OwnerOnly;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.nio.channels.FileChannel;
@@ -11,8 +12,6 @@ import java.nio.file.NoSuchFileException;
 import java.nio.file.Path;
 import java.nio.file.StandardCopyOption;
 import java.nio.file.StandardOpenOption;
-import java.nio.file.attribute.FileAttribute;
-import java.nio.file.attribute.PosixFilePermissions;
 import java.util.Arrays;
 import java.util.Set;
 import java.util.SortedSet;
@@ -23,14 +22,6 @@ record DiskFolder(Path root) implements LogFolder {
     private static final int SLICE_BYTES = 256 << 10;
     private static final boolean POSIX =
             FileSystems.getDefault().supportedFileAttributeViews().contains("posix");
-
-    static FileAttribute<?>[] ownerOnly(String permissions) {
-        return POSIX
-                ? new FileAttribute<?>[] {
-                    PosixFilePermissions.asFileAttribute(PosixFilePermissions.fromString(permissions))
-                }
-                : new FileAttribute<?>[0];
-    }
 
     /** Creates this folder and its missing parents, and syncs each parent. */
     void create() throws IOException {
@@ -45,7 +36,7 @@ record DiskFolder(Path root) implements LogFolder {
         if (above != null) {
             create(above);
         }
-        Files.createDirectory(folder, ownerOnly("rwx------"));
+        Files.createDirectory(folder, OwnerOnly.folder());
         if (above != null) {
             force(above);
         }
@@ -90,10 +81,10 @@ record DiskFolder(Path root) implements LogFolder {
     public LogFile open(String name) throws IOException {
         Set<StandardOpenOption> writing = Set.of(StandardOpenOption.WRITE, StandardOpenOption.CREATE);
         try {
-            return new DiskFile(FileChannel.open(root.resolve(name), writing, ownerOnly("rw-------")));
+            return new DiskFile(FileChannel.open(root.resolve(name), writing, OwnerOnly.file()));
         } catch (NoSuchFileException noFolderYet) {
             create();
-            return new DiskFile(FileChannel.open(root.resolve(name), writing, ownerOnly("rw-------")));
+            return new DiskFile(FileChannel.open(root.resolve(name), writing, OwnerOnly.file()));
         }
     }
 

@@ -1,5 +1,6 @@
 package dev.starling.net.store;
 
+import dev.starling.net.disk.OwnerOnly;
 import dev.starling.peer.PeerException;
 import java.io.IOException;
 import java.nio.ByteBuffer;
@@ -21,6 +22,9 @@ import org.jspecify.annotations.Nullable;
  */
 final class FolderLock implements AutoCloseable {
     private static final String NAME = "lock";
+
+    /** The locked byte lies after the process id, because on Windows other processes cannot read a locked region. */
+    private static final int PID_BYTES = 32;
 
     /**
      * The folders that this process has locked. The set is checked before the file is opened, because POSIX releases a
@@ -95,9 +99,9 @@ final class FolderLock implements AutoCloseable {
         FileChannel channel = FileChannel.open(
                 folder.resolve(NAME),
                 Set.of(StandardOpenOption.CREATE, StandardOpenOption.READ, StandardOpenOption.WRITE),
-                DiskFolder.ownerOnly("rw-------"));
+                OwnerOnly.file());
         try {
-            if (channel.tryLock() == null) {
+            if (channel.tryLock(PID_BYTES, 1, /* shared= */ false) == null) {
                 String holder = read(channel);
                 throw inUse(folder, holder.isEmpty() ? "another process" : "process " + holder);
             }
@@ -116,9 +120,14 @@ final class FolderLock implements AutoCloseable {
                         + "; stop that one, or use another folder: two peers with one identity disturb each other");
     }
 
-    private static String read(FileChannel channel) throws IOException {
-        ByteBuffer bytes = ByteBuffer.allocate(32);
-        channel.read(bytes, 0);
+    private static String read(FileChannel channel) {
+        ByteBuffer bytes = ByteBuffer.allocate(PID_BYTES);
+        try {
+            channel.read(bytes, 0);
+        } catch (IOException locked) {
+            // Earlier releases lock the whole file.
+            return "";
+        }
         String text = new String(bytes.array(), 0, bytes.position(), StandardCharsets.US_ASCII).trim();
         return text.chars().allMatch(Character::isDigit) ? text : "";
     }

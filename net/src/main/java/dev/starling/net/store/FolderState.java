@@ -18,7 +18,7 @@ public final class FolderState implements AutoCloseable {
     private static final String SHELVES = "shelves";
 
     private final DiskFolder folder;
-    private final @Nullable FolderLock lock;
+    private volatile @Nullable FolderLock lock;
     private final Consumer<? super String> warnings;
     private final ReentrantLock guard = new ReentrantLock();
     private @Nullable Identity identity;
@@ -151,11 +151,16 @@ public final class FolderState implements AutoCloseable {
 
     /** Recreates the folder if it was removed while the peer runs, so that the next run has the same identity. */
     private boolean renewed(Consumer<? super String> storeWarnings) throws IOException {
-        if (lock == null || lock.isIntact()) {
+        FolderLock held = lock;
+        if (held == null) {
+            lockBeforeWriting();
+            return false;
+        }
+        if (held.isIntact()) {
             return false;
         }
         folder.create();
-        lock.renew();
+        held.renew();
         Identity mine;
         guard.lock();
         try {
@@ -174,6 +179,18 @@ public final class FolderState implements AutoCloseable {
                 + (written ? ", with the same secret key" : "")
                 + "; the packets that it held are lost. To delete it for good, stop the peer first.");
         return true;
+    }
+
+    /** The error that prevented the lock at the start may have been temporary, and another process may have the folder by now. */
+    private void lockBeforeWriting() throws IOException {
+        try {
+            folder.create();
+            lock = FolderLock.acquire(folder.root());
+        } catch (PeerException inUse) {
+            throw new IOException(inUse.getMessage(), inUse);
+        } catch (IOException unwritableOrWithoutLocks) {
+            // The write that follows reports a folder that is not writable.
+        }
     }
 
     private void storeClosed() {

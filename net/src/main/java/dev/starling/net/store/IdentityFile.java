@@ -2,6 +2,7 @@ package dev.starling.net.store;
 
 import dev.starling.identity.Identity;
 import dev.starling.identity.KeyFormat;
+import dev.starling.net.disk.StagedFile;
 import dev.starling.peer.PeerException;
 import java.io.IOException;
 import java.nio.file.FileSystemException;
@@ -13,8 +14,7 @@ import java.util.Optional;
 
 /**
  * The file with a peer's private key, readable only by its owner. It is written as {@link KeyFormat#IDENTITY} and read
- * in any format. It is created under a temporary name with mode 0600, synced and renamed, so a crash leaves a complete
- * file or none.
+ * in any format. A crash leaves a complete file or none.
  */
 final class IdentityFile {
     static final String NAME = "identity";
@@ -81,7 +81,9 @@ final class IdentityFile {
     /** Stores an existing identity, for example after its file was removed. */
     void write(Identity identity) throws IOException {
         folder.create();
-        SecretFile.replace(file, KeyFormat.IDENTITY.encode(identity));
+        // Earlier releases leave this file after a crash.
+        folder.delete(NAME + ".new");
+        StagedFile.create(file, KeyFormat.IDENTITY.encode(identity), StagedFile.Access.OWNER_ONLY);
     }
 
     boolean exists() {

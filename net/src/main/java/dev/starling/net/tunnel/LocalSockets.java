@@ -1,5 +1,6 @@
 package dev.starling.net.tunnel;
 
+import dev.starling.net.disk.StagedFile;
 import dev.starling.net.socket.BindErrors;
 import dev.starling.peer.PeerException;
 import java.io.IOException;
@@ -167,7 +168,10 @@ final class LocalSockets {
         try {
             return Files.getAttribute(path, "unix:mode", LinkOption.NOFOLLOW_LINKS) instanceof Integer mode
                     && (mode & FILE_TYPE_MASK) == SOCKET_FILE_TYPE;
-        } catch (IOException | UnsupportedOperationException missingOrUnknown) {
+        } catch (UnsupportedOperationException windows) {
+            // There, a socket is a reparse point that is neither a link nor a folder.
+            return !Files.isSymbolicLink(path) && StagedFile.isPipeOrDevice(path);
+        } catch (IOException missing) {
             return false;
         }
     }

@@ -157,6 +157,7 @@ final class Rules {
     private static boolean opensNoWorld(JavaClass type, String root) {
         return type.getPackageName().equals(root + ".net.tunnel")
                 || type.getPackageName().equals(root + ".net.ipfs")
+                || type.getPackageName().equals(root + ".net.disk")
                 || type.getName().equals(root + ".net.files.IpfsFiles")
                 || Set.of(root + ".net.FileProblems", root + ".net.OutputFile").contains(type.getName());
     }

@@ -1,0 +1,151 @@
+package dev.starling.net.disk;
+
+import java.io.Closeable;
+import java.io.IOException;
+import java.io.OutputStream;
+import java.nio.channels.Channels;
+import java.nio.channels.FileChannel;
+import java.nio.file.FileAlreadyExistsException;
+import java.nio.file.FileSystemException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.nio.file.StandardCopyOption;
+import java.nio.file.StandardOpenOption;
+import java.nio.file.attribute.FileAttribute;
+import java.util.Objects;
+import java.util.Set;
+
+/**
+ * A file that is written under a {@link TemporaryPath}, synced, and only then given its name. After a failure, a kill or a power loss,
+ * that name has either its earlier content or the complete new one. An instance belongs to one thread.
+ */
+public final class StagedFile implements Closeable {
+    /** The users who may read the file. */
+    public enum Access {
+        /** A replaced file keeps its permissions, and a new one follows the umask. */
+        DEFAULT,
+        OWNER_ONLY
+    }
+
+    /** The number of symbolic links that Linux follows. */
+    private static final int LINKS_MAX = 40;
+
+    private final Path target;
+    private final Path folder;
+    private final TemporaryPath temporary;
+    private final FileChannel channel;
+
+    /** Starts a file. Closing it before {@link #publishNew} discards it. */
+    public StagedFile(Path target, Access access) throws IOException {
+        if (Files.isDirectory(target)) {
+            throw new FileSystemException(target.toString(), null, "it is a folder; name a file in it");
+        }
+        this.target = target;
+        folder = Objects.requireNonNull(target.toAbsolutePath().getParent());
+        temporary = TemporaryPath.in(folder);
+        try {
+            channel = FileChannel.open(
+                    temporary.path(),
+                    Set.of(StandardOpenOption.CREATE_NEW, StandardOpenOption.WRITE),
+                    access == Access.OWNER_ONLY ? OwnerOnly.file() : new FileAttribute<?>[0]);
+        } catch (IOException e) {
+            temporary.close();
+            throw e;
+        }
+    }
+
+    /**
+     * Writes a new file.
+     *
+     * @throws FileAlreadyExistsException if the name is taken; that file is not changed
+     */
+    public static void create(Path file, byte[] content, Access access) throws IOException {
+        try (StagedFile staged = new StagedFile(file, access)) {
+            staged.output().write(content);
+            staged.publishNew();
+        }
+    }
+
+    /** Creates or replaces a file. A symbolic link keeps pointing to its target, and a pipe or a device receives the content. */
+    public static void replace(Path given, byte[] content, Access access) throws IOException {
+        if (isPipeOrDevice(given)) {
+            Files.write(given, content, StandardOpenOption.WRITE);
+            return;
+        }
+        Path file = followLinks(given);
+        boolean inherits = access == Access.DEFAULT && OwnerOnly.POSIX && Files.exists(file);
+        try (StagedFile staged = new StagedFile(file, inherits ? Access.OWNER_ONLY : access)) {
+            Path next = staged.temporary.path();
+            if (inherits) {
+                Files.setPosixFilePermissions(next, Files.getPosixFilePermissions(file));
+            }
+            staged.output().write(content);
+            staged.finish();
+            Files.move(next, file, StandardCopyOption.ATOMIC_MOVE, StandardCopyOption.REPLACE_EXISTING);
+            staged.syncFolder();
+        }
+    }
+
+    /** Returns whether the path is a pipe or a device, which is written to and not replaced. */
+    public static boolean isPipeOrDevice(Path given) {
+        return Files.exists(given) && !Files.isRegularFile(given) && !Files.isDirectory(given);
+    }
+
+    /** Follows symbolic links, even if the final target does not exist yet. */
+    private static Path followLinks(Path given) throws IOException {
+        Path file = given;
+        for (int links = 0; Files.isSymbolicLink(file); links++) {
+            if (links == LINKS_MAX) {
+                throw new FileSystemException(
+                        given.toString(), null, "it is a link that leads to itself; name another file");
+            }
+            file = file.resolveSibling(Files.readSymbolicLink(file));
+        }
+        return file;
+    }
+
+    /** Returns an unbuffered stream to the file, which the caller must not close. */
+    public OutputStream output() {
+        return Channels.newOutputStream(channel);
+    }
+
+    /**
+     * Gives the complete file its name.
+     *
+     * @throws FileAlreadyExistsException if the name is taken; that file is not changed
+     */
+    public void publishNew() throws IOException {
+        finish();
+        try {
+            // Unlike a rename, a hard link fails atomically if the name is taken.
+            Files.createLink(target, temporary.path());
+        } catch (FileAlreadyExistsException taken) {
+            throw taken;
+        } catch (IOException | UnsupportedOperationException noHardLinks) {
+            Files.move(temporary.path(), target);
+        }
+        // No later run may write to this folder, so the second name goes before the slow sync.
+        temporary.close();
+        syncFolder();
+    }
+
+    private void finish() throws IOException {
+        channel.force(true);
+        channel.close();
+    }
+
+    private void syncFolder() {
+        try (FileChannel entries = FileChannel.open(folder, StandardOpenOption.READ)) {
+            entries.force(true);
+        } catch (IOException unsupported) {
+            // Windows and some network file systems cannot sync a folder. The file is complete and has its name.
+        }
+    }
+
+    @Override
+    public void close() throws IOException {
+        try (temporary) {
+            channel.close();
+        }
+    }
+}
