@@ -5,6 +5,7 @@ import dev.starling.cli.frame.CliCommand;
 import dev.starling.cli.frame.CommandFailed;
 import dev.starling.cli.frame.Shell;
 import dev.starling.cli.profile.Configuration;
+import dev.starling.cli.profile.ProfileFiles;
 import dev.starling.cli.profile.Setting;
 import dev.starling.cli.profile.SharedKey;
 import dev.starling.cli.profile.TomlFile;
@@ -17,6 +18,7 @@ import java.util.List;
 import java.util.Locale;
 import java.util.Map;
 import java.util.Optional;
+import java.util.Set;
 import java.util.stream.Stream;
 import picocli.CommandLine;
 import picocli.CommandLine.Model.OptionSpec;
@@ -41,6 +43,17 @@ final class ConfigurationLoader {
             "--stdio",
             "--stdio",
             "--local");
+
+    /** Options whose default admits more peers than any value does. */
+    private static final Set<String> RESTRICTING = Set.of(
+            "--relay-allow",
+            "--mailbox-allow",
+            "--transit-allow",
+            "--turn-allow",
+            "--turn-user",
+            "--turn-secret-file",
+            "--secret",
+            "--secret-file");
 
     private final Shell shell;
     private final CommandLine line;
@@ -77,7 +90,7 @@ final class ConfigurationLoader {
             // init creates the file.
             return named.filter(path -> !command.equals(List.of("init")) || Files.exists(path));
         }
-        return UserFolders.of(shell.environment()).map(UserFolders::configFile).filter(Files::exists);
+        return UserFolders.of(shell.environment()).map(UserFolders::configFile).filter(ProfileFiles::mayExist);
     }
 
     private Map<String, Setting> choose(List<Setting> inFile) {
@@ -85,7 +98,8 @@ final class ConfigurationLoader {
         for (OptionSpec option : line.getCommandSpec().options()) {
             String name = option.longestName();
             if (!CliCommand.isCommon(option) && !isFlag(name) && !isFlag(RIVALS.getOrDefault(name, name))) {
-                strongest(option, inFile).ifPresent(setting -> chosen.put(name, setting));
+                strongest(option, inFile)
+                        .ifPresentOrElse(setting -> chosen.put(name, setting), () -> refuseEmptyRestriction(option));
             }
         }
         RIVALS.forEach((name, rival) -> {
@@ -96,6 +110,17 @@ final class ConfigurationLoader {
             }
         });
         return chosen;
+    }
+
+    /** An empty variable usually counts as not set, but it is also the result of a failed {@code $(cat FILE)}. */
+    private void refuseEmptyRestriction(OptionSpec option) {
+        if (RESTRICTING.contains(option.longestName())) {
+            String variable = Setting.variable(path(command, option));
+            if (shell.environment().containsKey(variable)) {
+                throw new CommandFailed("the variable " + variable
+                        + " is set but empty; give it a value, or unset it to run without " + option.longestName());
+            }
+        }
     }
 
     private static int rank(Setting setting) {

@@ -12,16 +12,21 @@ import java.util.Set;
 
 /**
  * The clients that may use a server. A client is allowed if its peer id or its IP address matches an entry. A list
- * without entries allows every client. Instances are immutable.
+ * without entries allows every client, except for {@link #CLOSED}. Instances are immutable.
  */
 public final class AllowList {
     /** The list without entries, which allows every client. */
-    public static final AllowList OPEN = new AllowList(Set.of(), List.of());
+    public static final AllowList OPEN = new AllowList(Set.of(), List.of(), /* open= */ true);
+
+    /** The list that allows no client, for a server whose last allowed client has been removed. */
+    public static final AllowList CLOSED = new AllowList(Set.of(), List.of(), /* open= */ false);
 
     private final Set<PeerId> peers;
     private final List<Subnet> networks;
+    private final boolean open;
 
-    private AllowList(Set<PeerId> peers, List<Subnet> networks) {
+    private AllowList(Set<PeerId> peers, List<Subnet> networks, boolean open) {
+        this.open = open;
         this.peers = Set.copyOf(peers);
         this.networks = List.copyOf(networks);
     }
@@ -48,7 +53,7 @@ public final class AllowList {
                         "\"" + entry + "\" is not a peer id, an IP address or a network", invalid);
             }
         }
-        return new AllowList(peers, networks);
+        return new AllowList(peers, networks, entries.isEmpty());
     }
 
     private static Subnet network(String text) {
@@ -62,9 +67,9 @@ public final class AllowList {
         return peers;
     }
 
-    /** Returns whether the list has no entries and therefore allows every client. */
+    /** Returns whether the list allows every client. */
     public boolean isOpen() {
-        return peers.isEmpty() && networks.isEmpty();
+        return open;
     }
 
     /** Returns whether a client of a protocol without peer ids is allowed. */

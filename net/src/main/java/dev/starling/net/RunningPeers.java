@@ -21,6 +21,7 @@ import java.util.Comparator;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.concurrent.locks.LockSupport;
 import java.util.function.Supplier;
 
 /**
@@ -31,6 +32,7 @@ public final class RunningPeers {
     private static final int ANSWER_BYTES_MAX = 4 << 20;
 
     private static final Duration DEFAULT_TIMEOUT = Duration.ofSeconds(5);
+    private static final Duration RETRY_DELAY = Duration.ofMillis(100);
     private static final String SUFFIX = ".sock";
 
     private final Optional<Path> folder;
@@ -103,7 +105,8 @@ public final class RunningPeers {
                     client.write(answer);
                 }
             } catch (IOException | RuntimeException goneOrClosed) {
-                // Continue with the next client. The loop ends when the server is closed.
+                // Without a free descriptor, accept fails at once. The loop ends when the server is closed.
+                LockSupport.parkNanos(RETRY_DELAY.toNanos());
             }
         }
     }
@@ -182,8 +185,10 @@ public final class RunningPeers {
                 all.forEach(found::add);
             } catch (AccessDeniedException e) {
                 problems.add("no permission to read " + folder.get() + "; run this as its owner or as root");
-            } catch (IOException noFolder) {
-                return List.of();
+            } catch (IOException e) {
+                if (Files.isDirectory(folder.get())) {
+                    problems.add("cannot read " + folder.get() + ": " + FileProblems.text(e));
+                }
             }
         }
         found.sort(Comparator.comparing(path -> String.format("%20s", path.getFileName())));

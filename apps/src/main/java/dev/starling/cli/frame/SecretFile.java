@@ -37,9 +37,23 @@ public final class SecretFile {
         return checked(secret, "the secret in " + file, command);
     }
 
-    /** Returns the secret in the variable {@code STARLING_SECRET}, or an empty string. */
+    /** Returns the secret in the variable {@code STARLING_SECRET}, or an empty string if the variable is not set. */
     public static String fromEnvironment(CliCommand command) {
-        return checked(withoutLineEnds(command.shell().variable("STARLING_SECRET")), "STARLING_SECRET", command);
+        String value = command.shell().environment().get("STARLING_SECRET");
+        if (value == null) {
+            return "";
+        }
+        String secret = withoutLineEnds(value);
+        if (secret.isEmpty()) {
+            throw command.usage(
+                    "STARLING_SECRET is set but empty; put the secret into it, or unset it to admit every peer that knows the name");
+        }
+        // The JVM replaces the bytes that it cannot decode, so different secrets would become the same one.
+        if (secret.indexOf('\ufffd') >= 0) {
+            throw command.usage(
+                    "STARLING_SECRET has characters that this locale cannot read; set LC_ALL=C.UTF-8, or use --secret-file");
+        }
+        return checked(secret, "STARLING_SECRET", command);
     }
 
     /** Warns of white space around a secret. It stays a part of the secret, because existing groups may depend on it. */

@@ -2,6 +2,7 @@ package dev.starling.cli.identity;
 
 import dev.starling.cli.frame.ActionsCommand;
 import dev.starling.cli.frame.CliCommand;
+import dev.starling.cli.frame.CommandFailed;
 import dev.starling.cli.frame.Commands;
 import dev.starling.cli.frame.Console;
 import dev.starling.cli.frame.ExitCode;
@@ -123,11 +124,15 @@ public final class ContactsCommand extends ActionsCommand {
 
         @Override
         public int run(Console console) {
-            Map<String, Ticket> all = Contacts.read(shell().environment()).all();
+            Contacts contacts = Contacts.read(shell().environment());
+            Map<String, Ticket> all = contacts.all();
             int width = all.keySet().stream().mapToInt(String::length).max().orElse(0);
             all.forEach((name, ticket) -> console.result(
                     () -> json("contact", name, ticket),
                     () -> TerminalText.inline(name) + " ".repeat(width + 2 - name.length()) + ticket.peerId()));
+            if (!contacts.problems().isEmpty()) {
+                throw new CommandFailed(String.join(". ", contacts.problems()));
+            }
             if (all.isEmpty()) {
                 console.note("there are no contacts; add one with 'starling pair NAME' or 'starling contacts add'");
             }

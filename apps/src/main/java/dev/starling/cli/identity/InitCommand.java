@@ -22,6 +22,7 @@ import dev.starling.encoding.Multiaddr;
 import dev.starling.encoding.MultiaddrProtocol;
 import dev.starling.identity.Identity;
 import dev.starling.identity.KeyFormat;
+import dev.starling.net.disk.StagedFile;
 import dev.starling.peer.Connection;
 import dev.starling.peer.PeerException;
 import java.nio.file.Files;
@@ -91,7 +92,7 @@ public final class InitCommand extends CliCommand {
                 useSeed(config, node, console);
             }
             UserFolders.create(file.toAbsolutePath().resolve("..").normalize());
-            config.write();
+            config.write(StagedFile.Access.DEFAULT);
         }
         List<String> bootstrap = config.settings().stream()
                 .filter(setting -> setting.path().equals(List.of(SharedKey.BOOTSTRAP.key())))

@@ -1,13 +1,15 @@
 package dev.starling.cli.profile;
 
 import dev.starling.encoding.PeerId;
+import dev.starling.net.disk.StagedFile;
 import dev.starling.peer.PeerException;
 import dev.starling.reach.Ticket;
 import dev.starling.text.Texts;
-import java.nio.file.Files;
 import java.nio.file.Path;
 import java.text.Normalizer;
 import java.util.Collections;
+import java.util.LinkedHashMap;
+import java.util.List;
 import java.util.Locale;
 import java.util.Map;
 import java.util.Optional;
@@ -16,7 +18,10 @@ import java.util.TreeMap;
 import java.util.function.Consumer;
 import java.util.regex.Pattern;
 
-/** The user's names for other peers, as they were when the file was read. Names are local, and their case is ignored. */
+/**
+ * The user's names for other peers, as they were when the file was read. Names are local, and their case is ignored. A damaged entry
+ * names no peer, and does not affect the others.
+ */
 public final class Contacts {
     /** A name is shorter than any peer id or ticket, and unlike a wormhole code it begins with a letter. */
     private static final Pattern NAME = Pattern.compile("\\p{L}[\\p{L}\\p{M}\\p{N}_.-]{0,39}");
@@ -24,39 +29,61 @@ public final class Contacts {
     private static final String HEADER =
             "# Starling's contacts: name = \"ticket\". See 'starling contacts --help'.\n\n";
 
+    static final Contacts NONE = new Contacts(new TreeMap<>(), Map.of());
+
     private final SortedMap<String, Ticket> byName;
 
-    private Contacts(SortedMap<String, Ticket> byName) {
+    /** The error message for each damaged entry, by its name. */
+    private final Map<String, String> damaged;
+
+    private Contacts(SortedMap<String, Ticket> byName, Map<String, String> damaged) {
         this.byName = Collections.unmodifiableSortedMap(byName);
+        this.damaged = damaged;
     }
 
-    /** Reads the contacts of the user that the environment describes. There are none without a file. */
+    /**
+     * Reads the contacts of the user that the environment describes. There are none without a file.
+     *
+     * @throws PeerException with {@code STORAGE} if the file is unreadable or is not valid TOML
+     */
     public static Contacts read(Map<String, String> environment) {
         return UserFolders.of(environment)
                 .map(UserFolders::contactsFile)
-                .filter(Files::exists)
+                .filter(ProfileFiles::mayExist)
                 .map(file -> of(TomlFile.read(file)))
-                .orElseGet(() -> new Contacts(new TreeMap<>()));
+                .orElse(NONE);
     }
 
     private static Contacts of(TomlFile file) {
         SortedMap<String, Ticket> all = new TreeMap<>();
+        Map<String, String> damaged = new LinkedHashMap<>();
         for (Setting entry : file.settings()) {
+            String name = normalize(entry.name());
             try {
-                if (entry.path().size() != 1 || entry.values().size() != 1) {
+                if (all.remove(name) != null || damaged.containsKey(name)) {
+                    throw invalid("the name is used twice");
+                }
+                if (!entry.table().isEmpty() || entry.values().size() != 1) {
                     throw invalid("a contact has the form name = \"ticket\"; a name with a dot needs quotes too");
                 }
-                if (all.put(
-                                checkedName(entry.key()),
-                                Ticket.parse(entry.values().getFirst()))
-                        != null) {
-                    throw invalid("the name " + entry.key() + " is used twice; remove one");
-                }
+                all.put(checkedName(entry.key()), Ticket.parse(entry.values().getFirst()));
             } catch (PeerException e) {
-                throw new PeerException(PeerException.Code.STORAGE, entry.origin() + ": " + e.getMessage(), e);
+                String commands = entry.table().isEmpty() && isName(name)
+                        ? ", or run 'starling contacts add " + name + " TICKET' or 'starling contacts remove " + name
+                                + "'"
+                        : "";
+                damaged.put(
+                        name,
+                        entry.origin() + ": the contact " + name + " is damaged and has no access (" + e.getMessage()
+                                + "); edit that line" + commands);
             }
         }
-        return new Contacts(all);
+        return new Contacts(all, damaged);
+    }
+
+    /** Returns an error message for each damaged entry. */
+    public List<String> problems() {
+        return List.copyOf(damaged.values());
     }
 
     private static String normalize(String name) {
@@ -104,6 +131,10 @@ public final class Contacts {
 
     /** Returns the error message for a name that is not a contact. */
     public String unknown(String name) {
+        String problem = damaged.get(normalize(name));
+        if (problem != null) {
+            return problem;
+        }
         return "there is no contact \"" + name + "\""
                 + (byName.isEmpty() || byName.size() > 10
                         ? ""
@@ -112,7 +143,7 @@ public final class Contacts {
     }
 
     /**
-     * Adds a contact or updates its addresses.
+     * Adds a contact, updates its addresses, or repairs its damaged entry.
      *
      * @param replace whether the name may move to another peer, which then inherits its permissions
      * @throws PeerException with {@code STORAGE} if the name belongs to another peer and may not move
@@ -126,29 +157,32 @@ public final class Contacts {
                         "the contact " + name + " already exists and is another peer, " + before.get()
                                 + "; choose another name, or add --force to replace it");
             }
-            file.set(keyIn(file, name), ticket.toString());
+            List<String> keys = keysIn(file, name);
+            keys.stream().skip(1).forEach(file::remove);
+            file.set(keys.isEmpty() ? checkedName(name) : keys.getFirst(), ticket.toString());
         });
     }
 
     /** Removes a contact, or throws with {@code NOT_FOUND}. */
     public static void remove(UserFolders folders, String name) {
         change(folders, file -> {
-            if (of(file).named(name).isEmpty()) {
+            List<String> keys = keysIn(file, name);
+            if (keys.isEmpty()) {
                 throw new PeerException(
                         PeerException.Code.NOT_FOUND,
                         "there is no contact \"" + name + "\"; 'starling contacts list' shows the names");
             }
-            file.remove(keyIn(file, name));
+            keys.forEach(file::remove);
         });
     }
 
-    /** Returns the name as the file spells it. */
-    private static String keyIn(TomlFile file, String name) {
+    /** Returns the file's spellings of a name. */
+    private static List<String> keysIn(TomlFile file, String name) {
         return file.settings().stream()
+                .filter(entry -> entry.table().isEmpty())
                 .map(Setting::key)
                 .filter(key -> normalize(key).equals(normalize(name)))
-                .findFirst()
-                .orElseGet(() -> checkedName(name));
+                .toList();
     }
 
     private static void change(UserFolders folders, Consumer<TomlFile> edit) {
@@ -159,7 +193,7 @@ public final class Contacts {
         try (lock) {
             TomlFile file = TomlFile.readOr(path, HEADER);
             edit.accept(file);
-            file.write();
+            file.write(StagedFile.Access.DEFAULT);
         }
     }
 }

@@ -12,6 +12,7 @@ import java.time.Duration;
 import java.util.HashSet;
 import java.util.Optional;
 import java.util.Set;
+import org.jspecify.annotations.Nullable;
 
 /** An exclusive lock that the operating system releases when its process ends, also after {@code kill -9}. */
 final class LockFile implements AutoCloseable {
@@ -70,19 +71,47 @@ final class LockFile implements AutoCloseable {
         throw problem("another starling command does not release " + file + "; end it, and try again");
     }
 
-    /** Returns whether a running process holds the lock. In doubt, it returns true. */
-    static boolean isHeld(Path file) {
-        synchronized (HELD) {
-            if (HELD.contains(file)) {
-                return true;
+    /**
+     * Observes a lock that is taken only once. It keeps its file descriptor, so it also notices the end of the holder while this process
+     * cannot open files.
+     */
+    static final class Probe implements AutoCloseable {
+        private final Path file;
+        private @Nullable FileChannel channel;
+
+        Probe(Path file) {
+            this.file = file;
+        }
+
+        /** Returns whether a running process holds the lock. In doubt, it returns true. */
+        boolean isHeld() {
+            synchronized (HELD) {
+                if (HELD.contains(file)) {
+                    return true;
+                }
+                try {
+                    if (channel == null) {
+                        channel = FileChannel.open(file, StandardOpenOption.READ);
+                    }
+                    try (FileLock shared = channel.tryLock(0, Long.MAX_VALUE, /* shared= */ true)) {
+                        return shared == null;
+                    }
+                } catch (NoSuchFileException gone) {
+                    return false;
+                } catch (IOException unknown) {
+                    return true;
+                }
             }
-            try (FileChannel channel = FileChannel.open(file, StandardOpenOption.READ);
-                    FileLock shared = channel.tryLock(0, Long.MAX_VALUE, /* shared= */ true)) {
-                return shared == null;
-            } catch (NoSuchFileException gone) {
-                return false;
-            } catch (IOException unknown) {
-                return true;
+        }
+
+        @Override
+        public void close() {
+            try {
+                if (channel != null) {
+                    channel.close();
+                }
+            } catch (IOException e) {
+                // The descriptor is released in any case.
             }
         }
     }

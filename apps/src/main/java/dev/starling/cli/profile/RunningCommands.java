@@ -4,14 +4,20 @@ import dev.starling.net.FileProblems;
 import dev.starling.peer.PeerException;
 import java.io.IOException;
 import java.io.Reader;
+import java.nio.file.DirectoryIteratorException;
+import java.nio.file.DirectoryStream;
 import java.nio.file.Files;
+import java.nio.file.NoSuchFileException;
 import java.nio.file.Path;
 import java.nio.file.StandardCopyOption;
+import java.time.Duration;
 import java.util.ArrayList;
+import java.util.HashMap;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
+import java.util.TreeMap;
 import java.util.UUID;
-import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -22,9 +28,15 @@ import org.jspecify.annotations.Nullable;
 public final class RunningCommands implements AutoCloseable {
     private static final String RECORD = ".record";
     private static final String ALIVE = ".alive";
+    private static final String NEXT = ".new";
+
+    /** A process creates its lock file a moment before it holds the lock. */
+    private static final Duration LOCKED_WITHIN = Duration.ofMinutes(1);
 
     private final Path folder;
     private final List<LockFile> locks = new ArrayList<>();
+    private final Map<String, LockFile.Probe> probes = new HashMap<>();
+    private final Map<String, RunningCommand> records = new TreeMap<>();
     private @Nullable String ownName;
     private @Nullable RunningCommand published;
     private boolean closed;
@@ -44,39 +56,47 @@ public final class RunningCommands implements AutoCloseable {
         return lock.isPresent();
     }
 
-    /** Returns the records of the other live processes, and removes those of dead ones. */
+    /** Returns the records of the other live processes, and removes those of dead ones. After an I/O error, a live process keeps its last record. */
     public synchronized List<RunningCommand> others() {
-        List<RunningCommand> all = new ArrayList<>();
-        for (String name : names()) {
-            if (name.equals(ownName)) {
-                continue;
-            }
-            if (LockFile.isHeld(folder.resolve(name + ALIVE))) {
-                read(name).ifPresent(all::add);
+        discover();
+        Map.copyOf(probes).forEach((name, probe) -> {
+            if (probe.isHeld()) {
+                read(name);
             } else {
+                probe.close();
+                probes.remove(name);
+                records.remove(name);
                 delete(name);
             }
-        }
-        return all;
+        });
+        return List.copyOf(records.values());
     }
 
-    private List<String> names() {
-        try (Stream<Path> files = Files.list(folder)) {
-            return files.map(file -> String.valueOf(file.getFileName()))
-                    .filter(name -> name.endsWith(RECORD))
-                    .map(name -> name.substring(0, name.length() - RECORD.length()))
-                    .sorted()
-                    .toList();
-        } catch (IOException noFolder) {
-            return List.of();
+    private void discover() {
+        try (DirectoryStream<Path> files = Files.newDirectoryStream(folder, "*{" + RECORD + "," + ALIVE + "}")) {
+            for (Path file : files) {
+                String fileName = String.valueOf(file.getFileName());
+                String name = fileName.substring(0, fileName.lastIndexOf('.'));
+                if (!name.equals(ownName) && (fileName.endsWith(RECORD) || isOld(file))) {
+                    probes.computeIfAbsent(name, _ -> new LockFile.Probe(folder.resolve(name + ALIVE)));
+                }
+            }
+        } catch (IOException | DirectoryIteratorException missingOrTemporary) {
+            // The known processes stay, and the next call finds new ones.
         }
     }
 
-    private Optional<RunningCommand> read(String name) {
+    private static boolean isOld(Path file) {
+        return System.currentTimeMillis() - file.toFile().lastModified() > LOCKED_WITHIN.toMillis();
+    }
+
+    private void read(String name) {
         try (Reader text = Files.newBufferedReader(folder.resolve(name + RECORD))) {
-            return Optional.of(RunningCommand.decode(text));
-        } catch (IOException | IllegalArgumentException | PeerException endedOrOfAnotherRelease) {
-            return Optional.empty();
+            records.put(name, RunningCommand.decode(text));
+        } catch (NoSuchFileException | IllegalArgumentException | PeerException endedOrOfAnotherRelease) {
+            records.remove(name);
+        } catch (IOException temporary) {
+            // The last record stays, because the tunnels of a process do not change while it runs.
         }
     }
 
@@ -93,7 +113,7 @@ public final class RunningCommands implements AutoCloseable {
             ownName = name;
         }
         try {
-            Path next = Files.writeString(folder.resolve(name + ".new"), record.encode());
+            Path next = Files.writeString(folder.resolve(name + NEXT), record.encode());
             Files.move(next, folder.resolve(name + RECORD), StandardCopyOption.ATOMIC_MOVE);
             published = record;
         } catch (IOException e) {
@@ -104,6 +124,7 @@ public final class RunningCommands implements AutoCloseable {
 
     private void delete(String name) {
         try {
+            Files.deleteIfExists(folder.resolve(name + NEXT));
             Files.deleteIfExists(folder.resolve(name + RECORD));
             Files.deleteIfExists(folder.resolve(name + ALIVE));
         } catch (IOException e) {
@@ -115,6 +136,9 @@ public final class RunningCommands implements AutoCloseable {
     public synchronized void close() {
         closed = true;
         locks.forEach(LockFile::close);
+        probes.values().forEach(LockFile.Probe::close);
+        probes.clear();
+        records.clear();
         if (ownName != null) {
             delete(ownName);
         }

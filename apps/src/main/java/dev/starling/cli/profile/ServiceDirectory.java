@@ -7,6 +7,7 @@ import dev.starling.peer.Peer;
 import dev.starling.peer.PeerException;
 import dev.starling.peer.Stream;
 import java.time.Duration;
+import java.util.function.Supplier;
 
 /**
  * The services of a seed, which {@code starling init} asks for. They are at the seed's own host, and port 0 means that
@@ -22,16 +23,19 @@ public record ServiceDirectory(int mailboxPort, int transitPort, int stunPort, S
     private static final int BYTES_MAX = 4096;
     private static final int PORT_MAX = 65_535;
 
-    /** Answers other peers' queries with these services. */
-    public void serve(Peer peer) {
-        byte[] response = new ProtoWriter()
+    /** Answers each query of another peer with the current services. */
+    public static void serve(Peer peer, Supplier<ServiceDirectory> services) {
+        peer.handle(PROTOCOL, stream -> stream.write(services.get().encode()));
+    }
+
+    private byte[] encode() {
+        return new ProtoWriter()
                 .number(1, mailboxPort)
                 .number(2, transitPort)
                 .number(3, stunPort)
                 .text(4, turnUser)
                 .text(5, turnPassword)
                 .toArray();
-        peer.handle(PROTOCOL, stream -> stream.write(response));
     }
 
     /** Asks a seed, or throws with {@code PROTOCOL} if the peer is not a seed or is one of an earlier release. */

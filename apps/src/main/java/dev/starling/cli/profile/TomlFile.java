@@ -1,21 +1,25 @@
 package dev.starling.cli.profile;
 
 import dev.starling.net.FileProblems;
-import dev.starling.net.OutputFile;
+import dev.starling.net.disk.StagedFile;
 import dev.starling.peer.PeerException;
 import dev.starling.text.Texts;
 import java.io.IOException;
 import java.io.InputStream;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
+import java.nio.file.NoSuchFileException;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.List;
+import java.util.Locale;
 import java.util.Optional;
 import org.jspecify.annotations.Nullable;
 import org.tomlj.Toml;
 import org.tomlj.TomlArray;
+import org.tomlj.TomlComment;
+import org.tomlj.TomlKeyValue;
 import org.tomlj.TomlParseError;
 import org.tomlj.TomlParseResult;
 import org.tomlj.TomlPosition;
@@ -37,10 +41,32 @@ public final class TomlFile {
         if (root.hasErrors()) {
             TomlParseError first = root.errors().getFirst();
             throw problem(place(first.position()) + ": this is not valid TOML (" + withoutInput(first) + "); "
-                    + (String.valueOf(first.getMessage()).contains("escape")
-                            ? "for a path with backslashes, use single quotes"
-                            : "a setting has the form key = \"text\", with straight quotes"));
+                    + advice(first, text));
         }
+    }
+
+    private static String advice(TomlParseError error, String text) {
+        String message = String.valueOf(error.getMessage());
+        if (message.contains("previously defined")) {
+            return "each table and each key may appear only once, so merge the two or rename one";
+        }
+        String line =
+                text.lines().skip(error.position().line() - 1L).findFirst().orElse("");
+        int character = line.codePoints()
+                .skip(error.position().column() - 1L)
+                .findFirst()
+                .orElse(' ');
+        if (Character.toString(character).matches("[\\p{Z}\\p{Cc}\\p{Cf}&&[^ \\t]]")) {
+            return String.format(
+                    Locale.ROOT,
+                    "column %d has the invisible character U+%04X %s; delete it, or type a plain space instead",
+                    error.position().column(),
+                    character,
+                    Character.getName(character));
+        }
+        return message.contains("escape")
+                ? "for a path with backslashes, use single quotes"
+                : "a setting has the form key = \"text\", with straight quotes";
     }
 
     /** The parser quotes the unexpected text, which may be a part of a password. */
@@ -59,7 +85,10 @@ public final class TomlFile {
             }
             return new TomlFile(file, Texts.decode(content).replaceAll("\r(?!\n)", "\n"));
         } catch (IOException e) {
-            throw problem("cannot read " + file + ": " + FileProblems.text(e));
+            String reason = e instanceof NoSuchFileException && ProfileFiles.mayExist(file)
+                    ? "a symbolic link in its path leads nowhere; restore the link's target, or remove the link"
+                    : FileProblems.text(e);
+            throw new PeerException(PeerException.Code.STORAGE, "cannot read " + file + ": " + reason, e);
         } catch (IllegalArgumentException e) {
             throw problem("cannot read " + file + ": " + e.getMessage());
         }
@@ -67,7 +96,7 @@ public final class TomlFile {
 
     /** Reads a file, or starts from {@code text} if it does not exist. */
     public static TomlFile readOr(Path file, String text) {
-        return Files.exists(file) ? read(file) : new TomlFile(file, text);
+        return Files.notExists(file) ? new TomlFile(file, text) : read(file);
     }
 
     /** Returns all values in the order of their lines. An empty table is listed with the key "". */
@@ -131,14 +160,21 @@ public final class TomlFile {
         root.set(List.of(key), value);
     }
 
+    /** Removes a top-level key with its line. The comment above it stays, because it may be a heading for further keys. */
     public void remove(String key) {
-        root.remove(List.of(key));
+        List<String> path = List.of(key);
+        TomlKeyValue entry = root.entry(path);
+        TomlComment above = entry == null ? null : entry.comment(TomlComment.Placement.ABOVE);
+        if (above != null) {
+            root.insertCommentBefore(path, above.lines());
+        }
+        root.remove(path);
     }
 
     /** Replaces the file atomically. */
-    public void write() {
+    public void write(StagedFile.Access access) {
         try {
-            OutputFile.replace(file, root.toToml().getBytes(StandardCharsets.UTF_8));
+            StagedFile.replace(file, root.toToml().getBytes(StandardCharsets.UTF_8), access);
         } catch (IOException e) {
             throw problem("cannot write " + file + ": " + FileProblems.text(e));
         }

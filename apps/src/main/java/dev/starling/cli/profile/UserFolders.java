@@ -6,7 +6,6 @@ import dev.starling.peer.PeerException;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.InvalidPathException;
-import java.nio.file.LinkOption;
 import java.nio.file.Path;
 import java.util.Locale;
 import java.util.Map;
@@ -92,7 +91,7 @@ public record UserFolders(Path config, Path data) {
 
     /** Returns whether {@code init} has created an identity. A broken link counts, so that it is reported and not replaced. */
     public boolean hasIdentity() {
-        return Files.exists(identityFile(), LinkOption.NOFOLLOW_LINKS);
+        return ProfileFiles.mayExist(identityFile());
     }
 
     /** Creates a folder that only its owner can use, unless it exists. */

@@ -218,7 +218,11 @@ final class AdmissionOptions {
                 CIRCUITS_OF_PEER,
                 CircuitLimit.NONE,
                 userRate);
-        return Optional.of(new ServiceSettings.Relay(limits, check.policy(check.peers(relayAllow), relayRate)));
+        List<String> entries = relayAllow.stream()
+                .map(entry -> Contacts.isName(entry) ? entry : check.resolve(entry))
+                .toList();
+        return Optional.of(
+                new ServiceSettings.Relay(limits, check.policy(check.peers(relayAllow), relayRate), entries));
     }
 
     /** Validates the mailbox server's options, and returns its settings if it is enabled. */

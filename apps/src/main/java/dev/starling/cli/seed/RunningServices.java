@@ -24,10 +24,7 @@ record RunningServices(
         Optional<TransitRelay> transit,
         Optional<StunService> stun,
         Optional<Dht> dht) {
-    /**
-     * Applies new settings. A service that they disable runs until the next restart, and keeps its settings: it must not
-     * lose its allow-list in the meantime.
-     */
+    /** Applies new settings. */
     void configure(ServiceSettings settings) {
         relay.ifPresent(server -> settings.relay().ifPresent(next -> server.configure(next.limits(), next.policy())));
         mailboxes.ifPresent(server -> settings.mailbox()

@@ -11,6 +11,7 @@ import dev.starling.cli.frame.JsonLine;
 import dev.starling.cli.frame.Shell;
 import dev.starling.cli.operations.LogLevel;
 import dev.starling.cli.operations.NodeLog;
+import dev.starling.cli.profile.ServiceDirectory;
 import dev.starling.cli.session.PeerSession;
 import dev.starling.cli.session.PeerStatusLine;
 import dev.starling.cli.session.SrpNetworkOptions;
@@ -23,6 +24,8 @@ import dev.starling.peer.PeerException;
 import dev.starling.peer.PeerOptions;
 import dev.starling.peer.protocol.ProtocolHost;
 import dev.starling.reach.RelayService;
+import java.nio.file.Files;
+import java.nio.file.Path;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
@@ -121,6 +124,9 @@ public final class SeedCommand extends CliCommand {
     /** The number of reservations for which the connection limits were sized at the start. */
     private int reservationCapacity = RelayOptions.PEERS;
 
+    /** Whether a reload has read a {@code [seed]} table. */
+    private boolean reloadedTable;
+
     public SeedCommand(Shell shell) {
         super(shell);
     }
@@ -129,6 +135,7 @@ public final class SeedCommand extends CliCommand {
     public int run(Console console) {
         Map<String, Optional<Object>> fixed = fixedOptions();
         ServiceSettings settings = settings();
+        Optional<String> warning = checkForLostSettings(settings);
         reservationCapacity = Math.max(RelayOptions.PEERS, reservations(settings));
         Endpoint listen =
                 (network.listen == null ? UdpAddress.parse(LISTEN) : network.listen).endpoint(shell().worlds());
@@ -136,7 +143,8 @@ public final class SeedCommand extends CliCommand {
                 new Plan(listen, stun.sockets(this, listen, turn.wanted(all)), announce.address(this), settings, fixed);
         Optional<Endpoint> metrics = operations.metrics(this);
         try (NodeLog log = openLog(console, settings)) {
-            try (SeedSupervisor supervisor = new SeedSupervisor(shell(), log, metrics)) {
+            warning.ifPresent(console::note);
+            try (SeedSupervisor supervisor = new SeedSupervisor(shell(), log, metrics, settings)) {
                 serve(console, plan, log, supervisor);
                 return ExitCode.DONE;
             } catch (CommandFailed | PeerException e) {
@@ -155,6 +163,32 @@ public final class SeedCommand extends CliCommand {
                 return ExitCode.FAILED;
             }
         }
+    }
+
+    /**
+     * A full disk or a failed deployment leaves an empty file, with which a restricted seed would restart as an open one. The profile's file
+     * serves all commands and may be empty on purpose, so it gets only a warning.
+     */
+    private Optional<String> checkForLostSettings(ServiceSettings settings) {
+        Optional<Path> file = configurationFile().filter(Files::isRegularFile);
+        boolean named = namedConfigurationFile().isPresent();
+        boolean empty = configuration().inFile().isEmpty();
+        if (file.isEmpty() || hasTable() || settings.openServices().isEmpty() || (!named && !empty)) {
+            return Optional.empty();
+        }
+        String problem =
+                file.get() + " has no settings for the seed, which leaves these services open to every client: "
+                        + String.join(", ", settings.openServices())
+                        + "; restore the file, or write the line [seed] into it to confirm that";
+        if (named && empty) {
+            throw usage(problem);
+        }
+        return Optional.of(problem);
+    }
+
+    private boolean hasTable() {
+        return configuration().inFile().stream()
+                .anyMatch(setting -> setting.table().equals(List.of("seed")));
     }
 
     /** Validates the options, applies {@code --all}, and returns the settings that a reload can change. */
@@ -198,6 +232,10 @@ public final class SeedCommand extends CliCommand {
         if (next.configurationFile().isEmpty()) {
             throw new CommandFailed("the file no longer exists");
         }
+        if ((hasTable() || reloadedTable) && !next.hasTable()) {
+            throw new CommandFailed(
+                    "the file no longer has a [seed] table, so it may be truncated; to return to the defaults, keep the line [seed]");
+        }
         List<String> needRestart = next.fixedOptions().entrySet().stream()
                 .filter(option -> !option.getValue().equals(fixed.get(option.getKey())))
                 .map(Map.Entry::getKey)
@@ -208,6 +246,7 @@ public final class SeedCommand extends CliCommand {
                     + " only by a restart, not to " + reservations(settings)
                     + " by a reload; restart the seed to apply it");
         }
+        reloadedTable = next.hasTable();
         return new SeedSupervisor.Reloaded(settings, needRestart);
     }
 
@@ -291,11 +330,9 @@ public final class SeedCommand extends CliCommand {
                 reachable,
                 supervisor.monitoring());
         // A seed that relays only for some peers does not give its TURN user to all.
-        plan.settings
-                .relay()
-                .ifPresent(wanted -> banner.directory(
-                                all && wanted.policy().allowed().isOpen())
-                        .serve(peer));
+        if (relayService.isPresent()) {
+            ServiceDirectory.serve(peer, () -> banner.directory(all && supervisor.settings.isRelayOpen()));
+        }
         return new Started(
                 new RunningServices(peer, relayService, files.mailboxes(), files.relay(), stunService, dht), banner);
     }

@@ -10,6 +10,7 @@ import dev.starling.cli.operations.NodeLog;
 import dev.starling.cli.operations.RefusalLog;
 import dev.starling.cli.operations.Scrape;
 import dev.starling.cli.operations.ServiceNotifier;
+import dev.starling.cli.profile.WatchedContacts;
 import dev.starling.core.Endpoint;
 import dev.starling.peer.PeerException;
 import java.nio.file.Path;
@@ -33,6 +34,7 @@ final class SeedSupervisor implements AutoCloseable {
 
     final RefusalLog refusals;
     final SeedMetrics metrics;
+    final LiveSettings settings;
     private final Shell shell;
     private final NodeLog log;
     private final ServiceNotifier notifier;
@@ -41,11 +43,12 @@ final class SeedSupervisor implements AutoCloseable {
     private final Optional<Endpoint> monitoring;
 
     /** Starts the monitoring server if there is an address for it, so that it also answers while the seed starts. */
-    SeedSupervisor(Shell shell, NodeLog log, Optional<Endpoint> address) {
+    SeedSupervisor(Shell shell, NodeLog log, Optional<Endpoint> address, ServiceSettings initial) {
         this.shell = shell;
         this.log = log;
         refusals = new RefusalLog(log);
         metrics = new SeedMetrics(log);
+        settings = new LiveSettings(initial, shell.environment(), text -> log.log(LogLevel.WARN, LOGGER, text));
         notifier = new ServiceNotifier(shell.environment(), log);
         endpoints = new MonitoringEndpoints(log);
         server = address.map(at -> shell.worlds().startMonitoring(at.ip().toString(), at.port(), endpoints));
@@ -81,7 +84,7 @@ final class SeedSupervisor implements AutoCloseable {
         notifier.reloading();
         try {
             Reloaded next = reader.get();
-            services.configure(next.settings());
+            settings.reload(next.settings(), services::configure);
             log.configure(next.settings().logLevel(), next.settings().logFormat());
             if (!next.needRestart().isEmpty()) {
                 String keys = String.join(",", next.needRestart());
@@ -125,8 +128,12 @@ final class SeedSupervisor implements AutoCloseable {
         notifier.watchdogInterval()
                 .ifPresent(interval ->
                         Thread.ofVirtual().name("watchdog").start(() -> feedWatchdog(services, stop, interval)));
-        while (!stop.within(REFUSAL_INTERVAL)) {
-            refusals.endInterval();
+        long pollsInInterval = REFUSAL_INTERVAL.dividedBy(WatchedContacts.POLL_INTERVAL);
+        for (long polls = 1; !stop.within(WatchedContacts.POLL_INTERVAL); polls++) {
+            settings.followContacts(services::configure);
+            if (polls % pollsInInterval == 0) {
+                refusals.endInterval();
+            }
         }
         endpoints.stopping();
         notifier.stopping();

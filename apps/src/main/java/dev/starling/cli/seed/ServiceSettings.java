@@ -1,13 +1,17 @@
 package dev.starling.cli.seed;
 
+import dev.starling.admission.AllowList;
 import dev.starling.admission.ServicePolicy;
 import dev.starling.cli.operations.LogFormat;
 import dev.starling.cli.operations.LogLevel;
+import dev.starling.cli.profile.Contacts;
 import dev.starling.relay.RelayLimits;
 import dev.starling.transfer.TransitRelay;
 import dev.starling.turn.TurnLimits;
 import dev.starling.wormhole.mailbox.MailboxLimits;
+import java.util.List;
 import java.util.Optional;
+import java.util.stream.Stream;
 
 /** The validated settings that a seed can change while it runs. Those of a disabled service are empty. */
 record ServiceSettings(
@@ -17,9 +21,65 @@ record ServiceSettings(
         Optional<Mailbox> mailbox,
         Optional<TransitRelay.Settings> transit,
         Optional<Turn> turn) {
-    record Relay(RelayLimits limits, ServicePolicy policy) {}
+    /**
+     * The relay's settings.
+     *
+     * @param entries the allow-list with its contact names, which the policy has resolved
+     */
+    record Relay(RelayLimits limits, ServicePolicy policy, List<String> entries) {
+        boolean namesContacts() {
+            return entries.stream().anyMatch(Contacts::isName);
+        }
+
+        /** Resolves the names again. A name that is no longer a contact allows no client. */
+        Relay with(Contacts contacts) {
+            List<String> resolved = entries.stream()
+                    .flatMap(entry -> Contacts.isName(entry)
+                            ? contacts
+                                    .named(entry)
+                                    .map(ticket -> ticket.peerId().toString())
+                                    .stream()
+                            : Stream.of(entry))
+                    .toList();
+            AllowList allowed = resolved.isEmpty() ? AllowList.CLOSED : AllowList.parse(resolved);
+            return new Relay(limits, new ServicePolicy(allowed, policy.totalBytesPerSecond()), entries);
+        }
+    }
 
     record Mailbox(MailboxLimits limits, int connections, ServicePolicy policy) {}
 
     record Turn(TurnLimits limits, ServicePolicy policy) {}
+
+    /** Returns the names of the enabled services that have no allow-list. */
+    List<String> openServices() {
+        return Stream.of(
+                        ifOpen("relay", relay.map(Relay::policy)),
+                        ifOpen("mailbox", mailbox.map(Mailbox::policy)),
+                        ifOpen("transit", transit.map(TransitRelay.Settings::policy)),
+                        ifOpen("turn", turn.map(Turn::policy)))
+                .flatMap(Optional::stream)
+                .toList();
+    }
+
+    private static Optional<String> ifOpen(String service, Optional<ServicePolicy> policy) {
+        return policy.filter(one -> one.allowed().isOpen()).map(_ -> service);
+    }
+
+    /**
+     * Returns the settings after a reload, which neither starts nor stops a service. A service that the new settings disable must not
+     * lose its allow-list until the restart.
+     */
+    ServiceSettings reloaded(ServiceSettings next) {
+        return new ServiceSettings(
+                next.logLevel,
+                next.logFormat,
+                relay.map(next.relay::orElse),
+                mailbox.map(next.mailbox::orElse),
+                transit.map(next.transit::orElse),
+                turn.map(next.turn::orElse));
+    }
+
+    ServiceSettings with(Relay changed) {
+        return new ServiceSettings(logLevel, logFormat, Optional.of(changed), mailbox, transit, turn);
+    }
 }

@@ -86,6 +86,10 @@ final class TurnOptions {
             throw command.usage(
                     "--turn-user, --turn-secret-file and --turn-address require --turn; add --turn or --all, or remove these options");
         }
+        if (users.isEmpty() && secret == null && command.configuration().provides("--turn-user")) {
+            throw command.usage(
+                    "--turn-user has no entries, which would enable a generated user; add an entry, or remove the setting");
+        }
         for (String user : users) {
             int colon = user.indexOf(':');
             if (colon < 1 || colon == user.length() - 1) {

@@ -94,7 +94,7 @@ public final class PeerSession implements AutoCloseable {
         World world = shell.worlds().open(problems, () -> stop.because(broken()), TlsFiles.NONE);
         // Two seeds, or two peers of a group, cannot share an identity.
         RunningCommands claim =
-                network.key != null || state != null ? null : claimProfile(shell, serves ? "seed" : "group");
+                network.key != null || state != null ? null : claimProfile(shell, console, serves ? "seed" : "group");
         try {
             Identity identity = claim == null
                     ? shell.worlds().identity(network.key, state, world)
@@ -130,7 +130,7 @@ public final class PeerSession implements AutoCloseable {
     }
 
     /** Returns the exclusive right to use the profile's identity in this role, or null. */
-    private static @Nullable RunningCommands claimProfile(Shell shell, String role) {
+    private static @Nullable RunningCommands claimProfile(Shell shell, Console console, String role) {
         try {
             return UserFolders.of(shell.environment())
                     .filter(UserFolders::hasIdentity)
@@ -138,7 +138,8 @@ public final class PeerSession implements AutoCloseable {
                     .filter(running -> running.claim(role))
                     .orElse(null);
         } catch (PeerException readOnly) {
-            // Another process may be using it.
+            console.note(readOnly.getMessage()
+                    + "; this run has a temporary identity, because another process may be using the profile's");
             return null;
         }
     }

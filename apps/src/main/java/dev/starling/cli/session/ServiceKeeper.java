@@ -8,7 +8,6 @@ import dev.starling.cli.profile.WatchedContacts;
 import dev.starling.peer.Peer;
 import dev.starling.peer.PeerException;
 import dev.starling.peer.World;
-import java.time.Duration;
 import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.List;
@@ -21,9 +20,7 @@ import org.jspecify.annotations.Nullable;
  * changed contacts, and in the primary process it also serves the other processes' tunnels. This class is thread-safe.
  */
 public final class ServiceKeeper {
-    private static final Duration INTERVAL = Duration.ofMillis(500);
 
-    private final Console console;
     private final HostSettings settings;
     private final @Nullable SharedIdentity share;
     private final WatchedContacts contacts;
@@ -35,10 +32,10 @@ public final class ServiceKeeper {
     private volatile boolean stopped;
 
     ServiceKeeper(Shell shell, Console console, HostSettings settings, @Nullable SharedIdentity share) {
-        this.console = console;
+
         this.settings = settings;
         this.share = share;
-        contacts = new WatchedContacts(shell.environment(), console::note);
+        contacts = new WatchedContacts(shell.environment(), this::note);
         events = new TunnelLog(console, contacts::last);
     }
 
@@ -69,7 +66,7 @@ public final class ServiceKeeper {
         world.spawn("profile", () -> {
             try {
                 while (!stopped) {
-                    world.sleep(INTERVAL);
+                    world.sleep(WatchedContacts.POLL_INTERVAL);
                     refreshAndReport();
                 }
             } catch (PeerException closed) {
@@ -82,16 +79,26 @@ public final class ServiceKeeper {
         lock.lock();
         try {
             refresh();
-            lastProblem = "";
         } catch (PeerException e) {
-            String problem = String.valueOf(e.getMessage());
-            if (!stopped && !problem.equals(lastProblem)) {
-                console.note(problem);
-            }
-            lastProblem = problem;
+            report(String.valueOf(e.getMessage()));
+        } catch (RuntimeException | LinkageError | VirtualMachineError e) {
+            // If this thread ended, no later removal of a contact would take effect.
+            report("cannot apply changes of the profile: " + e + "; retrying");
         } finally {
             lock.unlock();
         }
+    }
+
+    private void report(String problem) {
+        if (!stopped && !problem.equals(lastProblem)) {
+            note(problem);
+        }
+        lastProblem = problem;
+    }
+
+    /** A blocked stderr must not delay the removal of a contact. */
+    private void note(String sentence) {
+        events.note(sentence);
     }
 
     private void refresh() {
@@ -103,7 +110,13 @@ public final class ServiceKeeper {
         Contacts current = all.isEmpty() ? contacts.last() : contacts.current();
         services.values().forEach(one -> one.update(all, current));
         if (share != null) {
-            share.publish(
+            publish(share);
+        }
+    }
+
+    private void publish(SharedIdentity identity) {
+        try {
+            identity.publish(
                     settings,
                     services.keySet().stream()
                             .flatMap(peer -> peer.addresses().stream())
@@ -113,6 +126,13 @@ public final class ServiceKeeper {
                             .flatMap(one -> one.names().stream())
                             .distinct()
                             .toList());
+            lastProblem = "";
+        } catch (PeerException e) {
+            report(
+                    e.getMessage()
+                            + (identity.isPrimary()
+                                    ? ". This command works, but your other starling commands cannot see it until then"
+                                    : ". Until then, peers cannot reach this command through the process that has the same identity"));
         }
     }
 

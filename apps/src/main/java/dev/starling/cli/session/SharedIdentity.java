@@ -60,7 +60,7 @@ public final class SharedIdentity implements AutoCloseable {
         SharedIdentity share = new SharedIdentity(running, identity, settings);
         try {
             if (share.mayBeUsed(settings)) {
-                share.primary = share.listens && share.claimPrimary();
+                share.primary = share.listens && share.lockPrimaryRole();
                 return share;
             }
         } catch (PeerException readOnly) {
@@ -119,10 +119,18 @@ public final class SharedIdentity implements AutoCloseable {
 
     /** Becomes the primary process if there is none, and returns whether this process is it. */
     public boolean claimPrimary() {
-        if (!primary && (network.isEmpty() || running.claim("primary-" + network))) {
-            primary = true;
+        try {
+            if (!primary && lockPrimaryRole()) {
+                primary = true;
+            }
+        } catch (PeerException temporary) {
+            // The lock could be tested at the start, and the caller tries again.
         }
         return primary;
+    }
+
+    private boolean lockPrimaryRole() {
+        return network.isEmpty() || running.claim("primary-" + network);
     }
 
     /** Returns the other listening processes that have the same bootstrap peers. */

@@ -32,7 +32,7 @@ public final class TunnelLog implements Consumer<TunnelEvent>, AutoCloseable {
 
     private final Console console;
     private final Supplier<Contacts> contacts;
-    private final BlockingQueue<Optional<TunnelEvent>> queue = new LinkedBlockingQueue<>(QUEUED_MAX);
+    private final BlockingQueue<Optional<Runnable>> queue = new LinkedBlockingQueue<>(QUEUED_MAX);
     private final AtomicLong dropped = new AtomicLong();
     private volatile boolean verbose;
     private @Nullable Thread writer;
@@ -53,19 +53,28 @@ public final class TunnelLog implements Consumer<TunnelEvent>, AutoCloseable {
     }
 
     @Override
-    public synchronized void accept(TunnelEvent event) {
+    public void accept(TunnelEvent event) {
+        enqueue(() -> print(event));
+    }
+
+    /** Prints a note without blocking the caller. */
+    void note(String sentence) {
+        enqueue(() -> console.note(sentence));
+    }
+
+    private synchronized void enqueue(Runnable output) {
         if (writer == null) {
             writer = Thread.ofPlatform().daemon().name("tunnel log").start(this::write);
         }
-        if (!queue.offer(Optional.of(event))) {
+        if (!queue.offer(Optional.of(output))) {
             dropped.incrementAndGet();
         }
     }
 
     private void write() {
         try {
-            for (Optional<TunnelEvent> next = queue.take(); next.isPresent(); next = queue.take()) {
-                print(next.get());
+            for (Optional<Runnable> next = queue.take(); next.isPresent(); next = queue.take()) {
+                next.get().run();
                 long lost = queue.isEmpty() ? dropped.getAndSet(0) : 0;
                 if (lost > 0) {
                     console.note(lost + " tunnel events were not printed, because the output was not read fast enough");

@@ -8,13 +8,18 @@ import dev.starling.cli.frame.CommandFailed;
 import dev.starling.cli.frame.ExitCode;
 import dev.starling.cli.frame.RealEnvironment;
 import dev.starling.cli.frame.Shell;
+import dev.starling.cli.operations.LogFormat;
+import dev.starling.cli.operations.LogLevel;
 import dev.starling.cli.profile.Configuration;
+import dev.starling.cli.profile.TomlFile;
+import dev.starling.encoding.PeerId;
 import dev.starling.reach.Ticket;
 import java.io.IOException;
 import java.io.InputStream;
 import java.io.OutputStream;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -22,6 +27,8 @@ import org.jspecify.annotations.NullMarked;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 import picocli.CommandLine;
 
 @NullMarked
@@ -82,5 +89,64 @@ class SeedAllowListTest {
             ServiceSettings.Relay relay = options.relay(command(), true, 0).orElseThrow();
             assertThat(relay.policy().allowed().peers()).as(entry).containsExactly(ann.peerId());
         }
+    }
+
+    @Test
+    void a_reload_fails_if_the_file_has_lost_its_table() throws IOException {
+        Path file = Files.writeString(home.resolve("config.toml"), "[seed]\nrelay-allow = [\"192.0.2.7\"]\n");
+        SeedCommand next = command();
+        next.configured(new Configuration(Optional.of(file), List.of(), Map.of()), this::command);
+        SeedCommand running = command();
+        running.configured(
+                new Configuration(Optional.of(file), TomlFile.read(file).settings(), Map.of()), () -> next);
+        assertThatThrownBy(() -> running.reload(Map.of())).hasMessageContaining("no longer has a [seed] table");
+    }
+
+    @ParameterizedTest
+    @CsvSource({"'', has no settings", "# The settings of, has no settings", "[seed];turn-user = [], has no entries"})
+    void a_seed_does_not_start_open_with_a_file_that_has_lost_its_settings(String lines, String message)
+            throws IOException {
+        Path file = Files.writeString(home.resolve("seed.toml"), lines.replace(';', '\n'));
+        Cli.Result result = new Cli()
+                .variables(environment)
+                .call("seed", "--listen", "127.0.0.1:0", "--all", "--config", file.toString());
+        assertThat(result.exitCode()).isEqualTo(ExitCode.USAGE);
+        assertThat(result.err()).contains(message);
+    }
+
+    private ServiceSettings relayWith(String... options) {
+        return new ServiceSettings(
+                LogLevel.INFO,
+                LogFormat.TEXT,
+                CommandLine.populateCommand(new AdmissionOptions(), options)
+                        .relay(CommandLine.populateCommand(command()), true, 0),
+                Optional.empty(),
+                Optional.empty(),
+                Optional.empty());
+    }
+
+    @Test
+    void a_reload_warns_once_about_a_service_that_becomes_open() {
+        List<String> warnings = new ArrayList<>();
+        LiveSettings live = new LiveSettings(relayWith(), environment, warnings::add);
+        live.reload(relayWith("--relay-allow", ANN), _ -> {});
+        assertThat(live.isRelayOpen()).isFalse();
+        live.reload(relayWith(), _ -> {});
+        live.reload(relayWith(), _ -> {});
+        assertThat(warnings).singleElement().asString().contains("relay service is now open");
+    }
+
+    @Test
+    void removing_the_last_allowed_contact_closes_the_relay_without_a_reload() throws IOException {
+        Path contacts = Files.writeString(home.resolve("contacts.toml"), "ann = \"" + ANN + "\"\n");
+        LiveSettings live = new LiveSettings(relayWith("--relay-allow", "ann"), environment, _ -> {});
+        List<ServiceSettings> applied = new ArrayList<>();
+        live.followContacts(applied::add);
+        Files.writeString(contacts, "");
+        live.followContacts(applied::add);
+        assertThat(applied)
+                .map(settings -> settings.relay().orElseThrow().policy().allowed())
+                .map(list -> list.allows(PeerId.parse(ANN), Optional.empty()))
+                .containsExactly(true, false);
     }
 }
