@@ -46,7 +46,9 @@ locate_caches() {
       jar=${jar##*/starling-apps-}
       build_id=${jar%.jar}${checksum:+-$checksum}
     done
-    cache_prefix=${XDG_CACHE_HOME:-${HOME:-/nonexistent}/.cache}/starling/$build_id-jdk-$jdk_version-
+    # The XDG specification requires that a relative path, such as an unexpanded ~, is ignored.
+    [[ ${XDG_CACHE_HOME:-} == /* ]] && cache_prefix=$XDG_CACHE_HOME || cache_prefix=${HOME:-/nonexistent}/.cache
+    cache_prefix+=/starling/$build_id-jdk-$jdk_version-
   fi
 }
 

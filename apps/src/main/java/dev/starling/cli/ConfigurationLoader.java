@@ -10,6 +10,7 @@ import dev.starling.cli.profile.Setting;
 import dev.starling.cli.profile.SharedKey;
 import dev.starling.cli.profile.TomlFile;
 import dev.starling.cli.profile.UserFolders;
+import dev.starling.net.disk.HomeFolder;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
@@ -192,7 +193,7 @@ final class ConfigurationLoader {
 
     /** A relative path in the file refers to the file's folder, because commands run in any folder. */
     private static String besideFile(String path, Setting setting) {
-        return path.isEmpty() || path.startsWith("~") || path.contains("\0")
+        return path.isEmpty() || HomeFolder.isNamedBy(path) || path.contains("\0")
                 ? path
                 : setting.folder()
                         .map(folder -> folder.resolve(path).toString())

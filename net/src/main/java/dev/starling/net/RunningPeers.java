@@ -1,5 +1,6 @@
 package dev.starling.net;
 
+import dev.starling.net.disk.HomeFolder;
 import dev.starling.net.disk.OwnerOnly;
 import java.io.IOException;
 import java.net.ConnectException;
@@ -40,15 +41,11 @@ public final class RunningPeers {
     /**
      * Uses the folder for the current user.
      *
-     * @param environment the environment variables; without {@code XDG_RUNTIME_DIR} and {@code HOME}, as in containers,
-     *     no peer is found
+     * @param environment the environment variables; without {@code XDG_RUNTIME_DIR}, {@code HOME} and, on Windows,
+     *     {@code LOCALAPPDATA}, no peer is found
      */
     public RunningPeers(Map<String, String> environment) {
-        String runtime = environment.getOrDefault("XDG_RUNTIME_DIR", "");
-        String home = environment.getOrDefault("HOME", "");
-        folder = !runtime.isBlank()
-                ? Optional.of(Path.of(runtime, "starling", "run"))
-                : home.isBlank() ? Optional.empty() : Optional.of(Path.of(home, ".cache", "starling", "run"));
+        folder = HomeFolder.runtime(environment).map(runtime -> runtime.resolve("run"));
     }
 
     private RunningPeers(Path folder) {

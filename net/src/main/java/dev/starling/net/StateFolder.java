@@ -1,6 +1,7 @@
 package dev.starling.net;
 
 import dev.starling.identity.Identity;
+import dev.starling.net.disk.HomeFolder;
 import dev.starling.net.store.FolderState;
 import dev.starling.net.store.UserPaths;
 import dev.starling.peer.PeerException;
@@ -74,15 +75,11 @@ public final class StateFolder implements AutoCloseable {
                     "\"" + name + "\" cannot name a state folder; use 1 to 64 letters, digits, '.', '_' or '-',"
                             + " not beginning with '.'");
         }
-        String data = environment.getOrDefault("XDG_DATA_HOME", "");
-        // The specification requires that a relative path is ignored.
-        Path base = data.startsWith("/") ? Path.of(data) : home(environment).resolve(".local/share");
+        Path base = HomeFolder.variable(environment, "XDG_DATA_HOME")
+                .orElseGet(() -> HomeFolder.of(environment)
+                        .orElse(Path.of(System.getProperty("user.home", ".")))
+                        .resolve(".local/share"));
         return base.resolve("starling").resolve(name);
-    }
-
-    private static Path home(Map<String, String> environment) {
-        String home = environment.getOrDefault("HOME", "");
-        return Path.of(home.startsWith("/") ? home : System.getProperty("user.home", "."));
     }
 
     /**

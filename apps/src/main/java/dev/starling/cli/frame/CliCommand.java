@@ -114,7 +114,7 @@ public abstract class CliCommand {
     public final Optional<Path> namedConfigurationFile() {
         String variable = shell.variable("STARLING_CONFIG");
         return Optional.ofNullable(common.config)
-                .or(() -> variable.isEmpty() ? Optional.empty() : Optional.of(Path.of(variable)));
+                .or(() -> variable.isEmpty() ? Optional.empty() : Optional.of(shell.path(variable)));
     }
 
     /** Returns the command's name as it is typed, such as {@code starling torrent get}. */

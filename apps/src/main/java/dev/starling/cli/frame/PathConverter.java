@@ -1,9 +1,8 @@
 package dev.starling.cli.frame;
 
+import dev.starling.net.disk.HomeFolder;
 import java.nio.file.InvalidPathException;
 import java.nio.file.Path;
-import java.util.Map;
-import java.util.Optional;
 import picocli.CommandLine;
 import picocli.CommandLine.ITypeConverter;
 import picocli.CommandLine.Model.OptionSpec;
@@ -27,13 +26,7 @@ public final class PathConverter implements ITypeConverter<Path> {
             throw new TypeConversionException("\"\" is not a valid path: it is empty");
         }
         try {
-            if (!text.equals("~") && !text.startsWith("~/")) {
-                return Path.of(text);
-            }
-            Path home = home(shell.environment())
-                    .orElseThrow(() -> new TypeConversionException("\"" + text
-                            + "\" refers to the home folder, but HOME is not set; give the full path instead of ~"));
-            return text.length() <= 2 ? home : home.resolve(text.substring(2));
+            return HomeFolder.expand(text, shell.environment());
         } catch (InvalidPathException e) {
             throw new TypeConversionException("\"" + text + "\" is not a valid path: " + e.getReason());
         }
@@ -52,15 +45,5 @@ public final class PathConverter implements ITypeConverter<Path> {
                                 + " takes a file, not \"-\"; to use a pipe, give /dev/stdin or /dev/stdout");
             }
         }
-    }
-
-    /** Returns the user's home folder, or empty if there is no home folder, as in some containers. */
-    public static Optional<Path> home(Map<String, String> environment) {
-        for (String folder : new String[] {environment.getOrDefault("HOME", ""), System.getProperty("user.home", "")}) {
-            if (folder.startsWith("/")) {
-                return Optional.of(Path.of(folder));
-            }
-        }
-        return Optional.empty();
     }
 }

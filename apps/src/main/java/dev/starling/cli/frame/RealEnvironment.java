@@ -1,5 +1,6 @@
 package dev.starling.cli.frame;
 
+import dev.starling.cli.profile.UserFolders;
 import dev.starling.core.IpAddress;
 import dev.starling.documents.BrowserRooms;
 import dev.starling.identity.Identity;
@@ -10,6 +11,7 @@ import dev.starling.net.KeyFile;
 import dev.starling.net.RealWorld;
 import dev.starling.net.RunningPeers;
 import dev.starling.net.StateFolder;
+import dev.starling.net.disk.HomeFolder;
 import dev.starling.net.files.DownloadFolder;
 import dev.starling.net.files.FolderContents;
 import dev.starling.net.files.GivenPart;
@@ -142,13 +144,21 @@ public final class RealEnvironment implements CommandEnvironment {
     @Override
     public StatusRegistration serveStatus(
             Map<String, String> environment, @Nullable Path state, Supplier<String> status) {
-        Optional<RunningPeers.Answering> ofUser = new RunningPeers(environment).answer(status);
+        Optional<RunningPeers.Answering> ofUser = peersOfUser(environment).answer(status);
         Optional<RunningPeers.Answering> ofState = Optional.ofNullable(state)
                 .flatMap(folder -> RunningPeers.inStateFolder(folder).answer(status));
         return () -> {
             ofUser.ifPresent(RunningPeers.Answering::close);
             ofState.ifPresent(RunningPeers.Answering::close);
         };
+    }
+
+    /** A service or a container may have a profile but no home folder. */
+    private static RunningPeers peersOfUser(Map<String, String> environment) {
+        return UserFolders.of(environment)
+                .filter(_ -> HomeFolder.runtime(environment).isEmpty())
+                .map(profile -> RunningPeers.inStateFolder(profile.data()))
+                .orElseGet(() -> new RunningPeers(environment));
     }
 
     @Override
@@ -222,7 +232,7 @@ public final class RealEnvironment implements CommandEnvironment {
 
     @Override
     public Statuses running(Map<String, String> environment, @Nullable Path state, Duration timeout) {
-        RunningPeers peers = state == null ? new RunningPeers(environment) : RunningPeers.inStateFolder(state);
+        RunningPeers peers = state == null ? peersOfUser(environment) : RunningPeers.inStateFolder(state);
         RunningPeers.Survey survey = peers.ask(timeout);
         return new Statuses(survey.answers(), survey.problems());
     }

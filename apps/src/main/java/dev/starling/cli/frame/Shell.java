@@ -1,7 +1,10 @@
 package dev.starling.cli.frame;
 
+import dev.starling.net.disk.HomeFolder;
 import java.io.InputStream;
 import java.io.OutputStream;
+import java.nio.file.InvalidPathException;
+import java.nio.file.Path;
 import java.util.Map;
 
 /**
@@ -25,5 +28,18 @@ public record Shell(
     /** Returns an environment variable, or an empty string if it is not set. */
     public String variable(String name) {
         return environment.getOrDefault(name, "");
+    }
+
+    /**
+     * Parses a path that the user has written, and expands a leading {@code ~}.
+     *
+     * @throws CommandFailed if the path is invalid
+     */
+    public Path path(String text) {
+        try {
+            return HomeFolder.expand(text, environment);
+        } catch (InvalidPathException e) {
+            throw new CommandFailed("\"" + text + "\" is not a valid path: " + e.getReason());
+        }
     }
 }

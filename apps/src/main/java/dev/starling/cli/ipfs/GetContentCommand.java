@@ -43,7 +43,7 @@ public final class GetContentCommand extends FetchAction {
         }
         checkFetchOptions();
         Path target = ContentDownload.target(shell(), Destination.of(shell(), output, this::usage), path);
-        if (output != null && !output.endsWith("/") && Files.isDirectory(Path.of(output))) {
+        if (output != null && !output.endsWith("/") && Files.isDirectory(shell().path(output))) {
             console.note(output + " is an existing folder, so its files stay as they are, and the content is saved as "
                     + target);
         }

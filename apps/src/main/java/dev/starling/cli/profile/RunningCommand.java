@@ -42,7 +42,9 @@ public record RunningCommand(
         fields.setProperty(
                 "tunnels", tunnels.stream().map(TunnelDeclaration::name).collect(Collectors.joining(" ")));
         for (TunnelDeclaration tunnel : tunnels) {
-            fields.setProperty("target." + tunnel.name(), tunnel.target().toString());
+            TunnelAddress target = tunnel.target();
+            fields.setProperty(
+                    "target." + tunnel.name(), target.isPortOnly() ? String.valueOf(target.port()) : target.toString());
             fields.setProperty("allow." + tunnel.name(), String.join(" ", tunnel.allowed()));
             fields.setProperty("public." + tunnel.name(), String.valueOf(tunnel.everyone()));
         }

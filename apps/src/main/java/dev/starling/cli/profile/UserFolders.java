@@ -1,6 +1,7 @@
 package dev.starling.cli.profile;
 
 import dev.starling.net.FileProblems;
+import dev.starling.net.disk.HomeFolder;
 import dev.starling.net.disk.OwnerOnly;
 import dev.starling.peer.PeerException;
 import java.io.IOException;
@@ -22,6 +23,8 @@ public record UserFolders(Path config, Path data) {
     /** Names one folder for everything, instead of the platform's folders. */
     public static final String HOME_VARIABLE = "STARLING_HOME";
 
+    private static final String IDENTITY = "identity.key";
+
     /** Returns the folders, or empty if the environment names no home folder. */
     public static Optional<UserFolders> of(Map<String, String> environment) {
         try {
@@ -35,7 +38,11 @@ public record UserFolders(Path config, Path data) {
     static Optional<UserFolders> of(Map<String, String> environment, String operatingSystem) {
         String own = environment.getOrDefault(HOME_VARIABLE, "");
         if (!own.isEmpty()) {
-            Path folder = Path.of(own).toAbsolutePath();
+            // Earlier releases took ~ literally. A profile that they created stays in use, with its identity and its
+            // restrictions.
+            Path literal = Path.of(own);
+            Path folder = (Files.exists(literal.resolve(IDENTITY)) ? literal : HomeFolder.expand(own, environment))
+                    .toAbsolutePath();
             return Optional.of(new UserFolders(folder, folder));
         }
         String system = operatingSystem.toLowerCase(Locale.ROOT);
@@ -56,21 +63,16 @@ public record UserFolders(Path config, Path data) {
 
     private static Optional<Path> folder(
             Map<String, String> environment, String system, String xdg, String belowHome, String windows) {
-        Optional<Path> named = absolute(environment, xdg).map(base -> base.resolve("starling"));
+        Optional<Path> named = HomeFolder.variable(environment, xdg).map(base -> base.resolve("starling"));
         if (named.isPresent()) {
             return named;
         }
         if (system.startsWith("windows")) {
-            return absolute(environment, windows).map(base -> base.resolve("Starling"));
+            return HomeFolder.variable(environment, windows).map(base -> base.resolve("Starling"));
         }
-        return absolute(environment, "HOME")
+        return HomeFolder.variable(environment, "HOME")
                 .map(home -> home.resolve(
                         system.startsWith("mac") ? "Library/Application Support/Starling" : belowHome + "/starling"));
-    }
-
-    /** The XDG specification requires that relative paths are ignored. */
-    private static Optional<Path> absolute(Map<String, String> environment, String variable) {
-        return Optional.of(Path.of(environment.getOrDefault(variable, ""))).filter(Path::isAbsolute);
     }
 
     public Path configFile() {
@@ -82,7 +84,7 @@ public record UserFolders(Path config, Path data) {
     }
 
     public Path identityFile() {
-        return data.resolve("identity.key");
+        return data.resolve(IDENTITY);
     }
 
     Path running() {

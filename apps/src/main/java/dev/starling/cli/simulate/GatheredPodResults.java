@@ -53,7 +53,7 @@ final class GatheredPodResults implements Crew.Hand {
                     all.read(shell.in());
                     continue;
                 }
-                for (Path file : files(Path.of(place))) {
+                for (Path file : files(shell.path(place))) {
                     try (InputStream in = Files.newInputStream(file)) {
                         all.read(in);
                     }

@@ -1,6 +1,6 @@
 package dev.starling.cli.testbed;
 
-import dev.starling.cli.frame.PathConverter;
+import dev.starling.net.disk.HomeFolder;
 import dev.starling.net.disk.OwnerOnly;
 import dev.starling.net.disk.StagedFile;
 import java.io.IOException;
@@ -26,11 +26,9 @@ final class PageUrlFile implements AutoCloseable {
 
     /** Returns the file's path, or empty for a user without a home folder, as in some containers. */
     private static Optional<Path> path() {
-        String runtime = System.getenv("XDG_RUNTIME_DIR");
-        if (runtime != null && !runtime.isBlank()) {
-            return Optional.of(Path.of(runtime, "starling", "testbed.url"));
-        }
-        return PathConverter.home(System.getenv()).map(home -> home.resolve(".cache/starling/testbed.url"));
+        return HomeFolder.runtime(System.getenv())
+                .or(() -> HomeFolder.of(System.getenv()).map(home -> home.resolve(".cache/starling")))
+                .map(folder -> folder.resolve("testbed.url"));
     }
 
     /** Stores the URL, replacing that of an earlier testbed. Does nothing if the file cannot be written. */

@@ -7,6 +7,7 @@ import dev.starling.cli.frame.FileErrors;
 import dev.starling.cli.frame.JsonLine;
 import dev.starling.cli.frame.Shell;
 import dev.starling.cli.testbed.ScenarioReporter.Outcome;
+import dev.starling.net.disk.HomeFolder;
 import dev.starling.peer.World;
 import dev.starling.testbed.MainJob;
 import dev.starling.testbed.live.ControlAnswer;
@@ -51,7 +52,7 @@ final class TestbedScenarios {
 
     static int list(Console console) {
         for (String name : ScenarioLibrary.NAMES) {
-            Scenario each = ScenarioFile.parse(scenarioText(name));
+            Scenario each = ScenarioFile.parse(ScenarioLibrary.text(name).orElseThrow());
             new Listed(
                             name,
                             each.about(),
@@ -61,7 +62,8 @@ final class TestbedScenarios {
                     .print(console, "transport", each.transport().toString());
         }
         for (String name : ScenarioLibrary.OVERLAYS) {
-            OverlayScenario each = OverlayScenario.parse(scenarioText(name));
+            OverlayScenario each =
+                    OverlayScenario.parse(ScenarioLibrary.text(name).orElseThrow());
             new Listed(
                             name,
                             each.about(),
@@ -217,7 +219,9 @@ final class TestbedScenarios {
     /** Refuses to record into the scenario's own file, which would destroy it. */
     private void refuseOverwritingScenario(String name) {
         try {
-            if (record != null && Files.exists(record) && Files.isSameFile(record, Path.of(name))) {
+            if (record != null
+                    && Files.exists(record)
+                    && Files.isSameFile(record, HomeFolder.expand(name, shell.environment()))) {
                 throw new CommandFailed(
                         "--record " + record + " is the scenario itself, which would be lost; name another file");
             }
@@ -226,7 +230,7 @@ final class TestbedScenarios {
         }
     }
 
-    private static String scenarioText(String name) {
+    private String scenarioText(String name) {
         return ScenarioLibrary.text(name).orElseGet(() -> scenario(name));
     }
 
@@ -238,7 +242,7 @@ final class TestbedScenarios {
         }
     }
 
-    private static String scenario(String name) {
+    private String scenario(String name) {
         if (!name.contains("/") && !name.contains(".") && !Files.exists(Path.of(name))) {
             throw new CommandFailed("there is no scenario and no file \"" + name
                     + "\"; starling testbed scenarios lists the built-in ones");
@@ -246,17 +250,15 @@ final class TestbedScenarios {
         return file(name);
     }
 
-    private static String file(String name) {
+    private String file(String name) {
         // A pipe has no size, so the read is limited instead.
-        try (InputStream in = Files.newInputStream(Path.of(name))) {
+        try (InputStream in = Files.newInputStream(shell.path(name))) {
             byte[] bytes = in.readNBytes(FILE_BYTES_MAX + 1);
             if (bytes.length > FILE_BYTES_MAX) {
                 throw new CommandFailed(name + " has more than " + (FILE_BYTES_MAX >> 20)
                         + " MiB, which is too large for a scenario or a recording; check that it is the right file");
             }
             return Texts.decode(bytes);
-        } catch (InvalidPathException e) {
-            throw new CommandFailed("\"" + name + "\" is not a valid path: " + e.getReason());
         } catch (IllegalArgumentException e) {
             throw new CommandFailed(name + " cannot be read: " + e.getMessage());
         } catch (IOException e) {

@@ -66,7 +66,7 @@ sealed interface TorrentArgument {
         } catch (IllegalArgumentException e) {
             throw command.usage(String.valueOf(e.getMessage()));
         }
-        return new Whole(read(Path.of(given)));
+        return new Whole(read(command.shell().path(given)));
     }
 
     private static boolean isEndpoint(String text) {

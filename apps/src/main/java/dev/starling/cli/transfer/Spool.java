@@ -27,7 +27,7 @@ final class Spool implements AutoCloseable {
     Spool(Shell shell) {
         this.shell = shell;
         String named = shell.variable("TMPDIR");
-        Path parent = Path.of(named.isEmpty() ? System.getProperty("java.io.tmpdir", ".") : named);
+        Path parent = shell.path(named.isEmpty() ? System.getProperty("java.io.tmpdir", ".") : named);
         try {
             temporary = TemporaryPath.in(parent);
             folder = Files.createDirectory(temporary.path(), OwnerOnly.folder());

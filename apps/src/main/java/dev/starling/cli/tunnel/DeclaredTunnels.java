@@ -3,6 +3,7 @@ package dev.starling.cli.tunnel;
 import dev.starling.cli.frame.CommandFailed;
 import dev.starling.cli.profile.Configuration;
 import dev.starling.cli.profile.Setting;
+import dev.starling.net.disk.HomeFolder;
 import dev.starling.net.tunnel.TunnelAddress;
 import dev.starling.peer.PeerException;
 import java.util.LinkedHashMap;
@@ -70,8 +71,10 @@ public final class DeclaredTunnels {
                 if (setting == null || address.path().isEmpty() || text.matches("(unix:)?(/|[A-Za-z]:).*")) {
                     return address;
                 }
-                return TunnelAddress.unix(
-                        setting.folder().orElseThrow().resolve(text.strip().replaceFirst("^unix:", "")));
+                String path = text.strip().replaceFirst("^unix:", "");
+                return HomeFolder.isNamedBy(path)
+                        ? address
+                        : TunnelAddress.unix(setting.folder().orElseThrow().resolve(path));
             });
         }
 

@@ -45,7 +45,7 @@ public final class ExposeCommand extends CliCommand {
     @Parameters(
             arity = "0..1",
             paramLabel = "TARGET",
-            description = "The server to offer: HOST:PORT, a port on 127.0.0.1, or unix:PATH.")
+            description = "The server to offer: HOST:PORT, a port on 127.0.0.1 or ::1, or unix:PATH.")
     private @Nullable String target;
 
     @Option(
@@ -120,7 +120,7 @@ public final class ExposeCommand extends CliCommand {
         // --allow takes several values, so it also takes a target that follows them.
         if (target == null
                 && allowed.size() > 1
-                && allowed.getLast().matches("[0-9]+|.*:.*|[.~]?/(?!p2p/|ip[46]/|dns).*")) {
+                && allowed.getLast().matches("[0-9]+(/.*)?|.*:.*|[.~]?/(?!p2p/|ip[46]/|dns).*")) {
             target = allowed.removeLast();
         }
         if (target != null) {

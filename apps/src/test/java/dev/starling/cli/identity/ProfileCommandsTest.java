@@ -194,4 +194,15 @@ class ProfileCommandsTest {
         assertThat(result.exitCode()).isEqualTo(2);
         assertThat(result.err()).contains(message);
     }
+
+    @Test
+    void a_tilde_in_a_variable_or_an_argument_means_the_home_folder() throws IOException {
+        environment.putAll(
+                Map.of("HOME", home.toString(), "STARLING_HOME", "~/profile", "STARLING_CONFIG", "~/own.toml"));
+        run("init");
+        assertThat(home.resolve("profile/identity.key")).exists();
+        assertThat(home.resolve("own.toml")).exists();
+        Files.writeString(home.resolve("notes"), "text");
+        assertThat(run("testbed", "replay", "~/notes").err()).contains("not a recording");
+    }
 }

@@ -19,6 +19,7 @@ import java.nio.file.LinkOption;
 import java.nio.file.Path;
 import java.nio.file.attribute.PosixFileAttributeView;
 import java.nio.file.attribute.PosixFilePermissions;
+import java.util.ArrayList;
 import java.util.List;
 
 /** Connects, binds and closes the blocking sockets at the ends of a tunnel. */
@@ -32,18 +33,17 @@ final class LocalSockets {
 
     private LocalSockets() {}
 
-    /** Connects to the first address of the target that accepts. */
+    /** Connects to the first address of the target that accepts, or throws the error of the preferred address. */
     static SocketChannel connect(TunnelAddress target) throws IOException {
-        List<SocketAddress> addresses = resolve(target);
-        for (int index = 0; ; index++) {
+        List<IOException> errors = new ArrayList<>();
+        for (SocketAddress address : resolve(target)) {
             try {
-                return connect(addresses.get(index));
+                return connect(address);
             } catch (IOException e) {
-                if (index == addresses.size() - 1) {
-                    throw e;
-                }
+                errors.add(e);
             }
         }
+        throw errors.getFirst();
     }
 
     private static List<SocketAddress> resolve(TunnelAddress address) throws IOException {

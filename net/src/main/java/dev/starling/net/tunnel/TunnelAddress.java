@@ -3,6 +3,7 @@ package dev.starling.net.tunnel;
 import dev.starling.core.IpAddress;
 import dev.starling.encoding.Multiaddr;
 import dev.starling.encoding.MultiaddrProtocol;
+import dev.starling.net.disk.HomeFolder;
 import dev.starling.peer.Addresses;
 import dev.starling.peer.PeerException;
 import dev.starling.text.Texts;
@@ -13,9 +14,11 @@ import java.net.UnixDomainSocketAddress;
 import java.net.UnknownHostException;
 import java.nio.file.InvalidPathException;
 import java.nio.file.Path;
-import java.util.Arrays;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
 import org.jspecify.annotations.Nullable;
 
 /** The local end of a tunnel: a TCP host and port, or the path of a Unix socket. Instances are immutable and thread-safe. */
@@ -23,14 +26,24 @@ public final class TunnelAddress {
     private static final String LOOPBACK = "127.0.0.1";
     private static final int PORT_MAX = 65_535;
 
+    /** A port with the slash of a browser's address bar, or with Docker's suffix. */
+    private static final Pattern PORT_WITH_SUFFIX = Pattern.compile("(?i)((?!unix:)(?:[^/]*:)?[0-9]+)/(?:tcp)?");
+
+    /** A text that has a slash, but begins with a port, a host or a protocol instead of a folder. */
+    private static final Pattern NETWORK_ADDRESS = Pattern.compile(
+            "(?i)(?!.*\\.sock(et)?$)((//)?([^/]*:[0-9]+|[0-9][0-9.]*|\\[.*]|localhost|([a-z0-9-]+\\.)+[a-z]{2,})(/.*)?"
+                    + "|/?(tcp|udp|dnsaddr|p2p)/.*|[a-z]{2,}:/.*)");
+
     private final String host;
     private final int port;
     private final @Nullable Path path;
+    private final boolean portOnly;
 
-    private TunnelAddress(String host, int port, @Nullable Path path) {
+    private TunnelAddress(String host, int port, @Nullable Path path, boolean portOnly) {
         this.host = host;
         this.port = port;
         this.path = path;
+        this.portOnly = portOnly;
     }
 
     /**
@@ -39,33 +52,48 @@ public final class TunnelAddress {
      * @throws PeerException with {@code BAD_ADDRESS} if the port is not from 0 to 65535
      */
     public static TunnelAddress tcp(String host, int port) {
+        return tcp(host, port, /* portOnly= */ false);
+    }
+
+    private static TunnelAddress tcp(String host, int port, boolean portOnly) {
         if (port < 0 || port > PORT_MAX) {
             throw invalid(host + ":" + port, "the port must be from 0 to " + PORT_MAX);
         }
-        return new TunnelAddress(host, port, null);
+        return new TunnelAddress(host, port, null, portOnly);
     }
 
     /** Returns the address of a Unix socket. */
     public static TunnelAddress unix(Path path) {
-        return new TunnelAddress("", 0, path.toAbsolutePath());
+        return new TunnelAddress("", 0, path.toAbsolutePath(), /* portOnly= */ false);
     }
 
     /**
-     * Parses {@code HOST:PORT}, a port alone (which means 127.0.0.1), a TCP multiaddr, {@code unix:PATH}, or a path
-     * with a slash. This method does not resolve names.
+     * Parses {@code HOST:PORT}, a {@linkplain #isPortOnly port alone}, a TCP multiaddr, {@code unix:PATH}, or a path with a slash. A port
+     * may be followed by {@code /} or {@code /tcp}, and a path may begin with {@code ~}. This method does not resolve names.
      *
      * @throws PeerException with {@code BAD_ADDRESS} for any other form
      */
     public static TunnelAddress parse(String text) {
         String bare = Texts.stripped(text);
+        Matcher suffixed = PORT_WITH_SUFFIX.matcher(bare);
+        if (suffixed.matches()) {
+            bare = suffixed.group(1);
+        }
         if (bare.matches(":?[0-9]{1,9}")) {
-            return tcp(LOOPBACK, Integer.parseInt(bare.replace(":", "")));
+            return tcp(LOOPBACK, Integer.parseInt(bare.replace(":", "")), /* portOnly= */ true);
         }
         if (bare.matches("(?i)[a-z][a-z0-9+.-]*://.*") && !bare.startsWith("unix:")) {
             throw invalid(bare, "a tunnel carries bytes, so give only the host and the port of this URL");
         }
         boolean multiaddr = bare.matches("/(ip4|ip6|dns|dns4|dns6)/.*");
         if (bare.startsWith("unix:") || (!multiaddr && bare.contains("/"))) {
+            if (!bare.startsWith("unix:") && NETWORK_ADDRESS.matcher(bare).matches()) {
+                throw invalid(
+                        bare,
+                        bare.matches("(?i)(.*/)?udp(/.*)?")
+                                ? "a tunnel carries TCP, not UDP"
+                                : "give only the host and the port, or write unix: before the path of a socket");
+            }
             return parsePath(bare.replaceFirst("^unix:(//)?|^/unix(?=/)", ""), bare);
         }
         List<Multiaddr.Component> parts;
@@ -84,8 +112,11 @@ public final class TunnelAddress {
         if (path.isEmpty()) {
             throw invalid(text, "it has no path");
         }
+        if (path.endsWith("/")) {
+            throw invalid(text, "it has no port, and the path of a socket cannot end with a slash");
+        }
         try {
-            return unix(Path.of(path));
+            return unix(HomeFolder.expand(path, System.getenv()));
         } catch (InvalidPathException e) {
             throw invalid(text, e.getReason());
         }
@@ -114,6 +145,14 @@ public final class TunnelAddress {
         return port;
     }
 
+    /**
+     * Returns whether only a port was given. Such an address equals {@code 127.0.0.1:PORT}, but as a target it also reaches a server that
+     * listens only on {@code ::1}.
+     */
+    public boolean isPortOnly() {
+        return portOnly;
+    }
+
     /** Returns the absolute path of a Unix socket, or empty for a TCP address. */
     public Optional<Path> path() {
         return Optional.ofNullable(path);
@@ -135,9 +174,13 @@ public final class TunnelAddress {
         if (path != null) {
             return List.of(UnixDomainSocketAddress.of(path));
         }
-        return Arrays.stream(InetAddress.getAllByName(host))
-                .<SocketAddress>map(ip -> new InetSocketAddress(ip, port))
-                .toList();
+        List<SocketAddress> all = new ArrayList<>();
+        for (String name : portOnly ? List.of(LOOPBACK, "::1") : List.of(host)) {
+            for (InetAddress ip : InetAddress.getAllByName(name)) {
+                all.add(new InetSocketAddress(ip, port));
+            }
+        }
+        return all;
     }
 
     @Override

@@ -3,8 +3,12 @@ package dev.starling.net.tunnel;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatExceptionOfType;
 
+import dev.starling.net.disk.HomeFolder;
 import dev.starling.peer.PeerException;
+import java.io.IOException;
+import java.net.InetSocketAddress;
 import org.jspecify.annotations.NullMarked;
+import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.condition.DisabledOnOs;
 import org.junit.jupiter.api.condition.OS;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -17,6 +21,9 @@ class TunnelAddressTest {
     @DisabledOnOs(value = OS.WINDOWS, disabledReason = "the expected paths are those of Unix")
     @CsvSource({
         "22, 127.0.0.1:22, true",
+        "3000/tcp, 127.0.0.1:3000, true",
+        "localhost:3000/, localhost:3000, true",
+        "[::1]:3000/TCP, [::1]:3000, true",
         ":8080, 127.0.0.1:8080, true",
         "localhost:80, localhost:80, true",
         "[::1]:22, [::1]:22, true",
@@ -41,6 +48,13 @@ class TunnelAddressTest {
         "host:70000, the host or the port is invalid",
         "http://localhost:80, only the host and the port",
         "unix:, it has no path",
+        "53/udp, not UDP",
+        "localhost:3000/admin, only the host and the port",
+        "//localhost:3000, only the host and the port",
+        "example.org/app, only the host and the port",
+        "192.0.2.7/22, only the host and the port",
+        "tcp/3000, only the host and the port",
+        "nas/, it has no port",
         "/ip4/127.0.0.1/tcp/80/ws, not a plain TCP address"
     })
     void an_invalid_address_is_refused_with_its_reason(String text, String reason) {
@@ -48,5 +62,25 @@ class TunnelAddressTest {
                 .isThrownBy(() -> TunnelAddress.parse(text))
                 .withMessageContaining(text)
                 .withMessageContaining(reason);
+    }
+
+    @ParameterizedTest
+    @CsvSource({"./3000/tcp", "../app", "run/app", "example.org/app.sock", "unix:3000/tcp"})
+    void a_relative_path_stays_a_unix_socket(String text) {
+        assertThat(TunnelAddress.parse(text).path()).isPresent();
+    }
+
+    @ParameterizedTest
+    @CsvSource({"unix:~/app.sock", "~/app.sock", "unix://~//app.sock"})
+    void a_tilde_means_the_home_folder(String text) {
+        assertThat(TunnelAddress.parse(text).path())
+                .isEqualTo(HomeFolder.of(System.getenv()).map(home -> home.resolve("app.sock")));
+    }
+
+    @Test
+    void only_a_port_without_a_host_stands_for_both_loopback_addresses() throws IOException {
+        assertThat(TunnelAddress.parse("5173").resolve())
+                .containsExactly(new InetSocketAddress("127.0.0.1", 5173), new InetSocketAddress("::1", 5173));
+        assertThat(TunnelAddress.parse("127.0.0.1:5173").resolve()).hasSize(1);
     }
 }
