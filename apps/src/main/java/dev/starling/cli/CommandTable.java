@@ -50,15 +50,6 @@ final class CommandTable {
 
     static final List<Group> GROUPS = List.of(
             group(
-                    "Send and share files",
-                    new Commands.Entry("send", SendCommand::new),
-                    new Commands.Entry("get", GetCommand::new, List.of("receive")),
-                    new Commands.Entry("torrent", TorrentCommand::new),
-                    new Commands.Entry("ipfs", IpfsCommand::new),
-                    new Commands.Entry("tracker", TrackerCommand::new),
-                    new Commands.Entry("gnutella", LiveGnutellaCommand::new),
-                    new Commands.Entry("napster", LiveNapsterCommand::new)),
-            group(
                     "Reach another machine by name",
                     new Commands.Entry("init", InitCommand::new),
                     new Commands.Entry("pair", PairCommand::new),
@@ -69,6 +60,13 @@ final class CommandTable {
                     new Commands.Entry(
                             "config",
                             shell -> new ConfigCommand(shell, () -> ConfigurationLoader.commandVariables(shell)))),
+            group(
+                    "Send and share files",
+                    new Commands.Entry("send", SendCommand::new),
+                    new Commands.Entry("get", GetCommand::new, List.of("receive")),
+                    new Commands.Entry("torrent", TorrentCommand::new),
+                    new Commands.Entry("ipfs", IpfsCommand::new),
+                    new Commands.Entry("tracker", TrackerCommand::new)),
             group(
                     "Chat and publish messages",
                     new Commands.Entry("chat", ChatCommand::new),
@@ -106,6 +104,10 @@ final class CommandTable {
                     new Commands.Entry("lab", LabCommand::new),
                     new Commands.Entry("bench", BenchCommand::new),
                     new Commands.Entry("interop", InteropCommand::new)),
+            group(
+                    "Join historical networks",
+                    new Commands.Entry("gnutella", LiveGnutellaCommand::new),
+                    new Commands.Entry("napster", LiveNapsterCommand::new)),
             group("Set up your shell", new Commands.Entry("completion", CompletionCommand::new)));
 
     static final Commands COMMANDS = all();

@@ -17,7 +17,7 @@ import picocli.CommandLine.Parameters;
         header = "Print a script that completes starling's commands, options and codes.",
         description = "The script contains no paths, so it works wherever starling is installed.",
         footer = {
-            "  source <(starling completion bash)",
+            "  eval \"$(starling completion bash)\"",
             "  starling completion bash > ~/.local/share/bash-completion/completions/starling",
             "  source <(starling completion zsh)"
         })

@@ -30,6 +30,6 @@ final class RootCommand extends CliCommand {
 
     @Override
     public int run(Console console) {
-        throw usage("missing command: specify one of " + String.join(", ", CommandTable.COMMANDS.names()) + ".");
+        throw usage("missing command: start with send, get, chat, init, pair, expose or forward.");
     }
 }

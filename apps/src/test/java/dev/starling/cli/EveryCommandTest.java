@@ -288,10 +288,10 @@ class EveryCommandTest {
     }
 
     @Test
-    void without_a_command_the_commands_are_named() {
+    void without_a_command_the_first_commands_are_named() {
         Result result = Cli.run();
         refused(result);
-        assertThat(result.err()).contains(COMMANDS);
+        assertThat(result.err()).contains("send", "init", "--help");
     }
 
     @Test

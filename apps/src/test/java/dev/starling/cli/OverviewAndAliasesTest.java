@@ -71,4 +71,11 @@ class OverviewAndAliasesTest {
                 .contains("nonsense")
                 .doesNotContain("positional", "index");
     }
+
+    @Test
+    void the_help_begins_with_what_a_new_user_needs() {
+        assertThat(Cli.run().err()).contains("init", "--help").doesNotContain("gnutella");
+        assertThat(CommandTable.COMMANDS.names()).containsSubsequence("init", "send", "seed", "gnutella");
+        assertThat(Cli.run("seed", "--help").out()).contains("Enable all services", "'starling init");
+    }
 }

@@ -1,7 +1,6 @@
 package dev.starling.cli.identity;
 
-import dev.starling.cli.address.JoinAddresses.Scope;
-import dev.starling.cli.address.StreamAddressConverter;
+import dev.starling.cli.address.SeedAddressConverter;
 import dev.starling.cli.frame.CliCommand;
 import dev.starling.cli.frame.Console;
 import dev.starling.cli.frame.Durations;
@@ -10,8 +9,8 @@ import dev.starling.cli.frame.JsonLine;
 import dev.starling.cli.frame.Shell;
 import dev.starling.cli.frame.TerminalText;
 import dev.starling.cli.profile.Configuration;
+import dev.starling.cli.profile.SeedSettings;
 import dev.starling.cli.profile.ServiceDirectory;
-import dev.starling.cli.profile.Setting;
 import dev.starling.cli.profile.SharedKey;
 import dev.starling.cli.profile.TomlFile;
 import dev.starling.cli.profile.UserFolders;
@@ -25,11 +24,12 @@ import dev.starling.identity.KeyFormat;
 import dev.starling.net.disk.StagedFile;
 import dev.starling.peer.Connection;
 import dev.starling.peer.PeerException;
+import java.io.IOException;
 import java.nio.file.Files;
+import java.nio.file.LinkOption;
 import java.nio.file.Path;
 import java.security.SecureRandom;
 import java.time.Duration;
-import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 import org.jspecify.annotations.Nullable;
@@ -43,11 +43,13 @@ import picocli.CommandLine.Parameters;
         description = {
             "Afterwards, commands use both without flags. With SEED, they meet other peers at that 'starling seed --all' and"
                     + " use its other services. Without it, they use the public IPFS network. Running it again keeps the"
-                    + " identity and your own settings, and SEED replaces the earlier one.",
+                    + " identity and your own settings, and SEED replaces the earlier one. If SEED does not respond, its known"
+                    + " settings stay, or its default ports are assumed; the exit code is still 0.",
             "",
-            "With --json one line {\"event\":\"initialized\",\"peerId\",\"identity\",\"config\",\"bootstrap\",\"created\"}."
+            "With --json one line {\"event\":\"initialized\",\"peerId\",\"identity\",\"config\",\"bootstrap\",\"created\","
+                    + "\"verified\"}; verified is true if SEED has reported its services."
         },
-        footer = {"  starling init", "  starling init seed.example.org:9001"})
+        footer = {"  starling init", "  starling init seed.example.org"})
 public final class InitCommand extends CliCommand {
     private static final String TEMPLATE = """
             # Starling's configuration. 'starling config' shows the values in use and their origins.
@@ -59,9 +61,9 @@ public final class InitCommand extends CliCommand {
     @Parameters(
             arity = "0..1",
             paramLabel = "SEED",
-            converter = StreamAddressConverter.class,
+            converter = SeedAddressConverter.class,
             description =
-                    "Address of your own server that runs 'starling seed --all', as HOST:PORT or multiaddr. Without it, peers find each other in the public IPFS network.")
+                    "Address of your own server that runs 'starling seed --all', as HOST, HOST:PORT or multiaddr; the default port is 9001. Without it, peers find each other in the public IPFS network.")
     private @Nullable Multiaddr seed;
 
     @Option(
@@ -81,25 +83,25 @@ public final class InitCommand extends CliCommand {
     public int run(Console console) {
         UserFolders folders = UserFolders.required(shell().environment());
         Path file = namedConfigurationFile().orElse(folders.configFile());
-        boolean created = !folders.hasIdentity();
-        Identity identity = identity(folders);
-        TomlFile config = TomlFile.readOr(file, TEMPLATE);
+        Identity fresh = Identity.generate(new SecureRandom());
+        Identity identity = identity(folders, fresh, console);
         Multiaddr node = seed;
-        if (node != null || !Files.exists(file)) {
+        Optional<ServiceDirectory> reported =
+                node == null || node.has(MultiaddrProtocol.DNSADDR) ? Optional.empty() : ask(node, console);
+        TomlFile config = TomlFile.readOr(file, TEMPLATE);
+        SeedSettings settings = new SeedSettings(config);
+        if (node != null || Files.notExists(file)) {
             if (node == null) {
                 config.set(SharedKey.BOOTSTRAP.key(), List.of(Configuration.PUBLIC_NETWORK));
             } else {
-                useSeed(config, node, console);
+                useSeed(config, node, reported, console);
             }
             UserFolders.create(file.toAbsolutePath().resolve("..").normalize());
-            config.write(StagedFile.Access.DEFAULT);
+            config.write(settings.hasPassword() ? StagedFile.Access.OWNER_ONLY : StagedFile.Access.DEFAULT);
         }
-        List<String> bootstrap = config.settings().stream()
-                .filter(setting -> setting.path().equals(List.of(SharedKey.BOOTSTRAP.key())))
-                .map(Setting::values)
-                .findFirst()
-                .orElse(List.of());
-        print(console, identity, folders.identityFile(), file, bootstrap, created);
+        List<String> bootstrap = settings.values(SharedKey.BOOTSTRAP);
+        boolean created = identity.peerId().equals(fresh.peerId());
+        print(console, identity, folders.identityFile(), file, bootstrap, created, reported.isPresent());
         if (bootstrap.contains(Configuration.PUBLIC_NETWORK)) {
             console.note(
                     List.of(
@@ -108,61 +110,64 @@ public final class InitCommand extends CliCommand {
                                     + " and whom you look for, but no content.",
                             "Its relays carry only 2 minutes and 128 KiB, so you need a direct path. 'send' and 'pair' use"
                                     + " magic-wormhole's public servers.",
-                            "To avoid all this, run 'starling seed --all' on a public machine, and 'starling init HOST:9001' here."));
+                            "To avoid all this, run 'starling seed --all' on a public machine, and 'starling init HOST' here."));
         }
         return ExitCode.DONE;
     }
 
-    private Identity identity(UserFolders folders) {
-        if (!folders.hasIdentity()) {
+    /** Returns the profile's identity, which is {@code fresh} if it had none. */
+    private Identity identity(UserFolders folders, Identity fresh, Console console) {
+        Path key = folders.identityFile();
+        if (!folders.hasIdentity() || isEmptyFile(key)) {
             UserFolders.create(folders.data());
-            Identity identity = Identity.generate(new SecureRandom());
-            shell().worlds().keys().write(folders.identityFile(), identity, KeyFormat.IDENTITY, /* replace= */ false);
+            folders.whileLocked("identity", () -> {
+                boolean empty = isEmptyFile(key);
+                if (empty || !folders.hasIdentity()) {
+                    shell().worlds().keys().write(key, fresh, KeyFormat.IDENTITY, /* replace= */ empty);
+                }
+                if (empty) {
+                    console.note(
+                            key
+                                    + " was empty, so it has a new key now; if peers know an earlier one, restore it from a backup");
+                }
+            });
         }
-        return shell().worlds().keys().read(folders.identityFile(), false);
+        return shell().worlds().keys().read(key, false);
     }
 
-    /** Replaces the keys that describe the seed. */
-    private void useSeed(TomlFile config, Multiaddr node, Console console) {
-        boolean list = node.has(MultiaddrProtocol.DNSADDR);
-        ServiceDirectory services = list ? new ServiceDirectory(0, 0, 0, "", "") : ask(node, console);
-        String name = node.components().getFirst().text();
-        String host = name.contains(":") ? "[" + name + "]" : name;
-        String stun = host + ":" + services.stunPort();
-        String turn = services.turnUser() + ":" + services.turnPassword() + "@" + stun;
-        boolean hasTurn = services.stunPort() != 0 && !services.turnUser().isEmpty();
-        List<String> ice = new ArrayList<>(List.of("stun:" + stun));
-        if (hasTurn) {
-            ice.add("turn:" + turn);
+    /** Earlier releases leave an empty key file if they are killed. */
+    private static boolean isEmptyFile(Path file) {
+        try {
+            return Files.isRegularFile(file, LinkOption.NOFOLLOW_LINKS) && Files.size(file) == 0;
+        } catch (IOException unknown) {
+            return false;
         }
-        config.set(SharedKey.BOOTSTRAP.key(), List.of(node.toString()));
-        setIf(
-                config,
-                SharedKey.RELAY_URL,
-                services.mailboxPort() != 0,
-                "ws://" + host + ":" + services.mailboxPort() + "/v1");
-        setIf(
-                config,
-                SharedKey.TRANSIT_HELPER,
-                services.transitPort() != 0,
-                "tcp:" + host + ":" + services.transitPort());
-        setIf(config, SharedKey.ICE, services.stunPort() != 0, ice);
-        setIf(config, SharedKey.TURN, hasTurn, turn);
-        setIf(config, SharedKey.PRIVATE, Scope.of(node) != Scope.INTERNET, true);
+    }
+
+    /** Updates the keys that describe the seed. An assumption never destroys what is known. */
+    private static void useSeed(TomlFile config, Multiaddr node, Optional<ServiceDirectory> reported, Console console) {
+        SeedSettings settings = new SeedSettings(config);
+        if (reported.isEmpty() && settings.names(node)) {
+            settings.useAddress(node);
+            console.note("the stored settings of this seed stay as they are");
+            return;
+        }
+        if (reported.isEmpty() && settings.hasOwnServers()) {
+            console.note("the earlier settings are saved in " + config.backUp());
+        }
+        boolean list = node.has(MultiaddrProtocol.DNSADDR);
+        ServiceDirectory services =
+                list ? new ServiceDirectory(0, 0, 0, "", "") : reported.orElse(ServiceDirectory.ASSUMED);
+        settings.useAddress(node);
+        settings.useServices(node, services);
         if (services.mailboxPort() == 0) {
             console.note("the seed has no mailbox server, so 'send' and 'pair' use magic-wormhole's public one");
+        } else if (reported.isEmpty()) {
+            console.note("the seed's default ports are assumed");
         }
     }
 
-    private static void setIf(TomlFile config, SharedKey key, boolean wanted, Object value) {
-        if (wanted) {
-            config.set(key.key(), value);
-        } else {
-            config.remove(key.key());
-        }
-    }
-
-    private ServiceDirectory ask(Multiaddr node, Console console) {
+    private Optional<ServiceDirectory> ask(Multiaddr node, Console console) {
         HostSettings settings = new HostSettings().as(IdentityUse.NONE);
         try (HostSession session = HostSession.open(shell(), console, settings, options -> {})) {
             Optional<ServiceDirectory> services = session.await("the seed", () -> {
@@ -174,26 +179,34 @@ public final class InitCommand extends CliCommand {
                 }
             });
             if (services.isEmpty()) {
-                console.note("the peer at " + node + " does not list its services; the default ports of a seed are"
-                        + " assumed. If it is not a Starling seed, remove relay-url and transit-helper from the file");
+                console.note(
+                        "the peer at " + node
+                                + " does not list its services. If it is not a Starling seed, remove relay-url and transit-helper from the file");
             }
-            return services.orElse(ServiceDirectory.ASSUMED);
+            return services;
         } catch (PeerException e) {
-            console.note("the seed does not respond (" + e.getMessage() + "); its default ports are assumed. Check the"
-                    + " address and that it runs with --all, and then run this command again");
-            return ServiceDirectory.ASSUMED;
+            console.note("the seed does not respond (" + e.getMessage()
+                    + "). Check the address and that it runs with --all, and then run this command again");
+            return Optional.empty();
         }
     }
 
     private static void print(
-            Console console, Identity identity, Path key, Path config, List<String> bootstrap, boolean created) {
+            Console console,
+            Identity identity,
+            Path key,
+            Path config,
+            List<String> bootstrap,
+            boolean created,
+            boolean verified) {
         console.result(
                 () -> JsonLine.event("initialized")
                         .with("peerId", identity.peerId().toString())
                         .with("identity", key.toString())
                         .with("config", config.toString())
                         .with("bootstrap", bootstrap)
-                        .with("created", created),
+                        .with("created", created)
+                        .with("verified", verified),
                 () -> console.paint()
                                 .strong((created ? "created the identity " : "kept the identity ") + identity.peerId())
                         + "\n  private key    " + TerminalText.inline(key.toString())

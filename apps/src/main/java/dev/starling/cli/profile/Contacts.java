@@ -5,7 +5,6 @@ import dev.starling.net.disk.StagedFile;
 import dev.starling.peer.PeerException;
 import dev.starling.reach.Ticket;
 import dev.starling.text.Texts;
-import java.nio.file.Path;
 import java.text.Normalizer;
 import java.util.Collections;
 import java.util.LinkedHashMap;
@@ -187,13 +186,10 @@ public final class Contacts {
 
     private static void change(UserFolders folders, Consumer<TomlFile> edit) {
         UserFolders.create(folders.config());
-        UserFolders.create(folders.running());
-        Path path = folders.contactsFile();
-        LockFile lock = LockFile.lock(folders.running().resolve("contacts.lock"));
-        try (lock) {
-            TomlFile file = TomlFile.readOr(path, HEADER);
+        folders.whileLocked("contacts", () -> {
+            TomlFile file = TomlFile.readOr(folders.contactsFile(), HEADER);
             edit.accept(file);
             file.write(StagedFile.Access.DEFAULT);
-        }
+        });
     }
 }

@@ -7,6 +7,7 @@ import dev.starling.text.Texts;
 import java.io.IOException;
 import java.io.InputStream;
 import java.nio.charset.StandardCharsets;
+import java.nio.file.FileAlreadyExistsException;
 import java.nio.file.Files;
 import java.nio.file.NoSuchFileException;
 import java.nio.file.Path;
@@ -177,6 +178,21 @@ public final class TomlFile {
             StagedFile.replace(file, root.toToml().getBytes(StandardCharsets.UTF_8), access);
         } catch (IOException e) {
             throw problem("cannot write " + file + ": " + FileProblems.text(e));
+        }
+    }
+
+    /** Saves the current content beside the file, under the first unused name {@code NAME.N.bak}, and returns that path. */
+    public Path backUp() {
+        for (int number = 1; ; number++) {
+            Path copy = file.resolveSibling(file.getFileName() + "." + number + ".bak");
+            try {
+                StagedFile.create(copy, root.toToml().getBytes(StandardCharsets.UTF_8), StagedFile.Access.OWNER_ONLY);
+                return copy;
+            } catch (FileAlreadyExistsException taken) {
+                // An earlier copy may have the only working settings.
+            } catch (IOException e) {
+                throw problem("cannot write " + copy + ": " + FileProblems.text(e));
+            }
         }
     }
 

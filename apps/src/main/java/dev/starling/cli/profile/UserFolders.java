@@ -96,6 +96,15 @@ public record UserFolders(Path config, Path data) {
         return ProfileFiles.mayExist(identityFile());
     }
 
+    /** Runs a short change while no other process changes the named part of the profile. */
+    public void whileLocked(String part, Runnable change) {
+        create(running());
+        LockFile lock = LockFile.lock(running().resolve(part + ".lock"));
+        try (lock) {
+            change.run();
+        }
+    }
+
     /** Creates a folder that only its owner can use, unless it exists. */
     public static void create(Path folder) {
         try {

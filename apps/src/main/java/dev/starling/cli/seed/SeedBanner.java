@@ -3,6 +3,7 @@ package dev.starling.cli.seed;
 import dev.starling.cli.address.JoinAddresses.Scope;
 import dev.starling.cli.frame.CommandEnvironment;
 import dev.starling.cli.frame.JsonLine;
+import dev.starling.cli.frame.TerminalText;
 import dev.starling.cli.frame.TextStyle;
 import dev.starling.cli.profile.ServiceDirectory;
 import dev.starling.core.Endpoint;
@@ -108,6 +109,8 @@ record SeedBanner(
                 .append(paint.faint(
                         "others join with  --bootstrap " + reachable.getFirst() + "  (press Ctrl-C to stop)"));
         if (relays) {
+            text.append("\nto use it without flags, run once on each machine:  starling init ")
+                    .append(TerminalText.word(reachable.getFirst().toString()));
             text.append("\nlibp2p relay at ").append(String.join(", ", addresses()));
         }
         if (!reflectors.isEmpty()) {

@@ -1,6 +1,7 @@
 package dev.starling.cli.seed;
 
 import dev.starling.cli.address.JoinAddresses.Scope;
+import dev.starling.cli.address.SeedAddressConverter;
 import dev.starling.cli.address.UdpAddress;
 import dev.starling.cli.frame.CliCommand;
 import dev.starling.cli.frame.CommandEnvironment;
@@ -45,9 +46,9 @@ import picocli.CommandLine.Spec;
 @Command(
         header = "Run a seed: a public bootstrap peer, optionally with relay services.",
         description = {
-            "A seed belongs to no group. It reports peers' public addresses to them, introduces them to each other, and caches"
-                    + " and relays their encrypted packets. A network should have at least two seeds, because peers cannot"
-                    + " detect every NAT type with one.",
+            "A seed runs on a machine with a public address, and lets peers behind NATs find and reach each other. With --all, it serves tunnels, file transfers, chats and browsers; its users run 'starling init HOST' once. It cannot read what it relays.",
+            "",
+            "Without a service option, it serves only the groups of 'publish' and 'subscribe'. A network should have at least two seeds, because peers cannot detect every NAT type with one.",
             "",
             "Runs until Ctrl-C or SIGTERM. With --json the first line is"
                     + " {\"event\":\"listening\",\"address\",\"port\",\"peerId\",\"libp2pPeerId\",\"addrs\"}, with --relay also"
@@ -58,14 +59,14 @@ import picocli.CommandLine.Spec;
                     + " Otherwise SIGHUP ends the seed. Under systemd, the seed reports its state through NOTIFY_SOCKET."
         },
         footer = {
-            "  starling seed --listen 127.0.0.1:9001",
-            "  starling seed --listen 0.0.0.0:9001 --state /var/lib/starling/seed --bootstrap 192.0.2.7:9001",
             "  starling seed --listen 192.0.2.8:9001 --state /var/lib/starling/seed --all",
             "  starling seed --listen 0.0.0.0:9001 --announce 192.0.2.8 --all",
+            "  starling seed --listen 127.0.0.1:9001",
+            "  starling seed --listen 0.0.0.0:9001 --state /var/lib/starling/seed --bootstrap 192.0.2.7:9001",
             "  starling seed --listen 192.0.2.8:9001 --relay --relay-allow 198.51.100.0/24 --metrics 127.0.0.1:9464"
         })
 public final class SeedCommand extends CliCommand {
-    private static final String LISTEN = "127.0.0.1:9001";
+    private static final String LISTEN = "127.0.0.1:" + SeedAddressConverter.DEFAULT_PORT;
     /** The options that a reload applies, beside the allow-lists and total limits. */
     private static final Set<String> RELOADABLE = Set.of("--log-level", "--log-format", "--relay-rate");
 
@@ -116,7 +117,7 @@ public final class SeedCommand extends CliCommand {
 
     @Option(
             names = "--all",
-            order = 26,
+            order = 0,
             description =
                     "Enable all services: --relay, --stun, --turn, --mailbox, --transit and a Kademlia DHT server. Peers that run 'starling init' with this seed's address receive the generated TURN credentials.")
     private boolean all;

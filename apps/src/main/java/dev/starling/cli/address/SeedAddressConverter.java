@@ -1,0 +1,21 @@
+package dev.starling.cli.address;
+
+import dev.starling.encoding.Multiaddr;
+import dev.starling.text.Texts;
+import picocli.CommandLine.ITypeConverter;
+
+/** Parses the address of a seed, whose port may be left out. */
+public final class SeedAddressConverter implements ITypeConverter<Multiaddr> {
+    public static final int DEFAULT_PORT = 9001;
+
+    public SeedAddressConverter() {}
+
+    @Override
+    public Multiaddr convert(String text) {
+        String bare = Texts.pasted(text);
+        String host = bare.matches("(\\p{XDigit}*:){2,}[\\p{XDigit}.]*") ? "[" + bare + "]" : bare;
+        // A port, a peer id and a ticket are not host names.
+        boolean onlyHost = host.matches("\\[[^/]+]|[\\p{L}\\p{N}_.-]+") && !host.matches("[0-9]+|\\p{Alnum}{46,}");
+        return new StreamAddressConverter().convert(onlyHost ? host + ":" + DEFAULT_PORT : text);
+    }
+}

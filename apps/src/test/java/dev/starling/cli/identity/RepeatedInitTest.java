@@ -1,0 +1,95 @@
+package dev.starling.cli.identity;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import dev.starling.cli.Cli;
+import dev.starling.cli.address.SeedAddressConverter;
+import dev.starling.cli.profile.SeedSettings;
+import dev.starling.cli.profile.ServiceDirectory;
+import dev.starling.cli.profile.TomlFile;
+import dev.starling.encoding.Multiaddr;
+import dev.starling.peer.Addresses;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.nio.file.attribute.PosixFilePermissions;
+import org.jspecify.annotations.NullMarked;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.Timeout;
+import org.junit.jupiter.api.condition.DisabledOnOs;
+import org.junit.jupiter.api.condition.OS;
+import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
+
+/** Repeating {@code init} loses no working setting. Nothing listens on the ports of these seeds. */
+@NullMarked
+@Timeout(60)
+class RepeatedInitTest {
+    private static final String KNOWN = """
+            bootstrap = ["127.0.0.1:1", "127.0.0.1:2"]
+            relay-url = "ws://127.0.0.1:5000/v1"
+            turn = "ann:secret@127.0.0.1:3478"
+            private = true
+            """;
+
+    private final Path home;
+    private final Path config;
+
+    RepeatedInitTest(@TempDir Path home) throws IOException {
+        this.home = home;
+        config = Files.writeString(home.resolve("config.toml"), KNOWN);
+    }
+
+    private Cli.Result run(String... arguments) {
+        return new Cli().variable("STARLING_HOME", home.toString()).call(arguments);
+    }
+
+    @Test
+    @DisabledOnOs(value = OS.WINDOWS, disabledReason = "it has no POSIX permissions")
+    void a_known_seed_that_is_down_keeps_its_settings_and_its_password_becomes_private() throws IOException {
+        Cli.Result result = run("init", "/ip4/127.0.0.1/tcp/1", "--json", "--timeout", "100ms");
+        assertThat(result.exitCode()).isZero();
+        assertThat(result.out()).contains("\"verified\":false");
+        assertThat(config).hasContent(KNOWN);
+        assertThat(Files.getPosixFilePermissions(config)).isEqualTo(PosixFilePermissions.fromString("rw-------"));
+    }
+
+    @Test
+    void the_working_settings_survive_two_mistyped_seeds() {
+        assertThat(run("init", "127.0.0.1:3", "--timeout", "100ms").err()).contains("config.toml.1.bak");
+        run("init", "127.0.0.1:4", "--timeout", "100ms");
+        assertThat(home.resolve("config.toml.1.bak")).hasContent(KNOWN);
+    }
+
+    @Test
+    void a_turn_user_stays_if_its_seed_reports_none_but_does_not_move_to_another_seed() {
+        SeedSettings settings = new SeedSettings(TomlFile.read(config));
+        settings.useServices(Multiaddr.parse("/ip4/127.0.0.1/tcp/1"), ServiceDirectory.ASSUMED);
+        assertThat(settings.hasPassword()).isTrue();
+        settings.useServices(Multiaddr.parse("/ip4/127.0.0.2/tcp/1"), ServiceDirectory.ASSUMED);
+        assertThat(settings.hasPassword()).isFalse();
+    }
+
+    @Test
+    void an_empty_key_is_replaced_but_a_damaged_one_is_not() throws IOException {
+        Path key = Files.createFile(home.resolve("identity.key"));
+        assertThat(run("init").out()).contains("created the identity");
+        Files.writeString(key, "damaged");
+        assertThat(run("init").exitCode()).isEqualTo(1);
+        assertThat(key).hasContent("damaged");
+    }
+
+    @ParameterizedTest
+    @CsvSource({
+        "192.0.2.7, 192.0.2.7:9001",
+        "seed.example, seed.example:9001",
+        "2001:db8::7, [2001:db8::7]:9001",
+        "[::1], [::1]:9001",
+        "::1, [::1]:9001",
+        "192.0.2.7:443, 192.0.2.7:443"
+    })
+    void the_port_of_a_seed_is_9001_by_default(String given, String meant) {
+        assertThat(new SeedAddressConverter().convert(given)).isEqualTo(Addresses.stream(meant));
+    }
+}
