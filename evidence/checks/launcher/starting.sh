@@ -75,7 +75,6 @@ jvm_options() {
   ready_box
   in_box "$tree/starling" publish
   expect 'short commands: C1 only' out_has '-XX:TieredStopAtLevel=1'
-  expect 'no terminal is claimed where there is none' out_lacks 'starling.terminal'
   in_box "$tree/starling" seed
   expect 'a seed uses the optimizing compiler' out_lacks 'TieredStopAtLevel'
   expect 'a seed uses the serial collector' out_has '-XX:+UseSerialGC'

@@ -4,6 +4,7 @@ import dev.starling.cli.frame.ExitCode;
 import dev.starling.cli.frame.NativeCurves;
 import dev.starling.cli.frame.RealEnvironment;
 import dev.starling.cli.frame.Shell;
+import dev.starling.cli.terminal.StandardDescriptor;
 import java.io.FileDescriptor;
 import java.io.FileInputStream;
 import java.io.FileOutputStream;
@@ -12,6 +13,7 @@ import java.nio.file.Path;
 import java.util.Arrays;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 
 /** The entry point of the {@code starling} program. */
 public final class Starling {
@@ -22,6 +24,7 @@ public final class Starling {
      * are for the build only.
      */
     public static void main(String[] args) throws IOException {
+        Thread.setDefaultUncaughtExceptionHandler(new OutOfMemoryExit());
         // picocli would open every jar to look for Groovy.
         System.setProperty("picocli.disable.closures", "true");
         // Durations have our own converters; picocli's would load the JDK's date and SQL classes.
@@ -39,19 +42,20 @@ public final class Starling {
             Training.run(worlds);
             System.exit(ExitCode.DONE);
         }
-        if (hasLostCharacters(args)) {
-            System.err.println(
-                    "starling: an argument has characters that this locale (" + System.getProperty("sun.jnu.encoding")
-                            + ") cannot read. Set LC_ALL=C.UTF-8, or a locale that is installed.");
+        Optional<String> undecodable = undecodableInput(args, environment);
+        if (undecodable.isPresent()) {
+            System.err.println("starling: " + undecodable.get() + " has characters that this locale ("
+                    + System.getProperty("sun.jnu.encoding")
+                    + ") cannot read. Set LC_ALL=C.UTF-8, or a locale that is installed.");
             System.exit(ExitCode.USAGE);
         }
         Shell shell = new Shell(
-                new FileInputStream(FileDescriptor.in),
-                new FileOutputStream(FileDescriptor.out),
-                new FileOutputStream(FileDescriptor.err),
+                StandardDescriptor.IN.reading(new FileInputStream(FileDescriptor.in)),
+                StandardDescriptor.OUT.writing(new FileOutputStream(FileDescriptor.out)),
+                StandardDescriptor.ERR.writing(new FileOutputStream(FileDescriptor.err)),
                 environment,
-                Boolean.getBoolean("starling.terminal.out"),
-                Boolean.getBoolean("starling.terminal.err"),
+                StandardDescriptor.OUT.isTerminal(),
+                StandardDescriptor.ERR.isTerminal(),
                 worlds);
         if (args.length == 2 && args[0].equals("--man-pages")) {
             ManPages.write(Path.of(args[1]), shell);
@@ -65,10 +69,25 @@ public final class Starling {
     }
 
     /**
-     * Detects undecodable arguments: if the locale is not installed, the JVM decodes as ASCII and substitutes U+FFFD.
+     * Names an input that the JVM could not decode. If the locale is not installed, it decodes as ASCII and substitutes U+FFFD. The command
+     * would then use another secret, or run without the profile and its restrictions.
      */
-    private static boolean hasLostCharacters(String[] args) {
-        return !"UTF-8".equalsIgnoreCase(System.getProperty("sun.jnu.encoding"))
-                && Arrays.stream(args).anyMatch(argument -> argument.indexOf('\ufffd') >= 0);
+    private static Optional<String> undecodableInput(String[] args, Map<String, String> environment) {
+        if ("UTF-8".equalsIgnoreCase(System.getProperty("sun.jnu.encoding"))) {
+            return Optional.empty();
+        }
+        if (Arrays.stream(args).anyMatch(Starling::hasLostCharacters)) {
+            return Optional.of("an argument");
+        }
+        return environment.entrySet().stream()
+                .filter(variable -> hasLostCharacters(variable.getValue()))
+                .map(Map.Entry::getKey)
+                .filter(name -> name.matches("STARLING_.*|HOME|XDG_(CONFIG|DATA)_HOME"))
+                .map(name -> "the variable " + name)
+                .findFirst();
+    }
+
+    private static boolean hasLostCharacters(String text) {
+        return text.indexOf('\ufffd') >= 0;
     }
 }

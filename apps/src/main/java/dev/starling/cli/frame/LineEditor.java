@@ -1,8 +1,8 @@
 package dev.starling.cli.frame;
 
+import dev.starling.cli.terminal.StandardDescriptor;
 import java.io.IOError;
 import java.io.IOException;
-import java.nio.charset.StandardCharsets;
 import java.util.List;
 import java.util.Objects;
 import java.util.Optional;
@@ -98,7 +98,7 @@ public final class LineEditor implements AutoCloseable {
                     .provider(TerminalBuilder.PROP_PROVIDER_FFM)
                     .dumb(false)
                     .graphemeCluster(false)
-                    .encoding(StandardCharsets.UTF_8)
+                    .encoding(StandardDescriptor.OUT.terminalEncoding())
                     .build();
             LineEditor editor = new LineEditor(terminal, console);
             console.redirectTo(editor.reader::printAbove);

@@ -1,5 +1,6 @@
 package dev.starling.cli.frame;
 
+import dev.starling.cli.terminal.Utf8InputStream;
 import java.io.ByteArrayInputStream;
 import java.io.IOException;
 import java.io.InputStream;
@@ -147,53 +148,8 @@ public final class LineInput {
 
     private void recode(Charset charset, int from) {
         InputStream rest = new SequenceInputStream(new ByteArrayInputStream(Arrays.copyOfRange(buffer, from, end)), in);
-        in = new Recoded(new InputStreamReader(rest, charset));
+        in = new Utf8InputStream(new InputStreamReader(rest, charset));
         at = end;
-    }
-
-    /** Transcodes another encoding to UTF-8. */
-    private static final class Recoded extends InputStream {
-        private final InputStreamReader reader;
-        private final char[] characters = new char[8 * 1024];
-        private byte[] ready = {};
-        private int at;
-
-        Recoded(InputStreamReader reader) {
-            this.reader = reader;
-        }
-
-        @Override
-        public int read() throws IOException {
-            byte[] one = new byte[1];
-            return read(one, 0, 1) < 1 ? -1 : one[0] & 0xff;
-        }
-
-        @Override
-        public int read(byte[] to, int from, int length) throws IOException {
-            if (at == ready.length) {
-                int count = reader.read(characters, 0, characters.length - 1);
-                if (count < 0) {
-                    return -1;
-                }
-                if (count > 0 && Character.isHighSurrogate(characters[count - 1])) {
-                    int second = reader.read();
-                    if (second >= 0) {
-                        characters[count++] = (char) second;
-                    }
-                }
-                ready = new String(characters, 0, count).getBytes(StandardCharsets.UTF_8);
-                at = 0;
-            }
-            int taken = Math.min(length, ready.length - at);
-            System.arraycopy(ready, at, to, from, taken);
-            at += taken;
-            return taken;
-        }
-
-        @Override
-        public int available() throws IOException {
-            return at < ready.length || reader.ready() ? 1 : 0;
-        }
     }
 
     private boolean fill() throws IOException {

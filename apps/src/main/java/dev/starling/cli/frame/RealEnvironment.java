@@ -31,12 +31,15 @@ import java.io.IOException;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
+import java.util.Locale;
 import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.Consumer;
 import java.util.function.Function;
 import java.util.function.Supplier;
+import java.util.logging.Level;
+import java.util.logging.Logger;
 import org.jspecify.annotations.Nullable;
 
 /** The real environment: sockets, the wall clock, the disk and the process's signals. */
@@ -69,6 +72,9 @@ public final class RealEnvironment implements CommandEnvironment {
     @Override
     public World open(Consumer<String> problems, Runnable broken, TlsFiles files) {
         prepared.run();
+        if (System.getProperty("os.name", "").toLowerCase(Locale.ROOT).startsWith("mac")) {
+            MacDnsWarning.LOGGER.setLevel(Level.SEVERE);
+        }
         RealWorld world = RealWorld.open((text, cause) -> problems.accept(
                         text + " (" + (cause instanceof PeerException ? cause.getMessage() : cause) + ")"))
                 .whenBroken(peer -> broken.run());
@@ -76,6 +82,17 @@ public final class RealEnvironment implements CommandEnvironment {
             world.certificate(files.certificate(), files.key());
         }
         return files.trusted() == null ? world : world.trust(files.trusted());
+    }
+
+    /**
+     * On macOS, Netty warns that it lacks the native library for the system's per-domain name servers. Starling resolves addresses with the
+     * system's resolver, and needs Netty only for the TXT records of bootstrap lists, for which the primary servers suffice.
+     */
+    private static final class MacDnsWarning {
+        /** The log manager holds loggers only weakly, and would forget the level. */
+        static final Logger LOGGER = Logger.getLogger("io.netty.resolver.dns.DnsServerAddressStreamProviders");
+
+        private MacDnsWarning() {}
     }
 
     @Override
