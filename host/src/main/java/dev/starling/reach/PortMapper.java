@@ -33,6 +33,12 @@ import org.jspecify.annotations.Nullable;
  * loop unless a method states otherwise.
  */
 final class PortMapper implements HostProtocol {
+    private static final String ROUTER_ADVICE =
+            "enable UPnP or NAT-PMP on the router, or forward the port manually and announce it";
+    private static final String SECOND_NAT_ADVICE =
+            "the router is offline or behind another NAT, such as a second router or the provider's"
+                    + " carrier-grade NAT; use a relay, or give this router the public address";
+
     private static final String ADDRESS_SOURCE = "mapped";
 
     /** The router to contact and the local address to use. */
@@ -176,11 +182,12 @@ final class PortMapper implements HostProtocol {
         try {
             // The callback identifies its session, so that events of an earlier session are ignored.
             RouterSession[] made = new RouterSession[1];
-            made[0] = new RouterSession(host(), config, event -> onEvent(made[0], event), this::failed);
+            made[0] = new RouterSession(
+                    host(), config, event -> onEvent(made[0], event), reason -> failed(reason, ROUTER_ADVICE));
             session = made[0];
             return made[0];
         } catch (PeerException noSocket) {
-            failed(String.valueOf(noSocket.getMessage()));
+            failed(String.valueOf(noSocket.getMessage()), ROUTER_ADVICE);
             return null;
         }
     }
@@ -208,10 +215,10 @@ final class PortMapper implements HostProtocol {
                 failure = "";
                 refresh();
             }
-            case DoorEvent.Failed(Door mapping, String reason) -> {
-                external.remove(mapping);
+            case DoorEvent.Failed refusal -> {
+                external.remove(refusal.door());
                 refresh();
-                failed(reason);
+                failed(refusal.reason(), refusal.lacksPublicAddress() ? SECOND_NAT_ADVICE : ROUTER_ADVICE);
             }
             case DoorEvent.Ignored(String code) -> host().count("mapping-ignored-" + code);
             case DoorEvent.Left() -> {
@@ -226,12 +233,11 @@ final class PortMapper implements HostProtocol {
         }
     }
 
-    private void failed(String reason) {
+    private void failed(String reason, String advice) {
         host().count("mapping-failed");
         if (!reason.equals(failure)) {
             failure = reason;
-            statusListener.accept("port mapping failed: " + reason
-                    + "; enable UPnP or NAT-PMP on the router, or forward the port manually and announce it");
+            statusListener.accept("port mapping failed: " + reason + "; " + advice);
         }
     }
 

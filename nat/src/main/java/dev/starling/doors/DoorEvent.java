@@ -18,7 +18,12 @@ public sealed interface DoorEvent {
      *
      * @param reason a human-readable description of the outcome of each protocol
      */
-    record Failed(Door door, String reason) implements DoorEvent {}
+    record Failed(Door door, String reason) implements DoorEvent {
+        /** Returns whether the router is behind another NAT or offline, so that none of its settings can help. */
+        public boolean lacksPublicAddress() {
+            return reason.contains(MappingProtocol.NO_PUBLIC_ADDRESS);
+        }
+    }
 
     /**
      * Asks the driver to send an HTTP request to the router over TCP, and to report the response with

@@ -5,6 +5,9 @@ package dev.starling.doors;
  * exchange runs at a time.
  */
 interface MappingProtocol {
+    /** The reason for a refusal. miniupnpd also reports a private external address as none. */
+    String NO_PUBLIC_ADDRESS = "the router has no public address";
+
     /** Returns the protocol's name, such as {@code nat-pmp}. */
     String name();
 

@@ -71,7 +71,7 @@ final class NatPmpClient implements MappingProtocol {
         return switch (result) {
             case 1 -> "the router does not support this protocol version";
             case 2 -> "the router is configured to refuse port mappings";
-            case 3 -> "the router has no external address";
+            case 3 -> NO_PUBLIC_ADDRESS;
             case 4 -> "the router has no room for more mappings";
             case 5 -> "the router does not support the request";
             default -> "result " + result;

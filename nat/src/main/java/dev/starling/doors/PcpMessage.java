@@ -51,7 +51,8 @@ sealed interface PcpMessage {
             case 3 -> "the router rejected the request as malformed";
             case 4 -> "the router does not support the MAP opcode";
             case 7 -> "the router reports a network failure";
-            case 8 -> "the router has no room for more mappings";
+            // miniupnpd sends NO_RESOURCES whenever it cannot add a rule.
+            case 8 -> "the router cannot add the mapping";
             case 9 -> "the router does not map this transport protocol";
             case 10 -> "this machine has exceeded its quota of mappings on the router";
             case 11 -> "the router cannot provide this port";

@@ -171,7 +171,7 @@ final class UpnpClient implements MappingProtocol {
                     Optional<IpAddress> ip = ip(fields.getOrDefault("NewExternalIPAddress", ""));
                     stateLost |= ip.isPresent() && external != null && !ip.get().equals(external);
                     external = ip.orElse(external);
-                    return ip.map(then).orElseGet(() -> new MappingStep.Refused("the router has no external address"));
+                    return ip.map(then).orElseGet(() -> new MappingStep.Refused(NO_PUBLIC_ADDRESS));
                 },
                 UpnpClient::refused);
     }

@@ -269,4 +269,34 @@ final class MappingByDatagramsTest {
         open();
         assertThat(ways()).containsExactly("nat-pmp");
     }
+
+    @Test
+    void a_router_behind_another_nat_is_not_said_to_be_full() {
+        // These are the responses of miniupnpd with a private external address.
+        Home nested = new Home(new Home.Router() {
+            @Override
+            public List<byte[]> datagram(int port, byte[] data, long nowNs) {
+                if (port != NatPmpCodec.PORT) {
+                    return List.of();
+                }
+                return List.of(
+                        data[0] == PcpCodec.VERSION
+                                ? PcpCodec.encode(
+                                        data[1] == 0
+                                                ? new PcpMessage.AnnounceResponse(0)
+                                                : new PcpMessage.ErrorResponse(1, 8, 0))
+                                : NatPmpCodec.encode(new NatPmpMessage.ErrorResponse(data[1], 3, 0)));
+            }
+
+            @Override
+            public byte[] call(int port, byte[] request) {
+                return new byte[0];
+            }
+        });
+        nested.tell(new DoorCommand.Open(new Door(Door.Kind.TCP, 4001)));
+        nested.run(Duration.ofMinutes(1));
+        DoorEvent.Failed failed = nested.told(DoorEvent.Failed.class).getFirst();
+        assertThat(failed.lacksPublicAddress()).isTrue();
+        assertThat(failed.reason()).doesNotContain("no room");
+    }
 }
