@@ -59,7 +59,10 @@ final class CommandTable {
                     new Commands.Entry("contacts", ContactsCommand::new),
                     new Commands.Entry(
                             "config",
-                            shell -> new ConfigCommand(shell, () -> ConfigurationLoader.commandVariables(shell)))),
+                            shell -> new ConfigCommand(
+                                    shell,
+                                    () -> ConfigurationLoader.commandVariables(shell),
+                                    configuration -> ConfigurationAudit.of(shell, configuration)))),
             group(
                     "Send and share files",
                     new Commands.Entry("send", SendCommand::new),

@@ -94,13 +94,15 @@ final class ConfigurationLoader {
         return UserFolders.of(shell.environment()).map(UserFolders::configFile).filter(ProfileFiles::mayExist);
     }
 
-    private Map<String, Setting> choose(List<Setting> inFile) {
+    /** Returns the setting that applies to each option, by the option's longest name. */
+    Map<String, Setting> choose(List<Setting> inFile) {
         Map<String, Setting> chosen = new LinkedHashMap<>();
         for (OptionSpec option : line.getCommandSpec().options()) {
             String name = option.longestName();
             if (!CliCommand.isCommon(option) && !isFlag(name) && !isFlag(RIVALS.getOrDefault(name, name))) {
                 strongest(option, inFile)
-                        .ifPresentOrElse(setting -> chosen.put(name, setting), () -> refuseEmptyRestriction(option));
+                        .or(() -> emptyRestriction(option))
+                        .ifPresent(setting -> chosen.put(name, setting));
             }
         }
         RIVALS.forEach((name, rival) -> {
@@ -114,14 +116,12 @@ final class ConfigurationLoader {
     }
 
     /** An empty variable usually counts as not set, but it is also the result of a failed {@code $(cat FILE)}. */
-    private void refuseEmptyRestriction(OptionSpec option) {
-        if (RESTRICTING.contains(option.longestName())) {
-            String variable = Setting.variable(path(command, option));
-            if (shell.environment().containsKey(variable)) {
-                throw new CommandFailed("the variable " + variable
-                        + " is set but empty; give it a value, or unset it to run without " + option.longestName());
-            }
-        }
+    private Optional<Setting> emptyRestriction(OptionSpec option) {
+        List<String> path = path(command, option);
+        return RESTRICTING.contains(option.longestName()) && shell.environment().containsKey(Setting.variable(path))
+                ? Optional.of(new Setting(
+                        path, List.of(), Setting.Source.ENVIRONMENT, "the variable " + Setting.variable(path)))
+                : Optional.empty();
     }
 
     private static int rank(Setting setting) {
@@ -130,7 +130,7 @@ final class ConfigurationLoader {
     }
 
     private boolean isFlag(String option) {
-        return line.getParseResult().hasMatchedOption(option);
+        return line.getParseResult() != null && line.getParseResult().hasMatchedOption(option);
     }
 
     private Optional<Setting> strongest(OptionSpec option, List<Setting> inFile) {
@@ -150,7 +150,8 @@ final class ConfigurationLoader {
                         .map(found -> one.usableBy(command.getFirst(), found))));
     }
 
-    private void parse(List<String> arguments, Map<String, Setting> applied) {
+    /** Parses the arguments together with the settings. */
+    void parse(List<String> arguments, Map<String, Setting> applied) {
         int end = arguments.contains("--") ? arguments.indexOf("--") : arguments.size();
         List<String> all = new ArrayList<>(arguments.subList(0, end));
         applied.forEach(
@@ -168,6 +169,12 @@ final class ConfigurationLoader {
     /** Returns the arguments that give an option a setting's value. */
     static List<String> asArguments(OptionSpec option, Setting setting) {
         String name = option.longestName();
+        if (RESTRICTING.contains(name)
+                && setting.source() == Setting.Source.ENVIRONMENT
+                && setting.values().isEmpty()) {
+            throw new CommandFailed(
+                    setting.origin() + " is set but empty; give it a value, or unset it to run without " + name);
+        }
         if (!option.isMultiValue() && setting.values().size() != 1) {
             throw new CommandFailed(setting.origin() + ": " + setting.key()
                     + " takes one value, not a list; remove the brackets and keep one value");

@@ -146,11 +146,16 @@ public final class ComputeCommand extends CliCommand {
     }
 
     @Override
+    public void checkValues() {
+        settings.check(this);
+    }
+
+    @Override
     public int run(Console console) {
         Path module = given(program, "missing argument PROGRAM: specify a .wasm file");
         Path from = given(inputs, "--inputs is required: specify a folder or a file with the inputs");
         Path to = given(out, "--out is required: specify a folder for the results");
-        settings.check(this);
+        checkValues();
         given().stream()
                 .filter(option -> local && WITH_OTHERS.contains(option))
                 .findFirst()

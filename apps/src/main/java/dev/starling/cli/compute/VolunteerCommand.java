@@ -80,10 +80,14 @@ public final class VolunteerCommand extends CliCommand {
         super(shell);
     }
 
+    private int parallelism() {
+        return cores == null ? Runtime.getRuntime().availableProcessors() : cores;
+    }
+
     @Override
-    public int run(Console console) {
+    public void checkValues() {
         settings.check(this);
-        int parallelism = cores == null ? Runtime.getRuntime().availableProcessors() : cores;
+        int parallelism = parallelism();
         if (parallelism < 1 || parallelism > CORES_MAX) {
             throw usage("--cores must be from 1 to " + CORES_MAX + ", not " + parallelism);
         }
@@ -93,6 +97,12 @@ public final class VolunteerCommand extends CliCommand {
         if (always && hours != null) {
             throw usage("--always and --hours cannot be combined: leave out one");
         }
+    }
+
+    @Override
+    public int run(Console console) {
+        checkValues();
+        int parallelism = parallelism();
         VolunteerOptions options = new VolunteerOptions(parallelism, memory, VolunteerOptions.DEFAULT.time());
         JobPrinter printer = new JobPrinter(console);
         try (HostSession session = HostSession.open(shell(), console, settings, company::apply);

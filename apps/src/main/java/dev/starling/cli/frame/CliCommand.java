@@ -42,6 +42,12 @@ public abstract class CliCommand {
      */
     public abstract int run(Console console);
 
+    /**
+     * Validates the options' values beyond their syntax, and throws like {@link #run}. {@code starling config} calls this without the
+     * command's arguments, so it must neither require them nor change anything outside this object.
+     */
+    public void checkValues() {}
+
     /** Returns the subcommands. Most commands have none. */
     public Commands subcommands() {
         return Commands.NONE;

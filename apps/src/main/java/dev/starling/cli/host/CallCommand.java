@@ -71,8 +71,13 @@ public final class CallCommand extends CliCommand {
     }
 
     @Override
-    public int run(Console console) {
+    public void checkValues() {
         settings.check(this);
+    }
+
+    @Override
+    public int run(Console console) {
+        checkValues();
         Multiaddr to = meeting.required(address, this);
         String id = protocol;
         if (id == null) {

@@ -163,8 +163,13 @@ public final class HostCommand extends CliCommand {
     }
 
     @Override
-    public int run(Console console) {
+    public void checkValues() {
         settings.check(this);
+    }
+
+    @Override
+    public int run(Console console) {
+        checkValues();
         boolean everywhere =
                 mdns || !router.mapPorts.isZero() || bootstrap.stream().anyMatch(address -> !isLoopback(address));
         List<Multiaddr> addresses =

@@ -59,8 +59,13 @@ public final class IdentifyCommand extends CliCommand {
     }
 
     @Override
-    public int run(Console console) {
+    public void checkValues() {
         settings.check(this);
+    }
+
+    @Override
+    public int run(Console console) {
+        checkValues();
         Multiaddr to = meeting.required(address, this);
         try (HostSession session = meeting.open(shell(), console, settings, to)) {
             Connection connection = session.connect(to, settings).connection();

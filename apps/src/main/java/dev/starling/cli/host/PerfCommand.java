@@ -86,11 +86,16 @@ public final class PerfCommand extends CliCommand {
     }
 
     @Override
-    public int run(Console console) {
+    public void checkValues() {
         settings.check(this);
         if (runs < 1) {
             throw usage("--runs must be at least 1, not " + runs);
         }
+    }
+
+    @Override
+    public int run(Console console) {
+        checkValues();
         Multiaddr to = meeting.required(address, this);
         Progress progress = new Progress(shell(), true);
         try (HostSession session = meeting.open(shell(), console, settings, to)) {

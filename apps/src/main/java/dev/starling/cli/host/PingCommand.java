@@ -84,11 +84,16 @@ public final class PingCommand extends CliCommand {
     }
 
     @Override
-    public int run(Console console) {
+    public void checkValues() {
         settings.check(this);
         if (count < 1) {
             throw usage("--count must be at least 1, not " + count);
         }
+    }
+
+    @Override
+    public int run(Console console) {
+        checkValues();
         Multiaddr to = meeting.required(address, this);
         try (HostSession session = meeting.open(shell(), console, settings, to)) {
             PathWatch paths = new PathWatch(session);

@@ -7,6 +7,7 @@ import dev.starling.cli.frame.ExitCode;
 import dev.starling.cli.frame.JsonLine;
 import dev.starling.cli.frame.Shell;
 import dev.starling.cli.frame.TerminalText;
+import dev.starling.cli.profile.Configuration;
 import dev.starling.cli.profile.Setting;
 import dev.starling.cli.profile.Setting.Source;
 import dev.starling.cli.profile.SharedKey;
@@ -14,11 +15,13 @@ import dev.starling.cli.profile.UserFolders;
 import dev.starling.encoding.Multiaddr;
 import java.nio.file.Path;
 import java.util.ArrayList;
+import java.util.HashMap;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
 import java.util.Optional;
+import java.util.function.Function;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Command;
@@ -31,16 +34,18 @@ import picocli.CommandLine.Option;
             "A flag takes precedence over the environment, the environment over the configuration file, and the file over"
                     + " the default. The option --NAME of a command is the key NAME in its table, such as [seed], and the"
                     + " variable STARLING_COMMAND_NAME. The keys that this command always lists apply to all commands that have"
-                    + " the option, and their variables are STARLING_NAME. Passwords are hidden.",
+                    + " the option, and their variables are STARLING_NAME. Passwords are hidden, and values that a command would refuse are marked.",
             "",
             "With --json {\"event\":\"profile\",\"config\",\"identity\",\"contacts\"}, and then for each value"
-                    + " {\"event\":\"setting\",\"name\",\"values\",\"source\":\"flag|environment|file|default\",\"origin\"}."
+                    + " {\"event\":\"setting\",\"name\",\"values\",\"source\":\"flag|environment|file|default\",\"origin\"},"
+                    + " with \"problem\" if it would be refused."
         },
         footer = {"  starling config", "  STARLING_BOOTSTRAP=192.0.2.7:9001 starling config"})
 public final class ConfigCommand extends CliCommand {
     private static final int NAME_COLUMNS = 16;
 
     private final Supplier<List<Setting>> commandVariables;
+    private final Function<Configuration, Map<Setting, String>> audit;
 
     @Option(
             names = "--bootstrap",
@@ -62,10 +67,15 @@ public final class ConfigCommand extends CliCommand {
      * Creates the command.
      *
      * @param commandVariables returns the variables that set an option of one command
+     * @param audit returns the error for each setting that a command would refuse
      */
-    public ConfigCommand(Shell shell, Supplier<List<Setting>> commandVariables) {
+    public ConfigCommand(
+            Shell shell,
+            Supplier<List<Setting>> commandVariables,
+            Function<Configuration, Map<Setting, String>> audit) {
         super(shell);
         this.commandVariables = commandVariables;
+        this.audit = audit;
     }
 
     @Override
@@ -93,7 +103,12 @@ public final class ConfigCommand extends CliCommand {
             weakestFirst.add(new Setting(List.of("key"), List.of(key.toString()), Source.FLAG, "the flag --key"));
         }
         weakestFirst.stream().filter(one -> !one.key().isEmpty()).forEach(one -> all.put(one.name(), one));
-        all.values().forEach(setting -> print(setting, console));
+        Map<String, String> problems = new HashMap<>();
+        audit.apply(configuration()).forEach((refused, error) -> {
+            all.putIfAbsent(refused.name(), refused);
+            problems.putIfAbsent(refused.name(), withoutPasswords(refused, error));
+        });
+        all.values().forEach(setting -> print(setting, problems.get(setting.name()), console));
         return ExitCode.DONE;
     }
 
@@ -122,18 +137,28 @@ public final class ConfigCommand extends CliCommand {
         return TerminalText.inline(name + " ".repeat(Math.max(1, NAME_COLUMNS - name.length())) + value);
     }
 
-    private static void print(Setting setting, Console console) {
+    private static void print(Setting setting, @Nullable String problem, Console console) {
         List<String> values = setting.values().stream()
                 .map(value -> withoutPassword(setting.key(), value))
                 .toList();
+        JsonLine line = JsonLine.event("setting")
+                .with("name", setting.name())
+                .with("values", setting.source() == Source.DEFAULT ? List.of() : values)
+                .with("source", setting.source().name().toLowerCase(Locale.ROOT))
+                .with("origin", setting.origin());
         console.result(
-                () -> JsonLine.event("setting")
-                        .with("name", setting.name())
-                        .with("values", setting.source() == Source.DEFAULT ? List.of() : values)
-                        .with("source", setting.source().name().toLowerCase(Locale.ROOT))
-                        .with("origin", setting.origin()),
+                () -> problem == null ? line : line.with("problem", problem),
                 () -> row(setting.name(), values.isEmpty() ? "none" : String.join(", ", values)) + "  "
-                        + console.paint().faint("(" + TerminalText.inline(setting.origin()) + ")"));
+                        + console.paint().faint("(" + TerminalText.inline(setting.origin()) + ")")
+                        + (problem == null ? "" : "\n" + console.paint().strong(row("", problem))));
+    }
+
+    private static String withoutPasswords(Setting setting, String error) {
+        String text = error;
+        for (String value : setting.values()) {
+            text = value.isEmpty() ? text : text.replace(value, withoutPassword(setting.key(), value));
+        }
+        return text;
     }
 
     private static String withoutPassword(String key, String value) {

@@ -55,11 +55,16 @@ public final class ImportCommand extends IpfsAction {
     }
 
     @Override
+    public void checkValues() {
+        limits.check(this);
+    }
+
+    @Override
     public int run(Console console) {
         if (file == null) {
             throw usage("missing argument FILE: specify a CAR file");
         }
-        limits.check(this);
+        checkValues();
         Destination destination = output == null ? null : Destination.of(shell(), output, this::usage);
         if (destination == null) {
             network.check(this);

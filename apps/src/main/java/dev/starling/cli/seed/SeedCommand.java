@@ -133,6 +133,13 @@ public final class SeedCommand extends CliCommand {
     }
 
     @Override
+    public void checkValues() {
+        // The command line may enable the services whose options the file sets.
+        all = true;
+        settings();
+    }
+
+    @Override
     public int run(Console console) {
         Map<String, Optional<Object>> fixed = fixedOptions();
         ServiceSettings settings = settings();

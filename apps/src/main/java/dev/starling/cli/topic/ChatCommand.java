@@ -113,8 +113,13 @@ public final class ChatCommand extends CliCommand {
     }
 
     @Override
-    public int run(Console console) {
+    public void checkValues() {
         settings.check(this);
+    }
+
+    @Override
+    public int run(Console console) {
+        checkValues();
         String roomName = room();
         String from = name();
         String key = secret(roomName);

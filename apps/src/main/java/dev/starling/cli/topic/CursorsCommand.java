@@ -129,10 +129,15 @@ public final class CursorsCommand extends CliCommand {
     }
 
     @Override
-    public int run(Console console) {
+    public void checkValues() {
         settings.check(this);
         check();
         ice.check(this);
+    }
+
+    @Override
+    public int run(Console console) {
+        checkValues();
         webRtc.check(this, company.hasBootstrap());
         if (webRtc.export(this, console)) {
             return ExitCode.DONE;

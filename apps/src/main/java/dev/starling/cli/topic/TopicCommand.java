@@ -105,8 +105,13 @@ public final class TopicCommand extends CliCommand {
     }
 
     @Override
-    public int run(Console console) {
+    public void checkValues() {
         settings.check(this);
+    }
+
+    @Override
+    public int run(Console console) {
+        checkValues();
         String topicName = name();
         try (HostSession session = HostSession.open(shell(), console, settings, this::apply)) {
             Gossip gossip = Gossip.on(session.peer());

@@ -83,11 +83,16 @@ public final class CreateTorrentCommand extends CliCommand {
     }
 
     @Override
+    public void checkValues() {
+        check();
+    }
+
+    @Override
     public int run(Console console) {
         if (path == null) {
             throw usage("missing argument PATH: specify a file or a folder");
         }
-        check();
+        checkValues();
         Progress progress = new Progress(shell(), true);
         try {
             FileAccess.Offer given = shell().worlds().files().offer(List.of(path));

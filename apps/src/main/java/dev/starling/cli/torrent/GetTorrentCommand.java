@@ -73,8 +73,13 @@ public final class GetTorrentCommand extends CliCommand {
     }
 
     @Override
-    public int run(Console console) {
+    public void checkValues() {
         options.check(this);
+    }
+
+    @Override
+    public int run(Console console) {
+        checkValues();
         if (torrent == null) {
             throw usage("missing argument TORRENT: specify a torrent file, a URL or a magnet link");
         }

@@ -63,8 +63,13 @@ public final class SeedTorrentCommand extends CliCommand {
     }
 
     @Override
-    public int run(Console console) {
+    public void checkValues() {
         options.check(this);
+    }
+
+    @Override
+    public int run(Console console) {
+        checkValues();
         if (file == null) {
             throw usage("missing argument TORRENT: specify a torrent file");
         }

@@ -91,9 +91,14 @@ public final class GetCommand extends CliCommand {
     }
 
     @Override
-    public int run(Console console) {
+    public void checkValues() {
         settings.check(this);
         place.check(this);
+    }
+
+    @Override
+    public int run(Console console) {
+        checkValues();
         if (toStdout() && console.json()) {
             throw usage("--output - and --json both write to stdout; use only one of them");
         }

@@ -109,16 +109,10 @@ public final class SendCommand extends CliCommand {
     }
 
     @Override
-    public int run(Console console) {
+    public void checkValues() {
         settings.check(this);
         place.check(this);
         page.check(this);
-        if (paths.isEmpty() == (text == null) && !(page.wanted() && text == null)) {
-            throw usage(
-                    paths.isEmpty()
-                            ? "missing argument: specify a file, a folder or --text"
-                            : "--text cannot be combined with a file; send them separately");
-        }
         if (receivers < 1 || receivers > RECEIVERS_MAX) {
             throw usage("--to must be from 1 to " + RECEIVERS_MAX + ", not " + receivers);
         }
@@ -128,6 +122,17 @@ public final class SendCommand extends CliCommand {
         if (code != null && !Code.isValid(code)) {
             throw usage("--code: \"" + code
                     + "\" is not a valid code; it must begin with a number and have no spaces, such as 7-our-secret");
+        }
+    }
+
+    @Override
+    public int run(Console console) {
+        checkValues();
+        if (paths.isEmpty() == (text == null) && !(page.wanted() && text == null)) {
+            throw usage(
+                    paths.isEmpty()
+                            ? "missing argument: specify a file, a folder or --text"
+                            : "--text cannot be combined with a file; send them separately");
         }
         if (paths.stream().noneMatch(Spool::isPipe)) {
             return send(paths, console);

@@ -83,6 +83,14 @@ public final class ExposeCommand extends CliCommand {
     }
 
     @Override
+    public void checkValues() {
+        settings.check(this);
+        for (DeclaredTunnels.Table table : DeclaredTunnels.of(configuration(), "expose")) {
+            fromTable(table, Contacts.read(shell().environment()));
+        }
+    }
+
+    @Override
     public int run(Console console) {
         settings.check(this);
         List<TunnelDeclaration> tunnels = declarations();

@@ -84,6 +84,12 @@ public final class ForwardCommand extends CliCommand {
     }
 
     @Override
+    public void checkValues() {
+        settings.check(this);
+        DeclaredTunnels.of(configuration(), "forward").forEach(this::fromTable);
+    }
+
+    @Override
     public int run(Console console) {
         settings.check(this);
         List<Route> routes = peer == null ? declared() : List.of(fromArguments(named(peer)));

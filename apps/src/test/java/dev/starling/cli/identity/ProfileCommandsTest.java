@@ -205,4 +205,44 @@ class ProfileCommandsTest {
         Files.writeString(home.resolve("notes"), "text");
         assertThat(run("testbed", "replay", "~/notes").err()).contains("not a recording");
     }
+
+    @Test
+    void config_marks_each_value_that_a_command_would_refuse_and_no_other() throws IOException {
+        configure("""
+                bootstrap = ["192.0.2.7:9001"]
+                mdns = "yes"
+                private = true
+                relay-url = "ftp://a"
+                transit-helper = "tcp:a:4001"
+                ice = ["turn:ann:s3cret@"]
+                turn = "ann:s3cret@"
+                key = "missing.key"
+                [ping]
+                count = 0
+                [seed]
+                relay-allow = ["192.0.2.0/33"]
+                mailbox-allow = ["192.0.2.0/24"]
+                [expose.web]
+                public = true
+                target = "53/udp"
+                """);
+        environment.put("STARLING_PERF_RUNS", "many");
+        Cli.Result result = run("config", "--json");
+        assertThat(result.exitCode()).isZero();
+        assertThat(result.out()).doesNotContain("s3cret");
+        assertThat(result.lines())
+                .map(Json::object)
+                .filteredOn(line -> line.containsKey("problem"))
+                .map(line -> String.valueOf(line.get("name")))
+                .containsOnly(
+                        "mdns",
+                        "relay-url",
+                        "ice",
+                        "turn",
+                        "key",
+                        "ping.count",
+                        "seed.relay-allow",
+                        "expose.web.target",
+                        "perf.runs");
+    }
 }
