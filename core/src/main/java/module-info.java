@@ -15,7 +15,10 @@ module dev.starling.core {
     exports dev.starling.retry to
             dev.starling.documents,
             dev.starling.host,
-            dev.starling.libp2p;
+            dev.starling.libp2p,
+            dev.starling.net,
+            dev.starling.services,
+            dev.starling.transfer;
     exports dev.starling.tables;
     exports dev.starling.text;
 }

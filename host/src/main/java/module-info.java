@@ -12,6 +12,8 @@ module dev.starling.host {
 
     exports dev.starling.dht;
     exports dev.starling.peer;
+    exports dev.starling.peer.bootstrap to
+            dev.starling.apps;
     exports dev.starling.peer.concurrent to
             dev.starling.programs,
             dev.starling.transfer;

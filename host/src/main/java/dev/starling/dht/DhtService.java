@@ -21,6 +21,7 @@ import dev.starling.peer.PeerException;
 import dev.starling.peer.Pending;
 import dev.starling.peer.Shelf;
 import dev.starling.peer.Subscription;
+import dev.starling.peer.bootstrap.BootstrapStatus;
 import dev.starling.peer.link.LinkLoop;
 import dev.starling.peer.link.LoopEnv;
 import dev.starling.peer.protocol.HostConnection;
@@ -31,7 +32,6 @@ import dev.starling.reach.Reach;
 import java.nio.charset.StandardCharsets;
 import java.time.Duration;
 import java.util.ArrayList;
-import java.util.HashMap;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
@@ -51,14 +51,8 @@ final class DhtService implements HostProtocol {
     /** The interval at which the routing table is persisted and IPNS renewals are checked. */
     private static final long MAINTENANCE_INTERVAL_NS = 10 * SECOND;
 
-    /** The time for which a query waits for a first DHT node while the bootstrap peers are still being dialed. */
-    private static final long BOOTSTRAP_WAIT_NS = 10 * SECOND;
-
     private static final KadNews PEER_CLOSED =
             new KadNews.Failed(KadNews.Reason.LEFT, "the local peer was closed, so its DHT can no longer be used");
-
-    /** A query that is waiting because the routing table is empty. */
-    private record DeferredQuery(long query, LongFunction<KadWish> command) {}
 
     /** An IPNS record that is republished periodically. */
     private static final class Renewal {
@@ -82,17 +76,19 @@ final class DhtService implements HostProtocol {
     private final LinkLoop.Timer timer;
     private final LinkLoop.Timer maintenanceTimer;
     private final Shelf store;
-    private final Map<Long, Consumer<KadNews>> queries = new HashMap<>();
+    private final RunningQueries queries;
     private final Map<PeerId, Renewal> renewals = new LinkedHashMap<>();
-    private final List<DeferredQuery> deferred = new ArrayList<>();
+
     private final Map<Pending<Boolean>, BooleanSupplier> awaited = new LinkedHashMap<>();
     private volatile List<Multiaddr> addresses = List.of();
     private final List<PeerSearch> searches = new ArrayList<>();
-    private final LinkLoop.Timer bootstrapWaitTimer;
+
     private Runnable unwatch = () -> {};
     private @Nullable Subscription serving;
     private volatile Dht.Status status = new Dht.Status(false, 0, 0, 0);
-    private long nextQuery;
+    /** Whether a usable DHT server was ever connected, so that an empty routing table is probably temporary. */
+    private boolean serverSeen;
+
     private boolean ended;
     /** Set from any thread. */
     private volatile boolean leaving;
@@ -114,7 +110,7 @@ final class DhtService implements HostProtocol {
         timer = home.timer(() -> feed(new KadInput.Tick()));
         maintenanceTimer = home.timer(this::runMaintenance);
 
-        bootstrapWaitTimer = home.timer(this::startDeferred);
+        queries = new RunningQueries(home, this::feed, () -> machine.members() > 0);
         store = host.shelf(storeName(options.protocols().getFirst()));
     }
 
@@ -144,7 +140,7 @@ final class DhtService implements HostProtocol {
         if (known != status.known()) {
             updateStatus();
             if (known > 0) {
-                startDeferred();
+                queries.startDeferred();
             }
         }
     }
@@ -154,13 +150,7 @@ final class DhtService implements HostProtocol {
             case KadOutput.Ask(long number, KadPeer to, KadMessage question) -> client.send(number, to, question);
             case KadOutput.Answer(long token, KadMessage answer) -> server.respond(token, answer);
             case KadOutput.NoAnswer(long token, boolean refused) -> server.completeWithoutResponse(token, refused);
-            case KadOutput.Tell(long query, KadNews event) -> {
-                boolean last = event instanceof KadNews.Done || event instanceof KadNews.Failed;
-                Consumer<KadNews> eventHandler = last ? queries.remove(query) : queries.get(query);
-                if (eventHandler != null) {
-                    eventHandler.accept(event);
-                }
-            }
+            case KadOutput.Tell(long query, KadNews event) -> queries.onEvent(query, event);
             case KadOutput.Keep(Left left) -> StoredRecordCodec.write(left).forEach(store::add);
             case KadOutput.Count(String name) -> host.count(name);
         }
@@ -284,6 +274,7 @@ final class DhtService implements HostProtocol {
             return;
         }
         Optional<IpAddress> seenAt = AddressPolicy.observedIp(connection.remoteAddress());
+        serverSeen |= peer.addresses().stream().anyMatch(addressPolicy::mayBeDialed);
         feed(new KadInput.Serves(peer, seenAt));
         searches.removeIf(PeerSearch::isOver);
         List<PeerSearch> waiting = List.copyOf(searches);
@@ -301,7 +292,7 @@ final class DhtService implements HostProtocol {
     /** Looks up a peer by id. If the routing table is empty, the search waits for the first DHT server. */
     @Override
     public void search(PeerSearch search) {
-        if (machine.members() == 0) {
+        if (machine.members() == 0 && !serverSeen) {
             searches.removeIf(PeerSearch::isOver);
             searches.add(search);
         } else {
@@ -312,21 +303,29 @@ final class DhtService implements HostProtocol {
     private void find(PeerSearch search) {
         PeerId wanted = search.peer();
         Runnable done = search.looking();
-        begin(now -> new KadWish.FindPeer(wanted), event -> {
-            switch (event) {
-                case KadNews.Found(KadPeer peer) ->
-                    search.foundUntrusted(
-                            peer.addresses().stream()
-                                    .map(address -> address.withPeerId(wanted))
-                                    .toList(),
-                            addressPolicy.source());
-                case KadNews.Done unused -> done.run();
-                case KadNews.Failed unused -> done.run();
-                case KadNews.Heard unused -> {}
-                case KadNews.Provider unused -> {}
-                case KadNews.Value unused -> {}
-            }
-        });
+        queries.begin(
+                now -> new KadWish.FindPeer(wanted),
+                event -> {
+                    switch (event) {
+                        case KadNews.Found(KadPeer peer) ->
+                            search.foundUntrusted(
+                                    peer.addresses().stream()
+                                            .map(address -> address.withPeerId(wanted))
+                                            .toList(),
+                                    addressPolicy.source());
+                        case KadNews.Done unused -> done.run();
+                        case KadNews.Failed unused -> done.run();
+                        case KadNews.Heard unused -> {}
+                        case KadNews.Provider unused -> {}
+                        case KadNews.Value unused -> {}
+                    }
+                },
+                () -> !search.isOver() && mayRecover());
+    }
+
+    /** Returns whether a node may respond later, although none has so far. */
+    private boolean mayRecover() {
+        return serverSeen || BootstrapStatus.problemOf(host).isPresent();
     }
 
     private void runMaintenance() {
@@ -377,40 +376,11 @@ final class DhtService implements HostProtocol {
         ended = true;
         timer.at(Env.NEVER);
         maintenanceTimer.at(Env.NEVER);
-        bootstrapWaitTimer.at(Env.NEVER);
         unwatch.run();
-        List.copyOf(queries.values()).forEach(eventHandler -> eventHandler.accept(PEER_CLOSED));
-        queries.clear();
+        queries.failAll(PEER_CLOSED);
     }
 
     // ---- queries
-
-    /** Starts a query, or defers it briefly if the routing table is empty. */
-    private long begin(LongFunction<KadWish> command, Consumer<KadNews> eventHandler) {
-        long query = nextQuery++;
-        queries.put(query, eventHandler);
-        if (machine.members() == 0) {
-            if (deferred.isEmpty()) {
-                bootstrapWaitTimer.at(host.home().nowNs() + BOOTSTRAP_WAIT_NS);
-            }
-            deferred.add(new DeferredQuery(query, command));
-        } else {
-            submit(query, command);
-        }
-        return query;
-    }
-
-    private void submit(long query, LongFunction<KadWish> command) {
-        KadWish made;
-        try {
-            made = command.apply(host.home().epochMs());
-        } catch (IllegalArgumentException invalid) {
-            out(new KadOutput.Tell(
-                    query, new KadNews.Failed(KadNews.Reason.INVALID, String.valueOf(invalid.getMessage()))));
-            return;
-        }
-        feed(new KadInput.Begin(query, made));
-    }
 
     /**
      * Schedules the periodic re-signing and republishing of an IPNS record, replacing any earlier schedule for the
@@ -427,30 +397,17 @@ final class DhtService implements HostProtocol {
         for (Renewal one : List.copyOf(renewals.values())) {
             if (one.atNs <= nowNs) {
                 one.atNs = nowNs + options.config().republishNs();
-                begin(one.command, (KadNews event) -> {
-                    if (event instanceof KadNews.Failed) {
-                        host.count("kad-not-republished");
-                        one.atNs = Math.min(one.atNs, nowNs + options.config().refreshNs());
-                    }
-                });
+                queries.begin(
+                        one.command,
+                        event -> {
+                            if (event instanceof KadNews.Failed) {
+                                host.count("kad-not-republished");
+                                one.atNs = Math.min(
+                                        one.atNs, nowNs + options.config().refreshNs());
+                            }
+                        },
+                        () -> false);
             }
-        }
-    }
-
-    private void startDeferred() {
-        bootstrapWaitTimer.at(Env.NEVER);
-        List<DeferredQuery> now = List.copyOf(deferred);
-        deferred.clear();
-        for (DeferredQuery one : now) {
-            if (queries.containsKey(one.query)) {
-                submit(one.query, one.command);
-            }
-        }
-    }
-
-    private void cancel(long query) {
-        if (queries.remove(query) != null) {
-            feed(new KadInput.GiveUp(query));
         }
     }
 
@@ -475,7 +432,7 @@ final class DhtService implements HostProtocol {
     <T> Quest<T> begin(LongFunction<KadWish> command, Consumer<KadNews> listener, Function<KadNews.Done, T> result) {
         Pending<T> pending = host.pending();
         long[] number = {-1};
-        Quest<T> query = new Quest<>(pending, () -> host.home().execute(() -> cancel(number[0])));
+        Quest<T> query = new Quest<>(pending, () -> host.home().execute(() -> queries.cancel(number[0])));
         if (leaving) {
             // The event loop of a closed peer runs no more tasks.
             pending.fail(new PeerException(
@@ -483,20 +440,32 @@ final class DhtService implements HostProtocol {
             return query;
         }
         host.home()
-                .execute(() -> number[0] = begin(command, event -> {
-                    listener.accept(event);
-                    query.emit(event);
-                    switch (event) {
-                        case KadNews.Done done -> pending.complete(result.apply(done));
-                        case KadNews.Failed(KadNews.Reason reason, String text) ->
-                            pending.fail(new PeerException(code(reason), text));
-                        case KadNews.Heard unused -> {}
-                        case KadNews.Found unused -> {}
-                        case KadNews.Provider unused -> {}
-                        case KadNews.Value unused -> {}
-                    }
-                }));
+                .execute(() -> number[0] = queries.begin(
+                        command,
+                        event -> {
+                            listener.accept(event);
+                            query.emit(event);
+                            switch (event) {
+                                case KadNews.Done done -> pending.complete(result.apply(done));
+                                case KadNews.Failed(KadNews.Reason reason, String text) ->
+                                    pending.fail(new PeerException(code(reason), text));
+                                case KadNews.Heard unused -> {}
+                                case KadNews.Found unused -> {}
+                                case KadNews.Provider unused -> {}
+                                case KadNews.Value unused -> {}
+                            }
+                        },
+                        () -> mayRecover() && query.postponeFailure(unanswered())));
         return query;
+    }
+
+    private PeerException unanswered() {
+        return new PeerException(
+                PeerException.Code.UNREACHABLE,
+                "no DHT node has responded"
+                        + BootstrapStatus.problemOf(host)
+                                .map(problem -> ", because " + problem)
+                                .orElse(" in time; check this machine's network connection"));
     }
 
     private static PeerException.Code code(KadNews.Reason reason) {

@@ -3,11 +3,13 @@ package dev.starling.dht;
 import dev.starling.kad.KadNews;
 import dev.starling.peer.PeerException;
 import dev.starling.peer.Pending;
-import dev.starling.text.Times;
+import dev.starling.retry.Timeouts;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.Consumer;
+import org.jspecify.annotations.Nullable;
 
 /**
  * A running DHT query, returned by the methods of {@link Dht}. Use {@link #await} to block for its result,
@@ -20,6 +22,10 @@ public final class Quest<T> {
     private final Runnable onCancel;
     private final List<KadNews> past = new ArrayList<>();
     private final List<Consumer<? super KadNews>> listeners = new ArrayList<>();
+
+    private final AtomicInteger waiters = new AtomicInteger();
+    /** The failure to report if the timeout elapses before any node responds. */
+    private volatile @Nullable PeerException unanswered;
 
     Quest(Pending<T> result, Runnable onCancel) {
         this.result = result;
@@ -49,7 +55,14 @@ public final class Quest<T> {
         return this;
     }
 
+    /** Stores the failure of an attempt, and returns whether a caller is waiting with a timeout of its own. */
+    boolean postponeFailure(PeerException failure) {
+        unanswered = failure;
+        return waiters.get() > 0;
+    }
+
     void emit(KadNews event) {
+        unanswered = null;
         synchronized (past) {
             past.add(event);
             try {
@@ -76,18 +89,29 @@ public final class Quest<T> {
     }
 
     /**
-     * Blocks until the query finishes, and cancels it if the timeout elapses first.
+     * Blocks until the query finishes, and cancels it if the timeout elapses first. If no node responds, as during
+     * an outage, the query is repeated until then.
      *
      * @throws PeerException with {@code TIMEOUT} if the timeout elapses, {@code INTERRUPTED} if the thread is
      *     interrupted, or one of the codes listed in {@link Dht}, such as {@code NOT_FOUND} or {@code UNREACHABLE}
      */
     public T await(Duration timeout) {
-        T found = result.await(timeout).orElse(null);
+        T found;
+        waiters.incrementAndGet();
+        try {
+            found = result.await(timeout).orElse(null);
+        } finally {
+            waiters.decrementAndGet();
+        }
         if (found == null) {
             cancel();
+            PeerException last = unanswered;
+            if (last != null) {
+                throw new PeerException(last.code(), String.valueOf(last.getMessage()));
+            }
             throw new PeerException(
                     PeerException.Code.TIMEOUT,
-                    "the DHT query did not finish within " + Times.text(timeout)
+                    "the DHT query did not finish within " + Timeouts.text(timeout)
                             + "; allow more time, or check the bootstrap peers");
         }
         return found;

@@ -144,7 +144,8 @@ public interface Peer extends AutoCloseable {
      *
      * @param addresses the addresses of one peer, which are dialed concurrently. If they end with {@code /p2p/ID}, the
      *     remote peer must authenticate with that id
-     * @param timeout the maximum time to wait
+     * @param timeout the maximum time to wait. Dials that get no response or have no route are repeated until then; a
+     *     rejection, such as a closed port, ends the call at once
      * @throws PeerException with {@code UNREACHABLE} and the result of each attempt, {@code BAD_ADDRESS} if the
      *     addresses name different peers, {@code TIMEOUT}, or {@code CLOSED} if this peer is closed
      */

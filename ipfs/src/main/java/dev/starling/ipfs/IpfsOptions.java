@@ -122,7 +122,7 @@ public final class IpfsOptions {
     }
 
     Routing routing(Peer peer) {
-        return new Routing(!usesDht ? null : dht == null ? Dht.on(peer) : dht, http, routers, gateways);
+        return new Routing(!usesDht ? null : dht == null ? Dht.on(peer) : dht, http, routers, gateways, timeout);
     }
 
     DagLimits dagLimits() {

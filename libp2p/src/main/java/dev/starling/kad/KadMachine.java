@@ -204,7 +204,12 @@ public final class KadMachine implements Machine<KadInput, KadOutput> {
         table.updateAddresses(usable);
         if (table.wouldAdmit(usable, seenAt)) {
             // A lookup may insert the peer in the meantime with second-hand addresses, so they are updated afterwards.
-            probe(List.of(usable), () -> table.updateAddresses(usable));
+            probe(List.of(usable), () -> {
+                table.updateAddresses(usable);
+                if (table.size() == 0) {
+                    markLost(usable);
+                }
+            });
         }
     }
 

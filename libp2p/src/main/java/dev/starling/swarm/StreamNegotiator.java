@@ -29,7 +29,7 @@ final class StreamNegotiator {
     private Map<Long, List<String>> requested = Map.of();
 
     private Map<Long, NegotiatedStream> all = Map.of();
-    /** The streams that are still negotiating. All have the same timeout, so the first one expires first. */
+    /** The streams that are negotiating and have no owner yet. All have the same timeout, so the first one expires first. */
     private SequencedMap<Long, NegotiatedStream> negotiating = NO_STREAMS;
 
     StreamNegotiator(Predicate<String> supported, Consumer<MuxInput> muxerQueue) {
@@ -172,6 +172,8 @@ final class StreamNegotiator {
 
     private void announce(NegotiatedStream stream, String protocol, Env<? super ConnectionOutput> env) {
         stream.announced = true;
+        // The owner's timeouts apply from now on, also to the confirmation of a lazy proposal.
+        endNegotiation(stream.number);
         env.out(
                 stream.outbound
                         ? new ConnectionOutput.Opened(stream.token, stream.number, protocol)

@@ -8,7 +8,7 @@ import dev.starling.peer.PeerException;
 import dev.starling.peer.Stream;
 import dev.starling.peer.link.LinkLoop;
 import dev.starling.peer.protocol.ProtocolHost;
-import dev.starling.text.Times;
+import dev.starling.retry.Timeouts;
 import java.time.Duration;
 import java.util.concurrent.atomic.AtomicReference;
 
@@ -121,6 +121,6 @@ public final class Deadline {
     /** Returns the timeout from which this deadline was created, such as "2 s". */
     @Override
     public String toString() {
-        return Times.text(timeout);
+        return Timeouts.text(timeout);
     }
 }

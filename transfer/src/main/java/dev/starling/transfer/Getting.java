@@ -7,6 +7,7 @@ import dev.starling.peer.PeerException;
 import dev.starling.peer.Pending;
 import dev.starling.peer.concurrent.MessageQueue;
 import dev.starling.peer.protocol.ProtocolHost;
+import dev.starling.retry.Timeouts;
 import dev.starling.wormhole.Code;
 import dev.starling.wormhole.WormholePlan;
 import dev.starling.wormhole.json.JsonValues;
@@ -28,12 +29,10 @@ public final class Getting implements AutoCloseable {
     private static final Duration HEAD_START = Duration.ofMillis(400);
 
     private static final Duration REDIAL_TIMEOUT = Duration.ofSeconds(5);
-    /** The timeout of the first libp2p dial. A busy computer can need this long. */
-    private static final Duration FIRST_DIAL_TIMEOUT = Duration.ofSeconds(30);
+
     /** How long the first libp2p dial waits for a bootstrap relay, if the sender has listed no relay. */
     private static final Duration BOOTSTRAP_WAIT = Duration.ofSeconds(5);
 
-    private static final Duration TRANSIT_TIMEOUT = Duration.ofSeconds(60);
     /** The maximum number of reconnection attempts to a sender that was reached once. */
     private static final int ATTEMPTS = 15;
 
@@ -87,7 +86,7 @@ public final class Getting implements AutoCloseable {
     private MailboxSession openMailbox(boolean again) {
         return new MailboxSession(
                 host,
-                options.serverAddresses(),
+                options,
                 new WormholePlan(
                         Optional.of(code),
                         2,
@@ -273,7 +272,7 @@ public final class Getting implements AutoCloseable {
                             files,
                             store)
                     : fromWormhole(
-                            transit.connect(met.keys().transit(), channel.remoteHints(), TRANSIT_TIMEOUT),
+                            transit.connect(met.keys().transit(), channel.remoteHints(), options.peerTimeout()),
                             files,
                             store);
         }
@@ -298,7 +297,8 @@ public final class Getting implements AutoCloseable {
         options.notes()
                 .accept(
                         stopped
-                                ? "the sender has stopped; waiting a minute for it to restart with the same code"
+                                ? "the sender has stopped; waiting " + Timeouts.text(options.peerTimeout())
+                                        + " for it to restart with the same code"
                                 : "the connection broke off (" + broken.getMessage() + "); trying again by the code");
         mailbox.close();
         reopenMailbox();
@@ -306,7 +306,7 @@ public final class Getting implements AutoCloseable {
         offer = null;
         Pending<Boolean> met = host.pending();
         host.apart("sender timeout", () -> {
-            if (met.await(TRANSIT_TIMEOUT).isEmpty()) {
+            if (met.await(options.peerTimeout()).isEmpty()) {
                 close();
             }
         });
@@ -413,14 +413,14 @@ public final class Getting implements AutoCloseable {
                 attempts,
                 settled,
                 "TCP connection to the sender",
-                () -> transit.connect(met.keys(), channel.remoteHints(), byLibp2p, TRANSIT_TIMEOUT));
+                () -> transit.connect(met.keys(), channel.remoteHints(), byLibp2p, options.peerTimeout()));
         Optional<Attempt> next = attempts.next(byLibp2p ? HEAD_START : MessageQueue.FOREVER);
         if (next.isEmpty()) {
             attempt(
                     attempts,
                     settled,
                     "libp2p connection to the sender",
-                    () -> stream(partner, BOOTSTRAP_WAIT, FIRST_DIAL_TIMEOUT));
+                    () -> stream(partner, BOOTSTRAP_WAIT, options.peerTimeout()));
             next = attempts.next(REDIAL_TIMEOUT);
             if (next.isEmpty()) {
                 channel.check();

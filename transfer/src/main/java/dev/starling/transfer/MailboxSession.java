@@ -1,5 +1,6 @@
 package dev.starling.transfer;
 
+import dev.starling.core.Env;
 import dev.starling.peer.PeerException;
 import dev.starling.peer.Pending;
 import dev.starling.peer.concurrent.MessageQueue;
@@ -7,6 +8,7 @@ import dev.starling.peer.link.LinkLoop;
 import dev.starling.peer.link.LoopEnv;
 import dev.starling.peer.link.TextLink;
 import dev.starling.peer.protocol.ProtocolHost;
+import dev.starling.retry.Timeouts;
 import dev.starling.wormhole.WormholeInput;
 import dev.starling.wormhole.WormholeMachine;
 import dev.starling.wormhole.WormholeOutput;
@@ -16,6 +18,7 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -24,6 +27,7 @@ import org.jspecify.annotations.Nullable;
  */
 final class MailboxSession implements AutoCloseable {
     private static final Duration CLOSE_TIMEOUT = Duration.ofSeconds(5);
+    private static final long RETRY_DELAY_NS = 2_000_000_000L;
 
     private final ProtocolHost host;
     private final List<URI> addresses;
@@ -41,18 +45,47 @@ final class MailboxSession implements AutoCloseable {
 
     private final Pending<Boolean> ended;
 
-    MailboxSession(ProtocolHost host, List<URI> addresses, WormholePlan plan) {
+    private final LinkLoop.Timer retryTimer;
+    private final LinkLoop.Timer deadlineTimer;
+    /** The failure to report at the caller's deadline, or null unless the first connection is being retried. */
+    private @Nullable String failureAtDeadline;
+
+    MailboxSession(ProtocolHost host, TransferOptions options, WormholePlan plan) {
         this.host = host;
-        this.addresses = addresses;
+        addresses = options.serverAddresses();
         machine = new WormholeMachine(plan);
         events = new MessageQueue<>(host);
         ended = host.pending();
         env = new LoopEnv<>(host.home(), this::perform);
         timer = host.home().timer(() -> handle(new WormholeInput.Tick()));
-        host.home().execute(this::connect);
+        retryTimer = host.home().timer(this::connect);
+        deadlineTimer = host.home().timer(this::onDeadline);
+        host.home().execute(() -> {
+            options.serverTimeout().ifPresent(this::retryFor);
+            connect();
+        });
     }
 
     // ---- on the host's event loop
+
+    private void retryFor(Duration timeout) {
+        failureAtDeadline = "the mailbox server " + addresses.getLast().getHost() + " did not respond within "
+                + Timeouts.text(timeout);
+        deadlineTimer.at(host.home().nowNs() + timeout.toNanos());
+    }
+
+    private void stopRetrying() {
+        failureAtDeadline = null;
+        retryTimer.at(Env.NEVER);
+        deadlineTimer.at(Env.NEVER);
+    }
+
+    private void onDeadline() {
+        String reason = Objects.requireNonNull(failureAtDeadline);
+        stopRetrying();
+        perform(new WormholeOutput.Disconnect());
+        handle(new WormholeInput.Disconnected(reason));
+    }
 
     private void handle(WormholeInput input) {
         machine.handle(input, env.now());
@@ -84,6 +117,7 @@ final class MailboxSession implements AutoCloseable {
     }
 
     private void end(WormholeOutput last) {
+        stopRetrying();
         ended.complete(true);
         events.put(last);
     }
@@ -127,6 +161,9 @@ final class MailboxSession implements AutoCloseable {
         private void deliver(WormholeInput input) {
             host.home().execute(() -> {
                 if (connection == this) {
+                    if (input instanceof WormholeInput.Received) {
+                        stopRetrying();
+                    }
                     handle(input);
                 }
             });
@@ -153,7 +190,7 @@ final class MailboxSession implements AutoCloseable {
                 return;
             }
             connection = null;
-            if (opened) {
+            if (opened && failureAtDeadline == null) {
                 handle(new WormholeInput.Disconnected(reason));
                 return;
             }
@@ -161,6 +198,9 @@ final class MailboxSession implements AutoCloseable {
             current = (current + 1) % addresses.size();
             if (failures.size() < addresses.size()) {
                 dial();
+            } else if (failureAtDeadline != null) {
+                failureAtDeadline = String.join("; ", failures);
+                retryTimer.at(host.home().nowNs() + RETRY_DELAY_NS);
             } else {
                 handle(new WormholeInput.Disconnected(String.join("; ", failures)));
             }

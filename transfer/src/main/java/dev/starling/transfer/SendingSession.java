@@ -24,7 +24,6 @@ final class SendingSession implements AutoCloseable {
     /** The time that a disconnected receiver has to return. It may notice the failure only through its idle timeout. */
     private static final Duration RETURN_TIMEOUT = AesGcmPipe.IDLE_TIMEOUT.plusSeconds(15);
 
-    private static final Duration CONNECT_TIMEOUT = Duration.ofSeconds(60);
     private static final int BLOCK_BYTES = 256 << 10;
 
     private final Transfers transfers;
@@ -121,7 +120,7 @@ final class SendingSession implements AutoCloseable {
     }
 
     void run() {
-        MailboxSession made = new MailboxSession(host, options.serverAddresses(), plan);
+        MailboxSession made = new MailboxSession(host, options, plan);
         mailbox = made;
         plan.code().ifPresent(code::complete);
         MailboxChannel channel = new MailboxChannel(made, options, code::complete);
@@ -176,7 +175,8 @@ final class SendingSession implements AutoCloseable {
                     boolean byLibp2p = !host.addresses().isEmpty();
                     arrivals.await(
                             ticket,
-                            () -> transit.connect(agreed.keys(), channel.remoteHints(), byLibp2p, CONNECT_TIMEOUT));
+                            () -> transit.connect(
+                                    agreed.keys(), channel.remoteHints(), byLibp2p, options.peerTimeout()));
                 } finally {
                     transfers.stopExpecting(partner.get().peer(), ticket);
                 }
@@ -189,7 +189,7 @@ final class SendingSession implements AutoCloseable {
                 made.send(offer(contents.listing(), zip).message());
                 awaitAcceptance(channel);
                 TransitRecordPipe found =
-                        transit.connect(agreed.keys().transit(), channel.remoteHints(), CONNECT_TIMEOUT);
+                        transit.connect(agreed.keys().transit(), channel.remoteHints(), options.peerTimeout());
                 pipe = found;
                 try {
                     toWormhole(found, contents, zip);

@@ -33,7 +33,7 @@ final class TextExchange {
                 /* shared= */ false,
                 /* lasting= */ false,
                 Map.of(TEXT, true));
-        try (MailboxSession mailbox = new MailboxSession(host, options.serverAddresses(), plan)) {
+        try (MailboxSession mailbox = new MailboxSession(host, options, plan)) {
             MailboxChannel channel = new MailboxChannel(mailbox, options, named);
             MailboxChannel.Agreed agreed = channel.agree();
             // The code of a file transfer must not lead to the text.

@@ -1,8 +1,10 @@
 package dev.starling.transfer;
 
+import dev.starling.peer.concurrent.MessageQueue;
 import dev.starling.wormhole.Code;
 import dev.starling.wormhole.transit.Hints;
 import java.net.URI;
+import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
 import java.util.function.Consumer;
@@ -20,6 +22,8 @@ public final class TransferOptions {
 
     private static final URI PUBLIC_SERVER_TLS = URI.create("wss://relay.magic-wormhole.io/v1");
 
+    private static final Duration PEER_TIMEOUT_MIN = Duration.ofMinutes(1);
+
     private URI server = PUBLIC_SERVER;
     private Optional<Hints.Place> relay = Optional.of(PUBLIC_RELAY);
     private Optional<Code> code = Optional.empty();
@@ -27,6 +31,7 @@ public final class TransferOptions {
     private int words = 2;
     private int receivers = 1;
     private boolean listens = true;
+    private Optional<Duration> timeout = Optional.empty();
     private Predicate<String> verified = verifier -> true;
     private Consumer<String> notes = note -> {};
 
@@ -96,6 +101,30 @@ public final class TransferOptions {
     public TransferOptions notes(Consumer<String> value) {
         notes = value;
         return this;
+    }
+
+    /**
+     * Sets the time for reaching the mailbox server. Failed attempts are repeated until then; by default, there is only one.
+     * A connection to the other side gets the same time, but at least a minute. The wait for a person to enter the code
+     * is not limited.
+     *
+     * @throws IllegalArgumentException if the value is not positive
+     */
+    public TransferOptions connectTimeout(Duration value) {
+        if (!value.isPositive()) {
+            throw new IllegalArgumentException("the connect timeout must be positive, not " + value);
+        }
+        timeout = Optional.of(value.compareTo(MessageQueue.FOREVER) < 0 ? value : MessageQueue.FOREVER);
+        return this;
+    }
+
+    Optional<Duration> serverTimeout() {
+        return timeout;
+    }
+
+    /** Returns the time for connecting to the other side. It includes the head start that direct paths get over relays. */
+    Duration peerTimeout() {
+        return timeout.filter(value -> value.compareTo(PEER_TIMEOUT_MIN) > 0).orElse(PEER_TIMEOUT_MIN);
     }
 
     URI server() {

@@ -579,4 +579,21 @@ class TransfersTest {
             assertThat(disk.finished).isFalse();
         }
     }
+
+    @Test
+    void the_mailbox_server_is_dialed_again_until_the_connect_timeout() {
+        URI late = URI.create("ws://late.example:4000/v1");
+        Mailboxes server = Mailboxes.on(open(), MailboxLimits.DEFAULT, "");
+        world.at(Duration.ofSeconds(40), () -> world.serve(late, server));
+
+        try (Sending brief = Transfers.on(open())
+                .send(new Film(), options -> options.server(late).connectTimeout(Duration.ofSeconds(15)))) {
+            assertThatThrownBy(brief::code).hasMessageContaining("late.example");
+            assertThat(world.elapsed()).isBetween(Duration.ofSeconds(15), Duration.ofSeconds(16));
+        }
+        try (Sending patient = Transfers.on(open())
+                .send(new Film(), options -> options.server(late).connectTimeout(Duration.ofMinutes(1)))) {
+            assertThat(patient.code().text()).isNotEmpty();
+        }
+    }
 }

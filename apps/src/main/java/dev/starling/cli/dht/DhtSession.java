@@ -9,17 +9,18 @@ import dev.starling.cli.session.HostSettings;
 import dev.starling.dht.Dht;
 import dev.starling.dht.DhtOptions;
 import dev.starling.dht.Quest;
-import dev.starling.encoding.Multiaddr;
 import dev.starling.kad.wire.KadPeer;
 import dev.starling.peer.PeerException;
 import dev.starling.peer.PeerOptions;
+import dev.starling.peer.bootstrap.BootstrapStatus;
+import dev.starling.peer.protocol.ProtocolHost;
 import java.time.Duration;
 import java.util.Optional;
 import java.util.function.Consumer;
 
 /** A command's host after it has joined the DHT. */
 final class DhtSession implements AutoCloseable {
-    private static final Duration JOIN_WITHIN = Duration.ofSeconds(10);
+
     private static final Duration REACH_WITHIN = Duration.ofSeconds(5);
     private static final Duration SEARCH_WITHIN = Duration.ofMinutes(1);
 
@@ -45,14 +46,15 @@ final class DhtSession implements AutoCloseable {
             Consumer<PeerOptions> more) {
         settings.check(command);
         network.check(command, settings);
-        boolean limited = command.given().contains("--timeout");
+
         HostSession session = HostSession.open(command.shell(), console, settings, options -> {
             network.apply(options);
             more.accept(options);
         });
         try {
             Dht dht = Dht.on(session.peer(), network.network().mode(mode));
-            DhtSession joined = new DhtSession(session, settings, limited ? settings.timeout() : SEARCH_WITHIN, dht);
+            DhtSession joined =
+                    new DhtSession(session, settings, settings.explicitTimeout().orElse(SEARCH_WITHIN), dht);
             joined.join(network);
             return joined;
         } catch (RuntimeException | Error e) {
@@ -62,20 +64,24 @@ final class DhtSession implements AutoCloseable {
     }
 
     private void join(DhtJoinOptions network) {
-        Duration wait = within.compareTo(JOIN_WITHIN) < 0 ? within : JOIN_WITHIN;
-        if (session.await("join", () -> dht.awaitMembers(1, wait))) {
-            return;
+        if (!session.await("join", () -> dht.awaitMembers(1, settings.joinTimeout()))) {
+            throw new CommandFailed(BootstrapStatus.problemOf(session.peer()).orElseGet(() -> whyNotJoined(network)));
         }
-        for (Multiaddr address : network.bootstrap()) {
-            // Throws with the reason if the peer is unreachable.
-            session.connect(address, settings);
+    }
+
+    private String whyNotJoined(DhtJoinOptions network) {
+        if (network.bootstrap().isEmpty()) {
+            return "none of the stored DHT nodes responds; specify --bootstrap MULTIADDR with the address of a running DHT node";
         }
-        throw new CommandFailed(
-                network.bootstrap().isEmpty()
-                        ? "none of the stored DHT nodes responds; specify --bootstrap MULTIADDR with the address"
-                                + " of a running DHT node"
-                        : "the bootstrap peer responds, but is not a DHT server. A 'starling host' becomes one"
-                                + " when it is publicly reachable, or at once with --dht server");
+        boolean mayServe = ProtocolHost.of(session.peer()).connections().stream()
+                .anyMatch(one ->
+                        !one.identified().isDone() || one.speaks(DhtOptions.PUBLIC) || one.speaks(DhtOptions.LAN));
+        return mayServe
+                ? "the bootstrap peer is connected, but has not answered a DHT request within "
+                        + Durations.text(settings.joinTimeout())
+                        + "; wait longer with --timeout, or add --private if it has a private address"
+                : "the bootstrap peer responds, but is not a DHT server. A 'starling host' becomes one"
+                        + " when it is publicly reachable, or at once with --dht server";
     }
 
     HostSession host() {
@@ -113,7 +119,7 @@ final class DhtSession implements AutoCloseable {
 
     /** Returns whether a peer that was found accepts a connection. The DHT's addresses may be half an hour old. */
     boolean reaches(KadPeer found) {
-        Duration wait = within.compareTo(REACH_WITHIN) < 0 ? within : REACH_WITHIN;
+        Duration wait = settings.explicitTimeout().orElse(REACH_WITHIN);
         return session.await("reach", () -> {
             try {
                 return dht().connect(found, wait).isOpen();

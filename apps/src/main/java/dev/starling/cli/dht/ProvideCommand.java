@@ -104,7 +104,11 @@ public final class ProvideCommand extends CliCommand {
         }
         Mode mode = once ? Mode.CLIENT : Mode.AUTO;
         try (DhtSession session = DhtSession.open(this, console, settings, network, mode, this::apply)) {
-            if (!session.host().await("reach", () -> session.dht().awaitReached(REACHED_WITHIN))) {
+            if (!session.host()
+                    .await(
+                            "reach",
+                            () -> session.dht()
+                                    .awaitReached(settings.explicitTimeout().orElse(REACHED_WITHIN)))) {
                 throw new CommandFailed("this peer is not publicly reachable, and no bootstrap peer relays for it;"
                         + " use --listen with a port that the router forwards");
             }

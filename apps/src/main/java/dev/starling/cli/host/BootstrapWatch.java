@@ -4,10 +4,10 @@ import dev.starling.cli.frame.Console;
 import dev.starling.cli.frame.StopSignal;
 import dev.starling.encoding.Multiaddr;
 import dev.starling.peer.Peer;
+import dev.starling.peer.bootstrap.BootstrapStatus;
 import java.time.Duration;
 import java.util.List;
 import java.util.Map;
-import java.util.stream.Collectors;
 
 /** Warns if no bootstrap peer is reachable. The host itself only counts the failures and retries. */
 final class BootstrapWatch {
@@ -26,9 +26,7 @@ final class BootstrapWatch {
             }
             // The second round starts some time after the first has ended.
             if (counters.getOrDefault("bootstrap.rounds", 0L) > 1) {
-                console.note("no bootstrap peer responds at "
-                        + bootstrap.stream().map(Multiaddr::toString).collect(Collectors.joining(", "))
-                        + "; retrying periodically");
+                BootstrapStatus.problemOf(peer).ifPresent(problem -> console.note(problem + "; retrying periodically"));
                 return;
             }
         }

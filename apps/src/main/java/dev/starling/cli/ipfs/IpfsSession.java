@@ -40,6 +40,8 @@ final class IpfsSession implements AutoCloseable {
 
     private static final Duration SEARCH_TIMEOUT = Duration.ofMinutes(1);
     private static final Duration ADDRESS_CHECK_INTERVAL = Duration.ofSeconds(1);
+    /** A shorter timeout could end within the backoff after a failed dial, and hide the reason of that failure. */
+    private static final Duration RETRY_FROM = Duration.ofSeconds(5);
     /** Without a network, a block that the local files lack will never arrive. */
     private static final Duration OFFLINE_TIMEOUT = Duration.ofMillis(1);
 
@@ -146,7 +148,8 @@ final class IpfsSession implements AutoCloseable {
             Pending<Connection> dial = ipfs().addProvider(address);
             host.world().spawn("dial", () -> {
                 try {
-                    dial.await(Duration.ofMinutes(1)).ifPresent(connection -> reached.complete(true));
+                    awaitProvider(address, dial);
+                    reached.complete(true);
                 } catch (PeerException e) {
                     if (open.decrementAndGet() == 0 && needsPeer) {
                         reached.fail(e);
@@ -166,6 +169,21 @@ final class IpfsSession implements AutoCloseable {
                             + " within "
                             + Durations.text(timeout)
                             + "; check the address and that no firewall blocks its TCP or UDP port, or wait longer with --timeout");
+        }
+    }
+
+    /** Waits for the exchange's own dial, and continues for the user's timeout if that fails. */
+    private void awaitProvider(Multiaddr address, Pending<Connection> dial) {
+        try {
+            dial.await(Duration.ofMinutes(1));
+        } catch (PeerException failure) {
+            host.peer()
+                    .connect(
+                            address,
+                            network.settings
+                                    .explicitTimeout()
+                                    .filter(timeout -> timeout.compareTo(RETRY_FROM) >= 0)
+                                    .orElseThrow(() -> failure));
         }
     }
 

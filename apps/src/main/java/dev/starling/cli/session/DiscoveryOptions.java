@@ -8,10 +8,10 @@ import dev.starling.core.IpAddress;
 import dev.starling.dht.Dht;
 import dev.starling.encoding.Multiaddr;
 import dev.starling.peer.PeerOptions;
+import dev.starling.peer.bootstrap.BootstrapStatus;
 import dev.starling.topics.Gossip;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.stream.Collectors;
 import picocli.CommandLine.Option;
 
 /** The options by which a peer discovers other peers and is discovered by them. */
@@ -64,11 +64,8 @@ public final class DiscoveryOptions {
 
     /** Warns if bootstrap peers were given but there is no connection yet. */
     public void warnIfUnconnected(HostSession session, Console console) {
-        if (hasBootstrap() && session.peer().connections().isEmpty()) {
-            console.note("no bootstrap peer has responded yet at "
-                    + bootstrap.stream().map(Multiaddr::toString).collect(Collectors.joining(", "))
-                    + "; check the address, or wait for the next attempt");
-        }
+        BootstrapStatus.problemOf(session.peer())
+                .ifPresent(problem -> console.note(problem + "; retrying periodically"));
     }
 
     /** Prepares the peer's topics. After {@code starling init}, their members are also found through the DHT. */

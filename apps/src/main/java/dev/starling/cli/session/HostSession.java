@@ -25,7 +25,6 @@ import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.function.Consumer;
-import java.util.function.Function;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
@@ -36,9 +35,6 @@ public final class HostSession implements AutoCloseable {
 
     /** Phrases in an error message that already give a remedy. */
     private static final List<String> REMEDY_PHRASES = List.of("--bootstrap", "bootstrap peer");
-
-    /** An attempt that fails sooner was refused, and with less time left no new attempt is made. */
-    private static final Duration ATTEMPT_MIN = Duration.ofSeconds(5);
 
     private final Shell shell;
     private final Console console;
@@ -198,20 +194,14 @@ public final class HostSession implements AutoCloseable {
      * @throws StopSignal.Stopped on Ctrl-C
      */
     public TimedConnection connect(Multiaddr address, HostSettings settings) {
-        boolean showStatus = shell.errIsTerminal();
-        if (showStatus) {
-            Console.write(shell, "connecting to " + TerminalText.inline(address.toString()) + " …");
-        }
         Optional<Ticket> ticket = named.flatMap(NamedPeer::ticket)
                 .filter(known -> address.peerId().equals(Optional.of(known.peerId())));
         Duration began = world.elapsed();
         try {
             Duration timeout = settings.connectTimeout();
-            Connection connection = await(
-                    "connect",
-                    () -> ticket.isPresent()
-                            ? withRetries(world, left -> ticket.get().connect(peer, left), timeout)
-                            : connectWithRetries(world, peer, address, timeout));
+            Connection connection = awaitConnection(
+                    address.toString(),
+                    () -> ticket.isPresent() ? ticket.get().connect(peer, timeout) : peer.connect(address, timeout));
             return new TimedConnection(connection, world.elapsed().minus(began));
         } catch (PeerException e) {
             if (e.code() != PeerException.Code.UNREACHABLE) {
@@ -220,35 +210,19 @@ public final class HostSession implements AutoCloseable {
             String reason = String.valueOf(e.getMessage());
             throw new CommandFailed(named.flatMap(remote -> remote.offline(e))
                     .orElseGet(() -> reason + advice(reason, settings.connectTimeout())));
-        } finally {
-            if (showStatus) {
-                Console.write(shell, Progress.CLEAR);
-            }
         }
     }
 
-    /** Repeats connection attempts, each with its own timeout, until the overall timeout. */
-    static Connection connectWithRetries(World world, Peer peer, Multiaddr address, Duration timeout) {
-        return withRetries(world, left -> peer.connect(List.of(address), left), timeout);
-    }
-
-    private static Connection withRetries(World world, Function<Duration, Connection> attempt, Duration timeout) {
-        Duration end = world.elapsed().plus(timeout);
-        PeerException late = null;
-        for (Duration left = timeout; ; left = end.minus(world.elapsed())) {
-            Duration began = world.elapsed();
-            try {
-                return attempt.apply(left);
-            } catch (PeerException e) {
-                boolean waited = world.elapsed().minus(began).compareTo(ATTEMPT_MIN) >= 0;
-                if (!waited || e.code() != PeerException.Code.UNREACHABLE) {
-                    throw late == null || e.code() != PeerException.Code.UNREACHABLE ? e : late;
-                }
-                if (end.minus(world.elapsed()).compareTo(ATTEMPT_MIN) < 0) {
-                    throw e;
-                }
-                late = e;
-            }
+    /** Waits for a connection attempt like {@link #await}, and shows a status line on a terminal meanwhile. */
+    public <T> T awaitConnection(String target, Supplier<T> attempt) {
+        if (!shell.errIsTerminal()) {
+            return await("connect", attempt);
+        }
+        Console.write(shell, "connecting to " + TerminalText.inline(target) + " …");
+        try {
+            return await("connect", attempt);
+        } finally {
+            Console.write(shell, Progress.CLEAR);
         }
     }
 

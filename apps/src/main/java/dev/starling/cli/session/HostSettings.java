@@ -118,9 +118,13 @@ public final class HostSettings {
 
     /** Returns the time limit for reaching a peer, which is longer if that may need a lookup in the public DHT. */
     public Duration connectTimeout() {
-        boolean lookup = bootstrap.stream().anyMatch(address -> address.has(MultiaddrProtocol.DNSADDR))
-                && targets.stream().anyMatch(PeerAddressConverter::isId);
-        return lookup && !hasTimeout ? LOOKUP_TIMEOUT : timeout;
+        return targets.stream().anyMatch(PeerAddressConverter::isId) ? joinTimeout() : timeout;
+    }
+
+    /** Returns the time limit for joining the network, which is longer if its nodes are listed in the DNS. */
+    public Duration joinTimeout() {
+        boolean listed = bootstrap.stream().anyMatch(address -> address.has(MultiaddrProtocol.DNSADDR));
+        return listed && !hasTimeout ? LOOKUP_TIMEOUT : timeout;
     }
 
     /** Returns the identity of {@code --key}, which the host then does not use itself. */
@@ -168,6 +172,11 @@ public final class HostSettings {
 
     public Duration timeout() {
         return timeout;
+    }
+
+    /** Returns the timeout if the user has set it, for operations that have a default of their own. */
+    public Optional<Duration> explicitTimeout() {
+        return hasTimeout ? Optional.of(timeout) : Optional.empty();
     }
 
     /** Validates the options' values and combinations, and notes the command's other options that concern the host. */

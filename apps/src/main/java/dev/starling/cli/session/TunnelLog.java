@@ -37,7 +37,8 @@ public final class TunnelLog implements Consumer<TunnelEvent>, AutoCloseable {
     private volatile boolean verbose;
     private @Nullable Thread writer;
 
-    // Only the writer uses these two fields.
+    // Only the writer uses the following fields.
+    private final RepeatedNotes problems;
     private long windowStartNs = System.nanoTime();
     private int refusals;
 
@@ -45,6 +46,7 @@ public final class TunnelLog implements Consumer<TunnelEvent>, AutoCloseable {
     public TunnelLog(Console console, Supplier<Contacts> contacts) {
         this.console = console;
         this.contacts = contacts;
+        problems = new RepeatedNotes(console::note, System::nanoTime);
     }
 
     /** Prints every connection from now on. */
@@ -80,6 +82,7 @@ public final class TunnelLog implements Consumer<TunnelEvent>, AutoCloseable {
                     console.note(lost + " tunnel events were not printed, because the output was not read fast enough");
                 }
             }
+            problems.flush();
             reportHiddenRefusals();
         } catch (InterruptedException e) {
             Thread.currentThread().interrupt();
@@ -108,8 +111,12 @@ public final class TunnelLog implements Consumer<TunnelEvent>, AutoCloseable {
         }
         String text = text(event);
         boolean problem = !event.reason().isEmpty();
-        if (problem) {
+        if (event.kind() == TunnelEvent.Kind.FAILED) {
+            problems.print(text);
+        } else if (problem) {
             console.note(text);
+        } else if (event.kind() == TunnelEvent.Kind.OPENED) {
+            problems.flush();
         }
         try {
             if (verbose && (console.json() || !problem)) {

@@ -122,8 +122,8 @@ public final class GetCommand extends CliCommand {
     private Offered get(Code wanted, Destination destination, Console console) {
         try (HostSession session =
                         HostSession.open(shell(), console, settings, host -> place.applyToHost(host, console));
-                Getting getting =
-                        Transfers.on(session.peer()).get(wanted, options -> place.apply(options, this, console))) {
+                Getting getting = Transfers.on(session.peer())
+                        .get(wanted, options -> place.apply(options, this, settings, console))) {
             Offered offered = session.await("the sender", getting::offered);
             switch (offered) {
                 case Offered.Text(String text) -> print(text, console);

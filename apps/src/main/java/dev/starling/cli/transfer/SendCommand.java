@@ -217,7 +217,7 @@ public final class SendCommand extends CliCommand {
     }
 
     private void set(TransferOptions options, Console console) {
-        place.apply(options, this, console);
+        place.apply(options, this, settings, console);
         options.from(shell().worlds().ownName()).words(words).receivers(receivers);
         if (code != null) {
             options.code(new Code(code));

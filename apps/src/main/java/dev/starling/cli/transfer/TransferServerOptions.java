@@ -13,6 +13,7 @@ import dev.starling.text.Texts;
 import dev.starling.transfer.TransferOptions;
 import dev.starling.wormhole.transit.Hints;
 import java.net.URI;
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
@@ -120,9 +121,10 @@ final class TransferServerOptions {
         options.relay(transitRelay(command));
     }
 
-    void apply(TransferOptions options, CliCommand command, Console console) {
+    void apply(TransferOptions options, CliCommand command, HostSettings settings, Console console) {
         Shell shell = command.shell();
         set(options, command);
+        settings.explicitTimeout().filter(Duration::isPositive).ifPresent(options::connectTimeout);
         options.listens(!noListen).notes(note -> {
             if (shell.errIsTerminal()) {
                 // Erase the progress line first.

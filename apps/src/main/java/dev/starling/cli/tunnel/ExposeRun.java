@@ -15,6 +15,7 @@ import dev.starling.encoding.Multiaddr;
 import dev.starling.encoding.MultiaddrProtocol;
 import dev.starling.peer.Peer;
 import dev.starling.peer.PeerOptions;
+import dev.starling.peer.bootstrap.BootstrapStatus;
 import dev.starling.reach.Ticket;
 import dev.starling.relay.RelayStatus;
 import dev.starling.swarm.SwarmConfig;
@@ -216,7 +217,6 @@ final class ExposeRun {
         if (refused) {
             return "the relay at " + nodes + " refuses it (ask its operator to allow " + peer.peerId() + ")";
         }
-        return (peer.connections().isEmpty() ? "no bootstrap peer responds at " : "no relay was found through ")
-                + nodes;
+        return BootstrapStatus.problemOf(peer).orElse("no relay was found through " + nodes);
     }
 }

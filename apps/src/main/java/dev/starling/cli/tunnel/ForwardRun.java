@@ -29,6 +29,7 @@ import dev.starling.peer.Peer;
 import dev.starling.peer.PeerException;
 import dev.starling.peer.PeerOptions;
 import dev.starling.peer.Stream;
+import dev.starling.peer.bootstrap.BootstrapStatus;
 import dev.starling.reach.Ticket;
 import java.io.OutputStream;
 import java.time.Duration;
@@ -133,12 +134,14 @@ final class ForwardRun implements AutoCloseable {
         return service.timeout(timeout);
     }
 
-    private static String unreachable(Route route, PeerException e) {
+    private String unreachable(Route route, PeerException e) {
         return route.peer()
                 .offline(e)
                 .orElseGet(() ->
                         "cannot use " + route.name() + " at " + route.peer().label() + ": " + e.getMessage()
                                 + (e.code() == PeerException.Code.UNREACHABLE
+                                                && BootstrapStatus.problemOf(session.peer())
+                                                        .isEmpty()
                                         ? "; check that 'starling expose' runs there"
                                         : ""));
     }
@@ -151,7 +154,7 @@ final class ForwardRun implements AutoCloseable {
         onPeer.accept(session.peer());
         Stream stream;
         try {
-            stream = session.await("connect", service(route)::open);
+            stream = session.awaitConnection(route.peer().label(), service(route)::open);
         } catch (PeerException e) {
             throw new CommandFailed(unreachable(route, e));
         }

@@ -263,7 +263,7 @@ class HostCommandsTest {
     @Test
     void a_host_says_that_nobody_to_begin_with_answers_and_goes_on() throws InterruptedException {
         Running host = new Cli().start("host", "--bootstrap", "/ip4/127.0.0.1/tcp/9");
-        host.until("no bootstrap peer responds at /ip4/127.0.0.1/tcp/9; retrying");
+        host.until("no bootstrap peer is connected");
         assertThat(host.stop().exitCode()).isEqualTo(130);
     }
 
@@ -272,7 +272,7 @@ class HostCommandsTest {
         String wrong = tcp.replaceAll("/p2p/.*", "") + "/p2p/12D3KooWBtg3aaRMjxwedh83aGiUkwSxDwUZkzuJcfaqUmo7R3pq";
         Running host = new Cli().start("host", "--bootstrap", wrong);
         host.until("the peer id in " + wrong + " does not match the peer at that address");
-        assertThat(host.stop().err()).doesNotContain("no bootstrap peer responds");
+        assertThat(host.stop().err()).doesNotContain("retrying periodically");
     }
 
     @Test

@@ -38,8 +38,7 @@ class HostSessionTest {
         world.spawn(
                 "once",
                 () -> once.add(catchThrowableOfType(PeerException.class, () -> other.connect(List.of(there), MINUTE))));
-        assertThat(HostSession.connectWithRetries(world, caller, there, MINUTE).remote())
-                .isEqualTo(host.peerId());
+        assertThat(caller.connect(there, MINUTE).remote()).isEqualTo(host.peerId());
         assertThat(once).as("one attempt alone").singleElement().isNotNull();
     }
 
@@ -47,7 +46,7 @@ class HostSessionTest {
     void attempts_end_with_the_timeout_and_say_why_nobody_answered() {
         world.simulator().add(Rule.always(Rule.Verdict.DROP));
         assertThatExceptionOfType(PeerException.class)
-                .isThrownBy(() -> HostSession.connectWithRetries(world, caller, there, MINUTE))
+                .isThrownBy(() -> caller.connect(there, MINUTE))
                 .withMessageContaining("is offline");
         assertThat(world.elapsed()).isBetween(MINUTE.minusSeconds(5), MINUTE.plusSeconds(1));
     }
@@ -57,7 +56,7 @@ class HostSessionTest {
         Multiaddr shut =
                 Multiaddr.parse("/ip4/" + there.endpoint().orElseThrow().ip() + "/tcp/4002");
         assertThatExceptionOfType(PeerException.class)
-                .isThrownBy(() -> HostSession.connectWithRetries(world, caller, shut, MINUTE))
+                .isThrownBy(() -> caller.connect(shut, MINUTE))
                 .withMessageContaining("refused");
         assertThat(world.elapsed()).isLessThan(Duration.ofSeconds(1));
     }

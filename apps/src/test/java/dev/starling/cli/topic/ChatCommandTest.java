@@ -91,7 +91,7 @@ class ChatCommandTest {
         assertThat(eve.err())
                 .containsAnyOf(
                         "connected, but nobody else is in this room yet; if you expect others, check the room's name and its secret",
-                        "no bootstrap peer has responded yet");
+                        "no bootstrap peer is connected");
         Result ben = new Cli().reads("hi\n").call("chat", "den", "--bootstrap", at, "--secret-file", secret.toString());
         assertThat(ben.exitCode()).as(ben.err()).isZero();
         ann.stop();

@@ -7,8 +7,8 @@ import dev.starling.peer.Connection;
 import dev.starling.peer.PeerException;
 import dev.starling.peer.Pending;
 import dev.starling.peerstore.PeerBook;
+import dev.starling.retry.Timeouts;
 import dev.starling.swarm.SwarmOutput.Unreachable.Attempt;
-import dev.starling.text.Times;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.LinkedHashSet;
@@ -20,33 +20,31 @@ import java.util.Set;
  * An application's blocking connect call. If no address responds, it adds the protocols' diagnostics to the exception.
  */
 final class BlockingConnect implements ConnectRequests.Callback {
-    private static final Set<String> UNANSWERED = Set.of(
-            "unfinished",
-            "timeout",
-            "unreachable",
-            "refused",
-            "backing-off",
-            "untried",
-            "relay-unreachable",
-            "relay-no-reservation",
-            "relay-connection-failed",
-            "relay-timeout");
+    /** The rejections that do not come from the peer itself. */
+    private static final Set<String> UNANSWERED = Set.of("refused", "relay-no-reservation", "relay-connection-failed");
 
     private final Libp2pHost host;
     private final PeerBook book;
     private final BootstrapDialer bootstrap;
     private final Optional<PeerId> peer;
+    private final List<Multiaddr> to;
     private final boolean forceNew;
     private final Pending<HostedConnection> result;
     /** Accessed on the host's event loop. */
     private final List<Attempt> attempts = new ArrayList<>(0);
 
     BlockingConnect(
-            Libp2pHost host, PeerBook book, BootstrapDialer bootstrap, Optional<PeerId> peer, boolean forceNew) {
+            Libp2pHost host,
+            PeerBook book,
+            BootstrapDialer bootstrap,
+            Optional<PeerId> peer,
+            List<Multiaddr> to,
+            boolean forceNew) {
         this.host = host;
         this.book = book;
         this.bootstrap = bootstrap;
         this.peer = peer;
+        this.to = to;
         this.forceNew = forceNew;
         result = new Pending<>(host.waitPoint());
     }
@@ -75,14 +73,37 @@ final class BlockingConnect implements ConnectRequests.Callback {
             result.fail(why);
             return;
         }
+        Optional<String> isolated = bootstrap.diagnosis();
+        if (to.isEmpty() && peer.isPresent() && isolated.isPresent()) {
+            // This side is cut off, so the individual dials say nothing about the other peer.
+            result.fail(new PeerException(
+                    why.code(), "cannot look for " + peer.orElseThrow() + ", because " + isolated.get(), why));
+            return;
+        }
+        Optional<Attempt> circuit =
+                attempts.stream().filter(BlockingConnect::isUnansweredCircuit).findFirst();
+        if (to.isEmpty()
+                && peer.isPresent()
+                && circuit.isPresent()
+                && attempts.stream().noneMatch(attempt -> attempt.code().equals("relay-no-reservation"))) {
+            // Advice about NATs and relays would mislead, because a relay is already in use.
+            result.fail(new PeerException(
+                    why.code(),
+                    "no response from " + peer.get() + " in time, neither directly nor through the relay"
+                            + circuit.get()
+                                    .address()
+                                    .endpoint()
+                                    .map(relay -> " at " + relay)
+                                    .orElse("") + "; one of the two networks or the relay may be down",
+                    why));
+            return;
+        }
         List<String> parts = new ArrayList<>(List.of(String.valueOf(why.getMessage())));
         Set<Multiaddr> addresses = new LinkedHashSet<>();
         attempts.forEach(attempt -> addresses.add(attempt.address()));
         peer.ifPresent(id ->
                 addresses.addAll(book.addresses(id, host.transports().home().nowNs())));
-        if (attempts.isEmpty()) {
-            bootstrap.diagnosis().ifPresent(parts::add);
-        } else if (attempts.stream().allMatch(BlockingConnect::isSilentQuicDial)) {
+        if (!attempts.isEmpty() && attempts.stream().allMatch(BlockingConnect::isSilentQuicDial)) {
             parts.add(
                     "QUIC needs UDP, which a firewall may block: allow UDP to that port, or use the peer's TCP address");
         }
@@ -92,10 +113,16 @@ final class BlockingConnect implements ConnectRequests.Callback {
 
     /**
      * Returns whether an attempt got no response. A failed handshake does not count, because it shows that no NAT is in
-     * the way.
-     */
+     * the way. A circuit starts its handshake before the relay has responded. */
     private static boolean isUnanswered(Attempt attempt) {
-        return UNANSWERED.contains(attempt.code()) && !attempt.reason().contains("secure");
+        return (DialOutcome.of(attempt) != DialOutcome.REJECTED || UNANSWERED.contains(attempt.code()))
+                && !attempt.code().equals("no-transport")
+                && !attempt.code().equals("no-port")
+                && (!attempt.reason().contains("secure") || isUnansweredCircuit(attempt));
+    }
+
+    private static boolean isUnansweredCircuit(Attempt attempt) {
+        return attempt.address().has(MultiaddrProtocol.P2P_CIRCUIT) && DialOutcome.of(attempt) != DialOutcome.REJECTED;
     }
 
     private static boolean isSilentQuicDial(Attempt attempt) {
@@ -109,7 +136,7 @@ final class BlockingConnect implements ConnectRequests.Callback {
      *
      * @param cancel cancels the request after a timeout or an interrupt
      */
-    Connection await(List<Multiaddr> to, Duration timeout, Runnable cancel) {
+    Connection await(Duration timeout, Runnable cancel) {
         // The swarm enforces the timeout. The margin allows for a busy event loop.
         Optional<HostedConnection> connection;
         try {
@@ -127,7 +154,7 @@ final class BlockingConnect implements ConnectRequests.Callback {
         PeerException timedOut = new PeerException(
                 PeerException.Code.TIMEOUT,
                 "no connection with " + peer.map(PeerId::toString).orElse(String.valueOf(to)) + " within "
-                        + Times.text(timeout) + "; check that the peer is running, or allow more time");
+                        + Timeouts.text(timeout) + "; check that the peer is running, or allow more time");
         if (!result.fail(timedOut)) {
             // The result has just arrived, so the caller must take ownership of the connection.
             return result.await(Duration.ZERO).orElseThrow(() -> timedOut);

@@ -9,13 +9,16 @@ import dev.starling.peer.link.LinkLoop;
 import dev.starling.swarm.SwarmOutput.Unreachable.Attempt;
 import java.util.ArrayList;
 import java.util.HashMap;
+import java.util.HashSet;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.Set;
 import java.util.function.Consumer;
 import java.util.function.IntSupplier;
 import java.util.function.Predicate;
+import org.jspecify.annotations.Nullable;
 
 /**
  * Dials all bootstrap peers at startup, and again with exponential backoff while there are too few connections. Runs on
@@ -37,6 +40,7 @@ final class BootstrapDialer {
     private static final int PEERS_MAX = 32;
 
     private static final int ANSWERED_MAX = 1024;
+    private static final String DNS_REMEDY = "check the name and this machine's DNS settings";
 
     private final List<Multiaddr> addresses;
     private final int minConnections;
@@ -56,6 +60,9 @@ final class BootstrapDialer {
     /** The addresses at which a peer with a different id responded, each with its warning message. */
     private final Map<Multiaddr, String> wrongPeerWarnings = new LinkedHashMap<>();
 
+    /** The addresses at which bootstrap peers have responded, each with its peer id. */
+    private final Set<Multiaddr> reachedAt = new HashSet<>();
+
     private final Consumer<? super String> onWrongPeer;
     private int connectionsBefore;
     private boolean begun;
@@ -64,7 +71,10 @@ final class BootstrapDialer {
     private long rounds;
     private long reached;
     private long failed;
-    private String lastFailure = "";
+    private long nextRoundNs;
+
+    /** The cause of the last failure with its remedy, as the end of the diagnosis. */
+    private volatile @Nullable String problem;
 
     /**
      * The services that the host provides.
@@ -116,25 +126,44 @@ final class BootstrapDialer {
                 || addresses.stream().anyMatch(address -> address.peerId().equals(Optional.of(peer)));
     }
 
-    /** Returns whether a round of dials is in progress. */
-    boolean isDialing() {
-        return open > 0;
+    /** Returns whether an address is a circuit through a bootstrap peer, at an address where that peer has responded. */
+    boolean relays(Multiaddr address) {
+        return address.has(MultiaddrProtocol.P2P_CIRCUIT)
+                && reachedAt.stream().anyMatch(relay -> address.toString().startsWith(relay + "/p2p-circuit"));
     }
 
-    /** Returns a human-readable diagnosis if the host has bootstrap addresses but no connection at all. */
+    /** Returns whether a further bootstrap peer may connect: a round is in progress, or the host has no connection. */
+    boolean isJoining() {
+        return open > 0 || (begun && connections.getAsInt() == 0 && wrongPeerWarnings.size() < addresses.size());
+    }
+
+    /** Shortens the backoff of a host without connections, because a caller is waiting for the network. */
+    void hurry() {
+        if (waiting && connections.getAsInt() == 0 && nextRoundNs - home.nowNs() > INITIAL_BACKOFF_NS) {
+            scheduleRound(INITIAL_BACKOFF_NS);
+        }
+    }
+
+    private void scheduleRound(long delayNs) {
+        nextRoundNs = home.nowNs() + delayNs;
+        timer.at(nextRoundNs);
+    }
+
+    /** Returns a human-readable diagnosis if the host has bootstrap addresses but no connection. Any thread may call this. */
     Optional<String> diagnosis() {
         if (addresses.isEmpty() || connections.getAsInt() > 0) {
             return Optional.empty();
         }
-        if (!wrongPeerWarnings.isEmpty()) {
-            return Optional.of("no bootstrap peer is connected: " + String.join("; ", wrongPeerWarnings.values()));
-        }
-        String what = lastFailure.isEmpty() ? addresses.getFirst() + ": no answer yet" : lastFailure;
+        String known = problem;
+        return Optional.of("no bootstrap peer is connected"
+                + (known == null ? unanswered(addresses.getFirst() + ": no answer yet") : known));
+    }
+
+    private String unanswered(String reason) {
         String needed = addresses.stream().allMatch(address -> address.has(MultiaddrProtocol.QUIC_V1))
                 ? "UDP to its port, or add its TCP address"
                 : "outbound connections to its port; some allow only ports 80 and 443";
-        return Optional.of("no bootstrap peer is connected (" + what
-                + "): check that one is running and that this network allows " + needed);
+        return " (" + reason + "): check that one is running and that this network allows " + needed;
     }
 
     /** Schedules or cancels the next round after the number of connections has changed. */
@@ -156,7 +185,7 @@ final class BootstrapDialer {
             backOffNs = lostAll ? INITIAL_BACKOFF_NS : backOffNs;
             // Jitter prevents a thundering herd when a node with many connections goes down.
             long jitterNs = (long) (backOffNs * (home.random().nextDouble() - 0.5) / 2);
-            timer.at(home.nowNs() + backOffNs + jitterNs);
+            scheduleRound(backOffNs + jitterNs);
             backOffNs = Math.min(alone ? ISOLATED_MAX_BACKOFF_NS : MAX_BACKOFF_NS, 2 * backOffNs);
         }
     }
@@ -181,12 +210,24 @@ final class BootstrapDialer {
         dial(plain);
         if (!named.isEmpty()) {
             open++;
+            if (problem == null && plain.isEmpty()) {
+                problem = unresolved(named.getFirst() + ": the name servers have not answered yet");
+            }
             resolver.resolve(named, DIAL_TIMEOUT_NS, answer -> {
+                if (plain.isEmpty() && answer.all().isEmpty()) {
+                    problem = unresolved(answer.problems().stream().findFirst().orElse("no address was found"));
+                } else if (problem != null && problem.endsWith(DNS_REMEDY)) {
+                    problem = null;
+                }
                 dial(answer.all());
                 dialFinished();
             });
         }
         dialFinished();
+    }
+
+    private static String unresolved(String reason) {
+        return " (" + reason + "): " + DNS_REMEDY;
     }
 
     private void dial(List<Multiaddr> found) {
@@ -223,6 +264,7 @@ final class BootstrapDialer {
     private final class DialCallback implements ConnectRequests.Callback {
         private final Optional<PeerId> peer;
         private final List<Multiaddr> to;
+        private boolean handshakeFailed;
 
         private DialCallback(Optional<PeerId> peer, List<Multiaddr> to) {
             this.peer = peer;
@@ -232,6 +274,8 @@ final class BootstrapDialer {
         @Override
         public void tried(List<Attempt> attempts) {
             for (Attempt attempt : attempts) {
+                handshakeFailed |= DialOutcome.of(attempt) == DialOutcome.REJECTED
+                        && !attempt.code().equals("refused");
                 // Other attempted addresses come from the peer store and are not configuration errors.
                 to.stream()
                         .filter(address ->
@@ -244,9 +288,12 @@ final class BootstrapDialer {
         @Override
         public void reached(HostedConnection connection) {
             reached++;
-            if (peersByAddress.size() >= ANSWERED_MAX) {
+            problem = null;
+            if (peersByAddress.size() >= ANSWERED_MAX || reachedAt.size() >= ANSWERED_MAX) {
                 peersByAddress.clear();
+                reachedAt.clear();
             }
+            to.forEach(address -> reachedAt.add(address.withPeerId(connection.remote())));
             to.forEach(wrongPeerWarnings::remove);
             if (peer.isEmpty()) {
                 to.forEach(address -> peersByAddress.put(address, connection.remote()));
@@ -257,7 +304,13 @@ final class BootstrapDialer {
         @Override
         public void failed(PeerException why) {
             failed++;
-            lastFailure = String.valueOf(why.getMessage());
+            String reason = String.valueOf(why.getMessage());
+            if (!wrongPeerWarnings.isEmpty()) {
+                problem = ": " + String.join("; ", wrongPeerWarnings.values());
+            } else {
+                // A failed handshake shows that the network works, and it names its own remedy.
+                problem = handshakeFailed ? " (" + reason + ")" : unanswered(reason);
+            }
             dialFinished();
         }
     }

@@ -47,6 +47,9 @@ final class ConnectRequests {
         /** Called before {@link #failed} with the result of each attempt. */
         default void tried(List<SwarmOutput.Unreachable.Attempt> attempts) {}
 
+        /** Called before {@link #failed} if a name server did not respond. */
+        default void namesUnanswered() {}
+
         void failed(PeerException why);
     }
 
@@ -82,6 +85,10 @@ final class ConnectRequests {
             this(peer, to, Optional.empty(), forceNew, timeoutNs, callback);
         }
 
+        ConnectRequest with(long newTimeoutNs, Callback newCallback) {
+            return new ConnectRequest(peer, to, source, forceNew, newTimeoutNs, newCallback, trusted);
+        }
+
         ConnectRequest asTrusted() {
             return new ConnectRequest(peer, to, source, forceNew, timeoutNs, callback, true);
         }
@@ -93,6 +100,7 @@ final class ConnectRequests {
     private final LongSupplier tokens;
     private final Consumer<SwarmInput> swarm;
     private final Predicate<PeerId> connected;
+    private final Predicate<Multiaddr> configured;
     private final Runnable rejected;
     private final Map<Long, PendingRequest> requests = new HashMap<>();
     /** The requests by the tokens of their unanswered {@link SwarmInput.Connect} inputs. */
@@ -102,6 +110,7 @@ final class ConnectRequests {
 
     /**
      * @param tokens supplies numbers that are never used twice
+     * @param configured tests whether dialing an address contacts only a peer that the application has configured
      * @param rejected counts an address that a remote peer was not allowed to supply
      */
     ConnectRequests(
@@ -110,6 +119,7 @@ final class ConnectRequests {
             LongSupplier tokens,
             Consumer<SwarmInput> swarm,
             Predicate<PeerId> connected,
+            Predicate<Multiaddr> configured,
             Runnable rejected) {
         home = links.home();
         resolver = new NameResolver(links);
@@ -117,6 +127,7 @@ final class ConnectRequests {
         this.tokens = tokens;
         this.swarm = swarm;
         this.connected = connected;
+        this.configured = configured;
         this.rejected = rejected;
     }
 
@@ -244,6 +255,9 @@ final class ConnectRequests {
         private void lookupEnded(NameResolver.Result answer) {
             resolving = false;
             problems.addAll(answer.problems());
+            if (answer.hasUnanswered()) {
+                spec.callback().namesUnanswered();
+            }
             if (dials.isEmpty() && failure == null) {
                 // No name was usable. The swarm reports that, unless the peer has connected in the meantime.
                 dial(List.of());
@@ -255,7 +269,7 @@ final class ConnectRequests {
         private List<Multiaddr> permitted(List<Multiaddr> addresses, Optional<IpAddress> source) {
             List<Multiaddr> permitted = new ArrayList<>();
             for (Multiaddr address : addresses) {
-                if (source.isEmpty() || PeerBook.acceptable(address, source)) {
+                if (source.isEmpty() || PeerBook.acceptable(address, source) || configured.test(address)) {
                     permitted.add(address);
                 } else {
                     rejected.run();
@@ -326,13 +340,5 @@ final class ConnectRequests {
     private static String text(SwarmOutput.Unreachable.Attempt attempt) {
         String address = attempt.address().toString();
         return attempt.reason().contains(address) ? attempt.reason() : address + ": " + attempt.reason();
-    }
-
-    /** Fails all pending requests after the world has closed the links. */
-    void closed() {
-        PeerException cause = new PeerException(
-                PeerException.Code.CLOSED, "the local peer is closed, so it can no longer be used; open a new one");
-        List.copyOf(requests.values())
-                .forEach(request -> request.spec.callback().failed(cause));
     }
 }

@@ -9,6 +9,7 @@ import dev.starling.peer.PeerStore;
 import dev.starling.peer.Pending;
 import dev.starling.peer.Shelf;
 import dev.starling.peer.Subscription;
+import dev.starling.peer.bootstrap.BootstrapStatus;
 import dev.starling.peer.host.Mailbox;
 import dev.starling.peer.host.WorldDriver;
 import dev.starling.peer.link.DatagramDriver;
@@ -41,7 +42,7 @@ record DefaultProtocolHost(
         TransportRegistry links,
         WorldDriver driver,
         SwarmDriver swarm)
-        implements ProtocolHost, ProxyDialer {
+        implements ProtocolHost, ProxyDialer, BootstrapStatus {
     @Override
     public Subscription add(HostProtocol protocol) {
         return host.add(protocol);
@@ -91,7 +92,12 @@ record DefaultProtocolHost(
 
     @Override
     public boolean beginsWith(PeerId peer) {
-        return swarm.isBootstrapPeer(peer);
+        return swarm.bootstrap().includes(peer);
+    }
+
+    @Override
+    public Optional<String> bootstrapProblem() {
+        return swarm.bootstrap().diagnosis();
     }
 
     @Override

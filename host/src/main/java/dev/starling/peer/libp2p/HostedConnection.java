@@ -352,6 +352,7 @@ final class HostedConnection implements HostConnection, LinkHandler {
     }
 
     void onIdentifyFailed(String code, String reason) {
+        host.identifyFailed(this);
         remoteIdentify.failIfMissing(
                 PeerException.Code.PROTOCOL, remote() + " did not send an identify message (" + code + "): " + reason);
     }
@@ -471,6 +472,10 @@ final class HostedConnection implements HostConnection, LinkHandler {
         if (direct != null) {
             return direct.open(timeout, protocols);
         }
+        return PendingStreamOpens.await(() -> requestStream(list), loop(), list, timeout);
+    }
+
+    private Pending<HostedStream> requestStream(List<String> list) {
         Pending<HostedStream> pending = new Pending<>(host.waitPoint());
         loop().execute(() -> {
             if (closeCode != null || gracefulClose.begun()) {
@@ -485,7 +490,7 @@ final class HostedConnection implements HostConnection, LinkHandler {
                 pending.fail(new PeerException(PeerException.Code.BUSY, refusal.reason()));
             }
         });
-        return PendingStreamOpens.await(pending, list, timeout);
+        return pending;
     }
 
     @Override

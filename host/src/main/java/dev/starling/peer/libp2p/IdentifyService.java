@@ -1,5 +1,9 @@
 package dev.starling.peer.libp2p;
 
+import dev.starling.core.Env;
+import dev.starling.core.LayerInput;
+import dev.starling.core.LayerOutput;
+import dev.starling.core.Machine;
 import dev.starling.encoding.PeerId;
 import dev.starling.identify.IdentifyMessage;
 import dev.starling.identify.IdentifyReceiver;
@@ -67,7 +71,27 @@ final class IdentifyService implements HostProtocol {
     public void opened(HostConnection connection) {
         connection.open(
                 List.of(IdentifyMessage.PROTOCOL),
-                new StreamUse<>(new IdentifyReceiver(), new IdentifyResult(hosted(connection), false)));
+                new StreamUse<>(new UntimedReceiver(), new IdentifyResult(hosted(connection), false)));
+    }
+
+    /**
+     * Waits for the response as long as the connection lasts. There is only one request on each connection, and relays and
+     * DHT servers cannot be used without its response.
+     */
+    private static final class UntimedReceiver implements Machine<LayerInput, LayerOutput<IdentifyMessage>> {
+        private final IdentifyReceiver receiver = new IdentifyReceiver();
+
+        @Override
+        public void handle(LayerInput input, Env<? super LayerOutput<IdentifyMessage>> env) {
+            if (!(input instanceof LayerInput.Tick)) {
+                receiver.handle(input, env);
+            }
+        }
+
+        @Override
+        public long deadlineNs() {
+            return Env.NEVER;
+        }
     }
 
     @Override

@@ -479,6 +479,10 @@ public final class Libp2pHost implements AutoCloseable {
         publishEvent(new ConnectionEvent.Told(connection, identified, pushed));
     }
 
+    void identifyFailed(HostedConnection connection) {
+        swarm.identifyFailed(connection);
+    }
+
     void streamOpened(HostedStream stream) {
         publishEvent(new ConnectionEvent.StreamOpened(stream.connection(), stream.protocol(), stream.outbound()));
     }

@@ -22,6 +22,9 @@ final class NameResolver {
     /** The maximum number of concurrent lookups over all requests. */
     private static final int RUNNING_MAX = 64;
 
+    /** The endings of the problems that mean silence. {@link DnsaddrOutput.Done} reports problems only as text. */
+    private static final List<String> UNANSWERED = List.of("no answer in time", "the name servers do not answer");
+
     private final LinkDriver links;
     private final LinkLoop home;
     private int running;
@@ -48,6 +51,11 @@ final class NameResolver {
     record Result(Map<Multiaddr, List<Multiaddr>> found, List<String> problems) {
         List<Multiaddr> all() {
             return found.values().stream().flatMap(List::stream).distinct().toList();
+        }
+
+        /** Returns whether a lookup failed without a response, so that the name may still exist. */
+        boolean hasUnanswered() {
+            return problems.stream().anyMatch(problem -> UNANSWERED.stream().anyMatch(problem::endsWith));
         }
     }
 

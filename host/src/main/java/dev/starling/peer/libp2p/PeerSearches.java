@@ -12,6 +12,7 @@ import java.util.HashMap;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.Optional;
 import java.util.Set;
 import java.util.function.BooleanSupplier;
@@ -21,14 +22,10 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * Connects to peers that are given only by their id. It first dials the known addresses, and then those that the host's
- * protocols find. Runs on the host's event loop.
+ * protocols find. It waits for peers that could still help: bootstrap peers that are not connected yet, and dialed peers
+ * whose identify is pending. Runs on the host's event loop.
  */
 final class PeerSearches {
-    /**
-     * The time to wait for a peer that could help: a bootstrap peer that is being dialed, or a peer whose identify is
-     * pending.
-     */
-    private static final long HELPER_WAIT_NS = 5_000_000_000L;
 
     /** The head start of the known addresses. It is limited because a stale address may never respond. */
     private static final long KNOWN_ADDRESS_HEAD_START_NS = 1_000_000_000L;
@@ -39,13 +36,13 @@ final class PeerSearches {
     private final Consumer<PeerSearch> protocols;
     private final BooleanSupplier joining;
     private final Map<Long, Search> open = new HashMap<>();
-    /** The connections whose identify has not finished. */
+    /** The outbound connections whose identify has not finished. */
     private final Set<Long> unidentified = new HashSet<>();
 
     /**
      * @param tokens supplies unique request ids
      * @param protocols passes a search to all protocols
-     * @param joining returns whether the host is still dialing its bootstrap peers
+     * @param joining returns whether a further bootstrap peer may still connect
      */
     PeerSearches(
             LinkLoop home,
@@ -82,21 +79,21 @@ final class PeerSearches {
     }
 
     void connectionOpened(HostedConnection connection) {
-        unidentified.add(connection.number());
+        if (connection.outbound()) {
+            unidentified.add(connection.number());
+        }
     }
 
-    /** Called when the protocols have received a connection's identify information, or the connection has closed. */
+    /** Called when the protocols have received a connection's identify information, or when none will arrive. */
     void connectionIdentified(HostedConnection connection) {
         if (unidentified.remove(connection.number())) {
             reevaluate();
         }
     }
 
-    /** Fails all pending searches after the world has closed the links. */
-    void closed(PeerException cause) {
-        List<Search> all = List.copyOf(open.values());
-        open.clear();
-        all.forEach(search -> search.request.callback().failed(cause));
+    /** Returns whether a search is waiting. */
+    boolean isSearching() {
+        return !open.isEmpty();
     }
 
     /** Checks whether any search should now fail. */
@@ -113,7 +110,7 @@ final class PeerSearches {
         private final Set<Multiaddr> found = new HashSet<>();
         private final Set<Long> dials = new HashSet<>();
         private @Nullable PeerException failure;
-        private long helperDeadlineNs;
+
         private boolean protocolsAsked;
         private int activeLookups;
 
@@ -154,8 +151,17 @@ final class PeerSearches {
                                 }
 
                                 @Override
+                                public void namesUnanswered() {
+                                    request.callback().namesUnanswered();
+                                }
+
+                                @Override
                                 public void failed(PeerException why) {
                                     dials.remove(dial);
+                                    // A relay that reconnects offers the same circuit address again.
+                                    if (joining.getAsBoolean()) {
+                                        to.forEach(found::remove);
+                                    }
                                     // The failure of a discovered address is more informative than "no address known".
                                     failure = failure == null || !to.isEmpty() ? why : failure;
                                     due();
@@ -166,7 +172,7 @@ final class PeerSearches {
         private void due() {
             if (!protocolsAsked && !isOver()) {
                 protocolsAsked = true;
-                helperDeadlineNs = Math.min(endNs, home.nowNs() + HELPER_WAIT_NS);
+
                 protocols.accept(this);
             }
             reevaluate();
@@ -177,24 +183,26 @@ final class PeerSearches {
                 return;
             }
             long nowNs = home.nowNs();
-            boolean mayFindMore = activeLookups > 0
-                    || (nowNs < helperDeadlineNs && (joining.getAsBoolean() || !unidentified.isEmpty()));
-            if (nowNs >= endNs || (dials.isEmpty() && !mayFindMore)) {
+            boolean mayFindMore = activeLookups > 0 || joining.getAsBoolean() || !unidentified.isEmpty();
+            // Running dials end at the same deadline, and then report how far they have got.
+            if (dials.isEmpty() && (nowNs >= endNs || !mayFindMore)) {
                 open.remove(token);
                 end();
                 request.callback().failed(failure());
-            } else {
-                timer.at(nowNs < helperDeadlineNs ? helperDeadlineNs : endNs);
+            } else if (nowNs < endNs) {
+                timer.at(endNs);
             }
         }
 
         private PeerException failure() {
-            PeerException known = failure;
-            return known == null
-                    ? new PeerException(
-                            PeerException.Code.UNREACHABLE,
-                            "timed out while looking for " + peer + "; check that it is online, or give its address")
-                    : known;
+            PeerException known = Objects.requireNonNull(failure);
+            if (activeLookups == 0 && unidentified.isEmpty()) {
+                return known;
+            }
+            String step = activeLookups > 0
+                    ? "the lookup of its addresses did not finish"
+                    : "a connected peer that might know it did not send its identify message";
+            return new PeerException(known.code(), known.getMessage() + "; " + step + " in time");
         }
 
         private void end() {

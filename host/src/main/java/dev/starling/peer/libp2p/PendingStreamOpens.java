@@ -4,12 +4,14 @@ import dev.starling.core.Sparse;
 import dev.starling.peer.PeerException;
 import dev.starling.peer.Pending;
 import dev.starling.peer.libp2p.resources.ConnectionResources;
+import dev.starling.peer.link.LinkLoop;
 import dev.starling.resources.StreamScope;
-import dev.starling.text.Times;
+import dev.starling.retry.Timeouts;
 import java.time.Duration;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -66,16 +68,34 @@ final class PendingStreamOpens {
         }
     }
 
-    /** Blocks until the requested stream is open. A stream that opens after the timeout is reset. */
-    static HostedStream await(Pending<HostedStream> pending, List<String> protocols, Duration timeout) {
+    /** Blocks until a stream is open. The request is repeated if its negotiation times out before the caller does. */
+    static HostedStream await(
+            Supplier<Pending<HostedStream>> request, LinkLoop clock, List<String> protocols, Duration timeout) {
+        long startNs = clock.nowNs();
+        Duration remaining = timeout;
+        while (true) {
+            try {
+                return await(request.get(), protocols, remaining, timeout);
+            } catch (PeerException e) {
+                remaining = timeout.minusNanos(clock.nowNs() - startNs);
+                if (e.code() != PeerException.Code.TIMEOUT || !remaining.isPositive()) {
+                    throw e;
+                }
+            }
+        }
+    }
+
+    /** Waits for one request. A stream that opens after the timeout is reset. */
+    private static HostedStream await(
+            Pending<HostedStream> pending, List<String> protocols, Duration remaining, Duration timeout) {
         try {
-            Optional<HostedStream> stream = pending.await(timeout);
+            Optional<HostedStream> stream = pending.await(remaining);
             if (stream.isPresent()) {
                 return stream.get();
             }
             PeerException timedOut = new PeerException(
                     PeerException.Code.TIMEOUT,
-                    "no stream for " + protocols + " within " + Times.text(timeout)
+                    "no stream for " + protocols + " within " + Timeouts.text(timeout)
                             + ": the connection has reached its stream limit, or the other side does not respond");
             pending.fail(timedOut);
             // The stream may have opened at this very moment.

@@ -9,7 +9,7 @@ import dev.starling.peer.protocol.HostProtocol;
 import dev.starling.peer.protocol.StreamService;
 import dev.starling.peer.protocol.StreamUse;
 import dev.starling.ping.PingResponder;
-import dev.starling.text.Times;
+import dev.starling.retry.Timeouts;
 import java.time.Duration;
 import java.util.Arrays;
 import java.util.HashMap;
@@ -76,7 +76,7 @@ final class PingService implements HostProtocol {
             if (!mine || !left.isPositive()) {
                 throw new PeerException(
                         PeerException.Code.TIMEOUT,
-                        connection.remote() + " did not answer the earlier pings within " + Times.text(timeout)
+                        connection.remote() + " did not answer the earlier pings within " + Timeouts.text(timeout)
                                 + ", so no further ping was sent; the connection may be lost");
             }
             return sendPing(connection, queue, left);
@@ -136,7 +136,7 @@ final class PingService implements HostProtocol {
                 }
             }
         }
-        return sendPing(connection, queue, connection.open(PingResponder.PROTOCOL), timeout);
+        return sendPing(connection, queue, connection.open(timeout, PingResponder.PROTOCOL), timeout);
     }
 
     private Duration sendPing(HostedConnection connection, PingQueue queue, Stream stream, Duration timeout) {

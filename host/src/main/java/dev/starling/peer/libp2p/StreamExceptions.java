@@ -4,8 +4,8 @@ import dev.starling.mux.ErrorCodes;
 import dev.starling.peer.PeerException;
 import dev.starling.peer.PeerException.Code;
 import dev.starling.peer.protocol.Ration;
+import dev.starling.retry.Timeouts;
 import dev.starling.swarm.ConnectionOutput.WasReset;
-import dev.starling.text.Times;
 import java.time.Duration;
 
 /** Creates the exceptions for failed stream operations. */
@@ -54,7 +54,7 @@ final class StreamExceptions {
 
     static PeerException timedOut(HostedStream stream, String what, Duration timeout) {
         return new PeerException(
-                Code.TIMEOUT, what + " on the stream for " + stream.protocol() + " within " + Times.text(timeout));
+                Code.TIMEOUT, what + " on the stream for " + stream.protocol() + " within " + Timeouts.text(timeout));
     }
 
     /** Returns a copy of the exception with the caller's stack trace. */

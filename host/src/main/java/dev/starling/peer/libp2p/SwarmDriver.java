@@ -20,6 +20,7 @@ import dev.starling.peer.link.Link;
 import dev.starling.peer.link.LinkHandler;
 import dev.starling.peer.link.LinkLoop;
 import dev.starling.peer.link.LoopEnv;
+import dev.starling.peer.protocol.PeerSearch;
 import dev.starling.peer.protocol.ProtocolHost;
 import dev.starling.peerstore.PeerBook;
 import dev.starling.peerstore.PeerBookConfig;
@@ -77,6 +78,7 @@ final class SwarmDriver implements ConnectionLifecycleListener {
 
     private final ConnectRequests requests;
     private final PeerSearches searches;
+    private final ConnectRetries retries;
     private final PeerBookPersister bookPersister;
     private final BootstrapDialer bootstrap;
     private final MdnsPeerTracker mdnsPeers;
@@ -108,6 +110,7 @@ final class SwarmDriver implements ConnectionLifecycleListener {
                 tokens::incrementAndGet,
                 this::feed,
                 peer -> machine.connection(peer).isPresent(),
+                address -> bootstrap().relays(address),
                 () -> host.count("untrusted-address-rejected"));
         bookPersister = new PeerBookPersister(book, options.peerOptions().store(), home);
         mdnsPeers = new MdnsPeerTracker(
@@ -125,14 +128,10 @@ final class SwarmDriver implements ConnectionLifecycleListener {
                         requests.resolver(),
                         established::size,
                         peer -> established(peer) != null,
-                        this::requestConnection,
+                        request -> requests.submit(tokens.incrementAndGet(), request),
                         this::dialed));
-        searches = new PeerSearches(
-                home,
-                requests,
-                tokens::incrementAndGet,
-                search -> host.protocols().search(search),
-                bootstrap::isDialing);
+        searches = new PeerSearches(home, requests, tokens::incrementAndGet, this::search, bootstrap::isJoining);
+        retries = new ConnectRetries(home, searches);
         env = new LoopEnv<>(home, this::out);
         deadlineTimer = new DeadlineTimer(home, machine::deadlineNs, () -> feed(new SwarmInput.Tick()));
     }
@@ -432,6 +431,11 @@ final class SwarmDriver implements ConnectionLifecycleListener {
         });
     }
 
+    /** Stops waiting for a connection's identify information. May be called from any thread. */
+    void identifyFailed(HostedConnection connection) {
+        home.execute(() -> searches.connectionIdentified(connection));
+    }
+
     /** Passes the peer store to {@code use} and schedules it to be persisted. */
     void useBook(Consumer<? super PeerBook> use) {
         use.accept(book);
@@ -457,7 +461,7 @@ final class SwarmDriver implements ConnectionLifecycleListener {
 
     /** Starts a connection request. */
     void requestConnection(ConnectRequests.ConnectRequest request) {
-        searches.submit(tokens.incrementAndGet(), request);
+        retries.submit(tokens.incrementAndGet(), request);
     }
 
     /** Handles an mDNS event. */
@@ -466,14 +470,21 @@ final class SwarmDriver implements ConnectionLifecycleListener {
         bookPersister.changed();
     }
 
-    /** Returns whether a peer is a bootstrap peer. */
-    boolean isBootstrapPeer(PeerId peer) {
-        return bootstrap.includes(peer);
+    BootstrapDialer bootstrap() {
+        return bootstrap;
+    }
+
+    private void search(PeerSearch search) {
+        bootstrap.hurry();
+        host.protocols().search(search);
     }
 
     /** Called when a round of bootstrap dials has finished. */
     private void dialed() {
         searches.reevaluate();
+        if (searches.isSearching()) {
+            bootstrap.hurry();
+        }
     }
 
     /** Called when the set of connections has changed. */
@@ -515,10 +526,10 @@ final class SwarmDriver implements ConnectionLifecycleListener {
 
     Connection connect(Optional<PeerId> peer, List<Multiaddr> to, boolean forceNew, Duration timeout) {
         long token = tokens.incrementAndGet();
-        BlockingConnect call = new BlockingConnect(host, book, bootstrap, peer, forceNew);
-        home.execute(() -> searches.submit(
+        BlockingConnect call = new BlockingConnect(host, book, bootstrap, peer, to, forceNew);
+        home.execute(() -> retries.submit(
                 token, new ConnectRequests.ConnectRequest(peer, to, forceNew, timeout.toNanos(), call).asTrusted()));
-        return call.await(to, timeout, () -> home.execute(() -> searches.cancel(token)));
+        return call.await(timeout, () -> home.execute(() -> retries.cancel(token)));
     }
 
     /** Returns whether all established connections have closed and sent their last data. */
@@ -586,8 +597,7 @@ final class SwarmDriver implements ConnectionLifecycleListener {
 
     /** Fails all pending requests after the world has closed the links. */
     void closed() {
-        searches.closed(new PeerException(
+        retries.closed(new PeerException(
                 PeerException.Code.CLOSED, "the local peer is closed, so it can no longer be used; open a new one"));
-        requests.closed();
     }
 }

@@ -97,7 +97,7 @@ public final class Exchange implements HostProtocol {
 
     private static List<WebService> services(Routing routing, List<URI> urls) {
         return urls.stream()
-                .map(url -> WebService.configured(Objects.requireNonNull(routing.http()), url))
+                .map(url -> WebService.configured(Objects.requireNonNull(routing.http()), url, routing.timeout()))
                 .toList();
     }
 

@@ -135,7 +135,8 @@ final class ProviderSearch {
         }
         record.gateways().stream()
                 .findFirst()
-                .ifPresent(url -> gateways.accept(new WebService(router.http(), url, router.local())));
+                .ifPresent(
+                        url -> gateways.accept(new WebService(router.http(), url, router.local(), router.timeout())));
         if (record.addresses().isEmpty() && !record.gateways().isEmpty()) {
             return;
         }

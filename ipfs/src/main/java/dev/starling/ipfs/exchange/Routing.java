@@ -3,6 +3,7 @@ package dev.starling.ipfs.exchange;
 import dev.starling.dht.Dht;
 import dev.starling.peer.link.LinkDriver;
 import java.net.URI;
+import java.time.Duration;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
@@ -12,5 +13,7 @@ import org.jspecify.annotations.Nullable;
  * @param http the HTTP client, which is present if there are routers or gateways
  * @param routers the base URLs of delegated routers
  * @param gateways the base URLs of trustless gateways
+ * @param timeout the time for which a router or a gateway may be silent
  */
-public record Routing(@Nullable Dht dht, @Nullable LinkDriver http, List<URI> routers, List<URI> gateways) {}
+public record Routing(
+        @Nullable Dht dht, @Nullable LinkDriver http, List<URI> routers, List<URI> gateways, Duration timeout) {}

@@ -3,10 +3,12 @@ package dev.starling.ipfs.exchange;
 import dev.starling.core.IpAddress;
 import dev.starling.peer.PeerException;
 import dev.starling.peer.http.HttpStatusException;
+import dev.starling.peer.http.TimedFetcher;
 import dev.starling.peer.http.UrlText;
 import dev.starling.peer.link.LinkDriver;
 import dev.starling.peer.link.WebQuestion;
 import java.net.URI;
+import java.time.Duration;
 import java.util.Optional;
 import java.util.function.Predicate;
 import java.util.regex.Pattern;
@@ -18,7 +20,7 @@ import org.jspecify.annotations.Nullable;
  * @param base the URL without a final slash
  * @param local whether the user has named a server in a private network. All others may resolve and redirect only to public addresses
  */
-record WebService(LinkDriver http, String base, boolean local) {
+record WebService(LinkDriver http, String base, boolean local, Duration timeout) {
     private static final Pattern LOCAL_NAME =
             Pattern.compile("(?i)[^.]+|.*\\.(localhost|local|localdomain|lan|home|internal|home\\.arpa)");
     // The HTTP client reuses a connection only for the same filter object.
@@ -28,7 +30,7 @@ record WebService(LinkDriver http, String base, boolean local) {
     private static final Predicate<IpAddress> PUBLIC = WebService::isPublic;
 
     /** Returns a service that the user has configured. */
-    static WebService configured(LinkDriver http, URI url) {
+    static WebService configured(LinkDriver http, URI url, Duration timeout) {
         String host = String.valueOf(url.getHost()).replaceAll("[\\[\\]]", "");
         boolean local;
         try {
@@ -38,7 +40,7 @@ record WebService(LinkDriver http, String base, boolean local) {
         }
         // Kubo redirects requests for "localhost" to a subdomain, which only browsers resolve reliably.
         String base = url.toString().replaceFirst("^http://localhost(?=[:/]|$)", "http://127.0.0.1");
-        return new WebService(http, base.replaceFirst("/+$", ""), local);
+        return new WebService(http, base.replaceFirst("/+$", ""), local, timeout);
     }
 
     private static boolean isPublic(IpAddress address) {
@@ -58,8 +60,11 @@ record WebService(LinkDriver http, String base, boolean local) {
      */
     byte @Nullable [] get(String path, int bytesMax) {
         try {
-            return http.fetch(
-                    new WebQuestion(UrlText.toUri(base + path), local ? ANY : PUBLIC, bytesMax, Optional.empty()));
+            return TimedFetcher.of(http)
+                    .fetch(
+                            new WebQuestion(
+                                    UrlText.toUri(base + path), local ? ANY : PUBLIC, bytesMax, Optional.empty()),
+                            timeout);
         } catch (IllegalArgumentException e) {
             throw new PeerException(PeerException.Code.BAD_ADDRESS, String.valueOf(e.getMessage()), e);
         } catch (PeerException e) {

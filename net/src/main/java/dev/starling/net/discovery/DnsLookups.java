@@ -20,6 +20,7 @@ import io.netty.util.ReferenceCountUtil;
 import io.netty.util.concurrent.Future;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
+import java.net.SocketException;
 import java.net.UnknownHostException;
 import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
@@ -145,7 +146,9 @@ final class DnsLookups implements AutoCloseable {
         if (text.contains("NXDOMAIN")) {
             return "there is no such name";
         }
-        return text.contains("timed out") ? "the name servers do not answer" : text;
+        return text.contains("timed out") || text.contains("SERVFAIL") || root instanceof SocketException
+                ? "the name servers do not answer"
+                : text;
     }
 
     @Override

@@ -27,6 +27,9 @@ final class SystemResolver implements AutoCloseable {
     private final EventLoop loop;
     private final ThreadPoolExecutor threads;
 
+    /** Whether the last failure was temporary. The JDK repeats a failure for ten seconds, but without its reason. */
+    private volatile boolean serversSilent;
+
     SystemResolver(EventLoop loop) {
         this.loop = loop;
         threads = new ThreadPoolExecutor(
@@ -58,7 +61,7 @@ final class SystemResolver implements AutoCloseable {
         return asked;
     }
 
-    private static DnsaddrInput resolve(DnsaddrOutput.Lookup lookup) {
+    private DnsaddrInput resolve(DnsaddrOutput.Lookup lookup) {
         boolean v4 = lookup.kind() == DnsaddrOutput.Kind.A;
         try {
             List<IpAddress> found = Arrays.stream(InetAddress.getAllByName(lookup.name()))
@@ -71,11 +74,14 @@ final class SystemResolver implements AutoCloseable {
                     : new DnsaddrInput.Addresses(lookup.lookup(), found);
         } catch (UnknownHostException e) {
             String text = String.valueOf(e.getMessage());
+            // These are the texts of EAI_AGAIN in glibc, Windows and musl.
+            boolean silent = text.equals(lookup.name())
+                    ? serversSilent
+                    : text.matches("(?is).*(temporary (failure|error)|try again).*");
+            serversSilent = silent;
             return new DnsaddrInput.NoAnswer(
                     lookup.lookup(),
-                    text.contains("emporary failure")
-                            ? "the name servers do not answer"
-                            : "there is no such name, or it has no address");
+                    silent ? "the name servers do not answer" : "there is no such name, or it has no address");
         }
     }
 

@@ -1,5 +1,6 @@
 package dev.starling.net.http;
 
+import dev.starling.retry.Timeouts;
 import io.netty.buffer.ByteBuf;
 import io.netty.buffer.Unpooled;
 import io.netty.buffer.UnpooledByteBufAllocator;
@@ -30,7 +31,6 @@ import javax.net.ssl.SSLSocketFactory;
 
 /** One HTTP/1.1 connection on a blocking socket. As a stream it yields the body of the current response. Not thread-safe. */
 final class HttpConnection extends InputStream {
-    static final Duration TIMEOUT = Duration.ofSeconds(15);
 
     private static final int HEAD_BYTES_MAX = 32 << 10;
     private static final int READ_BYTES = 64 << 10;
@@ -41,6 +41,7 @@ final class HttpConnection extends InputStream {
     private final SocketChannel channel;
     private final Socket socket;
     private final Optional<HttpUrl> forwarder;
+    private final Duration timeout;
     private final EmbeddedChannel codec;
     private final byte[] input = new byte[READ_BYTES];
     private ByteBuffer content = ByteBuffer.allocate(0);
@@ -49,10 +50,11 @@ final class HttpConnection extends InputStream {
     private long position;
     private long deadlineNs;
 
-    private HttpConnection(SocketChannel channel, Socket socket, Optional<HttpUrl> forwarder) {
+    private HttpConnection(SocketChannel channel, Socket socket, Optional<HttpUrl> forwarder, Duration timeout) {
         this.channel = channel;
         this.socket = socket;
         this.forwarder = forwarder;
+        this.timeout = timeout;
         // Small trackers end lines with a bare LF.
         HttpDecoderConfig config = new HttpDecoderConfig()
                 .setMaxHeaderSize(HEAD_BYTES_MAX)
@@ -71,8 +73,12 @@ final class HttpConnection extends InputStream {
         SocketChannel channel =
                 forwarder.isPresent() ? connector.connectToForwarder(forwarder.get(), url) : connector.connect(url);
         try {
-            channel.socket().setSoTimeout((int) TIMEOUT.toMillis());
-            return new HttpConnection(channel, url.secure() ? tls(channel.socket(), url) : channel.socket(), forwarder);
+            channel.socket().setSoTimeout((int) connector.timeout().toMillis());
+            return new HttpConnection(
+                    channel,
+                    url.secure() ? tls(channel.socket(), url) : channel.socket(),
+                    forwarder,
+                    connector.timeout());
         } catch (IOException | RuntimeException e) {
             channel.close();
             throw e;
@@ -121,7 +127,7 @@ final class HttpConnection extends InputStream {
 
     /** Starts a new time allowance, after the connection has been idle. */
     void restartDeadline() {
-        deadlineNs = System.nanoTime() + 2 * TIMEOUT.toNanos();
+        deadlineNs = System.nanoTime() + 2 * timeout.toNanos();
     }
 
     /** Decodes the next part of a response; its bytes become {@link #content}. */
@@ -161,7 +167,7 @@ final class HttpConnection extends InputStream {
         try {
             count = socket.getInputStream().read(input);
         } catch (SocketTimeoutException e) {
-            throw new SocketTimeoutException("no answer within " + TIMEOUT.toSeconds() + " s");
+            throw new SocketTimeoutException("no answer within " + Timeouts.text(timeout));
         }
         if (count < 0) {
             keepAlive = false;

@@ -14,17 +14,20 @@ import java.io.EOFException;
 import java.io.IOException;
 import java.io.InputStream;
 import java.net.SocketTimeoutException;
+import java.time.Duration;
 import java.util.HexFormat;
 import java.util.Locale;
 import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.TimeUnit;
 import java.util.stream.Collectors;
 import java.util.zip.GZIPInputStream;
 import java.util.zip.ZipException;
 
 /** The HTTP client: GET with ranges, redirects, keep-alive, gzip and Basic authentication. Thread-safe; every call blocks. */
 public final class HttpFetcher implements AutoCloseable {
+    private static final Duration DEFAULT_TIMEOUT = Duration.ofSeconds(15);
     private static final int REDIRECTS_MAX = 10;
     private static final int REMEMBERED_REDIRECTS_MAX = 256;
     private static final int ERROR_BODY_BYTES_MAX = 16 << 10;
@@ -43,17 +46,25 @@ public final class HttpFetcher implements AutoCloseable {
 
     /** Implements {@link dev.starling.peer.link.LinkDriver#fetch}. */
     public byte[] fetch(WebQuestion question) {
+        return fetch(question, DEFAULT_TIMEOUT);
+    }
+
+    /** Implements {@link dev.starling.peer.http.TimedFetcher#fetch}. */
+    public byte[] fetch(WebQuestion question, Duration timeout) {
+        // Sockets count their timeouts in an int, where zero means no limit.
+        Duration limit = Duration.ofMillis(Math.clamp(TimeUnit.MILLISECONDS.convert(timeout), 1, Integer.MAX_VALUE));
+        TcpConnector connector = new TcpConnector(proxies, question.mayBeAsked(), question.from(), limit);
         HttpUrl url = parse(question);
         HttpUrl remembered = redirects.get(url);
         if (remembered != null && question.begin().isPresent()) {
             try {
-                return follow(url, remembered, question);
+                return follow(url, remembered, connector, question);
             } catch (PeerException expired) {
                 // Mirrors hand out signed URLs that expire, so the original URL gets another try.
                 redirects.remove(url);
             }
         }
-        return follow(url, url, question);
+        return follow(url, url, connector, question);
     }
 
     private static HttpUrl parse(WebQuestion question) {
@@ -71,9 +82,7 @@ public final class HttpFetcher implements AutoCloseable {
         return url;
     }
 
-    private byte[] follow(HttpUrl original, HttpUrl first, WebQuestion question) {
-        TcpConnector connector =
-                new TcpConnector(proxies, question.mayBeAsked(), question.from(), HttpConnection.TIMEOUT);
+    private byte[] follow(HttpUrl original, HttpUrl first, TcpConnector connector, WebQuestion question) {
         HttpUrl url = first;
         try {
             for (int hops = 0; hops <= REDIRECTS_MAX; hops++) {

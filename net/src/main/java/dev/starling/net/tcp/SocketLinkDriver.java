@@ -16,6 +16,7 @@ import dev.starling.net.loop.NettyTransport;
 import dev.starling.net.socket.BindErrors;
 import dev.starling.net.tls.WebSocketTls;
 import dev.starling.peer.PeerException;
+import dev.starling.peer.http.TimedFetcher;
 import dev.starling.peer.link.Dialing;
 import dev.starling.peer.link.LinkAcceptor;
 import dev.starling.peer.link.LinkDriver;
@@ -36,6 +37,7 @@ import io.netty.channel.socket.SocketChannel;
 import io.netty.channel.socket.SocketProtocolFamily;
 import java.io.IOException;
 import java.net.StandardProtocolFamily;
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
@@ -57,7 +59,7 @@ import org.jspecify.annotations.Nullable;
  * The {@link LinkDriver} of one peer on the real network. It runs TCP and WebSocket links on the event loops that the
  * world shares.
  */
-public final class SocketLinkDriver implements LinkDriver, DriverLoop.Owner, ChannelFutureListener {
+public final class SocketLinkDriver implements LinkDriver, TimedFetcher, DriverLoop.Owner, ChannelFutureListener {
     /**
      * The limit on data that waits in the kernel and is not yet in flight. Without it, a bulk stream fills megabytes of
      * the send buffer, and every other stream of the connection queues behind them. The JDK's sockets lack this option.
@@ -437,6 +439,11 @@ public final class SocketLinkDriver implements LinkDriver, DriverLoop.Owner, Cha
     @Override
     public byte[] fetch(WebQuestion question) {
         return http().fetch(question);
+    }
+
+    @Override
+    public byte[] fetch(WebQuestion question, Duration timeout) {
+        return http().fetch(question, timeout);
     }
 
     /** The client is created on first use, so that other commands do not load the HTTP codec. */

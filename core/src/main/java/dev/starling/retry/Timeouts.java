@@ -1,0 +1,21 @@
+package dev.starling.retry;
+
+import dev.starling.text.Times;
+import java.math.BigDecimal;
+import java.math.MathContext;
+import java.time.Duration;
+
+/** Formats timeouts for error messages. */
+public final class Timeouts {
+    private static final MathContext DIGITS = new MathContext(3);
+
+    private Timeouts() {}
+
+    /** Rounds to three digits or to whole seconds, so that the remainder of a timeout reads like the timeout itself. */
+    public static String text(Duration timeout) {
+        if (timeout.toSeconds() >= 100) {
+            return timeout.plusMillis(500).toSeconds() + " s";
+        }
+        return Times.text(Duration.ofNanos(new BigDecimal(timeout.toNanos(), DIGITS).longValue()));
+    }
+}

@@ -1,0 +1,21 @@
+package dev.starling.peer.bootstrap;
+
+import dev.starling.peer.Peer;
+import dev.starling.peer.protocol.ProtocolHost;
+import java.util.Optional;
+
+/** The state of a host's attempts to reach its bootstrap peers. Implementations are thread-safe and do not block. */
+public interface BootstrapStatus {
+    /** Returns the cause and a remedy if the host has bootstrap addresses but no connection at all. */
+    Optional<String> bootstrapProblem();
+
+    /** Returns the {@link #bootstrapProblem} of a host. */
+    static Optional<String> problemOf(ProtocolHost host) {
+        return host instanceof BootstrapStatus status ? status.bootstrapProblem() : Optional.empty();
+    }
+
+    /** Returns the {@link #bootstrapProblem} of a peer's host. */
+    static Optional<String> problemOf(Peer peer) {
+        return problemOf(ProtocolHost.of(peer));
+    }
+}

@@ -1,0 +1,135 @@
+package dev.starling.peer.libp2p;
+
+import dev.starling.core.Env;
+import dev.starling.peer.PeerException;
+import dev.starling.peer.libp2p.ConnectRequests.ConnectRequest;
+import dev.starling.peer.link.LinkLoop;
+import dev.starling.swarm.SwarmOutput.Unreachable.Attempt;
+import java.util.ArrayList;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Makes the caller's timeout the only deadline of a connection request. DNS lookups, transports, handshakes and relays
+ * have time limits of their own, but these end only one round of dials. A request fails early only if it was rejected,
+ * or if there is nothing left to try. Runs on the host's event loop.
+ */
+final class ConnectRetries {
+    /** The delay between rounds. The swarm's backoff for each address applies as well. */
+    private static final long RETRY_DELAY_NS = 1_000_000_000L;
+
+    private final LinkLoop home;
+    private final PeerSearches searches;
+    private final Map<Long, Retry> open = new LinkedHashMap<>();
+
+    ConnectRetries(LinkLoop home, PeerSearches searches) {
+        this.home = home;
+        this.searches = searches;
+    }
+
+    void submit(long token, ConnectRequest request) {
+        Retry retry = new Retry(token, request);
+        open.put(token, retry);
+        retry.startRound();
+    }
+
+    void cancel(long token) {
+        Retry retry = open.remove(token);
+        if (retry != null) {
+            retry.timer.at(Env.NEVER);
+            searches.cancel(token);
+        }
+    }
+
+    /** Fails all pending requests after the world has closed the links. */
+    void closed(PeerException cause) {
+        List<Retry> all = List.copyOf(open.values());
+        open.clear();
+        all.forEach(retry -> retry.request.callback().failed(cause));
+    }
+
+    private record FailedRound(PeerException cause, List<Attempt> attempts, boolean namesUnanswered) {
+        boolean has(DialOutcome outcome) {
+            return attempts.stream().anyMatch(attempt -> DialOutcome.of(attempt) == outcome);
+        }
+
+        boolean triedNothing() {
+            return !namesUnanswered
+                    && attempts.stream().allMatch(attempt -> DialOutcome.of(attempt) == DialOutcome.SKIPPED);
+        }
+    }
+
+    private final class Retry implements ConnectRequests.Callback {
+        private final long token;
+        private final ConnectRequest request;
+        private final long startNs = home.nowNs();
+        private final LinkLoop.Timer timer = home.timer(this::startRound);
+        private final List<Attempt> attempts = new ArrayList<>(0);
+        private boolean namesUnanswered;
+        private @Nullable FailedRound lastRound;
+
+        Retry(long token, ConnectRequest request) {
+            this.token = token;
+            this.request = request;
+        }
+
+        private long remainingNs() {
+            return request.timeoutNs() - (home.nowNs() - startNs);
+        }
+
+        void startRound() {
+            if (lastRound != null && remainingNs() <= 0) {
+                fail(lastRound);
+                return;
+            }
+            attempts.clear();
+            namesUnanswered = false;
+            searches.submit(token, request.with(remainingNs(), this));
+        }
+
+        @Override
+        public void reached(HostedConnection connection) {
+            open.remove(token);
+            request.callback().reached(connection);
+        }
+
+        @Override
+        public void tried(List<Attempt> more) {
+            attempts.addAll(more);
+        }
+
+        @Override
+        public void namesUnanswered() {
+            namesUnanswered = true;
+        }
+
+        @Override
+        public void failed(PeerException cause) {
+            FailedRound round = new FailedRound(cause, List.copyOf(attempts), namesUnanswered);
+            // A round that met only the backoff of the previous one must not hide the real cause.
+            if (lastRound == null || !round.triedNothing()) {
+                lastRound = round;
+            }
+            if (remainingNs() > 0 && isInconclusive(lastRound)) {
+                timer.at(home.nowNs() + Math.min(RETRY_DELAY_NS, remainingNs()));
+            } else {
+                fail(lastRound);
+            }
+        }
+
+        /** Only the application waits for a route. Protocols dial many peers, and some of them never have one. */
+        private boolean isInconclusive(FailedRound round) {
+            return round.namesUnanswered()
+                    || round.has(DialOutcome.SILENT)
+                    || (request.trusted() && round.has(DialOutcome.NO_ROUTE) && !round.has(DialOutcome.REJECTED));
+        }
+
+        private void fail(FailedRound round) {
+            open.remove(token);
+            request.callback().tried(round.attempts());
+            request.callback().failed(round.cause());
+        }
+    }
+}

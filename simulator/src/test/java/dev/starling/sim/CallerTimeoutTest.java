@@ -1,0 +1,180 @@
+package dev.starling.sim;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+
+import dev.starling.dht.Dht;
+import dev.starling.dht.DhtOptions;
+import dev.starling.encoding.Multiaddr;
+import dev.starling.peer.Connection;
+import dev.starling.peer.Peer;
+import dev.starling.peer.Stream;
+import dev.starling.reach.RelayService;
+import dev.starling.reach.Ticket;
+import dev.starling.relay.RelayLimits;
+import java.time.Duration;
+import java.util.List;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
+import org.junit.jupiter.params.provider.ValueSource;
+
+/** The caller's timeout is the only deadline: no inner time limit ends an operation before it. */
+class CallerTimeoutTest {
+    private static final Duration TIMEOUT = Duration.ofMinutes(2);
+    private static final String ECHO = "/echo/1.0.0";
+
+    private final SimulatedWorld world = SimulatedWorld.seeded(1).quic();
+    private final Peer seed = world.peer(options -> options.srp(false)
+            .listen("/ip4/0.0.0.0/tcp/9001")
+            .listen("/ip4/0.0.0.0/udp/9001/quic-v1")
+            .protocol(new RelayService(RelayLimits.DEFAULT)));
+    private final Multiaddr seedAddress = seed.addresses().getFirst();
+
+    @AfterEach
+    void close() {
+        world.close();
+    }
+
+    private Peer behindNat() {
+        return world.nextNat(NatKind.PRC).peer(options -> options.srp(false).bootstrap(seedAddress.toString()));
+    }
+
+    private Peer reachable() {
+        Peer peer = behindNat();
+        assertThat(peer.awaitReachable(TIMEOUT)).isTrue();
+        return peer;
+    }
+
+    private Peer unconnected() {
+        return world.peer(options -> options.srp(false));
+    }
+
+    private void cutOff(Peer peer, int seconds) {
+        world.partition(List.of(List.of(peer)));
+        world.at(world.elapsed().plusSeconds(seconds), world::heal);
+    }
+
+    @ParameterizedTest
+    @ValueSource(ints = {7, 35, 95})
+    void a_peer_is_found_by_its_id_when_the_network_comes_up_late(int seconds) {
+        Peer server = reachable();
+        Peer client = behindNat();
+        cutOff(client, seconds);
+
+        assertThat(client.connect(server.peerId(), TIMEOUT).remote()).isEqualTo(server.peerId());
+    }
+
+    @ParameterizedTest
+    @ValueSource(ints = {7, 35, 70})
+    void a_peer_is_found_by_its_id_when_the_connection_to_the_relay_falls_silent(int seconds) {
+        Peer server = reachable();
+        Peer client = reachable();
+        cutOff(client, seconds);
+
+        assertThat(client.connect(server.peerId(), TIMEOUT).remote()).isEqualTo(server.peerId());
+    }
+
+    @Test
+    void a_caller_without_a_network_waits_for_its_timeout_and_learns_that_its_own_side_failed() {
+        Peer server = reachable();
+        Peer client = behindNat();
+        cutOff(client, 1000);
+        Duration start = world.elapsed();
+
+        assertThatThrownBy(() -> Ticket.of(server).connect(client, TIMEOUT))
+                .hasMessageContaining("because no bootstrap peer is connected")
+                .hasMessageNotContaining("same relay");
+        assertThat(world.elapsed().minus(start)).isBetween(TIMEOUT, TIMEOUT.plusSeconds(1));
+    }
+
+    @Test
+    void a_silent_relay_gives_a_short_error_that_does_not_recommend_a_relay() {
+        Peer server = reachable();
+        Peer client = reachable();
+        cutOff(client, 1000);
+
+        assertThatThrownBy(() -> client.connect(server.peerId(), Duration.ofSeconds(10)))
+                .message()
+                .contains("neither directly nor through the relay")
+                .hasSizeLessThan(250);
+    }
+
+    @Test
+    void a_peer_that_the_relay_does_not_know_is_reported_at_once() {
+        Peer client = behindNat();
+
+        assertThatThrownBy(() -> client.connect(world.newIdentity().peerId(), TIMEOUT))
+                .hasMessageContaining("no-reservation");
+        assertThat(world.elapsed()).isLessThan(Duration.ofSeconds(5));
+    }
+
+    @ParameterizedTest
+    @CsvSource({"0, 12", "100, 12", "200, 12", "300, 12", "400, 6", "500, 6"})
+    void an_outage_at_any_step_of_a_dial_only_delays_the_connection_and_its_identify(int startMs, int seconds) {
+        for (Multiaddr address : seed.addresses()) {
+            Peer client = unconnected();
+            world.at(world.elapsed().plusMillis(startMs), () -> cutOff(client, seconds));
+
+            assertThat(client.connect(address, TIMEOUT).identified().await(TIMEOUT))
+                    .isPresent();
+            world.run(Duration.ofSeconds(15));
+        }
+    }
+
+    @ParameterizedTest
+    @ValueSource(strings = {ECHO, "/echo/2.0.0 " + ECHO})
+    void a_stream_survives_an_outage_during_its_negotiation(String protocols) {
+        seed.handle(ECHO, stream -> stream.write(stream.readExactly(1)));
+        Peer client = unconnected();
+        Connection connection = client.connect(seedAddress);
+        connection.identified().await(TIMEOUT);
+        cutOff(client, 12);
+
+        try (Stream stream = connection.open(TIMEOUT, protocols.split(" "))) {
+            stream.timeout(TIMEOUT);
+            stream.write(new byte[] {42});
+            assertThat(stream.readExactly(1)).containsExactly(42);
+        }
+    }
+
+    @Test
+    void a_name_is_looked_up_again_while_the_name_servers_are_silent() {
+        world.names()
+                .address("seed.example", seedAddress.endpoint().orElseThrow().ip())
+                .latency(Duration.ofHours(1));
+        world.at(Duration.ofSeconds(40), () -> world.names().latency(Duration.ofMillis(20)));
+
+        assertThat(unconnected()
+                        .connect(Multiaddr.parse("/dns4/seed.example/tcp/9001"), TIMEOUT)
+                        .remote())
+                .isEqualTo(seed.peerId());
+    }
+
+    @Test
+    void a_bootstrap_name_that_does_not_resolve_is_not_blamed_on_the_firewall() {
+        world.names().silent("seed.example");
+        Peer client = world.peer(options -> options.srp(false).bootstrap("seed.example:9001"));
+
+        assertThatThrownBy(() -> client.connect(seed.peerId(), TIMEOUT))
+                .hasMessageContaining("DNS settings")
+                .hasMessageNotContaining("outbound");
+    }
+
+    @ParameterizedTest
+    @ValueSource(booleans = {false, true})
+    void a_dht_query_is_repeated_until_a_node_responds(boolean joinedBefore) {
+        Dht.on(seed, DhtOptions.nearby().mode(DhtOptions.Mode.SERVER));
+        Peer client = behindNat();
+        Dht dht = Dht.on(client, DhtOptions.nearby().mode(DhtOptions.Mode.CLIENT));
+        if (joinedBefore) {
+            assertThat(dht.awaitMembers(1, TIMEOUT)).isTrue();
+        }
+        cutOff(client, 25);
+
+        assertThatThrownBy(() -> dht.findPeer(world.newIdentity().peerId()).await(TIMEOUT))
+                .hasMessageContaining("none of the 1 queried peers knows");
+        assertThat(world.elapsed()).isBetween(Duration.ofSeconds(25), Duration.ofSeconds(60));
+    }
+}
