@@ -111,7 +111,7 @@ class CallerTimeoutTest {
     }
 
     @ParameterizedTest
-    @CsvSource({"0, 12", "100, 12", "200, 12", "300, 12", "400, 6", "500, 6"})
+    @CsvSource({"0, 12", "100, 12", "200, 12", "300, 12", "400, 4", "500, 4"})
     void an_outage_at_any_step_of_a_dial_only_delays_the_connection_and_its_identify(int startMs, int seconds) {
         for (Multiaddr address : seed.addresses()) {
             Peer client = unconnected();

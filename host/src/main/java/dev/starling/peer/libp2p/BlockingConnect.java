@@ -122,7 +122,7 @@ final class BlockingConnect implements ConnectRequests.Callback {
     }
 
     private static boolean isUnansweredCircuit(Attempt attempt) {
-        return attempt.address().has(MultiaddrProtocol.P2P_CIRCUIT) && DialOutcome.of(attempt) != DialOutcome.REJECTED;
+        return attempt.address().has(MultiaddrProtocol.P2P_CIRCUIT) && DialOutcome.of(attempt) == DialOutcome.SILENT;
     }
 
     private static boolean isSilentQuicDial(Attempt attempt) {

@@ -131,7 +131,7 @@ public final class RemoteService {
         try {
             Connection connection = checked;
             if (connection == null || !isCurrent(connection)) {
-                connection = establish();
+                connection = establish(beganNs);
                 verifiedNs = System.nanoTime();
             }
             checked = connection;
@@ -173,7 +173,7 @@ public final class RemoteService {
         return connection.isOpen();
     }
 
-    private Connection establish() {
+    private Connection establish(long beganNs) {
         // A killed process ends its TCP connections, but its QUIC connections only fall silent.
         PeerId known = remote;
         for (Connection left : dialer.connections()) {
@@ -185,12 +185,25 @@ public final class RemoteService {
         remote = first.remote();
         Delegation acting = delegation;
         Optional<Identity> principal = Optional.ofNullable(acting).map(Delegation::principal);
-        boolean starling = AccessClient.request(dialer, first, name, principal, timeout);
+        long requestedNs = System.nanoTime();
+        boolean starling;
+        try {
+            starling = AccessClient.request(dialer, first, name, principal, timeout);
+        } catch (PeerException e) {
+            // A connection that fell silent is replaced. One that the peer closed at once would only be closed again.
+            long nowNs = System.nanoTime();
+            if (first.isOpen()
+                    || nowNs - requestedNs < TEST_TIMEOUT.toNanos()
+                    || !timeout.minusNanos(nowNs - beganNs).isPositive()) {
+                throw e;
+            }
+            return establish(beganNs);
+        }
         if (!starling && acting != null) {
             first.close();
             dialer = acting.fallback().get();
             delegation = null;
-            return establish();
+            return establish(beganNs);
         }
         Connection connection = starling ? preferDirect(first) : TcpPreference.apply(dialer, preferDirect(first));
         ProtocolHost.of(dialer).protect(peerId(), Tunnels.protocol(name), true);
