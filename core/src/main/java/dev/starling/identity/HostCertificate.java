@@ -33,6 +33,19 @@ public final class HostCertificate {
     private static final int UTC_YEARS_END = 2050;
     private static final byte[] TRUE = {(byte) 0xff};
 
+    /** The validity period. It adds no security, because the key exists only as long as the process. */
+    record Validity(LocalDateTime notBefore, LocalDateTime notAfter) {
+        /** A machine without a battery-backed clock starts in 1970. The end is that of rust-libp2p's certificates. */
+        static final Validity ALWAYS =
+                new Validity(LocalDateTime.of(1970, 1, 1, 0, 0), LocalDateTime.of(4096, 1, 1, 0, 0));
+
+        static Validity from(long epochMs) {
+            LocalDateTime start = LocalDateTime.ofEpochSecond(Math.floorDiv(epochMs, 1000L), 0, ZoneOffset.UTC)
+                    .minusHours(1);
+            return new Validity(start, start.plusYears(YEARS));
+        }
+    }
+
     /** Signs with a certificate's key. */
     private interface Signer {
         byte[] sign(byte[] message);
@@ -58,6 +71,19 @@ public final class HostCertificate {
      * @param epochMs the current time, in milliseconds since 1970-01-01T00:00Z
      */
     public static HostCertificate p256(Identity identity, RandomGenerator random, long epochMs) {
+        return p256(identity, random, Validity.from(epochMs));
+    }
+
+    /**
+     * Creates a certificate with a P-256 key that is valid from 1970 to 4096, so that neither side's clock matters.
+     *
+     * @param random the source of the key, which must be cryptographically strong outside simulations
+     */
+    public static HostCertificate p256(Identity identity, RandomGenerator random) {
+        return p256(identity, random, Validity.ALWAYS);
+    }
+
+    private static HostCertificate p256(Identity identity, RandomGenerator random, Validity period) {
         P256 key = P256.generate(random);
         return make(
                 SignatureScheme.ECDSA_SECP256R1_SHA256,
@@ -66,11 +92,15 @@ public final class HostCertificate {
                 Bytes.concat(P256_SPKI_PREFIX, key.point()),
                 identity,
                 random,
-                epochMs);
+                period);
     }
 
     /** Creates a certificate with an Ed25519 key, which signs in half the time of P-256. */
     static HostCertificate ed25519(Identity identity, RandomGenerator random, long epochMs) {
+        return ed25519(identity, random, Validity.from(epochMs));
+    }
+
+    static HostCertificate ed25519(Identity identity, RandomGenerator random, Validity period) {
         Identity key = Identity.generate(random);
         return make(
                 SignatureScheme.ED25519,
@@ -79,7 +109,7 @@ public final class HostCertificate {
                 Bytes.concat(ED25519_SPKI_PREFIX, key.publicKey()),
                 identity,
                 random,
-                epochMs);
+                period);
     }
 
     private static HostCertificate make(
@@ -89,13 +119,12 @@ public final class HostCertificate {
             Bytes publicKey,
             Identity identity,
             RandomGenerator random,
-            long epochMs) {
+            Validity period) {
         byte[] spki = publicKey.toArray();
         byte[] serial = new byte[SERIAL_BYTES];
         random.nextBytes(serial);
         serial[0] = (byte) ((serial[0] & 0x3f) | 0x40); // Positive, with a fixed length.
-        LocalDateTime from = LocalDateTime.ofEpochSecond(Math.floorDiv(epochMs, 1000L), 0, ZoneOffset.UTC)
-                .minusHours(1);
+
         byte[] name = name(serial);
         byte[] tbs = new DerWriter()
                 .sequence(certificate -> certificate
@@ -103,7 +132,7 @@ public final class HostCertificate {
                         .integer(new BigInteger(serial))
                         .raw(scheme.algorithm().shared())
                         .raw(name)
-                        .sequence(validity -> time(time(validity, from), from.plusYears(YEARS)))
+                        .sequence(validity -> time(time(validity, period.notBefore()), period.notAfter()))
                         .raw(name)
                         .raw(spki)
                         .constructed(EXTENSIONS_TAG, all -> all.sequence(list -> list.raw(extension(identity, spki)))))

@@ -30,6 +30,17 @@ public final class HostCertificates {
     }
 
     /**
+     * Creates new certificates that are valid from 1970 to 4096, so that neither side's clock matters.
+     *
+     * @param random the source of the keys, which must be cryptographically strong outside simulations
+     */
+    public static HostCertificates make(Identity identity, RandomGenerator random) {
+        return new HostCertificates(List.of(
+                HostCertificate.p256(identity, random),
+                HostCertificate.ed25519(identity, random, HostCertificate.Validity.ALWAYS)));
+    }
+
+    /**
      * Returns the certificate that the remote peer prefers.
      *
      * @param schemes the wire codes of the signature schemes that the peer supports, most preferred first

@@ -103,4 +103,16 @@ class HostCertificateTest {
             assertThat(ours.toString()).doesNotContain(ALICE.seed().hex());
         }
     }
+
+    @Test
+    void the_certificate_that_a_host_uses_is_valid_whatever_the_clocks_show() throws CertificateRefused {
+        HostCertificate certificate = HostCertificate.p256(ALICE, new SplittableRandom(1));
+
+        for (long clockMs : new long[] {0, NOW_MS, 10 * NOW_MS}) {
+            assertThat(RemoteCertificate.verify(certificate.der(), clockMs)
+                            .hostKey()
+                            .peerId())
+                    .isEqualTo(ALICE.peerId());
+        }
+    }
 }

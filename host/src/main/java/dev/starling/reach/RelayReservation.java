@@ -32,7 +32,9 @@ final class RelayReservation {
     /** The bounds for a reservation's assumed lifetime, because the relay's clock may be wrong. */
     private static final long SHORTEST_S = 60;
 
-    private static final long LONGEST_S = 7200;
+    /** The usual lifetime of a reservation. A later expiry may only mean that the two clocks differ. */
+    private static final long LONGEST_S = 3600;
+
     private static final long INITIAL_BACKOFF_NS = SECOND;
     /**
      * A reservation that has lasted this long is requested again without backoff when it is lost, because the local

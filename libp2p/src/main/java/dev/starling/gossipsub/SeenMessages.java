@@ -125,11 +125,12 @@ final class SeenMessages {
 
     /**
      * Returns whether the sequence number is a timestamp within the last year. go-libp2p and rust-libp2p count up from
-     * their start time.
+     * their start time. A number that will still lie in the future when it expires does not count, because it would
+     * silence an author that restarts with a corrected clock.
      */
-    private static boolean isTimestamp(Bytes id, long epochMs) {
+    private boolean isTimestamp(Bytes id, long epochMs) {
         long ageMs = epochMs - number(id) / NS_PER_MS;
-        return ageMs > -DAY_MS && ageMs < 365 * DAY_MS;
+        return ageMs > -ttlNs / NS_PER_MS && ageMs < 365 * DAY_MS;
     }
 
     void expire(long nowNs) {

@@ -72,7 +72,7 @@ final class HandshakeCredentials {
         synchronized (lock) {
             HostCertificates made = certificates;
             if (made == null) {
-                made = HostCertificates.make(identity, loop.random(), loop.epochMs());
+                made = HostCertificates.make(identity, loop.random());
                 certificates = made;
             }
             return made;

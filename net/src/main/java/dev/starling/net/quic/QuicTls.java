@@ -70,7 +70,7 @@ final class QuicTls {
      */
     QuicTls(Identity identity, LinkLoop loop) {
         clock = loop;
-        HostCertificate own = HostCertificate.p256(identity, new SecureRandom(), loop.epochMs());
+        HostCertificate own = HostCertificate.p256(identity, new SecureRandom());
         SingleKeyManager keys = new SingleKeyManager(certificate(own), new CertificateKey(own.pkcs8()));
         HostKeyTrustManager trust = new HostKeyTrustManager();
         client = QuicSslContextBuilder.forClient()
