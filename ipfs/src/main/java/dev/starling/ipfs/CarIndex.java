@@ -25,6 +25,9 @@ record CarIndex(List<Cid> roots, List<Placement> placements) {
     /** Each root is walked and indexed separately. */
     private static final int ROOTS_MAX = 256;
 
+    /** The empty identity CID, which the CARv1 specification recommends for a file that has blocks but no root. */
+    private static final Cid PLACEHOLDER = Cid.parse("bafkqaaa");
+
     /** Reads and hashes the whole file. */
     static CarIndex of(Source.File file) {
         try {
@@ -38,7 +41,17 @@ record CarIndex(List<Cid> roots, List<Placement> placements) {
                 int bytes = section.block().remaining();
                 placements.add(new Placement.InFile(section.cid().hash(), file, section.offset(), bytes, bytes));
             }
-            return new CarIndex(reader.roots().stream().distinct().toList(), placements);
+            List<Cid> roots = reader.roots().stream()
+                    .distinct()
+                    .filter(root -> placements.isEmpty() || !root.equals(PLACEHOLDER))
+                    .toList();
+            if (roots.isEmpty()) {
+                throw new PeerException(
+                        PeerException.Code.PROTOCOL,
+                        file.name() + " names no content: its root is the placeholder " + PLACEHOLDER
+                                + "; export it again with the CID of the content as its root");
+            }
+            return new CarIndex(roots, placements);
         } catch (IOException | IllegalArgumentException e) {
             throw new PeerException(
                     PeerException.Code.PROTOCOL,

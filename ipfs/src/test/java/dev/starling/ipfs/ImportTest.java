@@ -155,4 +155,14 @@ class ImportTest extends SimulatedPeers {
         assertThatThrownBy(() -> IpfsPath.parse(cid + "/..")).hasMessageContaining("above the root");
         assertThatThrownBy(() -> IpfsPath.parse("/ipns/example.org")).hasMessageContaining("_dnslink.example.org");
     }
+
+    @Test
+    void a_car_file_whose_root_is_the_placeholder_is_refused() throws IOException {
+        byte[] car = exportSample();
+        Bytes header = Bytes.fromHex("19a265726f6f747381d82a4500015500006776657273696f6e01");
+        byte[] rootless = Bytes.concat(header, Bytes.wrap(Arrays.copyOfRange(car, car[0] + 1, car.length)))
+                .toArray();
+
+        assertFails(PeerException.Code.PROTOCOL, "names no content", () -> ipfs.importCar(Source.file(rootless)));
+    }
 }

@@ -30,7 +30,7 @@ public record Listing(String name, boolean folder, List<Entry> entries) {
      * @param folder whether the entry is a folder
      * @param bytes the size, or 0 for a folder
      * @param mode the nine POSIX permission bits, or 0 if they are unknown
-     * @param modifiedMs the modification time in milliseconds since 1970
+     * @param modifiedMs the modification time in milliseconds since 1970; it is unknown if it and the mode are 0
      */
     public record Entry(String path, boolean folder, long bytes, int mode, long modifiedMs) {}
 
@@ -107,14 +107,16 @@ public record Listing(String name, boolean folder, List<Entry> entries) {
             all.number(4, folderMode);
         }
         for (Entry entry : entries) {
-            all.message(
-                    3,
-                    new ProtoWriter()
-                            .text(1, entry.path)
-                            .bool(2, entry.folder)
-                            .number(3, entry.bytes)
-                            .number(4, entry.mode)
-                            .number(5, Math.max(0, entry.modifiedMs)));
+            ProtoWriter fields = new ProtoWriter()
+                    .text(1, entry.path)
+                    .bool(2, entry.folder)
+                    .number(3, entry.bytes)
+                    .number(4, entry.mode)
+                    .number(5, Math.max(0, entry.modifiedMs));
+            if (entry.modifiedMs < 0) {
+                fields.number(6, -entry.modifiedMs);
+            }
+            all.message(3, fields);
         }
         return all.toArray();
     }
@@ -181,6 +183,7 @@ public record Listing(String name, boolean folder, List<Entry> entries) {
                 case 3 -> bytes = reader.number();
                 case 4 -> mode = (int) reader.number() & 0777;
                 case 5 -> modifiedMs = reader.number();
+                case 6 -> modifiedMs = -reader.number();
                 default -> reader.skip();
             }
         }

@@ -44,4 +44,11 @@ class TransferFramingTest {
         assertThat(wire.read(TransferFraming.PIECE).rest()).containsExactly(0, 0, 1, 2, 7, 7);
         assertThatThrownBy(wire::read).hasMessageContaining("in the middle of a message");
     }
+
+    @Test
+    void a_listing_carries_a_time_before_1970() {
+        Listing listing = Listing.file("old", 5, 0644, -86_400_000);
+
+        assertThat(Listing.decode(listing.encode())).isEqualTo(listing);
+    }
 }

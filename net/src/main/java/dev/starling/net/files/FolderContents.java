@@ -22,6 +22,7 @@ import java.util.Objects;
 import java.util.Optional;
 import java.util.Set;
 import java.util.TreeMap;
+import org.jspecify.annotations.Nullable;
 
 /**
  * Local files and folders as the contents of a transfer. It is thread-safe, and its methods block on the disk. Close it
@@ -38,10 +39,21 @@ public final class FolderContents implements Contents {
     private final List<String> leftOut;
     private final FileChannelCache files = new FileChannelCache(Set.of(StandardOpenOption.READ));
 
-    /** A file, and its state when it was listed. */
-    private record Source(Path path, FileStamp stamp) {
-        static Source of(Path path) throws IOException {
-            return new Source(path, FileStamp.of(path));
+    /**
+     * A file, and its state when it was listed.
+     *
+     * @param snapshot the content if it is a {@linkplain VirtualFiles virtual file}
+     */
+    private record Source(Path path, FileStamp stamp, byte @Nullable [] snapshot) {
+        static Source of(Path path, BasicFileAttributes attributes) throws IOException {
+            return new Source(
+                    path,
+                    FileStamp.of(path),
+                    attributes.isRegularFile() ? VirtualFiles.snapshot(path, attributes.size()) : null);
+        }
+
+        long bytes() {
+            return snapshot == null ? stamp.bytes() : snapshot.length;
         }
     }
 
@@ -85,8 +97,9 @@ public final class FolderContents implements Contents {
             }
             checkReadable(root);
             long modifiedMs = attributes.lastModifiedTime().toMillis();
-            Listing one = Listing.file(name(root), attributes.size(), FilePermissions.of(root), modifiedMs);
-            return new FolderContents(one, 0, Map.of(one.entries().getFirst(), Source.of(root)), List.of());
+            Source source = Source.of(root, attributes);
+            Listing one = Listing.file(name(root), source.bytes(), FilePermissions.of(root), modifiedMs);
+            return new FolderContents(one, 0, Map.of(one.entries().getFirst(), source), List.of());
         } catch (IOException e) {
             throw cannotRead(path, e);
         }
@@ -185,10 +198,10 @@ public final class FolderContents implements Contents {
          * Returns a file's unique path in the listing. Undecodable bytes become U+FFFD, which can make two names equal.
          */
         private String path(Path file) {
-            String path = folders.getOrDefault(file.getParent(), "") + name(file);
-            String free = path;
+            String parent = folders.getOrDefault(file.getParent(), "");
+            String free = parent + name(file);
             for (int number = 2; found.containsKey(free); number++) {
-                free = path + " (" + number + ")";
+                free = parent + SafeNames.numbered(name(file), number, Integer.MAX_VALUE);
             }
             return free;
         }
@@ -197,12 +210,13 @@ public final class FolderContents implements Contents {
             boolean folder = attributes.isDirectory();
             String path = path(file);
             long modifiedMs = attributes.lastModifiedTime().toMillis();
+            Source source = Source.of(file, attributes);
             found.put(
                     path,
                     Map.entry(
                             new Listing.Entry(
-                                    path, folder, folder ? 0 : attributes.size(), FilePermissions.of(file), modifiedMs),
-                            Source.of(file)));
+                                    path, folder, folder ? 0 : source.bytes(), FilePermissions.of(file), modifiedMs),
+                            source));
             return path;
         }
 
@@ -283,7 +297,13 @@ public final class FolderContents implements Contents {
     @Override
     public void read(long position, byte[] into, int offset, int length) {
         index.forEachSlice(position, length, (entry, at, from, count) -> {
-            Path path = source(listing.entries().get(entry)).path();
+            Source source = source(listing.entries().get(entry));
+            byte[] snapshot = source.snapshot();
+            if (snapshot != null) {
+                System.arraycopy(snapshot, (int) at, into, offset + from, count);
+                return;
+            }
+            Path path = source.path();
             try {
                 files.use(path, channel -> {
                     ByteBuffer buffer = ByteBuffer.wrap(into, offset + from, count);
@@ -309,7 +329,7 @@ public final class FolderContents implements Contents {
 
     @Override
     public Optional<String> changed(Listing.Entry entry) {
-        if (entry.folder()) {
+        if (entry.folder() || source(entry).snapshot() != null) {
             return Optional.empty();
         }
         try {

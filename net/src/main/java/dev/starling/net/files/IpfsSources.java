@@ -57,7 +57,8 @@ final class IpfsSources {
                                     ? " is a folder, not a file"
                                     : " is a device, pipe or socket, which cannot be served; move it out of the content"));
         }
-        return new DiskFile(path, FileStamp.of(path));
+        byte[] snapshot = VirtualFiles.snapshot(path, attributes.size());
+        return snapshot == null ? new DiskFile(path, FileStamp.of(path)) : Source.file(snapshot);
     }
 
     private static Bytes target(Path link) throws IOException {

@@ -38,6 +38,9 @@ final class PartialDownload implements Store.Part {
     private Path top;
     private FileChannelCache files;
     private volatile int folderMode;
+    /** Whether a Starling sender has made the listing. Other protocols have no times, and list them as 0. */
+    private volatile boolean listedBySender;
+
     private volatile boolean hasHoles;
     /** Set once the files are at the target, where the user may change them while others still read them. */
     private @Nullable ChangeDetector unchanged;
@@ -170,6 +173,7 @@ final class PartialDownload implements Store.Part {
     @Override
     public void folderMode(int mode) {
         folderMode = mode;
+        listedBySender = true;
     }
 
     @Override
@@ -245,7 +249,7 @@ final class PartialDownload implements Store.Part {
 
     private void setAttributes(int number) throws IOException {
         Listing.Entry entry = listing.entries().get(number);
-        if (entry.modifiedMs() > 0) {
+        if (entry.modifiedMs() != 0 || (listedBySender && entry.mode() != 0)) {
             Files.setLastModifiedTime(file(number), FileTime.fromMillis(entry.modifiedMs()));
         }
         if (entry.folder()) {

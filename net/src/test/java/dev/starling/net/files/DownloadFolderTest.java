@@ -234,4 +234,17 @@ class DownloadFolderTest {
         }
         assertThat(folder.resolve("nest/a")).hasBinaryContent(HELLO);
     }
+
+    @ParameterizedTest
+    @ValueSource(longs = {0, -86_400_000})
+    void a_modification_time_at_or_before_1970_is_kept(long modifiedMs) throws IOException {
+        Path target = folder.resolve("old");
+        try (var part = DownloadFolder.at(target).part(Listing.file("old", HELLO.length, 0644, modifiedMs))) {
+            part.folderMode(0);
+            part.write(0, HELLO, 0, HELLO.length);
+            part.finish();
+        }
+
+        assertThat(Files.getLastModifiedTime(target).toMillis()).isEqualTo(modifiedMs);
+    }
 }

@@ -3,6 +3,7 @@ package dev.starling.net.files;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.junit.jupiter.api.Assumptions.assumeFalse;
+import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
 import dev.starling.transfer.Listing;
 import java.io.IOException;
@@ -16,6 +17,8 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.condition.EnabledOnOs;
 import org.junit.jupiter.api.condition.OS;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /** What of a disk is given. */
 class FolderContentsTest {
@@ -100,5 +103,25 @@ class FolderContentsTest {
             assertThat(contents.listing().name()).isEqualTo("link");
             assertThat(all(contents)).isEqualTo("blue");
         }
+    }
+
+    @Test
+    void the_second_file_with_the_same_name_keeps_its_extension() throws IOException {
+        try (FolderContents contents = FolderContents.of(List.of(file("a/p.jpg", "a"), file("b/p.jpg", "b")))) {
+            assertThat(paths(contents)).containsExactlyInAnyOrder("p.jpg", "p (2).jpg");
+        }
+    }
+
+    @ParameterizedTest
+    @ValueSource(strings = {"/proc/version", "/sys/class/net/lo/mtu"})
+    void a_virtual_file_is_read_whatever_size_it_reports(Path virtual) throws IOException {
+        assumeTrue(Files.isReadable(virtual));
+        String content = Files.readString(virtual);
+
+        try (FolderContents contents = FolderContents.of(virtual)) {
+            assertThat(all(contents)).isNotEmpty().isEqualTo(content);
+            assertThat(contents.changed()).isEmpty();
+        }
+        assertThat(IpfsFiles.file(virtual).bytes()).isEqualTo(content.length());
     }
 }
