@@ -219,4 +219,23 @@ class TorrentSourcesTest {
         assertThat(folder.resolve("set").toFile().list()).containsExactly("1");
         assertThat(folder.resolve("set/1")).hasBinaryContent(file(1));
     }
+
+    @Test
+    void a_peer_that_the_tracker_lists_by_host_name_is_dialed() throws IOException, InterruptedException {
+        try (ServerSocket peer = new ServerSocket(0, 1, InetAddress.getByName("127.0.0.1"))) {
+            byte[] named =
+                    Bencode.table(Map.of("ip", Bencode.text("localhost"), "port", Bencode.number(peer.getLocalPort())));
+            served.put("/announce", Bencode.table(Map.of("peers", Bencode.list(List.of(named)))));
+            served.put("/t", torrent(Map.of("announce", Bencode.text(web + "/announce"))));
+            peer.setSoTimeout(60_000);
+
+            Cli.Running download =
+                    new Cli().start(command("torrent", "get", web + "/t", "--output", folder.toString()));
+            try (Socket dialed = peer.accept()) {
+                assertThat(dialed.getInputStream().read()).isNotNegative();
+            } finally {
+                download.stop();
+            }
+        }
+    }
 }

@@ -140,6 +140,20 @@ public final class HttpTracker {
                 .count();
     }
 
+    /** A peer that a tracker lists by its DNS name (BEP 3). */
+    public record NamedPeer(String host, int port) {}
+
+    /** Returns those of the {@linkplain #skippedPeers skipped peers} that have a plausible host name and a port. */
+    public static List<NamedPeer> namedPeers(byte[] body) {
+        return dictionary(body).stream()
+                .flatMap(response -> response.items("peers").stream())
+                .filter(peer -> endpoint(peer) == null)
+                .map(peer -> new NamedPeer(peer.text("ip", ""), Math.clamp(peer.number("port", 0), 0, 65_536)))
+                .filter(peer ->
+                        peer.host().matches("[\\p{L}\\p{N}._-]{1,253}") && peer.port() > 0 && peer.port() < 65_536)
+                .toList();
+    }
+
     /** Parses a peer in the dictionary format. Returns null for a host name or an invalid address. */
     private static @Nullable Endpoint endpoint(Bencoded peer) {
         try {

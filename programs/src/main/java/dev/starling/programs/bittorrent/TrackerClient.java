@@ -4,6 +4,7 @@ import dev.starling.bittorrent.tracker.Announce;
 import dev.starling.bittorrent.tracker.Announcer;
 import dev.starling.bittorrent.tracker.HttpTracker;
 import dev.starling.core.Bytes;
+import dev.starling.core.Endpoint;
 import dev.starling.core.IpAddress;
 import dev.starling.peer.PeerException;
 import dev.starling.peer.Pending;
@@ -30,6 +31,8 @@ import java.util.function.Predicate;
 /** Announces a client's torrents to their HTTP and UDP trackers. */
 final class TrackerClient implements AutoCloseable {
     private static final int WANTED = 100;
+    private static final int NAMED_PEERS_MAX = 50;
+    private static final int ADDRESSES_PER_NAME_MAX = 4;
     private static final int ANSWER_BYTES_MAX = 1 << 20;
     private static final Duration STOP_TIMEOUT = Duration.ofSeconds(2);
     private static final Duration UDP_TIMEOUT = Duration.ofMinutes(2);
@@ -55,14 +58,15 @@ final class TrackerClient implements AutoCloseable {
             Map<String, TorrentSource> statuses,
             Map<String, Bytes> trackerIds) {}
 
-    /** A tracker's response, and the number of its peers that have no IP address. */
-    private record Reply(Announce.Response response, int skippedPeers) {
-        String status() {
-            int peers = response.peers().size() + skippedPeers;
+    /** A tracker's response, the number of its peers that have no IP address, and those of them that have a name. */
+    private record Reply(Announce.Response response, int withoutAddress, List<HttpTracker.NamedPeer> named) {
+        String status(int resolved) {
+            int peers = response.peers().size() + withoutAddress;
+            int skipped = withoutAddress - resolved;
             return "it named " + peers + (peers == 1 ? " peer" : " peers")
-                    + (skippedPeers == 0
+                    + (skipped == 0
                             ? ""
-                            : "; skipped " + skippedPeers + " with a host name or an invalid address");
+                            : "; skipped " + skipped + " with an unresolved host name or an invalid address");
         }
     }
 
@@ -169,14 +173,35 @@ final class TrackerClient implements AutoCloseable {
         try {
             Reply reply = ask(one, ask.tracker(), announce);
             Announce.Response answer = reply.response();
-            one.statuses().put(ask.tracker(), source(ask.tracker(), reply.status(), false));
+            one.statuses()
+                    .put(
+                            ask.tracker(),
+                            source(ask.tracker(), reply.status(reply.named().size()), false));
             torrent.found(answer.peers(), false);
             one.run().submit(new Announcer.Input.Answered(ask.tracker(), answer.intervalSeconds()));
+            if (!reply.named().isEmpty() && ask.event() != Announce.Event.STOPPED) {
+                String status = reply.status(resolve(torrent, reply.named()));
+                one.statuses().put(ask.tracker(), source(ask.tracker(), status, false));
+            }
         } catch (PeerException | IllegalArgumentException e) {
             one.statuses().put(ask.tracker(), source(ask.tracker(), String.valueOf(e.getMessage()), true));
             one.run().submit(new Announcer.Input.Failed(ask.tracker()));
         }
         torrent.announced();
+    }
+
+    /** Passes each peer to the torrent as it resolves, where the usual address checks apply. Returns their number. */
+    private int resolve(Torrent torrent, List<HttpTracker.NamedPeer> peers) {
+        List<Pending<List<Endpoint>>> lookups = peers.stream()
+                .limit(NAMED_PEERS_MAX)
+                .map(peer -> HostLookup.start(world, links, peer.host(), peer.port()))
+                .toList();
+        lookups.forEach(lookup -> lookup.onValue(found ->
+                torrent.found(found.stream().limit(ADDRESSES_PER_NAME_MAX).toList(), false)));
+        return (int) lookups.stream()
+                .filter(lookup ->
+                        !lookup.await(HostLookup.TIMEOUT).orElse(List.of()).isEmpty())
+                .count();
     }
 
     private Reply ask(AnnounceState one, String tracker, Announce announce) {
@@ -190,7 +215,8 @@ final class TrackerClient implements AutoCloseable {
                                 address,
                                 announce,
                                 announce.event() == Announce.Event.STOPPED ? STOP_TIMEOUT : UDP_TIMEOUT),
-                        0);
+                        0,
+                        List.of());
             default -> throw new IllegalArgumentException("only http://, https:// and udp:// trackers are supported");
         };
     }
@@ -210,7 +236,7 @@ final class TrackerClient implements AutoCloseable {
         }
         Announce.Response answer = HttpTracker.parseResponse(body);
         HttpTracker.trackerId(body).ifPresent(id -> one.trackerIds().put(tracker, id));
-        return new Reply(answer, HttpTracker.skippedPeers(body));
+        return new Reply(answer, HttpTracker.skippedPeers(body), HttpTracker.namedPeers(body));
     }
 
     /** Returns a request, with the address filter, for a URL from a torrent. */

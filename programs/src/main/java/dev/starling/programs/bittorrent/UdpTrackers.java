@@ -4,7 +4,6 @@ import dev.starling.bittorrent.tracker.Announce;
 import dev.starling.bittorrent.tracker.UdpTrackerMachine;
 import dev.starling.core.Endpoint;
 import dev.starling.core.IpAddress;
-import dev.starling.encoding.Multiaddr;
 import dev.starling.peer.PeerException;
 import dev.starling.peer.Pending;
 import dev.starling.peer.World;
@@ -12,10 +11,8 @@ import dev.starling.peer.link.DatagramDriver;
 import dev.starling.peer.link.DatagramJob;
 import dev.starling.peer.link.DatagramRun;
 import dev.starling.peer.link.LinkDriver;
-import java.net.IDN;
 import java.net.URI;
 import java.time.Duration;
-import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.List;
 import java.util.Map;
@@ -36,7 +33,7 @@ final class UdpTrackers implements AutoCloseable {
     private static final int DATAGRAM_BYTES_MAX = 8 << 10;
     private static final int ADDRESSES_MAX = 8;
     private static final Duration NEXT_ADDRESS = Duration.ofSeconds(1);
-    private static final Duration LOOKUP_TIMEOUT = Duration.ofSeconds(10);
+
     private static final Pattern AUTHORITY = Pattern.compile("(?:.*@)?\\[?([^\\[\\]]+)\\]?:([0-9]{1,5})");
 
     private final World world;
@@ -144,7 +141,7 @@ final class UdpTrackers implements AutoCloseable {
         int port = Integer.parseInt(authority.group(2));
         List<Endpoint> all = host.matches("[0-9.]+|.*:.*")
                 ? List.of(new Endpoint(IpAddress.parse(host), port))
-                : resolve(IDN.toASCII(host), port);
+                : resolve(host, port);
         List<Endpoint> usable = all.stream()
                 .filter(at -> allowed.test(at.ip()))
                 .sorted(Comparator.comparing(at -> at.ip().v4() != from.v4()))
@@ -158,13 +155,8 @@ final class UdpTrackers implements AutoCloseable {
     }
 
     private List<Endpoint> resolve(String name, int port) {
-        Pending<List<Endpoint>> found = world.pending();
-        links.resolve(Multiaddr.parse("/dns/" + name + "/udp/" + port), done -> {
-            List<Endpoint> all = new ArrayList<>();
-            done.addresses().forEach(address -> address.endpoint().ifPresent(all::add));
-            found.complete(all);
-        });
-        return found.await(LOOKUP_TIMEOUT)
+        return HostLookup.start(world, links, name, port)
+                .await(HostLookup.TIMEOUT)
                 .filter(all -> !all.isEmpty())
                 .orElseThrow(() -> new PeerException(
                         PeerException.Code.NOT_FOUND,

@@ -1,0 +1,33 @@
+package dev.starling.programs.bittorrent;
+
+import dev.starling.core.Endpoint;
+import dev.starling.encoding.Multiaddr;
+import dev.starling.peer.Pending;
+import dev.starling.peer.World;
+import dev.starling.peer.link.LinkDriver;
+import java.net.IDN;
+import java.time.Duration;
+import java.util.List;
+
+/** Resolves the host names of trackers and peers. */
+final class HostLookup {
+    /** A wait that outlasts the resolver's own time limit. */
+    static final Duration TIMEOUT = Duration.ofMinutes(1);
+
+    private HostLookup() {}
+
+    /** Starts a lookup. The result is empty if it fails. */
+    static Pending<List<Endpoint>> start(World world, LinkDriver links, String name, int port) {
+        Pending<List<Endpoint>> found = world.pending();
+        try {
+            links.resolve(
+                    Multiaddr.parse("/dns/" + IDN.toASCII(name) + "/udp/" + port),
+                    done -> found.complete(done.addresses().stream()
+                            .flatMap(address -> address.endpoint().stream())
+                            .toList()));
+        } catch (IllegalArgumentException invalidName) {
+            found.complete(List.of());
+        }
+        return found;
+    }
+}
