@@ -35,6 +35,12 @@
       <artifactId>starling-webrtc</artifactId>
     </dependency>
     <dependency>
+      <!-- No command uses it, but the tutorials take the command's jars as the class path of the whole library. -->
+      <groupId>dev.starling</groupId>
+      <artifactId>starling-services</artifactId>
+      <scope>runtime</scope>
+    </dependency>
+    <dependency>
       <groupId>info.picocli</groupId>
       <artifactId>picocli</artifactId>
     </dependency>
