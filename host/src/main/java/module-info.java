@@ -37,11 +37,14 @@ module dev.starling.host {
     exports dev.starling.peer.mdns to
             dev.starling.net,
             dev.starling.simulator;
+    exports dev.starling.peer.names to
+            dev.starling.webrtc;
     exports dev.starling.peer.protocol;
     exports dev.starling.peer.proxy to
             dev.starling.net,
             dev.starling.transfer;
     exports dev.starling.peer.serving to
+            dev.starling.services,
             dev.starling.transfer;
     exports dev.starling.reach;
     exports dev.starling.topics;

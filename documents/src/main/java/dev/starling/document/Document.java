@@ -246,7 +246,8 @@ public final class Document {
         return run(origin, true, edit);
     }
 
-    private <T> T run(@Nullable Object origin, boolean local, Edit<T> edit) {
+    /** An {@code OpenDocument} uses this monitor as its lock, so that a type that escaped from it cannot bypass the lock. */
+    private synchronized <T> T run(@Nullable Object origin, boolean local, Edit<T> edit) {
         Transaction joined = current;
         if (joined != null) {
             return edit.in(joined);
@@ -264,7 +265,7 @@ public final class Document {
      * Runs an edit in a transaction of its own. An open transaction ends before it and continues as a new one
      * afterwards.
      */
-    <T> T editSeparately(Object origin, Edit<T> edit) {
+    synchronized <T> T editSeparately(Object origin, Edit<T> edit) {
         Transaction around = current;
         if (around == null) {
             return edit(origin, edit);

@@ -27,6 +27,7 @@ import java.util.Arrays;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.function.Consumer;
 import java.util.function.Function;
@@ -75,9 +76,9 @@ public final class OpenDocument implements AutoCloseable {
     private final long loaded;
 
     /** Guards the document and the following fields. */
-    private final Object lock = new Object();
+    private final Object lock;
 
-    private final EditGate gate = new EditGate(lock);
+    private final EditGate gate;
 
     private final Document document;
     private final HashRandom random;
@@ -121,6 +122,8 @@ public final class OpenDocument implements AutoCloseable {
         this.closed = closed;
         this.random = random;
         document = new Document(random.nextLong(1L << CLIENT_BITS));
+        lock = document;
+        gate = new EditGate(lock);
         ephemeral = new EphemeralStreams(peer, host, keys, random, this::toPresence);
         long empty = document.weight();
         store = storeFactory.apply(document);
@@ -147,6 +150,8 @@ public final class OpenDocument implements AutoCloseable {
      * Reads and edits the document under its lock, and returns the function's result. All edits form one transaction,
      * except that an undo or redo forms its own. Remote updates wait meanwhile, so the function should be brief. Every
      * change counts as local; to apply an update from elsewhere, use {@link #edit(Object, Consumer)}.
+     *
+     * <p>Return plain values. A shared type that leaves the function takes the lock for each edit, but not for reads.
      */
     public <T> T with(Function<? super Document, T> use) {
         List<T> result = new ArrayList<>(1);
@@ -182,6 +187,7 @@ public final class OpenDocument implements AutoCloseable {
      * may read and edit the document.
      */
     public void onChange(Consumer<? super Boolean> observer) {
+        Objects.requireNonNull(observer, "observer");
         observers.add(observer);
     }
 

@@ -14,6 +14,7 @@ import dev.starling.rooms.RoomOutput;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.Optional;
 import java.util.SortedMap;
 import java.util.TreeMap;
@@ -121,6 +122,7 @@ public final class Presence {
 
     /** Adds a listener that is called on a handler thread when a user joins, leaves or changes state. */
     public void onChange(Runnable observer) {
+        Objects.requireNonNull(observer, "observer");
         observers.add(observer);
     }
 

@@ -7,6 +7,7 @@ import dev.starling.retry.Timeouts;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Objects;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
@@ -48,6 +49,7 @@ public final class Quest<T> {
      * @return this query
      */
     public Quest<T> onNews(Consumer<? super KadNews> listener) {
+        Objects.requireNonNull(listener, "listener");
         synchronized (past) {
             past.forEach(listener);
             listeners.add(listener);

@@ -1,5 +1,7 @@
 package dev.starling.peer;
 
+import dev.starling.core.Endpoint;
+import dev.starling.core.IpAddress;
 import dev.starling.encoding.Multiaddr;
 import dev.starling.encoding.MultiaddrProtocol;
 import java.util.LinkedHashSet;
@@ -29,6 +31,15 @@ final class DefaultListeners {
             }
         }
         return List.copyOf(listeners);
+    }
+
+    /** Returns the address of the SRP socket. A socket on loopback cannot send to another machine. */
+    static Endpoint forSrp(List<Endpoint> bootstrap, List<Multiaddr> seeds) {
+        boolean local = bootstrap.stream().allMatch(peer -> peer.ip().isLoopback())
+                && seeds.stream().allMatch(DefaultListeners::isLocal);
+        boolean v6 = !bootstrap.isEmpty()
+                && bootstrap.stream().noneMatch(peer -> peer.ip().v4());
+        return new Endpoint(IpAddress.parse(v6 ? (local ? "::1" : "::") : (local ? "127.0.0.1" : "0.0.0.0")), 0);
     }
 
     private static boolean isLocal(Multiaddr address) {

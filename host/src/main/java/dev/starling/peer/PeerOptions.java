@@ -16,6 +16,7 @@ import dev.starling.swarm.SwarmConfig;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Objects;
 import java.util.Optional;
 import java.util.function.Consumer;
 import java.util.function.Supplier;
@@ -24,7 +25,7 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * The configuration of a peer, which {@link World#peer(Consumer)} passes to a callback. The defaults work offline and
- * listen only on loopback.
+ * listen only on loopback. A bootstrap peer on another machine makes the peer listen on all interfaces.
  *
  * <pre>{@code
  * Peer peer = world.peer(options -> options.listen("/ip4/0.0.0.0/tcp/4001").bootstrap("192.0.2.7:9001"));
@@ -83,7 +84,8 @@ public final class PeerOptions {
      *   <li>A libp2p address, such as {@code /ip4/0.0.0.0/tcp/4001} or {@code /ip4/0.0.0.0/tcp/4002/ws}, adds a
      *       listener. A peer can have any number of them.
      *   <li>{@code /ip4/0.0.0.0/udp/0} or {@code HOST:PORT} sets the single main SRP socket, which defaults to a free
-     *       port on loopback. With {@link #srp(boolean) srp(false)}, {@code HOST:PORT} is a libp2p TCP address instead.
+     *       port: on all interfaces if an SRP bootstrap peer is on another machine, and otherwise on loopback.
+     *       With {@link #srp(boolean) srp(false)}, {@code HOST:PORT} is a libp2p TCP address instead.
      * </ul>
      *
      * @throws PeerException with {@code BAD_ADDRESS} if a libp2p address is malformed. Other addresses are checked when
@@ -171,6 +173,7 @@ public final class PeerOptions {
      * the external address or the reason for a failure. The listener runs on the host's event loop and must not block.
      */
     public PeerOptions onPortMapping(Consumer<? super String> listener) {
+        Objects.requireNonNull(listener, "listener");
         portMappingListener = listener;
         return this;
     }
@@ -180,6 +183,7 @@ public final class PeerOptions {
      * address. It is called once for each such address, on the host's event loop, and must not block.
      */
     public PeerOptions onWrongBootstrap(Consumer<? super String> listener) {
+        Objects.requireNonNull(listener, "listener");
         wrongBootstrapListener = listener;
         return this;
     }
@@ -224,6 +228,7 @@ public final class PeerOptions {
      * listener runs on the host's event loop and must not block.
      */
     public PeerOptions onConnection(Consumer<? super ConnectionEvent> listener) {
+        Objects.requireNonNull(listener, "listener");
         listeners.add(listener);
         return this;
     }
@@ -248,6 +253,7 @@ public final class PeerOptions {
 
     /** Sets a filter that can reject libp2p connections. By default, all connections are permitted. */
     public PeerOptions gate(ConnectionGate value) {
+        Objects.requireNonNull(value, "gate");
         gate = value;
         return this;
     }
@@ -388,7 +394,7 @@ public final class PeerOptions {
      * @throws PeerException with {@code BAD_ADDRESS} if the configured address is not a UDP endpoint
      */
     public Endpoint listenEndpoint() {
-        return Addresses.udp(listen);
+        return listensForDatagrams ? Addresses.udp(listen) : DefaultListeners.forSrp(bootstrap, seeds);
     }
 
     /** Returns the SRP bootstrap peers that were given by IP address. */

@@ -4,6 +4,7 @@ import dev.starling.peer.host.WaitPoint;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Objects;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
@@ -72,6 +73,7 @@ public final class Pending<T> {
      * completes this result. That may be an event loop, so the listener must not block. It is not called on failure.
      */
     public void onValue(Consumer<? super T> listener) {
+        Objects.requireNonNull(listener, "listener");
         onOutcome(result -> {
             if (result instanceof Outcome.Value<T>(T value)) {
                 listener.accept(value);

@@ -10,6 +10,7 @@ import dev.starling.peer.protocol.Inbox;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Objects;
 import java.util.Set;
 import java.util.TreeSet;
 import java.util.concurrent.CopyOnWriteArrayList;
@@ -88,6 +89,7 @@ public final class Topic implements AutoCloseable {
      * counted in {@link Subscription#dropped()}.
      */
     public Subscription subscribe(Consumer<? super TopicMessage> handler) {
+        Objects.requireNonNull(handler, "handler");
         Inbox<TopicMessage> inbox = host.inbox("messages of " + name, handler, subscriptions::remove);
         subscriptions.add(inbox);
         return inbox;

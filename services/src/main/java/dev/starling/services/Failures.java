@@ -1,6 +1,7 @@
 package dev.starling.services;
 
 import dev.starling.peer.protocol.ProtocolHost;
+import dev.starling.peer.serving.HandlerFailures;
 
 /** Reports the failures of handlers, and prepares remote text for exception messages. */
 public final class Failures {
@@ -11,9 +12,7 @@ public final class Failures {
      * stream's handler would also report it, but would reset the stream and discard the error response.
      */
     public static void report(ProtocolHost host, String handler, Exception failure) {
-        host.apart(handler, () -> {
-            throw new IllegalStateException(handler + " threw " + failure, failure);
-        });
+        ((HandlerFailures) host).handlerFailed(handler, failure);
     }
 
     /** Replaces control characters, which could forge log lines or drive a terminal, and truncates the text. */

@@ -96,7 +96,10 @@ class RealServicesTest {
         assertThatThrownBy(() -> ECHO.call(client, address, new byte[0], TIMEOUT))
                 .hasToString(RpcException.class.getName() + ": internal: the handler of /echo/1 failed");
         Eventually.passes(() -> assertThat(failures).hasSize(1));
-        assertThat(failures.getFirst()).hasMessageContaining("/echo/1").hasRootCauseMessage("secret");
+        assertThat(failures.getFirst())
+                .hasMessageStartingWith("the handler of /echo/1 failed")
+                .cause()
+                .hasMessage("secret");
     }
 
     @Test

@@ -1,7 +1,6 @@
 package dev.starling.webrtc;
 
 import dev.starling.core.IpAddress;
-import dev.starling.ice.IceConfig;
 import dev.starling.ice.IceCredentials;
 import dev.starling.peer.Peer;
 import dev.starling.peer.PeerException;
@@ -12,6 +11,7 @@ import dev.starling.peer.protocol.HostProtocol;
 import dev.starling.peer.protocol.ProtocolHost;
 import dev.starling.sdp.SessionDescription;
 import dev.starling.webrtc.libp2p.WebRtcProtocol;
+import dev.starling.webrtc.loop.IceServers;
 import dev.starling.webrtc.loop.IceSession;
 import dev.starling.webrtc.loop.SocketLoop;
 import dev.starling.webrtc.loop.Sockets;
@@ -25,7 +25,7 @@ import java.util.function.Consumer;
 public final class WebRtc implements AutoCloseable {
     private final ProtocolHost host;
     private final Sockets sockets;
-    private final IceConfig ice;
+    private final IceServers ice;
     private final IpAddress bind;
     private final Duration connectTimeout;
     private final List<PeerConnection> connections = new CopyOnWriteArrayList<>();
@@ -35,6 +35,7 @@ public final class WebRtc implements AutoCloseable {
         this.host = host;
         ice = options.ice();
         bind = options.bind();
+        ice.start(host, bind);
         connectTimeout = options.connectTimeout();
         Sockets own = new Sockets(host);
         sockets = own;
@@ -47,6 +48,7 @@ public final class WebRtc implements AutoCloseable {
 
             @Override
             public void end() {
+                ice.stop();
                 own.close();
             }
         });
@@ -62,9 +64,14 @@ public final class WebRtc implements AutoCloseable {
         return new WebRtcProtocol(chosen.ice(), chosen.bind(), chosen.directVersion(), chosen.forwardOffers());
     }
 
-    /** Returns a factory for plain connections that use a peer's network and counters. It closes with the peer. */
+    /**
+     * Returns a factory for plain connections that use a peer's network and counters. It closes with the peer.
+     * It blocks while it resolves the servers' host names. A name that fails is logged and looked up again.
+     */
     public static WebRtc open(Peer peer, Consumer<? super WebRtcOptions> options) {
-        return new WebRtc(ProtocolHost.of(peer), choose(options));
+        WebRtc opened = new WebRtc(ProtocolHost.of(peer), choose(options));
+        opened.ice.awaitLookups(opened.connectTimeout);
+        return opened;
     }
 
     private static WebRtcOptions choose(Consumer<? super WebRtcOptions> options) {
@@ -102,8 +109,8 @@ public final class WebRtc implements AutoCloseable {
         SocketLoop loop = sockets.shared(bind);
         return PeerConnection.call(host, loop, () -> {
             IceCredentials credentials = IceCredentials.generate(loop.random());
-            PeerConnection connection =
-                    new PeerConnection(host, new IceSession(loop, ice, credentials, offer.isEmpty(), connectTimeout));
+            PeerConnection connection = new PeerConnection(
+                    host, new IceSession(loop, ice.config(), credentials, offer.isEmpty(), connectTimeout));
             connections.add(connection);
             connection.finished().onValue(done -> connections.remove(connection));
             connection.start(sockets);

@@ -1,21 +1,23 @@
 package dev.starling.webrtc;
 
-import dev.starling.core.Endpoint;
 import dev.starling.core.IpAddress;
 import dev.starling.encoding.Multiaddr;
-import dev.starling.ice.IceConfig;
 import dev.starling.peer.Addresses;
 import dev.starling.peer.PeerException;
 import dev.starling.peerstore.PeerBook;
+import dev.starling.webrtc.loop.IceServers;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
+import java.util.regex.Pattern;
 
 /** The settings of {@link WebRtc}. No STUN or TURN server is used unless it is named here. Not thread-safe. */
 public final class WebRtcOptions {
-    private final List<Endpoint> stunServers = new ArrayList<>();
-    private final List<IceConfig.TurnServer> turnServers = new ArrayList<>();
+    private static final Pattern NAME_AND_PORT = Pattern.compile("[^:/]*\\p{L}[^:/]*:[0-9]+");
+
+    private final List<Multiaddr> stunServers = new ArrayList<>();
+    private final List<IceServers.Turn> turnServers = new ArrayList<>();
     private boolean relayOnly;
     private boolean trustCandidates;
     private boolean forwardOffers;
@@ -28,7 +30,7 @@ public final class WebRtcOptions {
     /**
      * Adds a STUN server, which reports this host's public address.
      *
-     * @param address an IP address and a UDP port, such as {@code 192.0.2.7:3478} or {@code stun:192.0.2.7:3478}
+     * @param address a host and a UDP port, such as {@code 192.0.2.7:3478} or {@code stun:example.org:3478}
      * @throws PeerException with {@code BAD_ADDRESS} for anything else
      */
     public WebRtcOptions stun(String address) {
@@ -39,16 +41,22 @@ public final class WebRtcOptions {
     /**
      * Adds a TURN server, which relays a connection if no direct path works. It also acts as a STUN server.
      *
-     * @param address an IP address and a UDP port, such as {@code 192.0.2.7:3478} or {@code turn:192.0.2.7:3478}
+     * @param address a host and a UDP port, such as {@code 192.0.2.7:3478} or {@code turn:example.org:3478}
      * @throws PeerException with {@code BAD_ADDRESS} for anything else
      */
     public WebRtcOptions turn(String address, String user, String password) {
-        turnServers.add(new IceConfig.TurnServer(server("turn:", address), user, password));
+        turnServers.add(new IceServers.Turn(server("turn:", address), user, password));
         return this;
     }
 
-    private static Endpoint server(String scheme, String address) {
-        return Addresses.udp(address.startsWith(scheme) ? address.substring(scheme.length()) : address);
+    private static Multiaddr server(String scheme, String address) {
+        String bare = address.startsWith(scheme) ? address.substring(scheme.length()) : address;
+        if (NAME_AND_PORT.matcher(bare).matches()) {
+            var parts = Addresses.stream(bare).components();
+            return Multiaddr.parse("/dns/" + parts.getFirst().text() + "/udp/"
+                    + parts.getLast().text());
+        }
+        return Multiaddr.of(Addresses.udp(bare), "udp");
     }
 
     /** Sets whether only TURN is used, which hides this host's addresses from the remote peer. The default is false. */
@@ -119,12 +127,12 @@ public final class WebRtcOptions {
         return forwardOffers;
     }
 
-    IceConfig ice() {
+    IceServers ice() {
         if (relayOnly && turnServers.isEmpty()) {
             throw new IllegalArgumentException("relayOnly needs a TURN server; add one with turn(…)");
         }
         Optional<IpAddress> reporter = trustCandidates ? Optional.empty() : PeerBook.ANYBODY;
-        return new IceConfig(
+        return new IceServers(
                 stunServers,
                 turnServers,
                 relayOnly,

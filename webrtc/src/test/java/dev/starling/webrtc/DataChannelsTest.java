@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import dev.starling.core.Bytes;
+import dev.starling.core.Endpoint;
 import dev.starling.core.IpAddress;
 import dev.starling.peer.Peer;
 import dev.starling.peer.PeerException;
@@ -238,5 +239,19 @@ final class DataChannelsTest {
         assertThat(offerer.addCandidate("candidate:1 1 udp 1 name.local 5000 typ host"))
                 .isFalse();
         assertFails(PeerException.Code.UNREACHABLE, "remote description has not arrived", offerer::awaitConnected);
+    }
+
+    @Test
+    void stun_and_turn_servers_may_have_host_names() {
+        Endpoint at = Endpoint.parse(server);
+        world.names().address("ice.example", at.ip());
+        negotiate(
+                NatKind.SYM,
+                NatKind.SYM,
+                options -> options.stun("stun:ice.example:" + at.port())
+                        .turn("ice.example:" + at.port(), "ann", "secret"));
+        offerer.awaitConnected();
+
+        assertThat(offerer.localDescription()).contains("typ srflx", "typ relay");
     }
 }

@@ -22,12 +22,13 @@ import dev.starling.peer.StreamHandler;
 import dev.starling.peer.Subscription;
 import dev.starling.peer.libp2p.HostOptions;
 import dev.starling.peer.libp2p.Libp2pHost;
-import dev.starling.peer.link.LinkDriver;
+import dev.starling.peer.names.RepeatedLookup;
 import dev.starling.peer.protocol.ProtocolHost;
 import dev.starling.peer.srp.SrpHost;
 import dev.starling.srp.ClusterKeys;
 import java.time.Duration;
 import java.util.List;
+import java.util.Objects;
 import java.util.Optional;
 import java.util.SortedMap;
 import java.util.TreeMap;
@@ -133,6 +134,7 @@ final class DefaultPeer implements Peer, ProtocolHost.Composable {
 
     @Override
     public Subscription onPacket(Consumer<Message> handler) {
+        Objects.requireNonNull(handler, "handler");
         return srp().onPacket(handler);
     }
 
@@ -197,19 +199,15 @@ final class DefaultPeer implements Peer, ProtocolHost.Composable {
 
     /** Resolves a bootstrap host name for the Stream Relay Protocol, which accepts only IP addresses. */
     private void introduce(SrpHost present, Multiaddr name) {
-        LinkDriver links = driver.links();
-        links.home()
-                .execute(() -> links.resolve(name, answer -> {
-                    if (answer.addresses().isEmpty()) {
-                        driver.warn(
-                                "cannot resolve the bootstrap peer " + name,
-                                new PeerException(PeerException.Code.NOT_FOUND, String.join("; ", answer.problems())));
-                    } else if (closedBecause == null) {
-                        answer.addresses().stream()
-                                .flatMap(address -> address.endpoint().stream())
-                                .forEach(present::introduce);
+        RepeatedLookup.start(
+                driver.links(),
+                name,
+                found -> {
+                    if (closedBecause == null) {
+                        found.forEach(present::introduce);
                     }
-                }));
+                },
+                cause -> driver.warn("cannot resolve the bootstrap peer " + name, cause));
     }
 
     @Override
@@ -225,6 +223,7 @@ final class DefaultPeer implements Peer, ProtocolHost.Composable {
 
     @Override
     public Subscription handle(String protocol, StreamHandler handler) {
+        Objects.requireNonNull(handler, "handler");
         return startedHost().handle(protocol, handler);
     }
 
@@ -268,6 +267,7 @@ final class DefaultPeer implements Peer, ProtocolHost.Composable {
 
     @Override
     public Subscription onConnection(Consumer<ConnectionEvent> listener) {
+        Objects.requireNonNull(listener, "listener");
         return startedHost().onEvent(listener);
     }
 

@@ -25,6 +25,7 @@ import dev.starling.srp.ClusterKeys;
 import java.time.Duration;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.Optional;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.atomic.AtomicBoolean;
@@ -62,6 +63,7 @@ final class TracedPeer implements Peer, ProtocolHost.Composable {
 
     @Override
     public Subscription handle(String protocol, StreamHandler handler) {
+        Objects.requireNonNull(handler, "handler");
         Subscription plain = peer.handle(protocol, stream -> serve(named(stream, protocol), null, handler));
         handlers.put(protocol, handler);
         if (unwraps.compareAndSet(false, true)) {
@@ -209,6 +211,7 @@ final class TracedPeer implements Peer, ProtocolHost.Composable {
 
     @Override
     public Subscription onPacket(Consumer<Message> handler) {
+        Objects.requireNonNull(handler, "handler");
         return peer.onPacket(handler);
     }
 
@@ -224,6 +227,7 @@ final class TracedPeer implements Peer, ProtocolHost.Composable {
 
     @Override
     public Subscription onConnection(Consumer<ConnectionEvent> listener) {
+        Objects.requireNonNull(listener, "listener");
         return peer.onConnection(listener);
     }
 

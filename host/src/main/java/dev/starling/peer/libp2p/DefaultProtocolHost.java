@@ -1,5 +1,6 @@
 package dev.starling.peer.libp2p;
 
+import dev.starling.core.Endpoint;
 import dev.starling.core.IpAddress;
 import dev.starling.encoding.Multiaddr;
 import dev.starling.encoding.PeerId;
@@ -18,6 +19,8 @@ import dev.starling.peer.link.LinkAcceptor;
 import dev.starling.peer.link.LinkLoop;
 import dev.starling.peer.link.Listening;
 import dev.starling.peer.link.TextLink;
+import dev.starling.peer.names.NameService;
+import dev.starling.peer.names.RepeatedLookup;
 import dev.starling.peer.protocol.DatagramDoor;
 import dev.starling.peer.protocol.HostConnection;
 import dev.starling.peer.protocol.HostProtocol;
@@ -25,6 +28,7 @@ import dev.starling.peer.protocol.Inbox;
 import dev.starling.peer.protocol.ProtocolHost;
 import dev.starling.peer.protocol.TextStreams;
 import dev.starling.peer.proxy.ProxyDialer;
+import dev.starling.peer.serving.HandlerFailures;
 import dev.starling.peerstore.PeerBook;
 import java.net.URI;
 import java.time.Duration;
@@ -42,7 +46,7 @@ record DefaultProtocolHost(
         TransportRegistry links,
         WorldDriver driver,
         SwarmDriver swarm)
-        implements ProtocolHost, ProxyDialer, BootstrapStatus {
+        implements ProtocolHost, ProxyDialer, BootstrapStatus, NameService, HandlerFailures {
     @Override
     public Subscription add(HostProtocol protocol) {
         return host.add(protocol);
@@ -233,6 +237,12 @@ record DefaultProtocolHost(
     }
 
     @Override
+    public void handlerFailed(String handler, Exception cause) {
+        host.count("protocol-failed");
+        host.failures().report(handler, cause);
+    }
+
+    @Override
     public Dialing dialPlainly(Multiaddr address, LinkAcceptor connected, Dialing.Failure failure) {
         return NameResolver.hasDnsName(address)
                 ? ResolvingDial.begin(links, home, address, connected, failure)
@@ -255,6 +265,12 @@ record DefaultProtocolHost(
         return TextStreams.isUrl(server)
                 ? TextStreams.converse(this, server, handler)
                 : links.converse(server, handler);
+    }
+
+    @Override
+    public RepeatedLookup lookUp(Multiaddr name, Consumer<List<Endpoint>> results) {
+        return RepeatedLookup.start(
+                links, name, results, cause -> driver.warn("cannot resolve the server " + name, cause));
     }
 
     @Override

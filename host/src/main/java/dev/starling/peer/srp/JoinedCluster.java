@@ -20,6 +20,7 @@ import java.time.Duration;
 import java.util.Collection;
 import java.util.LinkedHashMap;
 import java.util.List;
+import java.util.Objects;
 import java.util.Optional;
 import java.util.SequencedMap;
 import java.util.concurrent.CopyOnWriteArrayList;
@@ -90,11 +91,13 @@ final class JoinedCluster implements Cluster {
 
     @Override
     public Subscription subscribe(Consumer<Message> handler) {
+        Objects.requireNonNull(handler, "handler");
         return subscribe(message -> !isRotation(message), handler);
     }
 
     @Override
     public Subscription subscribe(String event, Consumer<Message> handler) {
+        Objects.requireNonNull(handler, "handler");
         Bytes hash = EventNames.hash(event);
         return subscribe(message -> message.eventHash().equals(hash), handler);
     }
@@ -140,6 +143,7 @@ final class JoinedCluster implements Cluster {
 
     @Override
     public Subscription subscribeInOrder(Duration timeout, Consumer<Message> handler) {
+        Objects.requireNonNull(handler, "handler");
         if (timeout.compareTo(ORDER_TIMEOUT_MIN) < 0) {
             throw new IllegalArgumentException("the timeout must be at least 10 ms, not " + timeout.toMillis() + " ms");
         }
@@ -215,6 +219,7 @@ final class JoinedCluster implements Cluster {
 
     @Override
     public Subscription onRotation(Bytes owner, Consumer<ClusterKeys> handler) {
+        Objects.requireNonNull(handler, "handler");
         requireStrict(keys);
         KeyRotationCodec.boxKey(owner);
         return subscribe(
@@ -251,6 +256,7 @@ final class JoinedCluster implements Cluster {
 
     @Override
     public Subscription onStream(Consumer<StreamMessage> handler) {
+        Objects.requireNonNull(handler, "handler");
         Mailbox<StreamMessage> mailbox = new Mailbox<>(peer.driver(), name("streams"), handler, streams::remove);
         streams.add(mailbox);
         return mailbox;
@@ -258,6 +264,7 @@ final class JoinedCluster implements Cluster {
 
     @Override
     public Subscription query(String json, Consumer<Answer> handler) {
+        Objects.requireNonNull(handler, "handler");
         Bytes question = Bytes.utf8(json);
         if (question.length() > SrpPacket.MESSAGE_MAX) {
             throw new PeerException(

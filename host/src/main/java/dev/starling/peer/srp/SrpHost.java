@@ -119,6 +119,13 @@ public final class SrpHost {
                         this::onEvent,
                         driver::broken));
         running = run;
+        if (run.local(0).ip().isLoopback()
+                && options.bootstrapEndpoints().stream()
+                        .anyMatch(peer -> !peer.ip().isLoopback())) {
+            driver.warn(
+                    "groups cannot reach a bootstrap peer on another machine",
+                    "their socket is bound to " + listen + "; listen on 0.0.0.0 instead");
+        }
         start();
         run.begin();
         driver.datagrams().networks(this::inspect);

@@ -10,6 +10,7 @@ import java.net.InetSocketAddress;
 import java.net.SocketAddress;
 import java.nio.channels.SocketChannel;
 import java.util.Map;
+import java.util.Objects;
 import java.util.Optional;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.function.Consumer;
@@ -120,6 +121,7 @@ public final class Exposure implements AutoCloseable {
 
     /** Replaces the rule for access, and resets the open connections of peers that it no longer allows. Does not block. */
     public void allow(Predicate<? super PeerId> rule) {
+        Objects.requireNonNull(rule, "rule");
         allowed = rule;
         splices.abortIf(splice -> !rule.test(splice.peer()), "the peer is no longer allowed");
     }

@@ -10,6 +10,7 @@ import dev.starling.peer.protocol.ProtocolHost;
 import dev.starling.reach.Ticket;
 import java.util.List;
 import java.util.Locale;
+import java.util.Objects;
 import java.util.Optional;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.locks.ReentrantLock;
@@ -91,6 +92,7 @@ public final class Tunnels {
      * @throws PeerException with {@code UNSUPPORTED} if the name is in use, or {@code PROTOCOL} if it is invalid
      */
     public Exposure expose(String name, TunnelAddress target, Predicate<? super PeerId> allowed) {
+        Objects.requireNonNull(allowed, "allowed");
         protocol(name);
         Exposure exposure = new Exposure(peer, name, target, allowed, access, this::report);
         exposure.start(peer);
@@ -139,6 +141,7 @@ public final class Tunnels {
 
     /** Adds a listener for the events of all tunnels of this peer. It is called concurrently, on the connections' threads. */
     public Tunnels onEvent(Consumer<? super TunnelEvent> listener) {
+        Objects.requireNonNull(listener, "listener");
         listeners.add(listener);
         return this;
     }

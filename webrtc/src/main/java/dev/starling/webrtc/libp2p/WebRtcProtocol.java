@@ -5,7 +5,6 @@ import dev.starling.core.LayerOutput;
 import dev.starling.encoding.Multiaddr;
 import dev.starling.encoding.MultiaddrProtocol;
 import dev.starling.encoding.PeerId;
-import dev.starling.ice.IceConfig;
 import dev.starling.peer.Connection;
 import dev.starling.peer.PeerException;
 import dev.starling.peer.link.Dialing;
@@ -17,6 +16,7 @@ import dev.starling.peer.protocol.HostProtocol;
 import dev.starling.peer.protocol.ProtocolHost;
 import dev.starling.peer.protocol.StreamService;
 import dev.starling.peer.protocol.StreamUse;
+import dev.starling.webrtc.loop.IceServers;
 import dev.starling.webrtc.loop.SocketLoop;
 import dev.starling.webrtc.loop.Sockets;
 import java.util.ArrayList;
@@ -42,7 +42,7 @@ public final class WebRtcProtocol implements HostProtocol {
     private static final int NEGOTIATIONS_PER_PEER_MAX = 2;
     private static final String HOLE_PUNCHING = "/libp2p/dcutr";
 
-    private final IceConfig ice;
+    private final IceServers ice;
     private final IpAddress bind;
     private final int directVersion;
     private final boolean forwardOffers;
@@ -61,7 +61,7 @@ public final class WebRtcProtocol implements HostProtocol {
      * @param directVersion the version of webrtc-direct to dial with
      * @param forwardOffers whether listeners forward the offers of web pages
      */
-    public WebRtcProtocol(IceConfig ice, IpAddress bind, int directVersion, boolean forwardOffers) {
+    public WebRtcProtocol(IceServers ice, IpAddress bind, int directVersion, boolean forwardOffers) {
         this.ice = ice;
         this.bind = bind;
         this.directVersion = directVersion;
@@ -113,7 +113,8 @@ public final class WebRtcProtocol implements HostProtocol {
                 negotiating.remove(peer);
             }
         };
-        return Optional.of(new Negotiation(on.host(), connection, on.sockets(), loop, offerer, done).begin(ice));
+        return Optional.of(
+                new Negotiation(on.host(), connection, on.sockets(), loop, offerer, done).begin(ice.config()));
     }
 
     /** Upgrades a relayed connection if that was requested, or if the remote peer has no other way to a direct one. */
@@ -140,6 +141,7 @@ public final class WebRtcProtocol implements HostProtocol {
 
     @Override
     public void begin(ProtocolHost host) {
+        ice.start(host, bind);
         hostChanged();
     }
 
@@ -157,6 +159,7 @@ public final class WebRtcProtocol implements HostProtocol {
 
     @Override
     public void end() {
+        ice.stop();
         joined().sockets().close();
     }
 

@@ -1,0 +1,5 @@
+/** Resolves the host names of servers for protocols that accept only IP addresses. This package is not public API. */
+@NullMarked
+package dev.starling.peer.names;
+
+import org.jspecify.annotations.NullMarked;
