@@ -18,6 +18,7 @@ import dev.starling.snapshot.SnapshotMessage;
 import dev.starling.snapshot.SnapshotMessage.SnapshotId;
 import dev.starling.snapshot.SnapshotOutput;
 import dev.starling.snapshot.SnapshotReport;
+import dev.starling.testbed.clock.JobClock;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Collection;
@@ -46,10 +47,10 @@ final class BankPeer {
     private static final Duration A_HOP = Duration.ofMillis(300);
 
     /** The configuration shared by all banks of a job. */
-    record Setting(World world, JobTraces traces, Duration deadline) {
+    record Setting(World world, JobClock clock, JobTraces traces, Duration deadline) {
         /** Derives the snapshot deadline from the topology's longest path, limited by the job's timeout. */
-        Setting(World world, JobTraces traces, MainJob.Settings job) {
-            this(world, traces, deadlineOf(job));
+        Setting(World world, JobClock clock, JobTraces traces, MainJob.Settings job) {
+            this(world, clock, traces, deadlineOf(job));
         }
 
         private static Duration deadlineOf(MainJob.Settings job) {
@@ -117,6 +118,10 @@ final class BankPeer {
         return world;
     }
 
+    JobClock clock() {
+        return setting.clock();
+    }
+
     /**
      * Recovers the transfers that were in flight when the channels between two banks broke. The channels must be closed
      * at both ends.
@@ -161,7 +166,7 @@ final class BankPeer {
     void trade(Duration mean) {
         world.spawn(self.text() + " trades", () -> {
             while (true) {
-                world.sleep(Duration.ofNanos((long) (mean.toNanos() * -Math.log(1 - draw()))));
+                clock().sleep(Duration.ofNanos((long) (mean.toNanos() * -Math.log(1 - draw()))));
                 if (!pay()) {
                     return;
                 }
@@ -230,18 +235,34 @@ final class BankPeer {
             }
             case SnapshotOutput.Deliver(Bytes from, Bytes payload) -> bank.receive(from, payload);
             case SnapshotOutput.Recorded(SnapshotId id, Bytes from) -> {
-                recorded.put(trace(id), outputs.nowNs());
+                recorded.put(trace(id), world.elapsed().toNanos());
                 spanOf(id, from);
             }
             // One process's snapshots end roughly in the order of the requests, and any of them satisfies a request.
             case SnapshotOutput.Done(SnapshotReport report) -> {
                 if (!waiting.isEmpty()) {
-                    waiting.removeFirst().complete(report);
+                    waiting.removeFirst().complete(inWorldTime(report));
                 }
             }
             case SnapshotOutput.Refused(String reason) ->
                 waiting.removeLast().fail(new PeerException(PeerException.Code.BUSY, reason));
         }
+    }
+
+    /** Converts the start and the end of a report from the job's clock, on which the machine runs. */
+    private SnapshotReport inWorldTime(SnapshotReport report) {
+        long lagNs = clock().lag().toNanos();
+        if (lagNs == 0) {
+            return report;
+        }
+        long startedNs = recordedNs(report.id()).orElse(report.startedNs() + lagNs);
+        return new SnapshotReport(
+                report.id(),
+                startedNs,
+                world.elapsed().toNanos(),
+                report.processes(),
+                report.afterNs(),
+                report.missing());
     }
 
     /** Records a span for this process, as a child of the process whose marker triggered the recording. */
@@ -270,7 +291,7 @@ final class BankPeer {
         if (deadlineNs != Env.NEVER && deadlineNs < tickNs) {
             tickNs = deadlineNs;
             world.spawn(self.text() + " ticks", () -> {
-                world.sleep(Duration.ofNanos(Math.max(1, deadlineNs - outputs.nowNs())));
+                clock().sleep(Duration.ofNanos(Math.max(1, deadlineNs - outputs.nowNs())));
                 tick(deadlineNs);
             });
         }
@@ -291,7 +312,7 @@ final class BankPeer {
 
         @Override
         public long nowNs() {
-            return world.elapsed().toNanos();
+            return clock().now().toNanos();
         }
 
         @Override

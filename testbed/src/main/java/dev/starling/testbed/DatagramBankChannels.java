@@ -234,7 +234,7 @@ final class DatagramBankChannels implements BankChannels {
 
     private void retransmitLoop() {
         while (!retransmitStep()) {
-            bank.world().sleep(STEP);
+            bank.clock().sleep(STEP);
         }
     }
 

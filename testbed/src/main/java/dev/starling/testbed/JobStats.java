@@ -2,14 +2,18 @@ package dev.starling.testbed;
 
 import dev.starling.core.Bytes;
 import dev.starling.peer.World;
+import dev.starling.testbed.clock.JobClock;
 import java.time.Duration;
 import java.util.ArrayDeque;
+import java.util.ArrayList;
 import java.util.BitSet;
 import java.util.Collection;
 import java.util.Deque;
 import java.util.LinkedHashMap;
+import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.function.Supplier;
 
 /** Counts the pings, publications and snapshots of a main job and their results. It is thread-safe. */
 final class JobStats {
@@ -47,11 +51,15 @@ final class JobStats {
     private boolean twice;
     private final BitSet gone = new BitSet();
     private Optional<SnapshotResult> snapshot = Optional.empty();
-    private boolean snapshotsHold = true;
-    private final JobTraces traces;
+    /** The reason why the first failed snapshot has failed. */
+    private Optional<String> snapshotProblem = Optional.empty();
 
-    JobStats(JobTraces traces) {
+    private final JobTraces traces;
+    private final JobClock clock;
+
+    JobStats(JobTraces traces, JobClock clock) {
         this.traces = traces;
+        this.clock = clock;
     }
 
     synchronized Optional<Duration> pinged(Optional<Duration> rtt) {
@@ -67,15 +75,21 @@ final class JobStats {
     }
 
     /**
-     * Records a snapshot.
+     * Takes and records a snapshot. One that is incomplete on a slow machine is repeated, but one that violates an
+     * invariant is not.
      *
      * @param peers the expected number of processes; a snapshot with fewer, as after a cut, counts as failed
      */
-    synchronized Optional<SnapshotResult> snapshot(int peers, Optional<SnapshotResult> taken) {
-        snapshot = taken;
-        snapshotsHold &= taken.filter(result -> result.conserved() && result.consistent())
-                .filter(result -> result.report().processes().size() == peers)
-                .isPresent();
+    Optional<SnapshotResult> snapshot(int peers, Supplier<Optional<SnapshotResult>> take) {
+        Optional<SnapshotResult> taken = clock.retry(
+                take,
+                attempt -> attempt.map(result -> result.violations().isEmpty()
+                                && result.report().processes().size() < peers)
+                        .orElse(true));
+        synchronized (this) {
+            snapshot = taken;
+            snapshotProblem = snapshotProblem.or(() -> JobErrors.ofSnapshot(taken, peers));
+        }
         return taken;
     }
 
@@ -110,14 +124,15 @@ final class JobStats {
         return others;
     }
 
-    /** Waits until all live recipients have received a message, or the timeout expires. */
+    /** Waits until all live recipients have received a message, or no further one has within the timeout. */
     MainJob.Delivery awaitReceivers(Bytes message, BitSet others, World world, Duration timeout, Progress progress) {
         Receivers its = expect(message, others);
-        Duration deadline = world.elapsed().plus(timeout);
+        JobClock.Deadline deadline = clock.deadline(timeout);
         while (true) {
             MainJob.Delivery now = delivery(its);
             progress.at("delivering", now.received(), now.of());
-            if (now.received() == now.of() || world.elapsed().compareTo(deadline) >= 0) {
+            deadline.progress(now.received());
+            if (now.received() == now.of() || deadline.hasPassed()) {
                 return now;
             }
             world.sleep(STEP);
@@ -142,6 +157,7 @@ final class JobStats {
 
     synchronized MainJob.Summary summary(
             World world, MainJob.Transport transport, int peers, int linkEnds, int linksMissing) {
+        List<String> problems = problems(linksMissing);
         return new MainJob.Summary(
                 world.name(),
                 transport.toString(),
@@ -154,8 +170,33 @@ final class JobStats {
                 delivered,
                 snapshot,
                 traces.store().statistics(),
-                snapshotsHold && linksMissing == 0 && pingsSent == pongs && owed == 0 && !twice && published > 0,
-                linksMissing);
+                problems.isEmpty(),
+                linksMissing,
+                problems);
+    }
+
+    private List<String> problems(int linksMissing) {
+        List<String> problems = new ArrayList<>();
+        if (linksMissing > 0) {
+            problems.add("the topology lacks " + linksMissing + " of its links");
+        }
+        if (pongs < pingsSent) {
+            problems.add((pingsSent - pongs) + " of " + pingsSent + " pings got no response");
+        }
+        if (owed > 0) {
+            problems.add(owed + " of " + (owed + delivered) + " deliveries did not happen");
+        }
+        snapshotProblem.ifPresent(problems::add);
+        if (!problems.isEmpty()) {
+            clock.overload().ifPresent(problems::add);
+        }
+        if (twice) {
+            problems.add("a peer received a message twice");
+        }
+        if (published == 0) {
+            problems.add("no message was published");
+        }
+        return problems;
     }
 
     private double median() {

@@ -76,7 +76,8 @@ public sealed interface MainJob extends AutoCloseable permits SrpJob, StreamJob 
      * @param listenHost the address to bind, which is 127.0.0.1 for real peers
      * @param seed the seed for the topology and the choice of partners
      * @param banks whether peers continuously transfer tokens, which gives snapshots a state to record
-     * @param patience the timeout of each step
+     * @param patience the timeout of each step; on real sockets, it restarts with any progress and excludes the time
+     *     that the peers wait for an overloaded machine
      */
     record Settings(
             Transport transport,
@@ -278,6 +279,7 @@ public sealed interface MainJob extends AutoCloseable permits SrpJob, StreamJob 
      * @param snapshot the last snapshot, if any
      * @param ok whether all uncut links are up and everything was delivered
      * @param linksMissing the number of links of the topology that are down although they are not cut
+     * @param problems the human-readable reasons why the job is not ok
      */
     record Summary(
             String world,
@@ -292,7 +294,45 @@ public sealed interface MainJob extends AutoCloseable permits SrpJob, StreamJob 
             Optional<SnapshotResult> snapshot,
             TraceStore.Statistics traces,
             boolean ok,
-            int linksMissing) {
+            int linksMissing,
+            List<String> problems) {
+        /** Copies the list. */
+        public Summary {
+            problems = List.copyOf(problems);
+        }
+
+        /** Creates a summary without reasons. */
+        public Summary(
+                String world,
+                String transport,
+                int peers,
+                int links,
+                int pingsSent,
+                int pingsAnswered,
+                double rttMsP50,
+                int published,
+                int delivered,
+                Optional<SnapshotResult> snapshot,
+                TraceStore.Statistics traces,
+                boolean ok,
+                int linksMissing) {
+            this(
+                    world,
+                    transport,
+                    peers,
+                    links,
+                    pingsSent,
+                    pingsAnswered,
+                    rttMsP50,
+                    published,
+                    delivered,
+                    snapshot,
+                    traces,
+                    ok,
+                    linksMissing,
+                    List.of());
+        }
+
         /** Creates a summary without missing links. */
         public Summary(
                 String world,

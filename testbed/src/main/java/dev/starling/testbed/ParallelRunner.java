@@ -51,6 +51,12 @@ final class ParallelRunner {
                 }
             });
         }
-        ended.forEach(end -> end.await(most.multipliedBy(EACH)));
+        for (Pending<Boolean> end : ended) {
+            // The wait continues while the workers still begin further operations.
+            int begun;
+            do {
+                begun = next.get();
+            } while (end.await(most.multipliedBy(EACH)).isEmpty() && next.get() > begun);
+        }
     }
 }

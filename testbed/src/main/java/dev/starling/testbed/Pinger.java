@@ -8,6 +8,7 @@ import dev.starling.peer.Pending;
 import dev.starling.peer.StreamMessage;
 import dev.starling.peer.Subscription;
 import dev.starling.peer.World;
+import dev.starling.testbed.clock.JobClock;
 import java.time.Duration;
 import java.util.Map;
 import java.util.Optional;
@@ -70,11 +71,16 @@ public final class Pinger implements AutoCloseable {
 
     /** Returns the time from PING to PONG, or empty if no PONG arrived within {@code timeout}. */
     public Optional<Duration> ping(Bytes target, Duration timeout) {
-        Duration sent = world.elapsed();
-        return pong(target, timeout).map(answered -> answered.minus(sent));
+        return ping(target, timeout, new JobClock(world));
     }
 
-    private Optional<Duration> pong(Bytes target, Duration timeout) {
+    /** Pings with a timeout on a job's clock. */
+    Optional<Duration> ping(Bytes target, Duration timeout, JobClock clock) {
+        Duration sent = world.elapsed();
+        return pong(target, timeout, clock).map(answered -> answered.minus(sent));
+    }
+
+    private Optional<Duration> pong(Bytes target, Duration timeout, JobClock clock) {
         if (peer.link(target).isPresent()) {
             String id;
             synchronized (this) {
@@ -84,7 +90,7 @@ public final class Pinger implements AutoCloseable {
             open.put(id, waiting);
             long startNs = traces.map(known -> known.tracer().nowNs()).orElse(0L);
             cluster.stream(target, EVENT, Bytes.utf8("PING " + id).toArray());
-            Optional<Duration> answer = waiting.await(timeout);
+            Optional<Duration> answer = clock.await(waiting, timeout);
             open.remove(id);
             traces.ifPresent(known ->
                     known.spanning("ping " + id, "PING", "", peer.label(), "PING", Kind.CLIENT, startNs, Map.of()));
@@ -94,7 +100,7 @@ public final class Pinger implements AutoCloseable {
         Subscription answers =
                 cluster.query("{\"ping\":\"" + target.hex() + "\"}", answer -> waiting.complete(world.elapsed()));
         try {
-            return waiting.await(timeout);
+            return clock.await(waiting, timeout);
         } finally {
             answers.close();
         }

@@ -9,6 +9,7 @@ import dev.starling.peer.PeerStatus;
 import dev.starling.peer.Publication;
 import dev.starling.peer.World;
 import dev.starling.srp.SrpConfig;
+import dev.starling.testbed.clock.JobClock;
 import dev.starling.testbed.observe.Watch;
 import dev.starling.trace.TraceStore;
 import java.time.Duration;
@@ -50,7 +51,7 @@ public final class SrpJob implements MainJob {
             this.cluster = cluster;
             this.pinger = pinger;
             bank = new BankPeer(
-                    new BankPeer.Setting(world, traces, settings),
+                    new BankPeer.Setting(world, clock, traces, settings),
                     peer.label(),
                     /* ordered= */ false,
                     new SplittableRandom(settings.seed() * 31 + number));
@@ -93,6 +94,7 @@ public final class SrpJob implements MainJob {
     private static final int CHANNELS_MAX = 1000;
 
     private final World world;
+    private final JobClock clock;
     private final Settings settings;
     private final Progress progress;
     private final SplittableRandom random;
@@ -104,12 +106,14 @@ public final class SrpJob implements MainJob {
     private final JobStats counts;
     private final LinkPlan plan = new LinkPlan();
     private final AtomicLong openings = new AtomicLong();
+    private final AtomicInteger probes = new AtomicInteger();
     private volatile boolean snapshots;
     private final AtomicInteger nextNumber = new AtomicInteger();
 
     SrpJob(World world, Settings settings, Progress progress, JobTraces traces, Watch watch) {
         this.traces = traces;
-        counts = new JobStats(traces);
+        clock = new JobClock(world);
+        counts = new JobStats(traces, clock);
         this.world = world;
         net = new JobNetwork(world, watch);
         this.settings = settings;
@@ -119,6 +123,7 @@ public final class SrpJob implements MainJob {
 
     @Override
     public boolean start() {
+        clock.start(this::probe);
         for (int i = 0; i < SEEDS; i++) {
             int number = i;
             Peer seed = world.peer(options -> {
@@ -149,6 +154,14 @@ public final class SrpJob implements MainJob {
         }
         members.values().forEach(this::trade);
         return started;
+    }
+
+    /** Blocks until the event loop of the next peer in turn has run. */
+    private void probe() {
+        Member member = members.get(Math.floorMod(probes.getAndIncrement(), Math.max(1, nextNumber.get())));
+        if (member != null) {
+            member.peer.link(member.peer.id());
+        }
     }
 
     /** Starts transfers at about 40 per second in total. The rate is low because each is signed and encrypted. */
@@ -207,22 +220,24 @@ public final class SrpJob implements MainJob {
     }
 
     private boolean awaitReady(Member member) {
-        Optional<Peer.Reachability> found = member.peer.ready().await(settings.patience());
+        Optional<Peer.Reachability> found = clock.await(member.peer.ready(), settings.patience());
         found.ifPresent(reachability -> net.reachable(member.number, reachability.endpoint()));
         return found.isPresent();
     }
 
     private boolean awaitLinks(List<Topology.Edge> edges) {
-        Duration deadline = world.elapsed().plus(settings.patience());
+        JobClock.Deadline deadline = clock.deadline(settings.patience());
         int linked = 0;
         for (Topology.Edge edge : edges) {
             while (!linked(edge.low(), edge.high()) || !linked(edge.high(), edge.low())) {
-                if (world.elapsed().compareTo(deadline) > 0) {
+                if (deadline.left().isNegative()) {
                     return false;
                 }
+                clock.afterOverload(() -> mend(plan.missing(links(), net.cuts()), settings.patience()));
                 world.sleep(STEP);
             }
             progress.at("linking", ++linked, edges.size());
+            deadline.progress(linked);
         }
         return true;
     }
@@ -230,7 +245,9 @@ public final class SrpJob implements MainJob {
     private boolean linked(int from, int to) {
         Member one = members.get(from);
         Member other = members.get(to);
-        return one != null && other != null && one.peer.link(other.peer.id()).isPresent();
+        return one != null
+                && other != null
+                && clock.retry(() -> one.peer.link(other.peer.id())).isPresent();
     }
 
     /** Draws a random number. It is synchronized because commands can run concurrently. */
@@ -260,7 +277,7 @@ public final class SrpJob implements MainJob {
     public Optional<Duration> ping(int from, int to) {
         Member source = member(from);
         Bytes target = member(to).peer.id();
-        return counts.pinged(source.pinger.ping(target, PING_TIMEOUT));
+        return counts.pinged(clock.retry(() -> source.pinger.ping(target, PING_TIMEOUT, clock), Optional::isEmpty));
     }
 
     private Member member(int number) {
@@ -279,10 +296,15 @@ public final class SrpJob implements MainJob {
     @Override
     public Delivery deliver(int from, String text) {
         Member source = member(from);
+        clock.afterOverload(this::restoreLinks);
         BitSet others = JobStats.others(from, members.keySet());
         long begunNs = net.nowNs();
         Publication publication = source.cluster.publish(text);
-        Bytes id = publication.stored().await(settings.patience()).orElseThrow();
+        Bytes id = clock.await(publication.stored(), settings.patience())
+                .orElseThrow(() -> new PeerException(
+                        PeerException.Code.TIMEOUT,
+                        "peer " + from + " did not publish the message in time; "
+                                + clock.overload().orElse("try again")));
         net.published(from, JobNetwork.item(id), text, begunNs);
         return counts.awaitReceivers(id, others, world, settings.patience(), progress);
     }
@@ -293,9 +315,10 @@ public final class SrpJob implements MainJob {
         if (!snapshots) {
             return Optional.empty();
         }
-        return counts.snapshot(
-                members.size(),
-                bank.take().await(settings.patience()).map(report -> SnapshotResult.of(report, banks())));
+        return counts.snapshot(members.size(), () -> {
+            clock.afterOverload(this::restoreLinks);
+            return clock.await(bank.take(), settings.patience()).map(report -> SnapshotResult.of(report, banks()));
+        });
     }
 
     private List<BankPeer> banks() {
@@ -385,6 +408,10 @@ public final class SrpJob implements MainJob {
     @Override
     public void healAll() {
         net.cuts().healAll();
+        restoreLinks();
+    }
+
+    private void restoreLinks() {
         mend(plan.missing(links(), net.cuts()), settings.patience());
         plan.missing(List.of(), net.cuts()).forEach(edge -> member(edge.low()).reopen(member(edge.high())));
     }
@@ -394,15 +421,16 @@ public final class SrpJob implements MainJob {
      * missing.
      */
     private int mend(List<Topology.Edge> missing, Duration timeout) {
-        Duration until = world.elapsed().plus(timeout);
+        JobClock.Deadline deadline = clock.deadline(timeout);
         List<Topology.Edge> left = missing;
-        while (!left.isEmpty() && world.elapsed().compareTo(until) < 0) {
+        while (!left.isEmpty() && !deadline.hasPassed()) {
             left.forEach(edge -> introduce(member(edge.low()), member(edge.high())));
-            world.sleep(RETRY_INTERVAL);
+            clock.sleep(RETRY_INTERVAL);
             left = left.stream()
                     .filter(edge -> members.containsKey(edge.low()) && members.containsKey(edge.high()))
                     .filter(edge -> !linked(edge.low(), edge.high()) || !linked(edge.high(), edge.low()))
                     .toList();
+            deadline.progress(missing.size() - left.size());
         }
         return left.size();
     }
@@ -463,7 +491,7 @@ public final class SrpJob implements MainJob {
         for (Member member : members.values()) {
             PeerStatus status;
             try {
-                status = member.peer.status();
+                status = clock.retry(member.peer::status);
             } catch (PeerException gone) {
                 // The peer was killed in the meantime.
                 continue;
@@ -499,7 +527,7 @@ public final class SrpJob implements MainJob {
     @Override
     public Row row(int number) {
         Member member = member(number);
-        return row(member, member.peer.status());
+        return row(member, clock.retry(member.peer::status));
     }
 
     private Row row(Member member, PeerStatus status) {
@@ -531,6 +559,7 @@ public final class SrpJob implements MainJob {
 
     @Override
     public void close() {
+        clock.close();
         members.values().forEach(member -> {
             member.bank.close();
             member.pinger.close();

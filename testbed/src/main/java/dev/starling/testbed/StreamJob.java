@@ -7,11 +7,10 @@ import dev.starling.encoding.PeerId;
 import dev.starling.peer.Connection;
 import dev.starling.peer.Peer;
 import dev.starling.peer.PeerException;
-import dev.starling.peer.Pending;
 import dev.starling.peer.Stream;
 import dev.starling.peer.Traced;
 import dev.starling.peer.World;
-import dev.starling.sim.SimulatedWorld;
+import dev.starling.testbed.clock.JobClock;
 import dev.starling.testbed.observe.Watch;
 import dev.starling.trace.TraceStore;
 import java.time.Duration;
@@ -41,11 +40,6 @@ public final class StreamJob implements MainJob {
 
     private static final Duration CLOSE_TIMEOUT = Duration.ofSeconds(10);
     private static final Duration PING_TIMEOUT = Duration.ofSeconds(5);
-    private static final Duration RETRY_INTERVAL = Duration.ofMillis(250);
-    /** Concurrent dials in virtual time. Real handshakes compete for the CPU, so their limit is lower. */
-    private static final int LINKS_AT_ONCE = 500;
-
-    private static final int REAL_LINKS_AT_ONCE = 48;
 
     /** One peer of the job. */
     private final class Member {
@@ -62,7 +56,7 @@ public final class StreamJob implements MainJob {
             this.number = number;
             this.peer = peer;
             bank = new BankPeer(
-                    new BankPeer.Setting(world, traces, settings),
+                    new BankPeer.Setting(world, clock, traces, settings),
                     peer.label(),
                     /* ordered= */ true,
                     new SplittableRandom(settings.seed() * 31 + number));
@@ -181,11 +175,13 @@ public final class StreamJob implements MainJob {
     }
 
     private final World world;
+    private final JobClock clock;
     private final Settings settings;
     private final Progress progress;
     private final SplittableRandom random;
     private final Map<Integer, Member> members = new ConcurrentSkipListMap<>();
     private final LinkPlan plan = new LinkPlan();
+    private final LinkDialer dialer;
     private final JobNetwork net;
     private final JobTraces traces;
     private final JobStats counts;
@@ -197,11 +193,13 @@ public final class StreamJob implements MainJob {
 
     StreamJob(World world, Settings settings, Progress progress, JobTraces traces, Watch watch) {
         this.traces = traces;
-        counts = new JobStats(traces);
+        clock = new JobClock(world);
+        counts = new JobStats(traces, clock);
         this.world = world;
         net = new JobNetwork(world, watch);
         this.settings = settings;
         this.progress = progress;
+        dialer = new LinkDialer(world, clock, progress, this::link);
         random = new SplittableRandom(settings.seed());
     }
 
@@ -212,6 +210,7 @@ public final class StreamJob implements MainJob {
 
     @Override
     public boolean start() {
+        clock.start();
         List<Topology.Edge> edges = settings.topology().edges(settings.peers(), random);
         snapshots = settings.banks() && 2 * edges.size() <= CHANNELS_MAX;
         for (int i = 0; i < settings.peers(); i++) {
@@ -219,40 +218,7 @@ public final class StreamJob implements MainJob {
             progress.at("starting", i + 1, settings.peers());
         }
         plan.replaceWith(edges);
-        return link(edges);
-    }
-
-    /** Establishes these links, retrying until the timeout expires, and returns whether all are up. */
-    private boolean link(List<Topology.Edge> edges) {
-        Duration until = world.elapsed().plus(settings.patience());
-        List<Topology.Edge> left = tryLinks(edges, edges.size(), settings.patience());
-        while (!left.isEmpty() && world.elapsed().compareTo(until) < 0) {
-            world.sleep(RETRY_INTERVAL);
-            left = tryLinks(left, edges.size(), settings.patience());
-        }
-        return left.isEmpty();
-    }
-
-    /** Dials links concurrently, since thousands in turn would take hours. Returns those that failed. */
-    private List<Topology.Edge> tryLinks(List<Topology.Edge> edges, int all, Duration timeout) {
-        int atOnce = world instanceof SimulatedWorld ? LINKS_AT_ONCE : REAL_LINKS_AT_ONCE;
-        List<Topology.Edge> failed = new ArrayList<>();
-        for (int begin = 0; begin < edges.size(); begin += atOnce) {
-            List<Topology.Edge> some = edges.subList(begin, Math.min(edges.size(), begin + atOnce));
-            List<Pending<Boolean>> made = new ArrayList<>();
-            for (Topology.Edge edge : some) {
-                Pending<Boolean> done = world.pending();
-                world.spawn("link", () -> done.complete(link(edge, timeout)));
-                made.add(done);
-            }
-            for (int i = 0; i < some.size(); i++) {
-                if (!made.get(i).await(timeout.multipliedBy(2)).orElse(false)) {
-                    failed.add(some.get(i));
-                }
-            }
-            progress.at("linking", all - edges.size() + begin + some.size() - failed.size(), all);
-        }
-        return failed;
+        return dialer.dialAll(edges, settings.patience());
     }
 
     /** Establishes a link and returns whether it is up. It also returns true if either peer has been killed. */
@@ -275,15 +241,17 @@ public final class StreamJob implements MainJob {
 
     @Override
     public int mend() {
-        List<Topology.Edge> missing = plan.missing(links(), net.cuts());
-        int left = missing.isEmpty()
-                ? 0
-                : tryLinks(missing, missing.size(), MEND_PATIENCE).size();
+        int left = dialer.dialOnce(plan.missing(links(), net.cuts()), MEND_PATIENCE)
+                .size();
+        reopenChannels();
+        return left;
+    }
+
+    /** A bank channel can be lost while its link is up. */
+    private void reopenChannels() {
         if (snapshots) {
-            // A bank channel can be lost while its link is up.
             plan.missing(List.of(), net.cuts()).forEach(this::reopen);
         }
-        return left;
     }
 
     private Member add(List<Integer> neighbours) {
@@ -367,7 +335,8 @@ public final class StreamJob implements MainJob {
         List<Multiaddr> target = other.peer.addresses();
         boolean linked = source.links().stream().anyMatch(link -> link.remote().equals(other.peer.peerId()));
         return counts.pinged(Traced.call(traces.tracer(), source.peer.label(), "PING", SpanRecord.Kind.CLIENT, span -> {
-            Optional<Duration> rtt = pong(source, target, source.number + "-" + to);
+            Optional<Duration> rtt =
+                    clock.retry(() -> pong(source, target, source.number + "-" + to), Optional::isEmpty);
             span.event(rtt.isPresent() ? "PONG" : "no answer", "");
             if (!linked && !plan.wants(Topology.Edge.of(from, to))) {
                 // The connection was opened only for this ping and is not part of the topology.
@@ -414,6 +383,7 @@ public final class StreamJob implements MainJob {
     @Override
     public Delivery deliver(int from, String text) {
         Member source = member(from);
+        clock.afterOverload(this::restoreLinks);
         BitSet others = JobStats.others(from, members.keySet());
         // The sequence number distinguishes two messages with the same text.
         byte[] message =
@@ -428,9 +398,10 @@ public final class StreamJob implements MainJob {
         if (!snapshots) {
             return Optional.empty();
         }
-        return counts.snapshot(
-                members.size(),
-                bank.take().await(settings.patience()).map(report -> SnapshotResult.of(report, banks())));
+        return counts.snapshot(members.size(), () -> {
+            clock.afterOverload(this::restoreLinks);
+            return clock.await(bank.take(), settings.patience()).map(report -> SnapshotResult.of(report, banks()));
+        });
     }
 
     private List<BankPeer> banks() {
@@ -490,7 +461,12 @@ public final class StreamJob implements MainJob {
     @Override
     public void healAll() {
         net.cuts().healAll();
-        link(plan.missing(links(), net.cuts()));
+        dialMissing();
+    }
+
+    private void restoreLinks() {
+        dialMissing();
+        reopenChannels();
     }
 
     @Override
@@ -507,7 +483,11 @@ public final class StreamJob implements MainJob {
             }
         }
         net.cuts().healLinks();
-        link(plan.missing(links(), net.cuts()));
+        dialMissing();
+    }
+
+    private void dialMissing() {
+        dialer.dialAll(plan.missing(links(), net.cuts()), settings.patience());
     }
 
     @Override
@@ -587,6 +567,7 @@ public final class StreamJob implements MainJob {
 
     @Override
     public void close() {
+        clock.close();
         List<Member> leaving = List.copyOf(members.values());
         leaving.forEach(member -> member.bank.close());
         new ParallelRunner(world)

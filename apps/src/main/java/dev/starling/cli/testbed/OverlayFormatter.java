@@ -101,7 +101,7 @@ final class OverlayFormatter {
                                 .with("failed", round.transfersFailed()));
     }
 
-    static JsonLine json(OverlaySummary summary) {
+    static JsonLine json(OverlaySummary summary, List<String> problems) {
         JsonLine line = JsonLine.event("summary")
                 .with("world", summary.world())
                 .with("overlay", summary.overlay().toString())
@@ -132,7 +132,7 @@ final class OverlayFormatter {
                             .with("after", rounded(loss.after()))
                             .with("healedRounds", loss.healed()));
         }
-        return line.with("ok", summary.ok());
+        return line.with("problems", problems).with("ok", summary.ok());
     }
 
     static String text(OverlaySummary summary) {

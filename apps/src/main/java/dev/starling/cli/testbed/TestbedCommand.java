@@ -406,7 +406,7 @@ public final class TestbedCommand extends CliCommand {
             LiveTestbed testbed =
                     new LiveTestbed(world, job, log, 1, recording.and(page::record)).checking(stop::check);
             page.show(testbed, file, traces);
-            int received = page.isFresh() ? firstRound(testbed) : 0;
+            int received = page.isFresh() ? firstRound(testbed, console) : 0;
             progress.clear();
             print(console, job, received);
             MainJob.Summary summary = job.summary();
@@ -443,13 +443,21 @@ public final class TestbedCommand extends CliCommand {
     }
 
     /** Pings, publishes and takes a snapshot. Returns the number of peers that received the message. */
-    private static int firstRound(LiveTestbed testbed) {
-        testbed.obey(new Control.PingAround());
-        ControlAnswer published = testbed.obey(new Control.Publish(0, "hello from peer 0"));
+    private static int firstRound(LiveTestbed testbed, Console console) {
+        step(testbed, new Control.PingAround(), console);
+        ControlAnswer published = step(testbed, new Control.Publish(0, "hello from peer 0"), console);
         if (testbed.whyNoSnapshot().isEmpty()) {
-            testbed.obey(new Control.Snapshot(0));
+            step(testbed, new Control.Snapshot(0), console);
         }
         return published.fields().get("received") instanceof Integer received ? received : 0;
+    }
+
+    private static ControlAnswer step(LiveTestbed testbed, Control control, Console console) {
+        ControlAnswer answer = testbed.obey(control);
+        if (!answer.ok()) {
+            console.note(answer.text());
+        }
+        return answer;
     }
 
     private Topology shape() {
@@ -527,6 +535,7 @@ public final class TestbedCommand extends CliCommand {
                                 .with("delivered", summary.delivered()),
                         summary.snapshot())
                 .within("traces", traces -> TestbedSummaryFormatter.traces(traces, summary.traces()))
+                .with("problems", summary.problems())
                 .with("ok", summary.ok());
         TextStyle paint = console.paint();
         Supplier<String> text = () -> String.format(
@@ -543,7 +552,7 @@ public final class TestbedCommand extends CliCommand {
                 summary.published(),
                 summary.delivered(),
                 TestbedSummaryFormatter.inShort(summary.snapshot()),
-                summary.ok() ? paint.good("ok") : paint.bad("not ok"));
+                TestbedSummaryFormatter.verdict(paint, summary.problems()));
         console.result(line, text);
     }
 }

@@ -21,7 +21,6 @@ import java.io.IOException;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentLinkedQueue;
 import java.util.concurrent.locks.LockSupport;
-import java.util.function.Supplier;
 
 /** {@code starling testbed --overlay}, which prints one line per round while peers are killed and added. */
 final class TestbedOverlay {
@@ -72,12 +71,11 @@ final class TestbedOverlay {
                 rounds(job);
             } catch (StopSignal.Stopped stopped) {
                 // Ctrl-C is the normal end of an unlimited run.
-                summary(job.summary());
+                summary(job);
                 throw stopped;
             }
-            OverlaySummary summary = job.summary();
-            summary(summary);
-            return summary.ok() && started ? ExitCode.DONE : ExitCode.FAILED;
+            summary(job);
+            return job.summary().ok() && started ? ExitCode.DONE : ExitCode.FAILED;
         } finally {
             progress.clear();
         }
@@ -169,7 +167,7 @@ final class TestbedOverlay {
             switch (command.line) {
                 case "quit", "exit" -> quit = true;
                 case "help" -> console.note(("commands:" + HELP).lines().toList());
-                case "status" -> summary(job.summary());
+                case "status" -> summary(job);
                 default -> command.answer.complete(execute(job, OverlayControl.parse(command.line)));
             }
             command.answer.complete("done");
@@ -210,11 +208,12 @@ final class TestbedOverlay {
         return "peer " + number + " joins";
     }
 
-    private void summary(OverlaySummary summary) {
-        Supplier<String> verdict = () ->
-                summary.ok() ? console.paint().good("ok") : console.paint().bad("not ok");
+    private void summary(OverlayJob job) {
+        OverlaySummary summary = job.summary();
         console.result(
-                () -> OverlayFormatter.json(summary), () -> OverlayFormatter.text(summary) + ": " + verdict.get());
+                () -> OverlayFormatter.json(summary, job.problems()),
+                () -> OverlayFormatter.text(summary) + ": "
+                        + TestbedSummaryFormatter.verdict(console.paint(), job.problems()));
     }
 
     private static double rounded(double ms) {

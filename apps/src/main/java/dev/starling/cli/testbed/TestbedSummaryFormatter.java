@@ -1,8 +1,10 @@
 package dev.starling.cli.testbed;
 
 import dev.starling.cli.frame.JsonLine;
+import dev.starling.cli.frame.TextStyle;
 import dev.starling.testbed.SnapshotResult;
 import dev.starling.trace.TraceStore;
+import java.util.List;
 import java.util.Locale;
 import java.util.Optional;
 
@@ -34,6 +36,11 @@ final class TestbedSummaryFormatter {
                         result.consistent() ? "consistent" : "NOT consistent",
                         result.conserved() ? "conserved" : "NOT conserved"))
                 .orElse("");
+    }
+
+    /** Returns the end of the summary text, which gives the reasons of a failure. */
+    static String verdict(TextStyle paint, List<String> problems) {
+        return problems.isEmpty() ? paint.good("ok") : paint.bad("not ok") + ": " + String.join("; ", problems);
     }
 
     private static void fields(JsonLine line, SnapshotResult result) {

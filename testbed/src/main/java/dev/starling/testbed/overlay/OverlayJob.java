@@ -4,6 +4,7 @@ import dev.starling.peer.World;
 import dev.starling.programs.TrafficCounter;
 import dev.starling.programs.transfer.Downloads;
 import dev.starling.testbed.Progress;
+import dev.starling.testbed.clock.JobClock;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
@@ -28,6 +29,7 @@ public final class OverlayJob implements AutoCloseable {
     private static final long PAUSE_NS_MAX = 2_000_000_000L;
 
     private final World world;
+    private final JobClock clock;
     private OverlaySettings settings;
     private final Progress progress;
     private final Runnable checking;
@@ -51,6 +53,7 @@ public final class OverlayJob implements AutoCloseable {
      */
     public OverlayJob(World world, OverlaySettings settings, Progress progress, Runnable checking) {
         this.world = world;
+        clock = new JobClock(world);
         this.settings = settings;
         this.progress = progress;
         this.checking = checking;
@@ -83,6 +86,7 @@ public final class OverlayJob implements AutoCloseable {
      * Starts all peers. Returns false if they were not all linked and reached by a first message before the timeout.
      */
     public boolean start() {
+        clock.start();
         for (int i = 0; i < settings.peers(); i++) {
             net.add();
             progress.at("starting", i + 1, settings.peers());
@@ -101,8 +105,8 @@ public final class OverlayJob implements AutoCloseable {
      * settle. Several may be needed, because a message that is published while links still change can be lost.
      */
     private boolean warm() {
-        Duration end = world.elapsed().plus(settings.patience());
-        while (world.elapsed().compareTo(end) < 0) {
+        JobClock.Deadline end = clock.deadline(settings.patience());
+        while (!end.hasPassed()) {
             net.begin();
             if (await(settings.every().multipliedBy(2), () -> net.reach().whole())) {
                 return true;
@@ -112,11 +116,11 @@ public final class OverlayJob implements AutoCloseable {
     }
 
     private boolean await(Duration atMost, BooleanSupplier done) {
-        Duration end = world.elapsed().plus(atMost);
+        JobClock.Deadline end = clock.deadline(atMost);
         while (!done.getAsBoolean()) {
             checking.run();
             paint();
-            Duration left = end.minus(world.elapsed());
+            Duration left = end.left();
             if (!left.isPositive()) {
                 return done.getAsBoolean();
             }
@@ -337,7 +341,7 @@ public final class OverlayJob implements AutoCloseable {
                 killings.stream().map(this::loss).toList(),
                 downloads.done(),
                 downloads.failed(),
-                ok());
+                problems().isEmpty());
     }
 
     private OverlaySummary.Loss loss(Killing killing) {
@@ -352,17 +356,26 @@ public final class OverlayJob implements AutoCloseable {
                 killing.what(), killing.round(), before, after, index + healed < rounds.size() ? healed : -1);
     }
 
-    private boolean ok() {
+    /** Returns the human-readable reasons why the {@link #summary} is not ok. */
+    public List<String> problems() {
         int calm = killings.isEmpty() ? rounds.size() : killings.getFirst().round() - 1;
-        boolean before = rounds.stream().limit(calm).allMatch(OverlayRound::isWhole);
-        boolean last = rounds.isEmpty()
-                || rounds.getLast().isWhole()
-                || (net.isServerDown() && rounds.getLast().reached() == 0);
-        return before && last;
+        for (int i = 0; i < rounds.size(); i++) {
+            OverlayRound round = rounds.get(i);
+            boolean counts = i < calm || (i == rounds.size() - 1 && !(net.isServerDown() && round.reached() == 0));
+            if (counts && !round.isWhole()) {
+                String problem = "round " + (i + 1) + " reached only " + round.reached() + " of " + round.possible()
+                        + " reachable targets";
+                return clock.overload()
+                        .map(overload -> List.of(problem, overload))
+                        .orElse(List.of(problem));
+            }
+        }
+        return List.of();
     }
 
     @Override
     public void close() {
+        clock.close();
         net.close();
     }
 }

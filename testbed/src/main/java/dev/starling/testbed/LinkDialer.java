@@ -1,0 +1,85 @@
+package dev.starling.testbed;
+
+import dev.starling.peer.Pending;
+import dev.starling.peer.World;
+import dev.starling.sim.SimulatedWorld;
+import dev.starling.testbed.clock.JobClock;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.function.BiPredicate;
+
+/** Dials the links of a {@link StreamJob} concurrently, since thousands in turn would take hours. */
+final class LinkDialer {
+    private static final Duration RETRY_INTERVAL = Duration.ofMillis(250);
+    /** Concurrent dials in virtual time. Real handshakes compete for the CPU, so their limit is lower. */
+    private static final int SIMULATED_BATCH = 500;
+
+    private static final int REAL_BATCH_MAX = 48;
+    private static final int REAL_BATCH_MIN = 3;
+
+    private final World world;
+    private final JobClock clock;
+    private final Progress progress;
+    private final BiPredicate<Topology.Edge, Duration> dial;
+
+    /** @param dial establishes one link within a timeout, and returns whether it is up */
+    LinkDialer(World world, JobClock clock, Progress progress, BiPredicate<Topology.Edge, Duration> dial) {
+        this.world = world;
+        this.clock = clock;
+        this.progress = progress;
+        this.dial = dial;
+    }
+
+    /** Dials until all links are up, or no further one has come up within the timeout. Returns whether all are up. */
+    boolean dialAll(List<Topology.Edge> edges, Duration timeout) {
+        JobClock.Deadline deadline = clock.deadline(timeout);
+        List<Topology.Edge> left = dialOnce(edges, timeout);
+        while (!left.isEmpty()) {
+            deadline.progress(edges.size() - left.size());
+            if (deadline.hasPassed()) {
+                return false;
+            }
+            world.sleep(RETRY_INTERVAL);
+            left = dialInBatches(left, edges.size(), timeout);
+        }
+        return true;
+    }
+
+    /** Dials each link once, and returns those that failed. */
+    List<Topology.Edge> dialOnce(List<Topology.Edge> edges, Duration timeout) {
+        return dialInBatches(edges, edges.size(), timeout);
+    }
+
+    /** Real batches grow only while the machine keeps up, because otherwise all their handshakes time out together. */
+    private List<Topology.Edge> dialInBatches(List<Topology.Edge> edges, int total, Duration timeout) {
+        List<Topology.Edge> failed = new ArrayList<>();
+        int realBatch = REAL_BATCH_MIN;
+        for (int begin = 0; begin < edges.size(); ) {
+            int end = Math.min(edges.size(), begin + (world instanceof SimulatedWorld ? SIMULATED_BATCH : realBatch));
+            Duration lag = clock.lag();
+            failed.addAll(dialBatch(edges.subList(begin, end), timeout));
+            realBatch = Math.clamp(
+                    clock.wasSlowSince(lag) ? realBatch / 2 : realBatch * 2L, REAL_BATCH_MIN, REAL_BATCH_MAX);
+            progress.at("linking", total - edges.size() + end - failed.size(), total);
+            begin = end;
+        }
+        return failed;
+    }
+
+    private List<Topology.Edge> dialBatch(List<Topology.Edge> edges, Duration timeout) {
+        List<Pending<Boolean>> results = new ArrayList<>();
+        for (Topology.Edge edge : edges) {
+            Pending<Boolean> result = world.pending();
+            world.spawn("link", () -> result.complete(dial.test(edge, timeout)));
+            results.add(result);
+        }
+        List<Topology.Edge> failed = new ArrayList<>();
+        for (int i = 0; i < edges.size(); i++) {
+            if (!clock.await(results.get(i), timeout.multipliedBy(2)).orElse(false)) {
+                failed.add(edges.get(i));
+            }
+        }
+        return failed;
+    }
+}
