@@ -281,10 +281,14 @@ public final class CursorsCommand extends CliCommand {
             presence.onChange(() -> people(presence, last, console));
         }
         if (webRtc.isUsed()) {
-            WebRtcRoom served = new WebRtcRoom(session.world(), rooms, room, password, note -> noteOnce(note, console));
-            webRtc.start(this, session, served, ice, company.privateAddresses(), settings.timeout(), console);
+            try (WebRtcRoom served =
+                    new WebRtcRoom(session.world(), rooms, room, password, note -> noteOnce(note, console))) {
+                webRtc.start(this, session, served, ice, company.privateAddresses(), settings.timeout(), console);
+                session.stop().await();
+            }
+        } else {
+            session.stop().await();
         }
-        session.stop().await();
     }
 
     /** Prints the numbers of people and browsers if they have changed, ignoring other presence updates. */

@@ -9,17 +9,19 @@ import dev.starling.webrtc.WebRtc;
 import java.time.Duration;
 import java.util.Optional;
 import java.util.concurrent.Semaphore;
+import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.Consumer;
 
 /** Serves one room to browsers that connect by WebRTC. This class is thread-safe. */
-final class WebRtcRoom {
+final class WebRtcRoom implements AutoCloseable {
     private static final int CONNECTIONS_MAX = 256;
     /** The page has a channel for the room and one for calls, and replaces them when it reconnects. */
     private static final int CHANNELS_PER_CONNECTION_MAX = 4;
     /** A connection without a channel for this long is closed. */
     private static final Duration IDLE = Duration.ofSeconds(40);
 
+    private static final Duration CLOSE_TIMEOUT = Duration.ofSeconds(2);
     private static final String SIGNALLING_LABEL = "signalling";
 
     final World world;
@@ -58,6 +60,19 @@ final class WebRtcRoom {
         } catch (PeerException e) {
             places.release();
             throw e;
+        }
+    }
+
+    /** Closes the rooms, and waits briefly for the pages to disconnect, because the end of the process would discard their notice. */
+    @Override
+    public void close() {
+        rooms.close();
+        try {
+            if (places.tryAcquire(CONNECTIONS_MAX, CLOSE_TIMEOUT.toMillis(), TimeUnit.MILLISECONDS)) {
+                places.release(CONNECTIONS_MAX);
+            }
+        } catch (InterruptedException e) {
+            Thread.currentThread().interrupt();
         }
     }
 

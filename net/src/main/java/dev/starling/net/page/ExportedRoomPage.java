@@ -24,6 +24,11 @@ public final class ExportedRoomPage {
             "link.js",
             "sealed.js",
             "call.js",
+            "call-panel.js",
+            "devices.js",
+            "outbox.js",
+            "status.js",
+            "storage.js",
             "yjs.js",
             "yjs-license.txt");
 

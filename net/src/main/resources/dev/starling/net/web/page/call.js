@@ -1,12 +1,14 @@
 // Voice and video calls among the people in a room. Each pair of browsers has a connection of its own for the media.
 // The peer passes on their descriptions, which are encrypted with the room's secret, and names STUN and TURN servers.
 import { colourOf, nameOf } from './cursors.js'
+import { KINDS } from './devices.js'
 import { gathered, openBytes, seal } from './sealed.js'
 
 /** Each participant sends its video once for each other participant. */
 export const PARTICIPANTS_MAX = 8
 /** Signalling between peers is best effort, so an offer is repeated until it is answered. */
 const REPEAT_MS = 2000, CONNECT_MS = 20000
+const BLANK_FRAME_MS = 500
 
 const through = (data, stream) => new Response(new Blob([data]).stream().pipeThrough(stream))
 
@@ -19,65 +21,99 @@ async function derive(room) {
   return { key, topic: `call-${btoa(String.fromCharCode(...bits.subarray(0, 16)))}` }
 }
 
-/** Returns the camera and the microphone, or only the microphone if there is no camera or it is not permitted. */
-const capture = () => navigator.mediaDevices.getUserMedia({ audio: true, video: { width: 640, height: 360 } })
-  .catch(() => navigator.mediaDevices.getUserMedia({ audio: true }))
+/**
+ * Returns a black video that is sent while the camera is off. A page that does not know the awareness field `cameraOff`
+ * would otherwise show the camera's last frame, or hold back the audio while it waits for a first one.
+ */
+function blankVideo() {
+  const canvas = Object.assign(document.createElement('canvas'), { width: 160, height: 90 }), context = canvas.getContext('2d')
+  const [track] = canvas.captureStream().getTracks()
+  const timer = setInterval(() => (track.readyState === 'ended' ? clearInterval(timer) : context.fillRect(0, 0, canvas.width, canvas.height)), BLANK_FRAME_MS)
+  return track
+}
+
+/** Plays these tracks. Chromium does not start an element whose stream gains only an audio track later, so the stream is replaced. */
+function play(video, tracks) {
+  const playing = video.srcObject?.getTracks() ?? []
+  if (playing.length === tracks.length && tracks.every(track => playing.includes(track))) return
+  video.srcObject = tracks.length > 0 ? new MediaStream(tracks) : null
+  video.style.visibility = tracks.some(track => track.kind === 'video') ? '' : 'hidden'
+}
 
 export class Call {
   /** The links to the other participants, by their client ids. */
   links = new Map()
   #room
   #tiles
-  #media
+  #devices
+  #blank = blankVideo()
+  /** Groups the outgoing tracks, so that receivers synchronize them. */
+  #stream = new MediaStream()
   #secrets
   #iceServers
   #socket = null
   #timer = 0
-  /** Distinguishes this stay in the call from an earlier one of the same page. */
+  /** Distinguishes this stay in the call from an earlier one of the same page. It is null after the stay. */
   #session = crypto.randomUUID()
 
-  /** Joins the room's call and shows it in the element `tiles`. Rejects if there is no microphone. */
-  static async join(room, tiles) {
+  /** Joins the room's call and shows it in the element `tiles`. The caller opens and releases the devices. */
+  static async join(room, tiles, devices) {
     const [secrets, iceServers] = await Promise.all([derive(room), room.iceServers()])
-    return new Call(room, tiles, await capture(), secrets, iceServers)
+    return new Call(room, tiles, devices, secrets, iceServers)
   }
 
-  constructor(room, tiles, media, secrets, iceServers) {
+  constructor(room, tiles, devices, secrets, iceServers) {
     this.#room = room
     this.#tiles = tiles
-    this.#media = media
+    this.#devices = devices
     this.#secrets = secrets
     this.#iceServers = iceServers
-    this.#tile(room.id, media).querySelector('video').muted = true
+    this.#tile(room.id).querySelector('video').muted = true
     room.addEventListener('people', this.#update)
     this.#timer = setInterval(() => this.#repeat(), REPEAT_MS)
     this.#repeat()
-    room.show({ call: this.#session })
+    devices.addEventListener('change', this.#devicesChanged)
+    this.#devicesChanged()
   }
 
-  /** Switches the local 'audio' or 'video' on or off. */
-  send(kind, enabled) {
-    for (const track of this.#media.getTracks()) if (track.kind === kind) track.enabled = enabled
-    if (kind === 'audio') this.#room.show({ muted: !enabled })
+  #devicesChanged = () => {
+    for (const link of this.links.values()) this.#attempt(link, () => this.#sendTracks(link))
+    const { audio, video } = this.#devices.tracks
+    this.#room.show({ call: this.#session, muted: !audio, cameraOff: !video })
   }
 
-  get hasCamera() {
-    return this.#media.getVideoTracks().length > 0
+  #sendTracks({ connection }) {
+    const { audio, video } = this.#devices.tracks
+    return Promise.all(connection.getTransceivers().map(({ sender, receiver }) =>
+      sender.replaceTrack(receiver.track.kind === 'audio' ? audio : video ?? this.#blank)))
+  }
+
+  /** Runs a step in this browser, and shows its failure on the tile, where it would otherwise look like a silent participant. */
+  async #attempt(link, step) {
+    try {
+      await step()
+    } catch (error) {
+      if (link.connection.signalingState === 'closed') return
+      link.error = error
+      this.#update()
+    }
   }
 
   leave() {
     clearInterval(this.#timer)
+    this.#session = null
+    this.#devices.removeEventListener('change', this.#devicesChanged)
     this.#room.removeEventListener('people', this.#update)
-    this.#room.show({ call: undefined, muted: undefined })
+    this.#room.show({ call: undefined, muted: undefined, cameraOff: undefined })
     this.#socket?.close()
     for (const client of this.links.keys()) this.#drop(client)
-    for (const track of this.#media.getTracks()) track.stop()
+    this.#blank.stop()
     this.#tiles.replaceChildren()
   }
 
-  #tile(client, stream) {
+  #tile(client) {
     const tile = document.createElement('figure'), video = document.createElement('video')
-    Object.assign(video, { autoplay: true, playsInline: true, srcObject: stream })
+    Object.assign(video, { autoplay: true, playsInline: true })
     tile.dataset.client = client
     tile.append(video, document.createElement('figcaption'))
     this.#tiles.append(tile)
@@ -107,29 +143,29 @@ export class Call {
       if (client > this.#room.id && !this.links.has(client) && this.#admits(client)) this.#offer(client)
     }
     for (const tile of this.#tiles.children) {
-      const client = Number(tile.dataset.client), state = this.#room.people.get(client) ?? this.links.get(client)?.state
-      const waiting = client !== this.#room.id && this.links.get(client).connection.connectionState !== 'connected'
+      const client = Number(tile.dataset.client), link = this.links.get(client), state = this.#room.people.get(client) ?? link?.state
+      const waiting = link && link.connection.connectionState !== 'connected'
+      const note = link?.error ? ` (error in this browser: ${link.error.message})` : waiting ? ' (connecting …)' : state?.muted ? ' (muted)' : ''
       tile.style.setProperty('--colour', colourOf(state))
-      tile.lastChild.textContent = nameOf(state) + (waiting ? ' (connecting …)' : state?.muted ? ' (muted)' : '')
+      tile.title = tile.lastChild.textContent = nameOf(state) + note
+      const tracks = link?.tracks ?? [this.#devices.tracks.video]
+      play(tile.firstChild, tracks.filter(track => track && !(track.kind === 'video' && state?.cameraOff)))
     }
   }
 
   #admits(client) {
-    return this.#sessionOf(client) !== undefined && (this.links.has(client) || this.links.size < PARTICIPANTS_MAX - 1)
+    return this.#session !== null && this.#sessionOf(client) !== undefined && (this.links.has(client) || this.links.size < PARTICIPANTS_MAX - 1)
   }
 
   #link(client, attempt) {
     this.#drop(client)
     const connection = new RTCPeerConnection({ iceServers: this.#iceServers, bundlePolicy: 'max-bundle' })
-    const tracks = []
-    const link = { connection, attempt, session: this.#sessionOf(client), tile: this.#tile(client, null), upMs: performance.now() }
+    const link = { connection, attempt, session: this.#sessionOf(client), tracks: [], tile: this.#tile(client), upMs: performance.now() }
     connection.ontrack = ({ track }) => {
-      // Chromium does not start an element whose stream gains only an audio track later, so the stream is replaced.
-      tracks.push(track)
-      link.tile.querySelector('video').srcObject = new MediaStream(tracks)
+      link.tracks.push(track)
+      this.#update()
     }
     connection.onconnectionstatechange = this.#update
-    for (const track of this.#media.getTracks()) connection.addTrack(track, this.#media)
     this.links.set(client, link)
     return link
   }
@@ -143,7 +179,19 @@ export class Call {
 
   async #offer(client) {
     const link = this.#link(client, crypto.randomUUID())
-    if (!this.hasCamera) link.connection.addTransceiver('video', { direction: 'recvonly' })
+    await this.#attempt(link, async () => {
+      for (const kind of KINDS) link.connection.addTransceiver(kind)
+      await this.#negotiate(client, link)
+    })
+  }
+
+  /** Negotiates both kinds in both directions, so that switching a device on later needs no new offer. */
+  async #negotiate(client, link) {
+    for (const transceiver of link.connection.getTransceivers()) {
+      transceiver.direction = 'sendrecv'
+      transceiver.sender.setStreams(this.#stream)
+    }
+    await this.#sendTracks(link)
     await this.#describe(client, link)
   }
 
@@ -162,11 +210,15 @@ export class Call {
     if (to !== this.#room.id || !this.#admits(from)) return
     const known = this.links.get(from)
     if (from > to) {
-      if (known?.attempt === attempt && !known.connection.remoteDescription) await known.connection.setRemoteDescription({ type: 'answer', sdp })
+      if (known?.attempt !== attempt || known.answered) return
+      known.answered = true
+      await this.#attempt(known, () => known.connection.setRemoteDescription({ type: 'answer', sdp }))
     } else if (known?.attempt !== attempt) {
       const link = this.#link(from, attempt)
-      await link.connection.setRemoteDescription({ type: 'offer', sdp })
-      await this.#describe(from, link)
+      await this.#attempt(link, async () => {
+        await link.connection.setRemoteDescription({ type: 'offer', sdp })
+        await this.#negotiate(from, link)
+      })
     } else if (known.sdp) {
       await this.#describe(from, known)
     }
@@ -183,7 +235,7 @@ export class Call {
       if (link.connection.connectionState === 'connected') link.upMs = performance.now()
       else if (client < this.#room.id) continue
       else if (performance.now() - link.upMs > CONNECT_MS) this.#offer(client)
-      else if (link.sdp && !link.connection.remoteDescription) this.#describe(client, link)
+      else if (link.sdp && !link.answered) this.#describe(client, link)
     }
   }
 }

@@ -1,6 +1,8 @@
 // Shared cursors for any page; pressing '/' writes a message at the cursor:
 //   <script type="module" src="http://HOST:PORT/-/cursors.js?room=NAME"></script>
 import { Room } from './room.js'
+import { unsentText } from './status.js'
+import { browserStorage, tabStorage } from './storage.js'
 
 const BIRDS = ['Starling', 'Robin', 'Wren', 'Finch', 'Swift', 'Heron', 'Lark', 'Magpie', 'Plover', 'Siskin', 'Dunnock', 'Avocet', 'Curlew', 'Linnet', 'Osprey', 'Puffin', 'Kestrel', 'Tern']
 export const COLOURS = ['#0b7285', '#c2255c', '#5f3dc4', '#2b8a3e', '#c4510a', '#1864ab', '#9c36b5', '#7a5b00', '#c92a2a', '#087f5b']
@@ -8,6 +10,8 @@ const FOLLOW_MS = 45
 /** A page may change its layout without an event. */
 const VIEW_MS = 500
 const SAID_MS = 6000
+const SETTLE_MS = 3000
+const NAME_KEY = 'starling-name', COLOUR_KEY = 'starling-colour'
 const HEARD_MAX = 5
 const LINE_CHARS_MAX = 300
 const PAGE_PIXELS_MIN = 4096
@@ -32,11 +36,6 @@ svg { display: block; width: 18px; height: 22px; fill: var(--colour); stroke: #f
 .heard b { margin-right: 6px; }
 @media (prefers-reduced-motion: reduce) { .cursor { transition: none; } }
 `
-
-const remembered = {
-  get name() { try { return localStorage.getItem('starling-name') } catch { return null } },
-  set name(value) { try { localStorage.setItem('starling-name', value) } catch { /* storage is unavailable */ } },
-}
 
 export const short = (value, most) => (typeof value === 'string' ? value : '').slice(0, most)
 export const nameOf = state => short(state?.user?.name, 40) || 'anonymous'
@@ -268,6 +267,12 @@ export function showCursors(room, { heard = true } = {}) {
     const corner = document.createElement('div')
     corner.className = 'heard'
     shadow.append(corner)
+    const warning = document.createElement('div')
+    room.addEventListener('unsent', () => {
+      warning.textContent = unsentText(room)
+      if (warning.textContent) corner.append(warning)
+      else warning.remove()
+    })
     // Messages in the first sync are old. Remote clocks cannot be trusted to show that.
     let synced = false
     room.addEventListener('synced', () => { synced = true })
@@ -291,32 +296,38 @@ export function showCursors(room, { heard = true } = {}) {
   }
 }
 
-/** Enters a room with a colour and a name: the stored name, or a bird's name that is not in use. */
+/** Enters a room with the stored name and colour. A new visitor gets a bird's name and a colour that are not in use. */
 export function enter(server, name, password, link) {
   const room = new Room(server, name, password, link)
+  const stored = { name: browserStorage.get(NAME_KEY), color: tabStorage.get(COLOUR_KEY) }
+  const any = all => all[Math.floor(Math.random() * all.length)]
   const take = () => {
-    const others = [...room.people].filter(([client]) => client < room.id).map(([, state]) => state)
-    const free = (all, taken) => {
-      const left = all.filter(one => !others.some(state => taken(state) === one))
-      return (left.length ? left : all)[room.id % (left.length || all.length)]
+    const others = [...room.people].filter(([client]) => client !== room.id).map(([, state]) => state)
+    const free = (current, all, read) => {
+      const taken = new Set(others.map(read))
+      if (current && !(all.includes(current) && taken.has(current))) return current
+      return any(all.filter(one => !taken.has(one))) ?? current
     }
     const mine = room.people.get(room.id)?.user
-    const again = !mine || others.some(state => nameOf(state) === mine.name || colourOf(state) === mine.color)
-    if (again) {
-      const user = { name: remembered.name || free(BIRDS, nameOf), color: free(COLOURS, colourOf) }
-      if (user.name !== mine?.name || user.color !== mine?.color) room.show({ user })
+    const user = {
+      name: stored.name ? mine?.name ?? stored.name : free(mine?.name, BIRDS, nameOf),
+      color: stored.color || free(mine?.color, COLOURS, colourOf)
     }
+    if (user.name === mine?.name && user.color === mine?.color) return
+    browserStorage.set(NAME_KEY, user.name)
+    tabStorage.set(COLOUR_KEY, user.color)
+    room.show({ user })
   }
   take()
   room.addEventListener('people', take)
   // A user who has been here for a while keeps the name and colour.
-  setTimeout(() => room.removeEventListener('people', take), 3000)
+  room.addEventListener('status', () => room.connected && setTimeout(() => room.removeEventListener('people', take), SETTLE_MS))
   return room
 }
 
 /** Changes the name that other users see. */
 export function rename(room, name) {
-  remembered.name = name
+  browserStorage.set(NAME_KEY, name || 'anonymous')
   room.show({ user: { ...room.people.get(room.id).user, name: name || 'anonymous' } })
 }
 

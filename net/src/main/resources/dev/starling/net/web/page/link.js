@@ -8,9 +8,17 @@ const STEP_MS = 15000, PIECE_BYTES = 16000, BUFFER_BYTES = 1 << 20
 
 const fromBase64 = text => Uint8Array.from(atob(text.replaceAll('-', '+').replaceAll('_', '/')), letter => letter.charCodeAt(0))
 
+/** A failure of the network, the seed or the peer. Every other error has its cause in this browser. */
+class RemoteError extends Error {}
+
+function failureOf(error) {
+  const kind = !(error instanceof RemoteError) ? 'local' : error.message.includes('did not accept the invitation') ? 'rejected' : 'silent'
+  return { kind, detail: error.message || error.name }
+}
+
 const next = (target, name, failure) => new Promise((resolve, reject) => {
   target.addEventListener(name, resolve, { once: true })
-  setTimeout(() => reject(new Error(failure)), STEP_MS)
+  setTimeout(() => reject(new RemoteError(failure)), STEP_MS)
 })
 
 /** Returns the link that a URL fragment describes, or null if a part is missing or damaged. */
@@ -20,7 +28,7 @@ export function parseLink(fragment) {
   return seed && fields.room && fields.peer && /^[\w-]{22}$/.test(fields.key) && /^\d+$/.test(fields.stun) ? new Link(fields, seed) : null
 }
 
-class Link extends EventTarget {
+class Link {
   /** The room's secret and the servers for calls, which the peer sends with its answer. */
   password = ''
   iceServers = []
@@ -30,10 +38,11 @@ class Link extends EventTarget {
   #connecting = null
 
   constructor(fields, [, family, ip, port, hash]) {
-    super()
     this.name = fields.room
+    this.invitation = `${fields.peer} ${fields.key}`
     this.#fields = fields
-    const digest = [...fromBase64(hash).subarray(2)].map(byte => byte.toString(16).padStart(2, '0'))
+    // RFC 8122, section 5, requires upper case.
+    const digest = [...fromBase64(hash).subarray(2)].map(byte => byte.toString(16).padStart(2, '0').toUpperCase())
     this.#seed = { family: family.toUpperCase(), ip, port, fingerprint: digest.join(':') }
   }
 
@@ -53,10 +62,13 @@ class Link extends EventTarget {
         `c=IN ${family} ${ip}`, /a=mid:\S+/.exec(offer)[0], `a=ice-ufrag:${credential}`, `a=ice-pwd:${credential}`, `a=fingerprint:sha-256 ${fingerprint}`,
         'a=setup:passive', 'a=sctp-port:5000', 'a=max-message-size:16384', `a=candidate:1 1 UDP 1 ${ip} ${port} typ host`, ''].join('\r\n')
       await connection.setRemoteDescription({ type: 'answer', sdp })
-      await next(channel, 'open', `the seed at ${ip} cannot be reached on UDP port ${port}, or has another certificate than the link names`)
+      await next(channel, 'open', `the seed at ${ip} cannot be reached on UDP port ${port}, or has another certificate than the link names`).catch(error => {
+        if (connection.localDescription.sdp.includes('a=candidate:')) throw error
+        throw new Error('it has no network address for WebRTC; check the network, and any setting or extension that blocks WebRTC')
+      })
       channel.send(await message)
       const { data } = await next(channel, 'message', 'the peer does not respond')
-      if (typeof data === 'string') throw new Error(data.slice(0, 200))
+      if (typeof data === 'string') throw new RemoteError(data.slice(0, 200))
       return new Uint8Array(data)
     } finally {
       connection.close()
@@ -64,6 +76,8 @@ class Link extends EventTarget {
   }
 
   async #connect() {
+    if (!crypto.subtle) throw new Error('it permits encryption only on https pages; open the link with https')
+    if (!globalThis.RTCPeerConnection) throw new Error('WebRTC is switched off; enable it, or use another browser')
     const { family, ip } = this.#seed, { stun } = this.#fields
     const iceServers = stun === '0' ? [] : [{ urls: `stun:${family === 'IP6' ? `[${ip}]` : ip}:${stun}` }]
     const connection = (this.#connection = new RTCPeerConnection({ iceServers }))
@@ -71,8 +85,10 @@ class Link extends EventTarget {
     // This channel is never used. It puts the section for data channels into the offer.
     const first = connection.createDataChannel('', { negotiated: true, id: 0 })
     const offer = gathered(connection).then(sdp => seal(key, sdp))
-    const response = await this.#exchange(offer)
-    const answer = JSON.parse(await open(key, response, (await offer).subarray(0, 12)))
+    const [sealed, response] = await Promise.all([offer, this.#exchange(offer)])
+    const answer = await open(key, response, sealed.subarray(0, 12)).then(JSON.parse).catch(() => {
+      throw new RemoteError('the response is not from the invited peer')
+    })
     Object.assign(this, { password: answer.password, iceServers: answer.iceServers })
     await connection.setRemoteDescription({ type: 'answer', sdp: answer.sdp })
     await next(first, 'open', 'no network path leads to the peer')
@@ -89,7 +105,7 @@ class Link extends EventTarget {
   socket(label) {
     this.#connecting ??= this.#connect().catch(error => {
       this.#drop(this.#connection)
-      this.dispatchEvent(new CustomEvent('failed', { detail: error.message || 'the response is not from the invited peer' }))
+      this.onfailure?.(failureOf(error))
       throw error
     })
     return new ChannelSocket(this.#connecting, label, connection => label === 'room' && this.#drop(connection))
@@ -104,7 +120,7 @@ class ChannelSocket {
   #release = () => {}
 
   constructor(connecting, label, giveUp) {
-    let ending = { code: 1006, reason: '' }
+    const ending = { code: 1006, reason: '' }
     connecting.then(connection => {
       if (this.readyState === WebSocket.CLOSED) return
       const channel = (this.#channel = connection.createDataChannel(label))
@@ -117,8 +133,10 @@ class ChannelSocket {
       }
       channel.onmessage = event => {
         const dismissal = typeof event.data === 'string' && /^close (\d+) (.*)/s.exec(event.data)
-        if (dismissal) ending = { code: Number(dismissal[1]), reason: dismissal[2] }
-        else this.onmessage?.(event)
+        if (!dismissal) return this.onmessage?.(event)
+        this.#ended({ code: Number(dismissal[1]), reason: dismissal[2] })
+        // A peer that is leaving waits for this, to know that the reason has arrived.
+        this.close()
       }
       channel.onclose = () => this.#ended(ending)
     }).catch(() => this.#ended(ending))

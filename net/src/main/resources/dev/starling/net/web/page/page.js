@@ -1,9 +1,17 @@
 // The page of a room: a drawing board, a text and a chat in one document, with shared cursors on top.
+import { showCallPanel } from './call-panel.js'
 import { COLOURS, colourOf, enter, nameOf, rename, short, showCursors } from './cursors.js'
-import { bind } from './text.js'
+import { OVERDUE_MS } from './outbox.js'
+import { showStatus } from './status.js'
+import { tabStorage } from './storage.js'
+import { bind, historyAction } from './text.js'
 import { isUsable } from './way.js'
+import { UndoManager } from './yjs.js'
 
 const $ = id => document.getElementById(id)
+const showError = error => { $('error').textContent = `An error occurred in this page: ${error.message ?? error}. Reload it if it does not work.` }
+addEventListener('error', ({ error }) => error && showError(error))
+addEventListener('unhandledrejection', ({ reason }) => reason && showError(reason))
 // The exported page has no server of its own. The fragment of its URL names the room and the way to a peer.
 const exported = 'exported' in document.documentElement.dataset
 const link = exported ? (await import('./link.js')).parseLink(location.hash) : null
@@ -35,29 +43,19 @@ room.addEventListener('people', people)
 people()
 $('name').addEventListener('change', () => rename(room, $('name').value.trim()))
 
+// ---- the connection
+
 const FORBIDDEN = 4403
-const REJECTED = 'did not accept the invitation'
-let waiting = 0, cause = ''
-link?.addEventListener('failed', ({ detail }) => { cause = ` (${detail})` })
-room.addEventListener('status', () => {
-  // A connection by WebRTC takes a few seconds.
-  if (link && !room.connected && !cause) return
-  clearTimeout(waiting)
-  // The message is delayed, because the next peer usually connects before it could be read.
-  if (room.connected) $('status').textContent = cause = ''
-  else if (cause.includes(REJECTED)) $('status').textContent = `You cannot join, because the peer ${REJECTED}. Ask for a new link; what you write here is not sent.`
-  else waiting = setTimeout(() => { $('status').textContent = `No peer responds${cause}. Trying again; what you write meanwhile is sent later, if this page stays open.` }, link ? 0 : 1000)
+showStatus(room, $('status'))
+room.addEventListener('unsent', () => {
+  const overdue = room.unsentLabels(OVERDUE_MS)
+  for (const badge of document.querySelectorAll('[data-unsent]')) badge.hidden = !overdue.has(badge.dataset.unsent)
 })
-room.addEventListener('refused', ({ detail: { code, reason } }) => {
-  clearTimeout(waiting)
-  if (code === FORBIDDEN) {
-    $('status').textContent = reason || 'Access denied.'
-    $('why').textContent = room.password ? 'That is not the password of this room' : 'This room has a password'
-    $('locked').showModal()
-    $('password').select()
-  } else {
-    $('status').textContent = `Sharing has stopped: ${reason}. Copy what you wrote last, and reload the page.`
-  }
+room.addEventListener('refused', ({ detail: { code } }) => {
+  if (code !== FORBIDDEN) return
+  $('why').textContent = room.password ? 'That is not the password of this room' : 'This room has a password'
+  $('locked').showModal()
+  $('password').select()
 })
 $('locked').addEventListener('cancel', event => event.preventDefault())
 addEventListener('beforeunload', event => {
@@ -96,41 +94,7 @@ $('copy').addEventListener('click', () => {
   document.execCommand('copy')
 })
 
-// ---- the call
-
-const CANNOT_CALL = 'You cannot join the call'
-const MEDIA_ERRORS = {
-  NotAllowedError: "this page may not use the microphone. Allow it in the browser's settings for this site, and try again",
-  NotFoundError: 'this device has no microphone'
-}
-let call = null
-const callers = () => [...room.people.values()].filter(state => state?.call).length
-const showCall = () => {
-  $('call').textContent = call ? 'Leave call' : callers() ? `Join call (${callers()})` : 'Call'
-  $('calling').hidden = !call
-}
-room.addEventListener('people', showCall)
-// Browsers permit the microphone only on https pages and on localhost.
-$('call').hidden = !navigator.mediaDevices
-$('call').addEventListener('click', async () => {
-  $('call').disabled = true
-  try {
-    const { Call, PARTICIPANTS_MAX } = await import('./call.js')
-    if (!call && !room.connected) throw new Error('the room is not connected')
-    if (!call && callers() >= PARTICIPANTS_MAX) throw new Error(`it is limited to ${PARTICIPANTS_MAX} people`)
-    call?.leave()
-    call = window.starlingCall = call ? null : await Call.join(room, $('tiles'))
-    $('audio').checked = true
-    Object.assign($('video'), { checked: call?.hasCamera, disabled: !call?.hasCamera })
-    $('camera').textContent = call?.hasCamera ? 'Camera' : 'Camera (missing or not permitted)'
-    if ($('status').textContent.startsWith(CANNOT_CALL)) $('status').textContent = ''
-  } catch (error) {
-    $('status').textContent = `${CANNOT_CALL}: ${MEDIA_ERRORS[error.name] ?? error.message}.`
-  }
-  $('call').disabled = false
-  showCall()
-})
-for (const kind of ['audio', 'video']) $(kind).addEventListener('change', () => call.send(kind, $(kind).checked))
+showCallPanel(room)
 
 const doc = await room.document()
 
@@ -141,7 +105,9 @@ bind($('text'), doc.getText('text'))
 const board = doc.getArray('board'), canvas = $('board'), pen = canvas.getContext('2d')
 const INKS = ['#14212f', ...COLOURS.slice(0, 5)]
 const WHOLE = 10000
-let ink = 0
+let ink = Number(tabStorage.get('starling-pen'))
+// One step of the history is a whole stroke, or a clearing of the board.
+const history = new UndoManager(board, { trackedOrigins: new Set([canvas]), captureTimeout: Infinity })
 const paint = piece => {
   if (!Array.isArray(piece) || piece.length < 5 || !piece.every(Number.isFinite)) return
   const scale = Math.min(devicePixelRatio, 2)
@@ -173,10 +139,11 @@ const spot = event => {
 const leave = () => {
   clearTimeout(leaving)
   leaving = 0
-  if (piece.length > 3) board.push([piece])
+  if (piece.length > 3) doc.transact(() => board.push([piece]), canvas)
   piece = [ink, ...piece.slice(-2)]
 }
 canvas.addEventListener('pointerdown', event => {
+  history.stopCapturing()
   canvas.setPointerCapture(event.pointerId)
   piece = [ink, ...spot(event)]
 })
@@ -193,7 +160,21 @@ const lift = () => {
 }
 canvas.addEventListener('pointerup', lift)
 canvas.addEventListener('pointercancel', lift)
-$('clear').addEventListener('click', () => board.delete(0, board.length))
+$('clear').addEventListener('click', () => board.length > 0 && $('clearing').showModal())
+$('clear-cancel').addEventListener('click', () => $('clearing').close())
+$('clear-confirm').addEventListener('click', () => {
+  $('clearing').close()
+  history.stopCapturing()
+  doc.transact(() => board.delete(0, board.length), canvas)
+})
+$('undo').addEventListener('click', () => history.undo())
+for (const change of ['stack-item-added', 'stack-item-popped']) history.on(change, () => { $('undo').disabled = !history.canUndo() })
+addEventListener('keydown', event => {
+  const action = historyAction(event)
+  if (!action || event.composedPath()[0].closest?.('input, textarea, dialog[open]')) return
+  event.preventDefault()
+  history[action]()
+})
 $('pens').append(...INKS.map((colour, index) => {
   const button = document.createElement('button')
   button.type = 'button'
@@ -203,6 +184,7 @@ $('pens').append(...INKS.map((colour, index) => {
   button.setAttribute('aria-checked', index === ink)
   button.addEventListener('click', () => {
     ink = index
+    tabStorage.set('starling-pen', ink)
     for (const [at, other] of [...$('pens').children].entries()) other.setAttribute('aria-checked', at === ink)
   })
   return button
@@ -212,6 +194,15 @@ $('pens').append(...INKS.map((colour, index) => {
 
 const LINES_SHOWN = 200, LINE_CHARS_MAX = 20000
 const chat = doc.getArray('chat'), lines = $('lines')
+const markUnsent = () => {
+  const unsent = room.unsentLabels()
+  for (const item of lines.children) {
+    const waits = unsent.has(item.dataset.id), label = waits ? 'not sent yet' : item.dataset.time
+    item.classList.toggle('unsent', waits)
+    if (item.firstChild.textContent !== label) item.firstChild.textContent = label
+  }
+}
+room.addEventListener('unsent', markUnsent)
 const saidNow = () => {
   const low = lines.scrollHeight - lines.scrollTop - lines.clientHeight < 40
   const all = chat.toArray().filter(line => typeof line?.text === 'string').slice(-LINES_SHOWN)
@@ -219,15 +210,20 @@ const saidNow = () => {
     const item = document.createElement('li'), who = document.createElement('b'), when = document.createElement('time')
     who.textContent = short(line.from, 64) || 'anonymous'
     const at = new Date(typeof line.at === 'number' ? line.at : NaN)
-    when.textContent = Number.isNaN(at.getTime()) ? '' : at.toLocaleTimeString([], { hour: '2-digit', minute: '2-digit' })
+    item.dataset.id = short(line.id, 64)
+    item.dataset.time = Number.isNaN(at.getTime()) ? '' : at.toLocaleTimeString([], { hour: '2-digit', minute: '2-digit' })
     item.append(when, who, line.text.slice(0, LINE_CHARS_MAX))
     if (line.text.length > LINE_CHARS_MAX) item.append(` … and ${line.text.length - LINE_CHARS_MAX} characters more`)
     return item
   }))
+  markUnsent()
   if (low) lines.scrollTop = lines.scrollHeight
 }
 chat.observe(saidNow)
 saidNow()
+const draftKey = `starling-draft-${name}`
+$('line').value ||= tabStorage.get(draftKey) ?? ''
+$('line').addEventListener('input', () => tabStorage.set(draftKey, $('line').value))
 $('line').addEventListener('input', ({ target }) => target.setCustomValidity(
   target.value.length > LINE_CHARS_MAX ? `A line has ${LINE_CHARS_MAX} characters at most, not ${target.value.length}; use the shared text for longer ones.` : ''))
 $('say').addEventListener('submit', event => {
@@ -235,4 +231,5 @@ $('say').addEventListener('submit', event => {
   const line = $('line').value.trim()
   if (line) room.say(line)
   $('line').value = ''
+  tabStorage.remove(draftKey)
 })

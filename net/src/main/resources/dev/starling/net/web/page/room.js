@@ -1,9 +1,15 @@
 // The client for a room on any Starling peer: presence, cursors and a document. It uses y-websocket's protocol with three more messages.
-import { PIECE, isUsable, joining } from './way.js'
+import { Outbox } from './outbox.js'
+import { PIECE, concatenate, isUsable, joining } from './way.js'
 
 const SYNC = 0, AWARENESS = 1, QUERY = 3, GLIMPSE = 64, DOORS = 65
+const STEP_1 = 0, STEP_2 = 1, UPDATE = 2
+const GOING_AWAY = 1001, TRY_LATER = 1013, FORBIDDEN = 4403
+// An acknowledgement repeats the document's delete set, so the next request waits longer after a long one.
+const REQUEST_MS_MIN = 100, REQUEST_MS_MAX = 700, RESPONSE_BYTES_PER_MS = 20
 const RENEWAL_MS = 15000
 const QUIET_MS = 4000
+const CONNECT_MS_MAX = 32000
 const GLIMPSE_MS = 40
 const TAKEN_AT_ONCE = 3
 // After a reconnect, a user who is not reported within this time has left. Peers report their users every two seconds.
@@ -16,17 +22,17 @@ const plain = new TextDecoder()
 
 /** Encodes numbers and strings in Yjs's format. */
 class Writer {
-  bytes = []
+  #parts = []
+  get bytes() {
+    return concatenate(this.#parts)
+  }
   uint(number) {
-    while (number > 127) {
-      this.bytes.push((number % 128) | 128)
-      number = Math.floor(number / 128)
-    }
-    this.bytes.push(number)
-    return this
+    const bytes = []
+    for (; number > 127; number = Math.floor(number / 128)) bytes.push((number % 128) | 128)
+    return this.raw([...bytes, number])
   }
   raw(bytes) {
-    for (const byte of bytes) this.bytes.push(byte)
+    this.#parts.push(bytes)
     return this
   }
   block(bytes) {
@@ -63,8 +69,8 @@ export class Room extends EventTarget {
   /** The awareness states by client id, including the local one. */
   people = new Map()
   connected = false
-  /** Whether there are edits that no peer has received. */
-  unsent = false
+  /** The reason why the room is not connected, as `{ kind, detail }`, or null. status.js describes the kinds. */
+  failure = null
   #clocks = new Map()
   #clock = 0
   #shown = {}
@@ -72,6 +78,8 @@ export class Room extends EventTarget {
   #doors = []
   #at = 0
   #failures = 0
+  /** Doubles when an attempt times out, so that a slow network or device still connects. */
+  #connectMs = QUIET_MS
   #socket = null
   #heardMs = 0
   #over = false
@@ -98,6 +106,7 @@ export class Room extends EventTarget {
     this.password = password
     this.#first = server
     this.#doors = [server]
+    if (link) link.onfailure = failure => this.#failed(failure)
     addEventListener('pagehide', event => event.persisted || this.leave())
     setInterval(() => this.#look(), 1000)
     this.#connect()
@@ -143,12 +152,14 @@ export class Room extends EventTarget {
     let socket
     try {
       socket = this.#link?.socket('room') ?? this.#webSocket(encodeURIComponent(this.name))
-    } catch {
+    } catch (error) {
       // The browser forbids this URL.
+      this.#failed({ kind: 'local', detail: error.message })
       return this.#next()
     }
     socket.binaryType = 'arraybuffer'
     this.#socket = socket
+    this.#exchange = {}
     this.#heardMs = performance.now()
     const server = this.server
     socket.onopen = () => {
@@ -160,11 +171,12 @@ export class Room extends EventTarget {
       }
       if (this.#link) this.password = this.#link.password
       this.connected = true
+      this.failure = null
+      this.#connectMs = QUIET_MS
       this.#taken = 0
       this.#send(new Writer().uint(PIECE))
       this.#send(new Writer().uint(GLIMPSE))
       this.#comeBack()
-      this.#greet()
       this.#tell('status')
     }
     const join = joining(bytes => this.#heard(new Reader(bytes)))
@@ -181,6 +193,7 @@ export class Room extends EventTarget {
 
   #lost(socket, code, reason) {
     if (socket !== this.#socket) return
+    const wasConnected = this.connected
     this.#socket = null
     this.connected = false
     if (this.#over) return
@@ -188,10 +201,22 @@ export class Room extends EventTarget {
       if (client !== this.id && !this.#unseen.has(client)) this.#unseen.set(client, performance.now())
     }
     if (code >= 4400 && code < 4500) {
+      this.failure = { kind: code === FORBIDDEN ? 'forbidden' : 'refused', detail: reason }
+      if (code !== FORBIDDEN) this.#outbox.abandon()
       this.#tell('refused', { code, reason })
       return
     }
+    if (code === GOING_AWAY) this.#failed({ kind: 'ended' })
+    else if (code === TRY_LATER) this.#failed({ kind: 'busy', detail: reason })
+    // A link reports its own attempts, which outlast this socket.
+    else if (wasConnected || !this.#link) this.#failed({ kind: 'silent' })
     this.#next()
+  }
+
+  #failed({ kind, detail }) {
+    // Silence is expected from a peer that has announced its end.
+    this.failure = { kind: kind === 'silent' && this.failure?.kind === 'ended' ? 'ended' : kind, detail }
+    this.#tell('status')
   }
 
   /** Switches to the standby connection, so that the other users see no departure. */
@@ -205,7 +230,8 @@ export class Room extends EventTarget {
   /** Runs once per second, because a peer that has lost its network does not close the socket. */
   #look() {
     const quiet = performance.now() - this.#heardMs
-    if (this.#socket && quiet > (this.connected ? 3 * QUIET_MS : QUIET_MS)) {
+    if (this.#socket && quiet > (this.connected ? 3 * QUIET_MS : this.#connectMs)) {
+      if (!this.connected) this.#connectMs = Math.min(CONNECT_MS_MAX, 2 * this.#connectMs)
       const dead = this.#socket
       dead.close()
       this.#lost(dead, 1006, '')
@@ -222,7 +248,7 @@ export class Room extends EventTarget {
   }
 
   #send(writer) {
-    if (this.#socket?.readyState === WebSocket.OPEN) this.#socket.send(new Uint8Array(writer.bytes))
+    if (this.#socket?.readyState === WebSocket.OPEN) this.#socket.send(writer.bytes)
   }
 
   leave() {
@@ -234,6 +260,7 @@ export class Room extends EventTarget {
   /** Reconnects with another password after a rejection. */
   again(password) {
     this.password = password
+    if (this.#doc) this.#restore()
     this.#connect()
   }
 
@@ -344,35 +371,86 @@ export class Room extends EventTarget {
   // ---- the document
 
   #opening = null
+  #outbox = new Outbox(() => this.#doc.Y.encodeStateAsUpdate(this.#doc.doc), () => this.#tell('unsent'))
+  /** The state of the sync protocol on the current connection. */
+  #exchange = {}
+
+  /** Whether there are edits that no peer has acknowledged. The event 'unsent' reports changes. */
+  get unsent() {
+    return !this.#outbox.isEmpty
+  }
+
+  /** Whether the unsent edits outlast this page. */
+  get storesUnsent() {
+    return this.#outbox.durable
+  }
+
+  /** Returns the names of the shared types, and the ids of the chat lines, that have been unsent for at least this long. */
+  unsentLabels(ageMs = 0) {
+    return this.#outbox.labels(ageMs)
+  }
 
   /** Returns the room's Yjs document, which is loaded on first use. */
   document() {
     return (this.#opening ??= import('./yjs.js').then(Y => {
       const doc = new Y.Doc()
       doc.clientID = this.id
-      doc.on('update', (update, origin) => {
+      doc.on('update', (update, origin, _doc, { changedParentTypes }) => {
         if (origin === this) return
-        this.unsent ||= !this.connected
-        this.#send(new Writer().uint(SYNC).uint(2).block(update))
+        const types = [...doc.share].filter(([, type]) => changedParentTypes.has(type)).map(([name]) => name)
+        this.#outbox.add(update, origin?.chatLine ? [...types, origin.chatLine] : types)
+        if (!this.#exchange.answered) return
+        this.#sendSync(UPDATE, update)
+        this.#requestAcknowledgement()
       })
       this.#doc = { doc, Y }
-      this.#greet()
+      this.#restore()
+      this.#answer()
       return doc
     }))
   }
 
-  #greet() {
-    if (this.#doc) this.#send(new Writer().uint(SYNC).uint(0).block(this.#doc.Y.encodeStateVector(this.#doc.doc)))
+  #restore() {
+    const { doc, Y } = this.#doc
+    const room = JSON.stringify([this.#first, this.name, this.#link?.invitation ?? this.password])
+    this.#outbox.open(room, this.id, update => Y.applyUpdate(doc, update, this))
+  }
+
+  #sendSync(kind, content) {
+    this.#send(new Writer().uint(SYNC).uint(kind).block(content))
+  }
+
+  /** Sends all that the peer lacks, once its state vector has arrived and the document is loaded. */
+  #answer() {
+    if (!this.#doc || !this.#exchange.vector) return
+    this.#sendSync(STEP_2, this.#doc.Y.encodeStateAsUpdate(this.#doc.doc, this.#exchange.vector))
+    this.#exchange.answered = true
+    this.#requestAcknowledgement()
+  }
+
+  /** A server handles messages in order, so its response to a SyncStep1 acknowledges all earlier edits, including deletions. */
+  #requestAcknowledgement() {
+    if (this.#exchange.request) return
+    this.#exchange.request = { sequence: this.#outbox.sequence }
+    this.#sendSync(STEP_1, this.#doc.Y.encodeStateVector(this.#doc.doc))
   }
 
   #sync(message) {
+    const kind = message.uint(), content = message.block(), exchange = this.#exchange
+    if (kind === STEP_1) {
+      exchange.vector = content
+      return this.#answer()
+    }
     if (!this.#doc) return
-    const { doc, Y } = this.#doc
-    const kind = message.uint(), content = message.block()
-    if (kind === 0) this.#send(new Writer().uint(SYNC).uint(1).block(Y.encodeStateAsUpdate(doc, content)))
-    else Y.applyUpdate(doc, content, this)
-    if (kind === 0) this.unsent = false
-    if (kind === 1) this.#tell('synced')
+    this.#doc.Y.applyUpdate(this.#doc.doc, content, this)
+    if (kind !== STEP_2 || !exchange.request) return
+    this.#outbox.acknowledge(exchange.request.sequence)
+    if (!exchange.synced) this.#tell('synced')
+    exchange.synced = true
+    setTimeout(() => {
+      exchange.request = null
+      if (exchange === this.#exchange && this.unsent) this.#requestAcknowledgement()
+    }, Math.min(REQUEST_MS_MAX, REQUEST_MS_MIN + content.length / RESPONSE_BYTES_PER_MS))
   }
 
   /** Posts a chat line, which later visitors and 'starling chat' also see. */
@@ -385,6 +463,7 @@ export class Room extends EventTarget {
       if (Array.isArray(said?.after)) said.after.forEach(before => latest.delete(before))
       if (typeof said?.id === 'string') latest.add(said.id)
     }
-    chat.push([{ id, after: [...latest].slice(-LATEST_MAX), from: this.#shown.user?.name ?? 'anonymous', text: line, at: Date.now() }])
+    const entry = { id, after: [...latest].slice(-LATEST_MAX), from: this.#shown.user?.name ?? 'anonymous', text: line, at: Date.now() }
+    doc.transact(() => chat.push([entry]), { chatLine: id })
   }
 }

@@ -1,6 +1,6 @@
 // Encrypted signalling, which link.js and call.js share.
 
-const NONCE_BYTES = 12, GATHER_MS = 2000
+const NONCE_BYTES = 12, GATHER_MS = 2000, GATHER_MS_MAX = 8000
 
 /** Returns a random nonce followed by the AES-GCM ciphertext of a text or of bytes. */
 export async function seal(key, content) {
@@ -15,13 +15,18 @@ export const openBytes = (key, sealed, additionalData = new Uint8Array()) =>
 
 export const open = async (key, sealed, additionalData) => new TextDecoder().decode(await openBytes(key, sealed, additionalData))
 
-/** Creates the offer or answer, and returns it with the candidates that are found within two seconds. */
+/** Creates the offer or answer with its candidates. It waits two seconds for them, or longer if no STUN or TURN server has responded. */
 export async function gathered(connection) {
   await connection.setLocalDescription()
   await new Promise(resolve => {
     connection.onicegatheringstatechange = () => connection.iceGatheringState === 'complete' && resolve()
     connection.onicegatheringstatechange()
-    setTimeout(resolve, GATHER_MS)
+    setTimeout(() => {
+      if (connection.signalingState === 'closed') return resolve()
+      connection.onicecandidate = () => / typ (srflx|relay)/.test(connection.localDescription.sdp) && resolve()
+      connection.onicecandidate()
+    }, GATHER_MS)
+    setTimeout(resolve, GATHER_MS_MAX)
   })
   return connection.localDescription.sdp
 }

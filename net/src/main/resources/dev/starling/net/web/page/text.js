@@ -30,6 +30,14 @@ const difference = (before, after, caret) => {
 /** Keeps one character per unit of the shared text. A textarea cannot show embeds and would drop carriage returns. */
 const letters = text => text.toDelta().map(({ insert }) => (typeof insert === 'string' ? insert.replaceAll('\r', '␍') : '\ufffc')).join('')
 
+/** Returns 'undo' or 'redo' if a key event is the shortcut for it. */
+export function historyAction(event) {
+  if (!(event.ctrlKey || event.metaKey) || event.altKey) return undefined
+  // On a non-Latin keyboard, the key's physical position counts.
+  const letter = /^\P{ASCII}$/u.test(event.key) ? event.code.replace('Key', '') : event.key.toUpperCase()
+  return { Z: event.shiftKey ? 'redo' : 'undo', Y: 'redo' }[letter]
+}
+
 export function bind(area, text) {
   // The browser's own undo history is cleared by every remote edit.
   const history = new UndoManager(text, { trackedOrigins: new Set([area]) })
@@ -78,12 +86,7 @@ export function bind(area, text) {
     history[way]()
   }
   area.addEventListener('beforeinput', event => go(event, { historyUndo: 'undo', historyRedo: 'redo' }[event.inputType]))
-  area.addEventListener('keydown', event => {
-    if (!(event.ctrlKey || event.metaKey) || event.altKey) return
-    // On a non-Latin keyboard, the key's physical position counts.
-    const letter = /^\P{ASCII}$/u.test(event.key) ? event.code.replace('Key', '') : event.key.toUpperCase()
-    go(event, { Z: event.shiftKey ? 'redo' : 'undo', Y: 'redo' }[letter])
-  })
+  area.addEventListener('keydown', event => go(event, historyAction(event)))
   show(0)
   area.disabled = false
 }

@@ -2,18 +2,23 @@
 
 export const PIECE = 66
 
+export function concatenate(parts) {
+  const all = new Uint8Array(parts.reduce((sum, part) => sum + part.length, 0))
+  let at = 0
+  for (const part of parts) {
+    all.set(part, at)
+    at += part.length
+  }
+  return all
+}
+
 /** Reassembles the PIECE messages of one connection, and calls `whole` with each complete message. */
 export function joining(whole) {
   let parts = []
   return piece => {
     if (piece.length > 2) parts.push(piece.subarray(2))
     if (!piece[1]) return
-    const all = new Uint8Array(parts.reduce((sum, part) => sum + part.length, 0))
-    let at = 0
-    for (const part of parts) {
-      all.set(part, at)
-      at += part.length
-    }
+    const all = concatenate(parts)
     parts = []
     whole(all)
   }

@@ -1,0 +1,124 @@
+// The edits that no peer has acknowledged. They are written to localStorage, the only storage that a closing page can
+// write synchronously, and the next page that opens the room sends them.
+import { browserStorage } from './storage.js'
+
+/** Most edits are acknowledged sooner than this, and are never stored. */
+export const OVERDUE_MS = 1000
+/** In base64, more than this exceeds the usual quota of 5 MiB. */
+const RECORD_BYTES_MAX = 4 << 20
+const CHUNK_BYTES = 8192
+
+function toBase64(bytes) {
+  let binary = ''
+  for (let at = 0; at < bytes.length; at += CHUNK_BYTES) binary += String.fromCharCode(...bytes.subarray(at, at + CHUNK_BYTES))
+  return btoa(binary)
+}
+const fromBase64 = text => Uint8Array.from(atob(text), letter => letter.charCodeAt(0))
+
+/** FNV-1a, which separates rooms without putting their secrets into storage. A page without TLS has no WebCrypto. */
+const hash = text => new TextEncoder().encode(text).reduce((sum, byte) => Math.imul(sum ^ byte, 0x01000193), 0x811c9dc5) >>> 0
+
+export class Outbox {
+  /** The sequence number of the latest edit. */
+  sequence = 0
+  /** False if the edits would be lost with this page. */
+  durable = true
+  /** Each edit has labels that name what it changed, and either its update or the stored record that it came from. */
+  #edits = []
+  #key = null
+  #timer = 0
+  #snapshot
+  #onChange
+
+  /** @param snapshot returns the whole document as one update */
+  constructor(snapshot, onChange) {
+    this.#snapshot = snapshot
+    this.#onChange = onChange
+    addEventListener('pagehide', () => this.#store())
+    // A phone may end a hidden page without any further event.
+    document.addEventListener('visibilitychange', () => document.hidden && this.#store())
+  }
+
+  get isEmpty() {
+    return this.#edits.length === 0
+  }
+
+  /** Returns the labels of the edits that have waited for at least this long. */
+  labels(ageMs) {
+    const latestMs = performance.now() - ageMs
+    return new Set(this.#edits.filter(edit => edit.atMs <= latestMs).flatMap(edit => edit.labels))
+  }
+
+  /** Selects the room, and calls `apply` with the updates that other pages have stored for it. Each page writes its own record. */
+  open(room, client, apply) {
+    const prefix = `starling-unsent-${hash(room)}-`
+    if (this.#key) browserStorage.remove(this.#key)
+    this.#key = prefix + client
+    for (const key of browserStorage.keys().filter(key => key.startsWith(prefix))) {
+      const value = browserStorage.get(key)
+      try {
+        const { labels, updates } = JSON.parse(value)
+        for (const update of updates) apply(fromBase64(update))
+        this.#push({ labels, record: { key, value }, atMs: -Infinity })
+      } catch (error) {
+        browserStorage.remove(key)
+        reportError(new Error(`the unsent edits of an earlier visit are damaged and were dropped (${error.message})`))
+      }
+    }
+  }
+
+  add(update, labels) {
+    this.#push({ labels, update, atMs: performance.now() })
+  }
+
+  #push(edit) {
+    this.#edits.push({ ...edit, sequence: ++this.sequence })
+    this.#timer ||= setTimeout(() => this.#check(), OVERDUE_MS)
+    this.#onChange()
+  }
+
+  /** Stores overdue edits, and repeats until the latest edit is either overdue or acknowledged. */
+  #check() {
+    const overdue = this.#edits.filter(edit => performance.now() - edit.atMs >= OVERDUE_MS).length
+    this.#timer = overdue < this.#edits.length ? setTimeout(() => this.#check(), OVERDUE_MS) : 0
+    if (overdue > 0) this.#store()
+    this.#onChange()
+  }
+
+  /** Removes the edits up to and including this sequence number. */
+  acknowledge(sequence) {
+    this.#removeRecords(this.#edits.filter(edit => edit.sequence <= sequence))
+    this.#edits = this.#edits.filter(edit => edit.sequence > sequence)
+    if (this.isEmpty) browserStorage.remove(this.#key)
+    this.#onChange()
+  }
+
+  /** Stops storing edits that the peer has rejected, because it would also disconnect every later page that sends them. */
+  abandon() {
+    this.#removeRecords(this.#edits)
+    browserStorage.remove(this.#key)
+    this.#key = null
+    this.durable = false
+    this.#onChange()
+  }
+
+  #removeRecords(edits) {
+    // A record that has changed belongs to a tab that is still open and has newer edits.
+    for (const { record } of edits) if (record && browserStorage.get(record.key) === record.value) browserStorage.remove(record.key)
+  }
+
+  /**
+   * An edit cannot be applied without the content that it refers to, which a restarted peer may have lost. The whole
+   * document is therefore stored if it fits.
+   */
+  #store() {
+    if (this.isEmpty || !this.#key) return
+    const write = updates => updates.reduce((sum, update) => sum + update.length, 0) <= RECORD_BYTES_MAX &&
+      browserStorage.set(this.#key, JSON.stringify({ labels: [...this.labels(0)], updates: updates.map(toBase64) }))
+    const whole = write([this.#snapshot()])
+    if (whole) this.#removeRecords(this.#edits)
+    // Restored edits whose record is gone exist only in this page's record, which a partial one must not replace.
+    const mayReplace = this.#edits.every(({ record }) => !record || browserStorage.get(record.key) !== null)
+    this.durable = whole || (mayReplace && write(this.#edits.filter(edit => edit.update).map(edit => edit.update)))
+  }
+}

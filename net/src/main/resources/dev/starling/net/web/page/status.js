@@ -1,0 +1,52 @@
+// Tells the user why the room is not connected, and which edits are not sent.
+import { OVERDUE_MS } from './outbox.js'
+
+/** The next peer usually connects before a message about the lost one could be read. */
+const FAILOVER_MS = 1000
+
+function connectionText({ kind, detail }) {
+  const cause = detail ? ` (${detail})` : ''
+  switch (kind) {
+    case 'forbidden': return detail || 'Access denied.'
+    case 'refused': return `Sharing has stopped: ${detail}. Copy what you wrote last, and reload the page.`
+    case 'rejected': return `You cannot join, because ${detail}. Ask for a new link.`
+    case 'local': return `This browser cannot connect: ${detail}.`
+    case 'busy': return `The peer has closed the connection${cause}. Trying again.`
+    case 'ended': return `The command that served this room has ended${cause}. The page reconnects if it is started again.`
+    default: return navigator.onLine ? `No peer responds${cause}. Trying again.` : `No peer responds${cause}, and this device is offline. Trying again.`
+  }
+}
+
+/** Returns a warning if edits have waited for their acknowledgement for long, or else the empty string. */
+export function unsentText(room) {
+  if (room.unsentLabels(OVERDUE_MS).size === 0) return ''
+  return room.storesUnsent
+    ? 'Your latest changes are not sent yet. This browser stores them, and sends them when this page is open and connected.'
+    : 'Your latest changes are not sent, and this browser cannot store them. They are lost if you close this page.'
+}
+
+/** Keeps the state of the room in an element. */
+export function showStatus(room, element) {
+  let failover = 0, wasConnected = false
+  const show = () => {
+    const connection = room.connected || failover ? '' : room.failure ? connectionText(room.failure) : 'Connecting …'
+    const text = `${connection} ${unsentText(room)}`.trim()
+    // On a slow link the warning comes and goes, which must not move the board under the pen.
+    element.classList.toggle('floating', room.connected)
+    // A screen reader announces every assignment.
+    if (element.textContent !== text) element.textContent = text
+  }
+  room.addEventListener('status', () => {
+    if (wasConnected && !room.connected) {
+      clearTimeout(failover)
+      failover = setTimeout(() => {
+        failover = 0
+        show()
+      }, FAILOVER_MS)
+    }
+    wasConnected = room.connected
+    show()
+  })
+  for (const name of ['refused', 'unsent']) room.addEventListener(name, show)
+  show()
+}
