@@ -90,6 +90,7 @@ public final class FilePage implements AutoCloseable {
     private final String text;
     private final PageDownloads downloads;
     private final PageUploads uploads;
+    private final EndNotifier end = new EndNotifier();
     private final AtomicInteger refused = new AtomicInteger();
 
     private final Map<String, Visitor> visitors = new ConcurrentHashMap<>();
@@ -200,6 +201,8 @@ public final class FilePage implements AutoCloseable {
                 respondText(exchange, 403, "The page was restarted. Enter the code again.");
             } else if (names[3].equals("leave")) {
                 uploads.answer(exchange, target.query(), visitor);
+            } else if (reads && names[3].equals("end")) {
+                end.answer(exchange, visitor.key);
             } else if (reads) {
                 downloads.answer(exchange, names[3], visitor);
             } else {
@@ -321,6 +324,7 @@ public final class FilePage implements AutoCloseable {
     /** Frees the port and aborts the transfers in progress. Partial uploads remain, so that they can be resumed. */
     @Override
     public void close() {
+        end.close();
         server.close();
         uploads.close();
     }

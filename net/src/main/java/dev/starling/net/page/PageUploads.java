@@ -264,6 +264,11 @@ final class PageUploads implements AutoCloseable {
             // The upload's connection is closed, so its writer releases the lock promptly.
             file.lock.lock();
             try {
+                if (!file.ended) {
+                    watch.problem("the upload of " + file.target.getFileName() + " from " + key.who
+                            + " is incomplete, with " + file.done + " of " + key.bytes
+                            + " bytes; it resumes if the file is uploaded to this folder again");
+                }
                 endUpload(key, file);
             } finally {
                 file.lock.unlock();

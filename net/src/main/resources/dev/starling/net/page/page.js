@@ -1,9 +1,14 @@
 // The download and upload page. File names and texts come from other people and are only ever inserted as text.
+import { forget, idOf, remember, remembered } from './pending.js';
+
 const $ = id => document.getElementById(id);
-const TRIES = 60;
+const RETRY_MS = 1000;
+/** The server holds a request for its end for at most 20 seconds. */
+const POLL_TIMEOUT_MS = 30000;
 let key = '';
+let ended = false;
 // The stored key identifies the visitor after a reload. Some browsers deny storage by throwing.
-const kept = (() => { try { return localStorage; } catch { return {}; } })();
+const kept = (() => { try { return localStorage ?? {}; } catch { return {}; } })();
 
 const wait = ms => new Promise(done => setTimeout(done, ms));
 
@@ -24,16 +29,25 @@ function element(name, text) {
 
 async function enter(code) {
   $('why').textContent = '';
-  let answer;
+  let answer, text;
   try {
     answer = await fetch('/enter', { method: 'POST', headers: { 'X-Starling': kept.person || 'page' }, body: code });
+    text = await answer.text();
   } catch {
     $('why').textContent = 'The sender does not respond. Is the program still running, and are you on the same network?';
+    $('enter').hidden = false;
+    $('code').value = code;
     return;
   }
-  const text = await answer.text();
+  if (key) {
+    return; // The form was submitted twice.
+  }
   if (answer.ok) {
+    // The address now equals the one in the QR code, so a reload needs no typing.
+    history.replaceState(null, '', `#${encodeURIComponent(code)}`);
     show(text.split('\n').map(line => new URLSearchParams(line)));
+    watchServer();
+    resumeUploads();
   } else {
     $('why').textContent = text;
     $('enter').hidden = false;
@@ -72,6 +86,35 @@ function show([about, ...files]) {
   }
 }
 
+// ---- the end of the command
+
+async function watchServer() {
+  const statusOf = path => fetch(path, { signal: AbortSignal.timeout(POLL_TIMEOUT_MS) }).then(response => response.status, () => 0);
+  for (;;) {
+    const interval = wait(RETRY_MS);
+    const status = await statusOf(`/k/${key}/end`);
+    if (status === 410 || status === 403) {
+      showEnd(status === 410 ? 'has ended. To exchange more files, ask the sender to start it again' : 'was restarted. Reload this page');
+      return;
+    }
+    // The server answers this request at once, so it shows when the connection is back.
+    for (let reachable = status === 200; !reachable;) {
+      reachable = await statusOf('/mark.svg') === 200;
+      $('state').textContent = reachable ? '' : 'The sender does not respond: its command has ended, or this device has lost the network. Trying again.';
+      await wait(reachable ? 0 : RETRY_MS);
+    }
+    await interval;
+  }
+}
+
+function showEnd(what) {
+  ended = true;
+  $('state').textContent = `The transfer is over, because the sender's command ${what}.`;
+  $('well').hidden = $('all').hidden = $('choose').disabled = true;
+  $('left').hidden = rows.size === 0;
+  $('files').querySelectorAll('a').forEach(link => link.removeAttribute('href'));
+}
+
 // ---- uploads
 
 const put = (url, body, moved) => new Promise((done, failed) => {
@@ -83,64 +126,114 @@ const put = (url, body, moved) => new Promise((done, failed) => {
   request.send(body);
 });
 
-async function leave(file) {
-  const bar = element('progress', '');
-  bar.max = Math.max(1, file.size);
-  bar.value = 0;
-  bar.setAttribute('aria-label', file.name);
-  const state = element('span', size(file.size));
-  const row = element('li', file.name);
-  row.append(state, bar);
-  $('sent').append(row);
-  const url = `/k/${key}/leave?name=${encodeURIComponent(file.name)}&bytes=${file.size}&modified=${file.lastModified}`;
-  let why = 'the connection was lost';
-  for (let tries = 0; tries < TRIES; tries++) {
-    try {
-      const known = await fetch(url);
-      const text = await known.text();
-      if (!known.ok) {
-        why = text;
-        break;
-      }
-      // The request is sent even if no bytes are missing, because only its response confirms the final name.
-      const from = Number(text);
-      const answer = await put(`${url}&from=${from}`, file.slice(from), loaded => { bar.value = from + loaded; tries = 0; });
-      if (answer.status < 300) {
-        bar.remove();
-        state.textContent = `saved as ${answer.responseText}`;
-        return;
-      }
-      if (answer.status !== 409) {
-        why = answer.responseText;
-        break;
-      }
-    } catch {
-      state.textContent = 'the connection was lost; retrying …';
-    }
-    await wait(1000);
+/** The list item of each upload, and the uploads that are waiting or running, by their ids. */
+const rows = new Map();
+const unconfirmed = new Set();
+
+function showUpload(id, name, state, { bar, failed = false } = {}) {
+  if (!rows.has(id)) {
+    rows.set(id, $('sent').appendChild(element('li', '')));
   }
-  bar.remove();
-  state.textContent = `not left: ${why}`;
+  rows.get(id).replaceChildren(name, element('span', state), ...(bar ? [bar] : []));
+  rows.get(id).classList.toggle('failed', failed);
+}
+
+/** Sends what the server lacks of a file, and returns the last response. Rejects if the connection fails. */
+async function sendRest(file, onProgress) {
+  const url = `/k/${key}/leave?name=${encodeURIComponent(file.name)}&bytes=${file.size}&modified=${file.lastModified}`;
+  const known = await fetch(url);
+  const text = await known.text();
+  if (!known.ok) {
+    return { status: known.status, responseText: text };
+  }
+  // The request is sent even if no bytes are missing, because only its response confirms the final name.
+  const from = Number(text);
+  return put(`${url}&from=${from}`, file.slice(from), loaded => onProgress(from + loaded));
+}
+
+/** Uploads a file, and returns the name under which the server has saved it. It retries until the transfer is over. */
+async function upload(file) {
+  const bar = Object.assign(element('progress', ''), { max: Math.max(1, file.size), value: 0 });
+  bar.setAttribute('aria-label', file.name);
+  const show = state => showUpload(idOf(file), file.name, state, { bar });
+  for (; !ended; await wait(RETRY_MS)) {
+    // A request with an unreadable body fails like one without a network.
+    await file.slice(-1).arrayBuffer().catch(() => {
+      throw new Error('this browser cannot read the file, which may have been moved or changed; choose it again');
+    });
+    const answer = await sendRest(file, bytes => {
+      bar.value = bytes;
+      show(`sending ${size(file.size)} …`);
+    }).catch(() => null);
+    if (!answer) {
+      show('not sent yet: the connection was lost; retrying …');
+    } else if (answer.status < 300) {
+      return answer.responseText;
+    } else if (answer.status !== 409) {
+      throw new Error(answer.responseText);
+    }
+  }
+  throw new Error('the transfer is over');
 }
 
 /** Uploads run one at a time, because parallel ones would only be slower. */
-let before = Promise.resolve();
-const leaveAll = files => [...files].forEach(file => { before = before.then(() => leave(file)); });
+let queue = Promise.resolve();
 
+function enqueue(file) {
+  const id = idOf(file);
+  unconfirmed.add(id);
+  showUpload(id, file.name, 'not sent yet');
+  queue = queue.then(async () => {
+    try {
+      showUpload(id, file.name, `saved as ${await upload(file)}`);
+    } catch (error) {
+      showUpload(id, file.name, `upload failed: ${error.message}`, { failed: true });
+    }
+    unconfirmed.delete(id);
+    forget(id);
+  });
+}
+
+function uploadAll(files) {
+  for (const file of files) {
+    if (!unconfirmed.has(idOf(file))) {
+      remember(file, key);
+      enqueue(file);
+    }
+  }
+}
+
+async function resumeUploads() {
+  for (const record of (await remembered()).filter(({ id }) => !rows.has(id))) {
+    // Another key belongs to another run of the command, for which the user has not chosen this file.
+    if (record.file && record.key === key) {
+      enqueue(record.file);
+    } else {
+      showUpload(record.id, record.name, 'upload interrupted: choose the file again to resume it', { failed: true });
+      forget(record.id);
+    }
+  }
+}
+
+addEventListener('beforeunload', event => {
+  if (unconfirmed.size > 0) {
+    event.preventDefault();
+  }
+});
 $('enter').addEventListener('submit', event => { event.preventDefault(); enter($('code').value); });
-$('choose').addEventListener('change', () => { leaveAll($('choose').files); $('choose').value = ''; });
+$('choose').addEventListener('change', () => { uploadAll($('choose').files); $('choose').value = ''; });
 addEventListener('dragover', event => { event.preventDefault(); $('well').classList.add('over'); });
 addEventListener('dragleave', () => $('well').classList.remove('over'));
 addEventListener('drop', event => {
   event.preventDefault();
   $('well').classList.remove('over');
-  if (!key) {
+  if (!key || ended) {
     return;
   }
   const items = [...event.dataTransfer.items].filter(item => item.kind === 'file');
   const files = items.filter(item => !item.webkitGetAsEntry?.()?.isDirectory);
   $('why').textContent = files.length < items.length ? 'Folders cannot be uploaded; open it and choose its files.' : '';
-  leaveAll(files.map(item => item.getAsFile()));
+  uploadAll(files.map(item => item.getAsFile()));
 });
 
 // The code is in the fragment, which browsers do not transmit.
