@@ -13,6 +13,7 @@ import dev.starling.cli.frame.LineInput;
 import dev.starling.cli.frame.Output;
 import dev.starling.cli.frame.SecretFile;
 import dev.starling.cli.frame.Shell;
+import dev.starling.cli.frame.StopSignal;
 import dev.starling.cli.session.DiscoveryOptions;
 import dev.starling.cli.session.HostSession;
 import dev.starling.cli.session.HostSettings;
@@ -148,11 +149,27 @@ public final class ChatCommand extends CliCommand {
                     print(session, conversation);
                 });
                 conversation.print();
-                LineEditor.open(shell(), console)
-                        .ifPresentOrElse(
-                                editor -> edit(session, conversation, editor), () -> read(session, conversation));
-                return leave(session, document, conversation, files, console);
+                return converse(session, document, conversation, files, console);
             }
+        }
+    }
+
+    private int converse(
+            HostSession session, OpenDocument document, Conversation conversation, ChatFiles files, Console console) {
+        ChatConfirmations confirmations = new ChatConfirmations(document, conversation::sentCount);
+        try (confirmations) {
+            confirmations.watch(session.world(), settings.timeout(), console::note);
+            LineEditor.open(shell(), console)
+                    .ifPresentOrElse(editor -> edit(session, conversation, editor), () -> read(session, conversation));
+            return leave(session, document, conversation, confirmations, files, console);
+        } catch (StopSignal.Stopped stopped) {
+            if (!confirmations.confirm(LinePublisher.STOP_WAIT)) {
+                console.note(confirmations.warning()
+                        + (document.keep(DISK)
+                                ? "; sending continues when this peer runs again with the same --state"
+                                : ", which may be lost; --state stores lines until another peer joins"));
+            }
+            throw stopped;
         }
     }
 
@@ -291,13 +308,17 @@ public final class ChatCommand extends CliCommand {
     }
 
     private int leave(
-            HostSession session, OpenDocument document, Conversation conversation, ChatFiles files, Console console) {
+            HostSession session,
+            OpenDocument document,
+            Conversation conversation,
+            ChatConfirmations confirmations,
+            ChatFiles files,
+            Console console) {
         int failed = conversation.failed() + files.awaitDownloads();
         boolean onlyReads = conversation.sentCount() == 0 && failed == 0 && !files.hasDownloads();
         if (!conversation.isOver() && (files.isOffering() || onlyReads)) {
             session.stop().await();
-        } else if (conversation.sentCount() > 0
-                && !session.await("arrival", () -> document.share(settings.timeout()))) {
+        } else if (!session.await("arrival", () -> confirmations.confirm(settings.timeout()))) {
             reportUnconfirmed(session, document, console);
         }
         return failed == 0 ? ExitCode.DONE : ExitCode.FAILED;

@@ -14,6 +14,7 @@ import java.time.format.DateTimeFormatter;
 import java.util.List;
 import java.util.Locale;
 import java.util.Optional;
+import java.util.concurrent.atomic.AtomicLong;
 import picocli.CommandLine.TypeConversionException;
 
 /** The user's side of a chat: it prints messages, and handles typed lines and commands. */
@@ -35,7 +36,7 @@ final class Conversation {
 
     private boolean begun;
     private boolean over;
-    private long sent;
+    private final AtomicLong sent = new AtomicLong();
     private int failed;
 
     Conversation(Shell shell, Console console, String name, ChatRoom room, ChatFiles files, boolean commands) {
@@ -97,7 +98,7 @@ final class Conversation {
     void send(String line) {
         if (!line.isBlank()) {
             room.post(line, Optional.empty());
-            sent++;
+            sent.incrementAndGet();
         }
     }
 
@@ -150,7 +151,7 @@ final class Conversation {
 
     /** Returns the number of lines that were sent. */
     long sentCount() {
-        return sent;
+        return sent.get();
     }
 
     /** Returns the number of lines and commands that failed. */

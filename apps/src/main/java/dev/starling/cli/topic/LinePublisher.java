@@ -26,6 +26,9 @@ final class LinePublisher {
     /** The time to wait for the other neighbours after the first has responded. */
     private static final Duration OTHERS_WITHIN = Duration.ofSeconds(1);
 
+    /** The time to wait for a confirmation after Ctrl-C. */
+    static final Duration STOP_WAIT = Duration.ofSeconds(1);
+
     private final HostSession session;
     private final Topic topic;
     private final Duration timeout;
@@ -34,6 +37,7 @@ final class LinePublisher {
     private final Set<PeerId> sentTo = new LinkedHashSet<>();
 
     private long lines;
+    private long accepted;
     private long undelivered;
     private boolean alone;
     private @Nullable Stuck stuck;
@@ -110,6 +114,7 @@ final class LinePublisher {
                                 + " does not keep up with the published lines; publishing continues, so that peer may miss lines");
             }
         }
+        accepted++;
         sentTo.clear();
         sentTo.addAll(sent.to());
     }
@@ -161,15 +166,24 @@ final class LinePublisher {
                                             : "see above")
                             : undelivered + " of " + lines + " messages were not delivered");
         }
-        boolean arrived = session.await("arrival", this::isAnswered);
+        boolean arrived = session.await("arrival", () -> isAnswered(timeout));
         if (!arrived) {
             throw new CommandFailed(
                     "none of the peers that the messages were sent to responds, so they may not have arrived; publish again");
         }
     }
 
+    /** Reports the lines that may not have arrived, when the command is stopped before it has finished. */
+    void reportUnconfirmed() {
+        if (accepted < lines) {
+            notes.accept((lines - accepted) + " of " + lines + " messages were not delivered");
+        } else if (lines > 0 && !isAnswered(STOP_WAIT)) {
+            notes.accept("no peer has confirmed the last messages, so they may not have arrived");
+        }
+    }
+
     /** Pings the neighbours. A ping follows the messages on the same connection, so its response confirms them. */
-    private boolean isAnswered() {
+    private boolean isAnswered(Duration wait) {
         List<Connection> asked = session.peer().connections().stream()
                 .filter(connection -> sentTo.contains(connection.remote()))
                 .toList();
@@ -179,7 +193,7 @@ final class LinePublisher {
         for (Connection connection : asked) {
             session.world().spawn("arrival", () -> {
                 try {
-                    connection.ping(timeout);
+                    connection.ping(wait);
                     first.complete(true);
                 } catch (PeerException gone) {
                     // Another neighbour may have the messages.
@@ -190,7 +204,7 @@ final class LinePublisher {
                 }
             });
         }
-        boolean answered = !asked.isEmpty() && first.await(timeout).orElse(false);
+        boolean answered = !asked.isEmpty() && first.await(wait).orElse(false);
         if (answered) {
             all.await(OTHERS_WITHIN);
         }

@@ -10,6 +10,7 @@ import dev.starling.cli.frame.ExitCode;
 import dev.starling.cli.frame.JsonLine;
 import dev.starling.cli.frame.Output;
 import dev.starling.cli.frame.Shell;
+import dev.starling.cli.frame.StopSignal;
 import dev.starling.cli.frame.TerminalText;
 import dev.starling.cli.session.HostSession;
 import dev.starling.cli.session.HostSettings;
@@ -127,16 +128,19 @@ public final class TopicCommand extends CliCommand {
                 print(session, () -> print(message, console));
             });
             SuspensionWatch watch = new SuspensionWatch(session.world(), System::currentTimeMillis, console::note);
+            LinePublisher feed = new LinePublisher(session, topic, settings.timeout(), console::note);
             try (watch) {
                 begin(session, topic, console);
                 begun.complete(true);
-                LinePublisher feed = new LinePublisher(session, topic, settings.timeout(), console::note);
                 feed.run(shell().in());
                 if (feed.isSilent()) {
                     session.stop().await();
                 }
                 feed.finish();
                 return ExitCode.DONE;
+            } catch (StopSignal.Stopped stopped) {
+                feed.reportUnconfirmed();
+                throw stopped;
             } finally {
                 if (messages.dropped() > 0) {
                     console.note(
