@@ -1,10 +1,11 @@
 // The client of the testbed's API. It uses only fetch, so that the token is sent only in a header.
+import { browserStorage, tabStorage } from './storage.js';
 
 const KEY = 'starling-token';
 
 const fragment = new URLSearchParams(location.hash.slice(1));
 if (fragment.get('token')) {
-  localStorage.setItem(KEY, fragment.get('token'));
+  browserStorage.setItem(KEY, fragment.get('token'));
 }
 /** The run to replay, if the URL contained one. */
 export const sharedRun = fragment.get('replay');
@@ -33,7 +34,7 @@ export function look(part) {
 const saved = globalThis.starlingRun;
 export const isSaved = saved !== undefined;
 
-const headers = () => ({ 'X-Starling-Token': localStorage.getItem(KEY) ?? '' });
+const headers = () => ({ 'X-Starling-Token': browserStorage.getItem(KEY) ?? '' });
 
 /** An error response of the testbed, with its message. */
 export class Refused extends Error {
@@ -85,6 +86,22 @@ export async function post(path, body) {
   }));
 }
 
+const CHANGED_KEY = 'starling-changed';
+
+/** Records that the user has changed the current run by a command that no lesson prescribes. */
+export const markChanged = () => tabStorage.setItem(CHANGED_KEY, browserStorage.getItem(KEY));
+
+/** Starts another run in place of the current one. Returns false if the user prefers to keep a run that they have changed. */
+export async function replaceRun(path, body) {
+  const changed = !isSaved && tabStorage.getItem(CHANGED_KEY) === browserStorage.getItem(KEY);
+  if (changed && !confirm('End the current run? Its peers, its history and your changes are discarded. To keep a copy, cancel and save it under Present.')) {
+    return false;
+  }
+  await post(path, body);
+  tabStorage.setItem(CHANGED_KEY, '');
+  return true;
+}
+
 let reloading = false;
 
 /** Reloads the page, only once: another reload would cancel the one in progress, and a slow load would never finish. */
@@ -95,7 +112,10 @@ export function reloadOnce() {
   }
 }
 
-/** Reads events until onEvent returns true. onState receives 'on', 'over', 'off', 'refused', or 'ended' once the server no longer responds. */
+/**
+ * Reads events until onEvent returns true. onState receives 'on', 'over', 'off', 'refused', 'ended' once the server no longer
+ * responds, or 'failed' if this page cannot process an event.
+ */
 export async function follow(onEvent, onState) {
   if (isSaved) {
     onEvent(saved.overview);
@@ -104,27 +124,29 @@ export async function follow(onEvent, onState) {
   }
   let failures = 0;
   for (let pause = 300; ; pause = Math.min(pause * 2, 5000)) {
-    try {
-      const response = await fetch('/api/events', { headers: headers() });
-      if (response.status === 401) {
-        onState('refused');
-        return;
-      }
-      if (response.ok) {
-        onState('on');
-        pause = 300;
-        failures = 0;
-        if (await readEvents(response.body.getReader(), onEvent)) {
+    const response = await fetch('/api/events', { headers: headers() }).catch(() => null);
+    if (response?.status === 401) {
+      onState('refused');
+      return;
+    }
+    if (response?.ok) {
+      onState('on');
+      pause = 300;
+      const reader = response.body.getReader();
+      try {
+        if (await readEvents(reader, onEvent)) {
           onState('over');
           return;
         }
-      }
-    } catch (problem) {
-      if (!(problem instanceof TypeError) && problem.name !== 'AbortError') {
+      } catch (problem) {
+        reader.cancel();
+        onState('failed');
         throw problem;
       }
     }
-    onState(++failures > 3 ? 'ended' : 'off');
+    // A server that responds with an error is still running.
+    failures = response ? 1 : failures + 1;
+    onState(failures > 3 ? 'ended' : 'off');
     await new Promise(done => setTimeout(done, pause));
   }
 }
@@ -134,7 +156,7 @@ async function readEvents(reader, onEvent) {
   const decoder = new TextDecoder();
   let parts = [];
   for (;;) {
-    const { done, value } = await reader.read();
+    const { done, value } = await reader.read().catch(() => ({ done: true }));
     if (done) {
       return false;
     }

@@ -19,6 +19,7 @@ import './comparing.js';
 import { choose } from './lesson.js';
 import { startTour, endTour, touring } from './tour.js';
 import { health } from './store.js';
+import { browserStorage, rememberControls } from './storage.js';
 
 const $ = id => document.getElementById(id);
 const VIEWS = { network, spacetime, traces, snapshots, charts };
@@ -172,7 +173,7 @@ function makeRoom() {
   reloadOnce();
 }
 
-const STATES = { on: ['on', 'live'], off: ['off', 'reconnecting'], ended: ['off', 'the testbed has ended'], refused: ['off', 'no token'], saved: ['on', 'a saved run'] };
+const STATES = { on: ['on', 'live'], off: ['off', 'reconnecting'], ended: ['off', 'the testbed has ended'], refused: ['off', 'no token'], failed: ['off', 'error in this page: reload it'], saved: ['on', 'a saved run'] };
 follow(event => event.type === 'overlay' ? makeRoom() : take(event), state => {
   const [style, text] = STATES[state];
   $('connection').className = 'dot ' + style;
@@ -216,7 +217,7 @@ $('share').addEventListener('click', () => share());
 $('share2').addEventListener('click', () => share());
 $('copy-link').addEventListener('click', () => {
   $('share-link').select();
-  navigator.clipboard?.writeText($('share-link').value).then(() => toast('Copied. It opens on a machine where a testbed is up.'), () => {});
+  navigator.clipboard?.writeText($('share-link').value).then(() => toast('Copied. It opens on a machine where a testbed is up.'), () => toast('This browser does not permit copying. Copy the link by hand.', false));
 });
 $('save-file').addEventListener('click', () => {
   const link = document.createElement('a');
@@ -254,7 +255,7 @@ document.querySelectorAll('[data-close]').forEach(button => button.addEventListe
 
 function otherTheme() {
   const next = theme() === 'dark' ? 'light' : 'dark';
-  localStorage.setItem('starling-theme', next);
+  browserStorage.setItem('starling-theme', next);
   applyTheme(next);
   changed('theme');
 }
@@ -296,8 +297,9 @@ document.addEventListener('keydown', event => {
   ACTIONS[event.key]();
 });
 
+rememberControls('colour', 'show-messages', 'show-seeds', 'watch', 'tl-speed');
 show(names.includes(looked.view) ? looked.view : 'network');
-if (!isSaved && !localStorage.getItem('starling-toured') && !Object.values(looked).some(Boolean)) {
+if (!isSaved && !browserStorage.getItem('starling-toured') && !Object.values(looked).some(Boolean)) {
   toast('New here? Press Lessons to learn in two minutes, or Tour to be shown around.', true, 8000);
 }
 

@@ -1,4 +1,5 @@
 // Reads colours from the style sheet's variables, so that the themes are defined in one place.
+import { browserStorage } from './storage.js';
 
 let cache = {};
 
@@ -41,7 +42,7 @@ export function hopsAlike(hops) {
 
 /** Returns the selected theme, or else the system's preference. */
 export function theme() {
-  return localStorage.getItem('starling-theme') ?? (matchMedia('(prefers-color-scheme: light)').matches ? 'light' : 'dark');
+  return browserStorage.getItem('starling-theme') ?? (matchMedia('(prefers-color-scheme: light)').matches ? 'light' : 'dark');
 }
 
 export function applyTheme(name) {

@@ -2,6 +2,7 @@
 import { kept } from './kept.js';
 import { theme, applyTheme, colour, hopColour, hopsAlike } from './colours.js';
 import { element, table } from './tables.js';
+import { browserStorage } from './storage.js';
 
 const $ = id => document.getElementById(id);
 const LASTS_MS = 8000;
@@ -185,7 +186,7 @@ $('at').addEventListener('input', () => {
 addEventListener('resize', draw);
 $('theme').addEventListener('click', () => {
   const other = document.documentElement.dataset.theme === 'light' ? 'dark' : 'light';
-  localStorage.setItem('starling-theme', other);
+  browserStorage.setItem('starling-theme', other);
   applyTheme(other);
   legend();
   draw();

@@ -1,6 +1,6 @@
 // The controls: their commands, their availability, and the log of results.
 import { store, live, onChange, changed, seconds } from './store.js';
-import { get, post, isSaved, look } from './api.js';
+import { get, post, isSaved, look, markChanged, replaceRun } from './api.js';
 import { element } from './tables.js';
 import { toast } from './toast.js';
 import { beforehand, goOn, holdBack } from './spread.js';
@@ -76,6 +76,7 @@ export function press(name) {
     return Promise.resolve();
   }
   const line = COMMANDS[name]();
+  markChanged();
   return sendWatched(line);
 }
 
@@ -137,8 +138,9 @@ export function replay(file) {
 
 async function begin(path, body) {
   try {
-    await post(path, body);
-    toast('Beginning that run …', true);
+    if (await replaceRun(path, body)) {
+      toast('Beginning that run …', true);
+    }
     return '';
   } catch (problem) {
     toast(problem.message, false);

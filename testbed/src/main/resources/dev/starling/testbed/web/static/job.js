@@ -2,6 +2,7 @@
 import { follow, get } from './api.js';
 import { theme, applyTheme, colour } from './colours.js';
 import { element, table, whileOpen } from './tables.js';
+import { browserStorage } from './storage.js';
 
 const $ = id => document.getElementById(id);
 const OWN = 'here';
@@ -218,7 +219,7 @@ function take(event) {
 
 function otherTheme() {
   const other = document.documentElement.dataset.theme === 'light' ? 'dark' : 'light';
-  localStorage.setItem('starling-theme', other);
+  browserStorage.setItem('starling-theme', other);
   applyTheme(other);
   legend();
   draw();
@@ -254,5 +255,5 @@ legend();
 
 follow(take, state => {
   $('connection').className = state === 'on' ? 'dot on' : 'dot off';
-  $('connection').textContent = { on: 'live', over: 'the job has ended', off: 'out of reach', ended: 'the command has ended', refused: 'wrong token: open the printed address' }[state];
+  $('connection').textContent = { on: 'live', over: 'the job has ended', off: 'out of reach', ended: 'the command has ended', failed: 'error in this page: reload it', refused: 'wrong token: open the printed address' }[state];
 });

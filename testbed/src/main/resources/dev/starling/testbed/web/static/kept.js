@@ -1,12 +1,14 @@
 // Stores the messages saved for comparison, each with its network and propagation tree.
+import { browserStorage } from './storage.js';
+
 const KEY = 'starling-kept';
 const MOST = 8;
 
 /** Returns the saved messages, oldest first: {title, text, of, from, peers, links, round, hops: [[to, from, hop, afterMs]], messages}. */
-export const kept = () => JSON.parse(localStorage.getItem(KEY) ?? '[]');
+export const kept = () => JSON.parse(browserStorage.getItem(KEY) ?? '[]');
 
 export function keep(run) {
-  localStorage.setItem(KEY, JSON.stringify([...kept(), run].slice(-MOST)));
+  browserStorage.setItem(KEY, JSON.stringify([...kept(), run].slice(-MOST)));
 }
 
 /** Converts an overlay's message to the saved format. */

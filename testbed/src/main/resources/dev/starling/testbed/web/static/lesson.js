@@ -1,5 +1,5 @@
 // Lessons and scenarios for the testbed and overlay pages: the list, captions and checks.
-import { get, post, isSaved } from './api.js';
+import { get, replaceRun, isSaved } from './api.js';
 import { element } from './tables.js';
 
 const $ = id => document.getElementById(id);
@@ -31,8 +31,9 @@ async function load() {
 async function play(name) {
   $('dialog-lessons').close();
   try {
-    await post('/api/play', { scenario: name });
-    tools.toast('Starting its peers …');
+    if (await replaceRun('/api/play', { scenario: name })) {
+      tools.toast('Starting its peers …');
+    }
   } catch (problem) {
     tools.toast(problem.message, false);
   }
@@ -42,10 +43,11 @@ async function play(name) {
 async function playOwn() {
   const [file] = $('own-file').files;
   try {
-    await post('/api/play-file', { file: await file.text() });
-    $('own-problem').textContent = '';
-    $('dialog-lessons').close();
-    tools.toast('Starting its peers …');
+    if (await replaceRun('/api/play-file', { file: await file.text() })) {
+      $('own-problem').textContent = '';
+      $('dialog-lessons').close();
+      tools.toast('Starting its peers …');
+    }
   } catch (problem) {
     $('own-problem').textContent = `${file.name}: ${problem.message}`;
   }

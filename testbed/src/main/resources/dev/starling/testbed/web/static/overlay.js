@@ -1,5 +1,5 @@
 // The overlay page: the peers on a ring, the progress of each lookup or message, and the coverage of the rounds.
-import { follow, post, look, looked, isSaved, reloadOnce } from './api.js';
+import { follow, post, look, looked, isSaved, reloadOnce, markChanged } from './api.js';
 import { theme, applyTheme, colour, hopColour, hopsAlike } from './colours.js';
 import { element, table, whileOpen } from './tables.js';
 import { keep, ofOverlay } from './kept.js';
@@ -11,6 +11,7 @@ import { asOverlayPage } from './saved.js';
 import { SERVER, now, show, within, searching, files, serverLives, nameOf, early, whole, walkOf, describe, placesOf } from './overlay-shown.js';
 import { places, surface, drawRing, drawWay, drawShares } from './overlay-paint.js';
 import * as timeline from './overlay-timeline.js';
+import { browserStorage, rememberControls } from './storage.js';
 
 const $ = id => document.getElementById(id);
 const SLOWNESS = 12;
@@ -227,6 +228,7 @@ function take(event) {
 async function send(command, quietly = false) {
   timeline.toNow();
   if (!quietly) {
+    markChanged();
     toast(`${command}: as soon as this round is over …`, true, 60_000);
   }
   try {
@@ -297,7 +299,7 @@ $('save-page').addEventListener('click', async () => {
 
 function otherTheme() {
   const other = document.documentElement.dataset.theme === 'light' ? 'dark' : 'light';
-  localStorage.setItem('starling-theme', other);
+  browserStorage.setItem('starling-theme', other);
   applyTheme(other);
   render();
 }
@@ -339,12 +341,13 @@ $('ring').addEventListener('pointerdown', hover);
 })();
 
 timeline.begin(render);
+rememberControls('slow', 'tl-speed');
 follow(take, state => {
   ended = state === 'ended' || state === 'refused';
   document.body.classList.toggle('ended', ended);
   document.body.classList.toggle('saved', isSaved);
   $('connection').className = state === 'on' || isSaved ? 'dot on' : 'dot off';
-  $('connection').textContent = { on: 'live', off: 'reconnecting', ended: 'the testbed has ended', refused: 'wrong token: open the printed address', saved: 'a saved run' }[state];
+  $('connection').textContent = { on: 'live', off: 'reconnecting', ended: 'the testbed has ended', failed: 'error in this page: reload it', refused: 'wrong token: open the printed address', saved: 'a saved run' }[state];
   if (live) {
     offer();
   }

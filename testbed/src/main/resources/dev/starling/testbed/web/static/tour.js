@@ -1,4 +1,5 @@
 // A six-step tour for new users.
+import { browserStorage } from './storage.js';
 
 const $ = id => document.getElementById(id);
 const STEPS = [
@@ -43,7 +44,7 @@ export function startTour() {
 export function endTour() {
   marked?.classList.remove('toured');
   $('tour-step').hidden = $('tour-shade').hidden = true;
-  localStorage.setItem('starling-toured', 'yes');
+  browserStorage.setItem('starling-toured', 'yes');
 }
 
 export const touring = () => !$('tour-step').hidden;
