@@ -62,7 +62,12 @@ step 600 evidence/system/crash/run 20 300
 # CostTest and FramesTest measure and need an idle machine. LooksTest only takes screenshots.
 part browser
 step 2100 evidence/system/browser/run 'dev.starling.browser.*Test,!CostTest,!FramesTest,!LooksTest'
-step 600 evidence/system/rooms/run
+step 900 evidence/system/rooms/run
+
+part firefox
+step 2700 env EVIDENCE_BROWSER=firefox evidence/system/browser/run 'dev.starling.browser.*Test,!CostTest,!FramesTest,!LooksTest'
+step 1200 env EVIDENCE_BROWSER=firefox evidence/system/rooms/run
+step 900 env EVIDENCE_BROWSER=firefox evidence/interop/webrtc/run rooms:
 
 part packages
 step 600 evidence/checks/launcher/run

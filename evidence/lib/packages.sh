@@ -75,6 +75,25 @@ need_chromium() {
   export CHROMIUM
 }
 
+# Exports FIREFOX, unless the environment already names a browser.
+need_firefox() {
+  FIREFOX=${FIREFOX:-$(type -P firefox-esr firefox | sed -n 1p)}
+  if [[ -z $FIREFOX ]]; then
+    need_debian firefox-esr
+    FIREFOX=$(type -P firefox-esr)
+  fi
+  export FIREFOX
+}
+
+# Provides the browser that EVIDENCE_BROWSER selects for the page tests.
+need_browser() {
+  case ${EVIDENCE_BROWSER:-chromium} in
+    chromium) need_chromium ;;
+    firefox) need_firefox ;;
+    *) abort "EVIDENCE_BROWSER must be chromium or firefox, not $EVIDENCE_BROWSER" ;;
+  esac
+}
+
 # use_node MAJOR FOLDER: if the installed Node.js is older, puts the one from FOLDER's npm packages first on the PATH.
 use_node() {
   local packaged

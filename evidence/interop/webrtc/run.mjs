@@ -235,7 +235,7 @@ await test('signalled: Starling dials js-libp2p in Chromium', async () => {
   await peer.terminate()
 })
 
-await checkRooms(test, seed)
+await checkRooms(test, quickTest, seed)
 
 await closeAll()
 finish()

@@ -1,9 +1,12 @@
 // Starts browsers and peers on the hosts of the laboratory, and joins them by offer and answer.
-import { execFileSync } from 'node:child_process'
+import { execFileSync, spawn } from 'node:child_process'
+import { once } from 'node:events'
 import { writeFileSync } from 'node:fs'
+import { createServer } from 'node:net'
 import { join } from 'node:path'
 import { buildSync } from 'esbuild'
-import { chromium } from 'playwright-core'
+import { chromium, firefox } from 'playwright-core'
+import { firefoxOptions } from '../../lib/browsers.mjs'
 import { Child, endAll } from '../../lib/children.mjs'
 import { driver } from '../../lib/java.mjs'
 import { inNamespace } from '../../lib/starling.mjs'
@@ -23,16 +26,34 @@ export function lazy (compute) {
 
 export const inHost = (host, command, ...args) => execFileSync(...inNamespace(host, command, args), { encoding: 'utf8', stdio: 'pipe' })
 
-/** Returns a new profile of the Chromium that runs on a host with the given extra arguments. */
-export async function profile (host, ...args) {
-  const key = [host, ...args].join(' ')
-  if (!browsers.has(key)) {
-    const wrapper = join(process.env.WORK, `chromium-${host}`)
-    writeFileSync(wrapper, `#!/bin/sh\nexec ip netns exec ${host} "$CHROMIUM" "$@"\n`, { mode: 0o755 })
-    browsers.set(key, chromium.launch({ executablePath: wrapper, args: ['--no-sandbox', '--disable-dev-shm-usage', ...args] }))
-  }
+/** Returns a script that starts, on a host, the browser that an environment variable names. */
+function wrapper (host, variable) {
+  const path = join(process.env.WORK, `${variable}-${host}`)
+  writeFileSync(path, `#!/bin/sh\nexec ip netns exec ${host} "$${variable}" "$@"\n`, { mode: 0o755 })
+  return path
+}
+
+async function newProfile (key, launch) {
+  if (!browsers.has(key)) browsers.set(key, launch())
   return (await browsers.get(key)).newContext()
 }
+
+/** Returns a new profile of the Chromium that runs on a host with the given extra arguments. */
+export const profile = (host, ...args) => newProfile([host, ...args].join(' '), () =>
+  chromium.launch({ executablePath: wrapper(host, 'CHROMIUM'), args: ['--no-sandbox', '--disable-dev-shm-usage', ...args] }))
+
+/** Returns a new profile of the Firefox that runs on a host. */
+export const firefoxProfile = host => newProfile(`firefox ${host}`, async () => {
+  // Firefox is controlled through a port on its host's loopback interface, so that port is forwarded from this namespace.
+  const forwarder = createServer(socket => {
+    const pipe = spawn(...inNamespace(host, process.execPath, ['-e', `process.stdin.pipe(net.connect(${port}, '127.0.0.1').setNoDelay()).pipe(process.stdout)`]))
+    socket.setNoDelay().on('error', () => pipe.kill()).pipe(pipe.stdin.on('error', () => socket.destroy()))
+    pipe.stdout.pipe(socket)
+  }).unref()
+  await once(forwarder.listen(0, '127.0.0.1'), 'listening')
+  const { port } = forwarder.address()
+  return firefox.launch({ ...firefoxOptions(wrapper(host, 'FIREFOX')), ignoreDefaultArgs: ['--remote-debugging-port=0'], args: [`--remote-debugging-port=${port}`] })
+})
 
 /** Opens the test page. `page.call(name, argument)` calls one of the functions in page.mjs. */
 export async function testPage (host, { args = [], origin = ORIGIN } = {}) {
@@ -78,7 +99,7 @@ export async function connect (page, peer, { pageOffers = true, ...options } = {
 
 /** Runs `body` while a host loses the given percentage of its UDP datagrams in each direction. */
 export async function withLoss (host, percent, body) {
-  const chain = hook => `chain ${hook} { type filter hook ${hook} priority 0; meta l4proto udp numgen random mod 100 < ${percent} drop; };`
+  const chain = hook => `chain ${hook} { type filter hook ${hook} priority 0; meta l4proto udp numgen random mod 100 <= ${percent - 1} drop; };`
   inHost(host, 'nft', `table ip loss { ${chain('input')} ${chain('output')} }`)
   try {
     return await body()

@@ -6,6 +6,7 @@ import { build } from 'esbuild'
 import WebSocket from 'ws'
 import { WebsocketProvider } from 'y-websocket'
 import * as Y from 'yjs'
+import { browserName } from '../../lib/browsers.mjs'
 import { atEnd, check, complaints, equal, finish, page, peers, proxy, site, sleep, starling, until } from './tools.mjs'
 
 const HOSTILE = '<img src=x onerror="window.ran=1"><script>window.ran=1</script>'
@@ -44,19 +45,29 @@ await check('two pages at two peers and a terminal are in one room', async () =>
   await sleep(500)
   await ann.screenshot({ path: 'target/light.png' })
   await ben.screenshot({ path: 'target/dark.png' })
+  await ben.keyboard.press('Enter')
+  await chat.event('message', line => line.text === 'look here')
   const narrow = await page(first.url, { width: 390, height: 844, scheme: 'dark' })
   await allSee([narrow], 4)
   await sleep(500)
   await narrow.screenshot({ path: 'target/narrow.png' })
   equal(await narrow.evaluate(() => document.documentElement.scrollWidth > innerWidth), false, 'it hangs over the edge')
-  await ben.keyboard.press('Enter')
-  await chat.event('message', line => line.text === 'look here')
   equal(complaints, [], 'complaints')
 })
 
+/** Returns a session for the input method. WebDriver BiDi has no such commands, so a script dispatches the events in Firefox. */
+const inputMethod = one => browserName === 'chromium' ? one.context().newCDPSession(one) : {
+  send: (command, { text }) => one.locator('#text').evaluate((area, [commits, data]) => {
+    area.dispatchEvent(new CompositionEvent('compositionstart'))
+    area.setRangeText(data, area.selectionStart, area.selectionEnd, commits ? 'end' : 'select')
+    area.dispatchEvent(new InputEvent('input'))
+    if (commits) area.dispatchEvent(new CompositionEvent('compositionend'))
+  }, [command === 'Input.insertText', text])
+}
+
 await check('a word that is being composed, and undo, outlast what others type', async () => {
   const [first] = await peers(1, 'desk')
-  const ann = await page(first.url), ben = await page(first.url), method = await ben.context().newCDPSession(ben)
+  const ann = await page(first.url), ben = await page(first.url), method = await inputMethod(ben)
   const bothHave = text => until(`both have ${text}`, async () => (await ann.inputValue('#text')) === text && (await ben.inputValue('#text')) === text)
   const compose = text => method.send('Input.imeSetComposition', { text, selectionStart: text.length, selectionEnd: text.length })
   await ann.fill('#text', 'one two')
@@ -87,6 +98,8 @@ await check('a word that is being composed, and undo, outlast what others type',
   equal(await size(), [side, side, height], 'the sides of the board, and the height of the page')
 
   const warns = () => ann.evaluate(() => !dispatchEvent(new Event('beforeunload', { cancelable: true })))
+  const acknowledged = () => until('her edits are acknowledged', () => ann.evaluate(() => !starlingRoom.unsent))
+  await acknowledged()
   first.kill()
   await until('she is alone', () => ann.evaluate(() => !starlingRoom.connected))
   equal(await warns(), false, 'a warning though nothing is unsent')
@@ -94,6 +107,7 @@ await check('a word that is being composed, and undo, outlast what others type',
   equal(await warns(), true, 'a warning of what is unsent')
   await starling('cursors', 'desk', '--host', '127.0.0.1', '--port', String(first.port)).event('page')
   await bothHave('alone')
+  await acknowledged()
   equal([await warns(), complaints], [false, []], 'a warning after it was sent, and complaints')
 })
 
@@ -189,7 +203,11 @@ await check('the page keeps a secret out of URLs, unless its server is too old f
   }
   const watched = async opened => {
     opened.on('request', request => requests.push(request.url().split('#')[0]))
-    opened.on('websocket', socket => requests.push(socket.url()))
+    // WebDriver BiDi does not report WebSockets.
+    opened.on('console', message => message.type() === 'debug' && requests.push(message.text()))
+    await opened.addInitScript(() => {
+      window.WebSocket = class extends WebSocket { logged = console.debug(this.url) }
+    })
     await opened.reload()
     return opened
   }
@@ -517,4 +535,5 @@ await check('20 pages at 5 peers: every cursor and edit arrives, also after a pe
   return `all equal ${healed} ms after the kill`
 })
 
+await import('./state.mjs')
 await finish()

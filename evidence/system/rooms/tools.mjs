@@ -3,7 +3,8 @@ import { spawn } from 'node:child_process'
 import http from 'node:http'
 import net from 'node:net'
 import { createInterface } from 'node:readline'
-import { chromium } from 'playwright-core'
+import { chromium, firefox } from 'playwright-core'
+import { browserName, firefoxOptions, isBrowserNoise } from '../../lib/browsers.mjs'
 import * as checks from '../../lib/checks.mjs'
 import { sleep, until } from '../../lib/waiting.mjs'
 
@@ -16,9 +17,10 @@ const running = new Set()
 
 /** Runs a check with what it opens, which is closed again. */
 export async function check(name, body) {
-  if (!name.includes(filter) || (checks.quick && !QUICK.some(start => name.startsWith(start)))) return
+  if (!filter.split('|').some(part => name.includes(part)) || (checks.quick && !QUICK.some(start => name.startsWith(start)))) return
   await checks.check(name, body)
   await endAll()
+  complaints.length = 0
 }
 
 /** What is to be done when the check is over. */
@@ -82,21 +84,23 @@ export const complaints = []
 
 /** A page in a profile of its own. */
 export async function page(url, { width = 900, height = 640, scheme = 'light', before } = {}) {
-  browser ??= await chromium.launch({
+  browser ??= browserName === 'firefox' ? await firefox.launch(firefoxOptions()) : await chromium.launch({
     executablePath: process.env.CHROMIUM,
     args: [
       ...(process.getuid() === 0 ? ['--no-sandbox'] : []),
       '--disable-dev-shm-usage',
+      '--use-fake-device-for-media-stream',
       // WebRTC by loopback, which is all there is.
       '--allow-loopback-in-peer-connection',
       '--disable-features=WebRtcHideLocalIpsWithMdns',
     ],
   })
-  const context = await browser.newContext({ viewport: { width, height }, colorScheme: scheme, ignoreHTTPSErrors: true, permissions: ['microphone', 'camera'] })
+  const context = await browser.newContext({ viewport: { width, height }, colorScheme: scheme, ignoreHTTPSErrors: true, permissions: browserName === 'firefox' ? [] : ['microphone', 'camera'] })
   running.add(() => context.close())
   const opened = await context.newPage()
-  opened.on('pageerror', error => complaints.push(error.message))
+  opened.on('pageerror', error => isBrowserNoise(error) || complaints.push(error.message))
   opened.on('dialog', dialog => {
+    if (dialog.type() === 'beforeunload') return dialog.accept()
     complaints.push(`dialog: ${dialog.message()}`)
     dialog.dismiss()
   })

@@ -26,11 +26,12 @@ import java.util.Optional;
 import java.util.stream.Stream;
 
 /**
- * Pages in a headless Chromium, whose complaints are kept. To start a browser takes seconds, so the tests of a process share one; each
+ * Pages in a headless Chromium or {@link Firefox}, whose complaints are kept. To start a browser takes seconds, so the tests of a process share one; each
  * page has a profile of its own.
  */
 final class Chromium implements AutoCloseable {
     private static final Path SCREENSHOTS = Path.of("target/screenshots");
+    private static final int TIMEOUT_MS = 60_000;
 
     /**
      * A window that nobody sees would load the popups of its address bar, a second of CPU for each page. This list takes the place of
@@ -57,7 +58,17 @@ final class Chromium implements AutoCloseable {
                 List.of(arguments), (wanted, known) -> known != null && known.isConnected() ? known : launch(wanted)));
     }
 
+    private static Playwright playwright() {
+        Playwright playwright = Playwright.create(
+                new Playwright.CreateOptions().setEnv(Map.of("PLAYWRIGHT_SKIP_BROWSER_DOWNLOAD", "1")));
+        Runtime.getRuntime().addShutdownHook(new Thread(playwright::close));
+        return playwright;
+    }
+
     private static Browser launch(List<String> arguments) {
+        if (Firefox.SELECTED) {
+            return Firefox.launch(playwright());
+        }
         Optional<Path> executable = Stream.of(
                         System.getenv().getOrDefault("CHROMIUM", ""),
                         "/usr/bin/chromium",
@@ -72,10 +83,7 @@ final class Chromium implements AutoCloseable {
             System.err.println(why);
             abort(why);
         }
-        Playwright playwright = Playwright.create(
-                new Playwright.CreateOptions().setEnv(Map.of("PLAYWRIGHT_SKIP_BROWSER_DOWNLOAD", "1")));
-        Runtime.getRuntime().addShutdownHook(new Thread(playwright::close));
-        return playwright
+        return playwright()
                 .chromium()
                 .launch(new BrowserType.LaunchOptions()
                         .setExecutablePath(executable.orElseThrow())
@@ -100,10 +108,14 @@ final class Chromium implements AutoCloseable {
         BrowserContext context = browser.newContext(options.setAcceptDownloads(true));
         profiles.add(context);
         Page page = context.newPage();
-        page.setDefaultTimeout(20_000);
+        page.setDefaultTimeout(TIMEOUT_MS);
         page.onConsoleMessage(this::heard);
         page.onPageError(error -> complaints.add("uncaught: " + error));
         page.onDialog(dialog -> {
+            if (dialog.type().equals("beforeunload") || dialog.message().startsWith("End the current run?")) {
+                dialog.accept();
+                return;
+            }
             complaints.add("dialog: " + dialog.message());
             dialog.dismiss();
         });
@@ -126,14 +138,16 @@ final class Chromium implements AutoCloseable {
 
     /** What the browser, or a page's script, has complained about so far. */
     List<String> complaints() {
-        return List.copyOf(complaints);
+        return List.copyOf(complaints).stream()
+                .filter(line -> !Firefox.isFromScreenshot(line))
+                .toList();
     }
 
     /** Waits until an element's text has all of these in it: pages fill tables after the click that opens them. */
     static void sees(Page page, String selector, String... texts) {
         for (String text : texts) {
             PlaywrightAssertions.assertThat(page.locator(selector).first())
-                    .containsText(text, new LocatorAssertions.ContainsTextOptions().setTimeout(20_000));
+                    .containsText(text, new LocatorAssertions.ContainsTextOptions().setTimeout(TIMEOUT_MS));
         }
     }
 
@@ -145,6 +159,11 @@ final class Chromium implements AutoCloseable {
 
     /** A finger goes upwards from the middle of an element, and the page follows it. */
     static void scrollsUnderAFinger(Page page, String selector) {
+        if (Firefox.SELECTED) {
+            // Playwright has no touch gestures in Firefox, so only the style that permits them is checked.
+            PlaywrightAssertions.assertThat(page.locator(selector)).not().hasCSS("touch-action", "none");
+            return;
+        }
         BoundingBox box = page.locator(selector).boundingBox();
         Object before = page.evaluate("() => scrollY");
         CDPSession session = page.context().newCDPSession(page);

@@ -1,6 +1,7 @@
 package dev.starling.browser;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.junit.jupiter.api.Assumptions.assumeFalse;
 
 import com.google.gson.JsonArray;
 import com.google.gson.JsonObject;
@@ -122,8 +123,8 @@ final class FilesTest {
     }
 
     @Test
-    @SuppressWarnings("try") // The program ends while the page is open.
     void a_folder_cannot_be_dropped_and_who_comes_back_is_the_same() throws IOException {
+        assumeFalse(Firefox.SELECTED, "WebDriver BiDi cannot drop files");
         Path into = Files.createDirectories(folder.resolve("into"));
         try (Chromium chromium = Chromium.start();
                 FilePage files = serve(into)) {
@@ -139,9 +140,36 @@ final class FilesTest {
             page.reload();
             Chromium.sees(page, "#title", "Files with laptop");
             assertThat(page.getAttribute("#all", "href")).isEqualTo(link);
+        }
+    }
+
+    @Test
+    @SuppressWarnings("try") // The program ends while the page is open.
+    void a_typed_code_and_an_unconfirmed_upload_outlast_a_reload_and_the_page_reports_the_end() throws IOException {
+        Path into = Files.createDirectories(folder.resolve("into"));
+        try (Chromium chromium = Chromium.start();
+                FilePage files = serve(into)) {
+            Page page = chromium.page(390, 844, ColorScheme.LIGHT);
+            page.navigate("http://localhost:" + files.port() + "/");
+            page.fill("#code", CODE);
+            page.click("#enter button");
+            Chromium.sees(page, "#title", "laptop");
+            page.evaluate("() => { XMLHttpRequest.prototype.send = function () { this.onerror(); }; }");
+            page.setInputFiles("#choose", Files.writeString(folder.resolve("note.txt"), "blue"));
+            Chromium.sees(page, "#sent", "not sent yet: the connection was lost");
+            assertThat(page.evaluate("async () => (await (await import('/pending.js')).remembered()).length"))
+                    .isEqualTo(1);
+            assertThat(page.evaluate("() => dispatchEvent(new Event('beforeunload', { cancelable: true }))"))
+                    .isEqualTo(false);
+
+            page.reload();
+            Chromium.sees(page, "#sent", "saved as note.txt");
+            assertThat(into.resolve("note.txt")).hasContent("blue");
+            page.waitForDownload(() -> page.click("#all")).path();
             files.close();
-            drop(page, Files.writeString(folder.resolve("late.txt"), "red"));
-            Chromium.sees(page, "#sent", "late.txt", "the connection was lost");
+            Chromium.sees(page, "#state", "The transfer is over");
+            assertThat(page.locator("#well:visible, a[href]:visible").count()).isZero();
+            Chromium.screenshot(page, "files-ended");
         }
     }
 }
