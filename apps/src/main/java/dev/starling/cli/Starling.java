@@ -4,10 +4,8 @@ import dev.starling.cli.frame.ExitCode;
 import dev.starling.cli.frame.NativeCurves;
 import dev.starling.cli.frame.RealEnvironment;
 import dev.starling.cli.frame.Shell;
+import dev.starling.cli.frame.StandardStreams;
 import dev.starling.cli.terminal.StandardDescriptor;
-import java.io.FileDescriptor;
-import java.io.FileInputStream;
-import java.io.FileOutputStream;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.Arrays;
@@ -50,9 +48,9 @@ public final class Starling {
             System.exit(ExitCode.USAGE);
         }
         Shell shell = new Shell(
-                StandardDescriptor.IN.reading(new FileInputStream(FileDescriptor.in)),
-                StandardDescriptor.OUT.writing(new FileOutputStream(FileDescriptor.out)),
-                StandardDescriptor.ERR.writing(new FileOutputStream(FileDescriptor.err)),
+                StandardDescriptor.IN.reading(StandardStreams.in()),
+                StandardDescriptor.OUT.writing(StandardStreams.out()),
+                StandardDescriptor.ERR.writing(StandardStreams.err()),
                 environment,
                 StandardDescriptor.OUT.isTerminal(),
                 StandardDescriptor.ERR.isTerminal(),

@@ -19,7 +19,7 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * Connects a stream to an input and an output, with one thread for each direction. The end of the input closes only the
- * sending half, and the transfer ends when both halves are closed.
+ * sending half, and the end of the received data closes the output. The transfer ends when both halves are closed.
  */
 public final class StreamPipe {
     private static final int BLOCK_BYTES = 64 << 10;
@@ -152,6 +152,8 @@ public final class StreamPipe {
             }
             if (out instanceof TerminalSafeOutputStream terminal) {
                 terminal.end();
+            } else {
+                out.close();
             }
             events.add(new Event.Received());
         } catch (IOException e) {
