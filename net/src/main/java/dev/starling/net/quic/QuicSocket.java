@@ -3,6 +3,7 @@ package dev.starling.net.quic;
 import dev.starling.encoding.Multiaddr;
 import dev.starling.net.loop.DriverLoop;
 import dev.starling.net.loop.EventLoops;
+import dev.starling.net.tcp.LinkFault;
 import dev.starling.peer.link.LinkAcceptor;
 import dev.starling.secure.Secured;
 import io.netty.channel.AdaptiveRecvByteBufAllocator;
@@ -202,6 +203,10 @@ final class QuicSocket {
     // ---- outbound connections
 
     void dial(QuicDialAttempt dialing, InetSocketAddress to, QuicTls loaded) {
+        if (!channel.isOpen()) {
+            dialing.failed(LinkFault.ABORTED, "the local socket was closed");
+            return;
+        }
         addCodecs(loaded);
         long id = demultiplexer.newId();
         OutboundHandshake handshake = new OutboundHandshake(this, dialing, to, id);

@@ -56,7 +56,7 @@ public final class QuicTransport implements Transport, AutoCloseable {
     private final List<QuicSocket> sockets = new ArrayList<>();
     /** The sockets that only dial. */
     private final Map<SocketProtocolFamily, QuicSocket> dialing = new EnumMap<>(SocketProtocolFamily.class);
-    /** Guards {@link #dialing}. Not a monitor, because binding waits, which would pin a virtual thread on JDK 21. */
+    /** Guards {@link #dialing} and the opening of sockets. Not a monitor, because binding waits, which would pin a virtual thread on JDK 21. */
     private final Lock dialingLock = new ReentrantLock();
 
     private final CompletableFuture<QuicTls> tls = new CompletableFuture<>();
@@ -255,6 +255,29 @@ public final class QuicTransport implements Transport, AutoCloseable {
             @Nullable LinkAcceptor acceptor,
             @Nullable QuicTls loaded)
             throws BindFailure {
+        // Closing waits for this lock. Netty logs a stack trace if a channel is registered with a loop that has ended.
+        dialingLock.lock();
+        try {
+            requireOpen();
+            return bind(family, at, acceptor, loaded);
+        } finally {
+            dialingLock.unlock();
+        }
+    }
+
+    private synchronized void requireOpen() {
+        if (closed) {
+            throw new PeerException(
+                    PeerException.Code.CLOSED, "the local peer is closed, so it can no longer be used; open a new one");
+        }
+    }
+
+    private QuicSocket bind(
+            SocketProtocolFamily family,
+            InetSocketAddress at,
+            @Nullable LinkAcceptor acceptor,
+            @Nullable QuicTls loaded)
+            throws BindFailure {
         DriverLoop loop = links.next();
         DatagramChannel channel;
         try {
@@ -269,14 +292,9 @@ public final class QuicTransport implements Transport, AutoCloseable {
             throw new BindFailure(problem);
         }
         synchronized (this) {
-            if (!closed) {
-                sockets.add(socket);
-                return socket;
-            }
+            sockets.add(socket);
         }
-        channel.close().awaitUninterruptibly();
-        throw new PeerException(
-                PeerException.Code.CLOSED, "the local peer is closed, so it can no longer be used; open a new one");
+        return socket;
     }
 
     @Override
@@ -295,10 +313,7 @@ public final class QuicTransport implements Transport, AutoCloseable {
     }
 
     private synchronized QuicTransport anonymous() {
-        if (closed) {
-            throw new PeerException(
-                    PeerException.Code.CLOSED, "the local peer is closed, so it can no longer be used; open a new one");
-        }
+        requireOpen();
         if (anonymous == null) {
             anonymous = new QuicTransport(links, Identity.generate(new SecureRandom()), options);
         }
@@ -447,11 +462,16 @@ public final class QuicTransport implements Transport, AutoCloseable {
     public void close() {
         List<QuicSocket> last;
         QuicTransport other;
-        synchronized (this) {
-            closed = true;
-            last = List.copyOf(sockets);
-            sockets.clear();
-            other = anonymous;
+        dialingLock.lock();
+        try {
+            synchronized (this) {
+                closed = true;
+                last = List.copyOf(sockets);
+                sockets.clear();
+                other = anonymous;
+            }
+        } finally {
+            dialingLock.unlock();
         }
         if (other != null) {
             other.close();

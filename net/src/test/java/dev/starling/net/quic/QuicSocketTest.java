@@ -22,6 +22,7 @@ import io.netty.channel.unix.Socket;
 import java.net.DatagramSocket;
 import java.net.InetSocketAddress;
 import java.util.SplittableRandom;
+import java.util.concurrent.CompletableFuture;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
@@ -111,5 +112,26 @@ final class QuicSocketTest {
 
     private static ByteBuf handshakePacket() {
         return Unpooled.buffer().writeByte(0xe0).writeInt(1).writeZero(1195);
+    }
+
+    @Test
+    void a_dial_from_a_socket_that_has_closed_fails_without_an_exception() throws Exception {
+        QuicSocket socket = new QuicSocket(transport, links.next(), links.datagrams(SocketProtocolFamily.INET), null);
+        assertThat(socket.bind(ANY_PORT, null)).isNull();
+        InetSocketAddress to = socket.channel.localAddress();
+        socket.channel.close().sync();
+        CompletableFuture<String> failure = new CompletableFuture<>();
+        QuicDialAttempt attempt = new QuicDialAttempt(
+                transport,
+                QuicAddress.of(to).multiaddr(),
+                link -> {
+                    throw new AssertionError("connected");
+                },
+                (code, reason) -> failure.complete(code));
+        QuicTls tls = transport.loadedTls().get();
+
+        socket.loop.io().submit(() -> socket.dial(attempt, to, tls)).sync();
+
+        assertThat(failure.get()).isEqualTo("aborted");
     }
 }
