@@ -32,6 +32,11 @@ final class GracefulClose {
      */
     private static final long QUEUED_BYTES_COUNTED_MAX = 256 << 10;
 
+    /** A check visits every stream, so a connection with more than this many is checked periodically instead of after each input. */
+    private static final int MANY_STREAMS = 64;
+
+    private static final long CHECK_INTERVAL_NS = 50_000_000L;
+
     private final HostedConnection connection;
     private final ConnectionStack machine;
     private final StreamTable listeners;
@@ -45,6 +50,7 @@ final class GracefulClose {
     private long lastReceiveCount = -1;
     private volatile long awaitedUntilNs = Env.NEVER;
     private boolean closeSent;
+    private boolean checkScheduled;
 
     GracefulClose(HostedConnection connection, ConnectionStack machine, StreamTable listeners) {
         this.connection = connection;
@@ -95,7 +101,7 @@ final class GracefulClose {
 
     void begin() {
         begun = true;
-        advance();
+        check();
     }
 
     /** Advances the close. Call this after every input to the connection. */
@@ -103,6 +109,22 @@ final class GracefulClose {
         if (!begun) {
             return;
         }
+        if (listeners.count() <= MANY_STREAMS) {
+            check();
+        } else if (!checkScheduled) {
+            checkScheduled = true;
+            connection.loop().timer(this::checkOnTimer).at(connection.loop().nowNs() + CHECK_INTERVAL_NS);
+        }
+    }
+
+    private void checkOnTimer() {
+        checkScheduled = false;
+        if (!connection.hasEnded()) {
+            check();
+        }
+    }
+
+    private void check() {
         long waiting = listeners.waitingBytes() + machine.waitingBytes();
         unarrivedBytes = listeners.waitingBytes() + machine.unarrivedBytes();
         takenBytes = machine.takenBytes();

@@ -1,5 +1,6 @@
 package dev.starling.net.tunnel;
 
+import dev.starling.encoding.PeerId;
 import dev.starling.peer.Peer;
 import dev.starling.peer.PeerException;
 import dev.starling.peer.Stream;
@@ -23,8 +24,15 @@ public final class Forwarding implements AutoCloseable {
     private final Consumer<TunnelEvent> events;
     private final ProtocolHost host;
     private final Splices splices;
+    private final ConnectionSlots slots;
 
-    Forwarding(Peer peer, RemoteService service, TunnelAddress local, Consumer<TunnelEvent> events) {
+    Forwarding(
+            Peer peer,
+            RemoteService service,
+            TunnelAddress local,
+            ConnectionSlots slots,
+            Consumer<TunnelEvent> events) {
+        this.slots = slots;
         this.service = service;
         this.events = events;
         host = ProtocolHost.of(peer);
@@ -67,12 +75,18 @@ public final class Forwarding implements AutoCloseable {
     private void serve(SocketChannel socket) {
         try (socket) {
             LocalSockets.prepare(socket);
-            Stream stream = service.open();
-            splices.watch(service.dialer());
-            splices.run(
-                    new Splice(service.name(), service.peerId(), socket, stream),
-                    new TunnelEvent(TunnelEvent.Kind.OPENED, service.name(), service.peerId(), ""),
-                    any -> true);
+            PeerId remote = service.peerId();
+            slots.acquire(remote);
+            try {
+                Stream stream = service.open();
+                splices.watch(service.dialer());
+                splices.run(
+                        new Splice(service.name(), service.peerId(), socket, stream),
+                        new TunnelEvent(TunnelEvent.Kind.OPENED, service.name(), service.peerId(), ""),
+                        any -> true);
+            } finally {
+                slots.release(remote);
+            }
         } catch (IOException | PeerException e) {
             fail(String.valueOf(e.getMessage()));
         }

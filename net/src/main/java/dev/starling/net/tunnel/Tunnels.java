@@ -29,7 +29,9 @@ import java.util.regex.Pattern;
 public final class Tunnels {
     private static final String PREFIX = "/x/";
     private static final Pattern NAME = Pattern.compile("[\\p{L}\\p{N}_][\\p{L}\\p{M}\\p{N}_./+-]{0,63}");
-    private static final int STREAMS = 4096;
+    /** The limit on forwarded connections, and a reserve for pings and other protocols, which must not wait behind them. */
+    private static final int STREAMS = ConnectionSlots.PER_PEER + 64;
+
     private static final ReentrantLock REGISTRATION = new ReentrantLock();
 
     /** Registers the instance with its host, so that each host has only one. */
@@ -38,6 +40,7 @@ public final class Tunnels {
     private final Peer peer;
     private final ProtocolHost host;
     private final AccessServer access;
+    private final ConnectionSlots slots = new ConnectionSlots(ConnectionSlots.PER_PEER);
     private final List<Consumer<? super TunnelEvent>> listeners = new CopyOnWriteArrayList<>();
 
     private Tunnels(Peer peer, ProtocolHost host) {
@@ -61,7 +64,7 @@ public final class Tunnels {
         }
     }
 
-    /** Raises a peer's limit of concurrent streams over one connection from 256 to 4,096. Both sides need it. */
+    /** Raises a peer's limit of concurrent streams over one connection from 256 to what 4,096 forwarded connections need. Both sides need it. */
     public static void allowManyConnections(PeerOptions options) {
         options.yamux(yamux -> yamux.streams(yamux.streams().inboundMax(STREAMS).outboundMax(STREAMS)));
     }
@@ -134,7 +137,7 @@ public final class Tunnels {
      * @throws PeerException with {@code CANNOT_BIND} if the address cannot be bound
      */
     public Forwarding forward(RemoteService service, TunnelAddress local) {
-        Forwarding forwarding = new Forwarding(peer, service, local, this::report);
+        Forwarding forwarding = new Forwarding(peer, service, local, slots, this::report);
         forwarding.start();
         return forwarding;
     }

@@ -393,4 +393,21 @@ class TunnelsTest {
                 .withMessageContaining("choose another path");
         assertThat(file).hasContent("mine");
     }
+
+    @Test
+    void a_connection_above_the_limit_is_reset_with_the_reason() throws IOException {
+        RemoteService service = Tunnels.on(client).service(Ticket.of(server), "app");
+        try (Forwarding limited =
+                new Forwarding(client, service, ANY_PORT, new ConnectionSlots(1), clientEvents::add)) {
+            limited.start();
+            Socket near = dial(limited);
+            Socket far = accept();
+
+            assertThatExceptionOfType(SocketException.class)
+                    .isThrownBy(() -> dial(limited).getInputStream().read());
+            Eventually.holds(
+                    () -> clientEvents.stream().anyMatch(event -> event.reason().contains("the limit of 1")));
+            passOneByte(near, far);
+        }
+    }
 }
