@@ -20,6 +20,14 @@ module dev.starling.host {
     exports dev.starling.peer.counters to
             dev.starling.apps,
             dev.starling.micrometer;
+    exports dev.starling.peer.flow to
+            dev.starling.apps,
+            dev.starling.ipfs,
+            dev.starling.net,
+            dev.starling.programs,
+            dev.starling.services,
+            dev.starling.transfer,
+            dev.starling.webrtc;
     exports dev.starling.peer.host;
     exports dev.starling.peer.http to
             dev.starling.apps,

@@ -12,6 +12,7 @@ import dev.starling.net.tcp.InterfaceAddresses;
 import dev.starling.net.tcp.SocketLinkDriver;
 import dev.starling.net.web.TextClient;
 import dev.starling.peer.PeerException;
+import dev.starling.peer.flow.HeapBudgets;
 import dev.starling.peer.link.Dialing;
 import dev.starling.peer.link.LinkAcceptor;
 import dev.starling.peer.link.LinkDriver;
@@ -36,7 +37,7 @@ import org.jspecify.annotations.Nullable;
  * All transports of a peer in the real world: TCP, WebSocket and QUIC. QUIC is loaded only for its first use. If it
  * is not available on this machine, that is logged once and the peer continues without it.
  */
-final class RealLinkDriver implements LinkDriver, ProxyDialer, OnDemandListener {
+final class RealLinkDriver implements LinkDriver, ProxyDialer, OnDemandListener, HeapBudgets.Source {
     private final SocketLinkDriver sockets;
     private final Identity identity;
     private final int inboundStreams;
@@ -84,6 +85,11 @@ final class RealLinkDriver implements LinkDriver, ProxyDialer, OnDemandListener 
 
     private synchronized @Nullable QuicTransport madeQuic() {
         return quic;
+    }
+
+    @Override
+    public HeapBudgets budgets() {
+        return HeapBudgets.PROCESS;
     }
 
     @Override

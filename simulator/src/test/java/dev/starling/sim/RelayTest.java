@@ -178,4 +178,20 @@ final class RelayTest {
         world.run(Duration.ofSeconds(1));
         assertThat(call.ping(SOON)).isPositive();
     }
+
+    @Test
+    void stalled_readers_block_only_their_own_streams_of_a_circuit() {
+        Peer relay = relay(FREE);
+        Peer one = atHome(relay);
+        Peer two = atHome(relay);
+        untilReachable(one, two);
+        one.handle("/source/1", stream -> stream.write(new byte[600_000]));
+        Connection connection = two.connect(one.addresses(), SOON);
+        for (int i = 0; i < 4; i++) {
+            connection.open("/source/1");
+        }
+        world.sleep(SOON);
+
+        assertThat(connection.open("/source/1").readAll(BYTES)).hasSize(600_000);
+    }
 }

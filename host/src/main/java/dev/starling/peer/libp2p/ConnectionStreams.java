@@ -1,6 +1,7 @@
 package dev.starling.peer.libp2p;
 
 import dev.starling.peer.Pending;
+import dev.starling.peer.flow.HeapBudgets;
 import dev.starling.peer.libp2p.PendingStreamOpens.OpenRequest;
 import dev.starling.peer.libp2p.buffer.LazyQueue;
 import dev.starling.peer.libp2p.resources.ConnectionResources;
@@ -26,7 +27,7 @@ import org.jspecify.annotations.Nullable;
  */
 final class ConnectionStreams {
     final StreamTable listeners = new StreamTable();
-    final StreamResources resources = new StreamResources();
+    final StreamResources resources;
 
     private final HostedConnection connection;
     private final Consumer<ConnectionInput> later;
@@ -44,6 +45,7 @@ final class ConnectionStreams {
     ConnectionStreams(HostedConnection connection, Consumer<ConnectionInput> later, Runnable useChanged) {
         this.connection = connection;
         this.later = later;
+        resources = new StreamResources(connection.host().budgets().get(HeapBudgets.Use.WINDOWS));
         this.useChanged = useChanged;
     }
 

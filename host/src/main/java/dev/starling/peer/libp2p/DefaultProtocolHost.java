@@ -11,6 +11,7 @@ import dev.starling.peer.Pending;
 import dev.starling.peer.Shelf;
 import dev.starling.peer.Subscription;
 import dev.starling.peer.bootstrap.BootstrapStatus;
+import dev.starling.peer.flow.HeapBudgets;
 import dev.starling.peer.host.Mailbox;
 import dev.starling.peer.host.WorldDriver;
 import dev.starling.peer.link.DatagramDriver;
@@ -46,7 +47,12 @@ record DefaultProtocolHost(
         TransportRegistry links,
         WorldDriver driver,
         SwarmDriver swarm)
-        implements ProtocolHost, ProxyDialer, BootstrapStatus, NameService, HandlerFailures {
+        implements ProtocolHost, ProxyDialer, BootstrapStatus, NameService, HandlerFailures, HeapBudgets.Source {
+    @Override
+    public HeapBudgets budgets() {
+        return host.budgets();
+    }
+
     @Override
     public Subscription add(HostProtocol protocol) {
         return host.add(protocol);

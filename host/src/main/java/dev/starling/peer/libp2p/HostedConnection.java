@@ -34,6 +34,7 @@ import dev.starling.swarm.ConnectionSetup;
 import dev.starling.swarm.ConnectionStack;
 import java.nio.ByteBuffer;
 import java.time.Duration;
+import java.util.Comparator;
 import java.util.List;
 import java.util.Objects;
 import java.util.Optional;
@@ -93,7 +94,7 @@ final class HostedConnection implements HostConnection, LinkHandler {
                 setup.dialer(), setup.security(), setup.supported(), setup.yamux(), setup.upgradeNs());
         streams = new ConnectionStreams(this, later::add, () -> lifecycle.usageChanged(this));
         machine = link instanceof SecuredLink secure
-                ? secure.connection(own)
+                ? secure.connection(own, streams.resources)
                 : new ConnectionMachine(own, streams.resources);
         gracefulClose = new GracefulClose(this, machine, streams.listeners);
         env = new LoopEnv<>(link.loop(), this::out);
@@ -148,6 +149,15 @@ final class HostedConnection implements HostConnection, LinkHandler {
         gracefulClose.advance();
         deadlineTimer.update();
         flushSoon();
+    }
+
+    /** Resets the stream with a full window whose reader has been stalled longest, and returns whether there is one. */
+    boolean evictStalledReader() {
+        Optional<HostedStream> stalled = streams.listeners.applications().stream()
+                .filter(HostedStream::hasBacklog)
+                .min(Comparator.comparingLong(HostedStream::receivedAtNs));
+        stalled.ifPresent(HostedStream::evict);
+        return stalled.isPresent();
     }
 
     void forget(long stream) {

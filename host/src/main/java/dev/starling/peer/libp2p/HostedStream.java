@@ -3,6 +3,9 @@ package dev.starling.peer.libp2p;
 import dev.starling.peer.Connection;
 import dev.starling.peer.PeerException;
 import dev.starling.peer.Stream;
+import dev.starling.peer.flow.ByteBudget;
+import dev.starling.peer.flow.HeapBudgets;
+import dev.starling.peer.flow.ReceiveWindow;
 import dev.starling.peer.host.WaitPoint;
 import dev.starling.peer.libp2p.buffer.ReceiveBuffer;
 import dev.starling.peer.libp2p.buffer.SendBuffer;
@@ -29,8 +32,6 @@ final class HostedStream implements Stream, StreamListener {
     private static final int REPORT_BYTES = 64 << 10;
     /** A blocked reader is woken when this many bytes have arrived, or at the end of the link's current batch. */
     private static final int WAKE_READER_BYTES = 256 << 10;
-    /** A blocked writer is woken only for this much credit, unless the multiplexer's buffer is smaller. */
-    private static final int WAKE_WRITER_BYTES = 128 << 10;
 
     private final HostedConnection connection;
     private final long number;
@@ -43,10 +44,11 @@ final class HostedStream implements Stream, StreamListener {
     private final ReceiveBuffer in = new ReceiveBuffer();
     private final SendBuffer out = new SendBuffer();
     private final StreamMemory memory;
+    private final ByteBudget.Backlog backlog;
+    private final SendCredit credit;
     private Duration timeout = FOREVER;
-    private int credit;
-    /** The credit that is available when nothing is waiting to be sent. */
-    private int creditMax;
+    /** The time at which data last arrived. Confined to the event loop. */
+    private long receivedAtNs;
     /** The bytes received since the readers were last woken. */
     private int unsignalledBytes;
 
@@ -66,6 +68,10 @@ final class HostedStream implements Stream, StreamListener {
         this.protocol = protocol;
         this.outbound = outbound;
         this.memory = memory;
+        HeapBudgets budgets = connection.host().budgets();
+        backlog = budgets.get(HeapBudgets.Use.BACKLOGS)
+                .backlog(() -> connection.loop().execute(this::evict));
+        credit = new SendCredit(budgets.get(HeapBudgets.Use.BUFFERS));
         readable = connection.host().waitPoint();
         writable = connection.host().waitPoint();
     }
@@ -80,6 +86,7 @@ final class HostedStream implements Stream, StreamListener {
     public void data(ByteBuffer data) {
         int bytes = data.remaining();
         int left = bytes;
+        receivedAtNs = connection.loop().nowNs();
         boolean refused = false;
         boolean full = false;
         while (data.hasRemaining() && !refused && !full) {
@@ -93,7 +100,13 @@ final class HostedStream implements Stream, StreamListener {
                 } else if (!refused) {
                     in.put(data);
                 }
+                backlog.update(in.size());
                 full = !refused && !memory.reserve(in.size());
+            }
+            while (full && connection.evictStalledReader()) {
+                synchronized (lock) {
+                    full = failure == null && !memory.reserve(in.size());
+                }
             }
         }
         if (refused) {
@@ -101,7 +114,7 @@ final class HostedStream implements Stream, StreamListener {
             return;
         }
         if (full) {
-            abort(PeerException.Code.BUSY, StreamExceptions.NO_MEMORY, ConnectionResources.CODE);
+            evict();
             return;
         }
         if (unsignalledBytes == 0) {
@@ -121,11 +134,32 @@ final class HostedStream implements Stream, StreamListener {
         }
     }
 
-    private void abort(PeerException.Code code, String why, String closeCode) {
-        markFailed(new PeerException(code, "the stream for " + protocol + " " + why), true);
+    long receivedAtNs() {
+        return receivedAtNs;
+    }
+
+    /** Returns whether enough data is unread to make the sender wait for a window update. */
+    boolean hasBacklog() {
+        synchronized (lock) {
+            return failure == null && in.size() >= ReceiveWindow.INITIAL_BYTES / 2;
+        }
+    }
+
+    /** Resets the stream to free its unread data. */
+    void evict() {
+        synchronized (lock) {
+            if (failure != null) {
+                return;
+            }
+        }
+        connection.host().count("stream-evicted");
+        markFailed(
+                new PeerException(
+                        PeerException.Code.BUSY, "the stream for " + protocol + " " + StreamExceptions.NO_MEMORY),
+                true);
         connection.feed(new ConnectionInput.Reset(number));
         connection.forget(number);
-        connection.host().streamClosed(this, closeCode);
+        connection.host().streamClosed(this, ConnectionResources.CODE);
     }
 
     @Override
@@ -140,9 +174,8 @@ final class HostedStream implements Stream, StreamListener {
     public void writable(int bytes) {
         boolean wake;
         synchronized (lock) {
-            credit += bytes;
-            creditMax = Math.max(creditMax, credit);
-            wake = credit >= wakeBytes();
+            credit.add(bytes);
+            wake = credit.isAvailable(Integer.MAX_VALUE);
         }
         if (wake) {
             writable.signal();
@@ -233,11 +266,6 @@ final class HostedStream implements Stream, StreamListener {
         }
     }
 
-    /** Returns the credit at which a writer is woken. The caller holds the lock. */
-    private int wakeBytes() {
-        return Math.min(WAKE_WRITER_BYTES, (creditMax + 1) / 2);
-    }
-
     private void markFailed(PeerException cause, boolean discard) {
         synchronized (lock) {
             if (failure != null) {
@@ -245,8 +273,12 @@ final class HostedStream implements Stream, StreamListener {
             }
             failure = cause;
             memory.release();
+            backlog.close();
+            credit.release();
             out.clear();
             if (discard) {
+                // The FIN follows the discarded data, so a reader must get the failure instead.
+                ended &= in.size() == 0;
                 in.clear();
             }
         }
@@ -333,6 +365,7 @@ final class HostedStream implements Stream, StreamListener {
 
     /** Counts consumed bytes and returns whether to report them to the multiplexer now. The caller holds the lock. */
     private boolean count(int bytes) {
+        backlog.update(in.size());
         if (in.size() == 0) {
             memory.release();
         }
@@ -461,9 +494,7 @@ final class HostedStream implements Stream, StreamListener {
     private int reserve(int wanted) {
         synchronized (lock) {
             checkWritable();
-            int bytes = Math.min(wanted, credit);
-            credit -= bytes;
-            return bytes;
+            return credit.take(wanted);
         }
     }
 
@@ -499,7 +530,7 @@ final class HostedStream implements Stream, StreamListener {
 
     private boolean isWritable(int bytes) {
         synchronized (lock) {
-            return credit >= Math.min(bytes, wakeBytes()) || writeClosed || failure != null;
+            return credit.isAvailable(bytes) || writeClosed || failure != null;
         }
     }
 
@@ -544,6 +575,7 @@ final class HostedStream implements Stream, StreamListener {
             }
             in.clear();
             memory.release();
+            backlog.close();
             if (failure != null) {
                 return;
             }

@@ -12,6 +12,7 @@ import dev.starling.peer.Pending;
 import dev.starling.peer.Shelf;
 import dev.starling.peer.StreamHandler;
 import dev.starling.peer.Subscription;
+import dev.starling.peer.flow.HeapBudgets;
 import dev.starling.peer.host.Uninterrupted;
 import dev.starling.peer.host.WaitPoint;
 import dev.starling.peer.host.WorldDriver;
@@ -58,6 +59,7 @@ public final class Libp2pHost implements AutoCloseable {
 
     private final HostOptions options;
     private final WorldDriver driver;
+    private final HeapBudgets budgets;
     private final TransportRegistry links;
     private final ProtocolRegistry protocols;
     private final DefaultProtocolHost protocolHost;
@@ -91,6 +93,7 @@ public final class Libp2pHost implements AutoCloseable {
         this.driver = driver;
         PathDelay delay = options.peerOptions().pathDelay();
         LinkDriver world = driver.links();
+        budgets = HeapBudgets.of(world);
         links = new TransportRegistry(
                 delay == null ? world : new DelayedLinkDriver(world, delay), this::protocolFailed);
         listeners.addAll(options.peerOptions().listeners());
@@ -124,6 +127,10 @@ public final class Libp2pHost implements AutoCloseable {
         } catch (PeerException alreadyHandled) {
             count("protocol-left-to-the-application");
         }
+    }
+
+    HeapBudgets budgets() {
+        return budgets;
     }
 
     void protocolFailed(String what, RuntimeException cause) {

@@ -3,6 +3,9 @@ package dev.starling.peer.libp2p;
 import dev.starling.core.LayerInput;
 import dev.starling.core.LayerOutput;
 import dev.starling.core.Machine;
+import dev.starling.peer.flow.ByteBudget;
+import dev.starling.peer.flow.HeapBudgets;
+import dev.starling.peer.libp2p.resources.ConnectionResources;
 import dev.starling.peer.link.Link;
 import dev.starling.peer.link.LoopEnv;
 import dev.starling.peer.protocol.OpenedStream;
@@ -46,6 +49,11 @@ final class MachineStream<R> implements StreamListener, OpenedStream {
     /** The machine's output for the protocol while reading was suspended. It is delivered first. */
     private final Deque<byte[]> pendingDeliveries = new ArrayDeque<>(0);
 
+    /** The bytes in {@link #unread}. */
+    private long unreadBytes;
+
+    private final ByteBudget.Backlog backlog;
+
     private boolean reading = true;
     private boolean endHeld;
     /** The multiplexer's stream number, or 0 until the stream is open. */
@@ -60,6 +68,11 @@ final class MachineStream<R> implements StreamListener, OpenedStream {
     MachineStream(HostedConnection connection, StreamUse<R> use) {
         this.connection = connection;
         machine = use.machine();
+        backlog = connection
+                .host()
+                .budgets()
+                .get(HeapBudgets.Use.BACKLOGS)
+                .backlog(() -> connection.loop().execute(this::evict));
         result = use.result();
         env = new LoopEnv<>(connection.loop(), this::out);
         deadlineTimer = new DeadlineTimer(connection.loop(), machine::deadlineNs, () -> feed(new LayerInput.Tick()));
@@ -103,6 +116,17 @@ final class MachineStream<R> implements StreamListener, OpenedStream {
         reset("reset-here", "the stream was reset locally");
     }
 
+    private void evict() {
+        if (!over) {
+            connection.host().count("stream-evicted");
+            reset(ConnectionResources.CODE, "the stream " + StreamExceptions.NO_MEMORY);
+        }
+    }
+
+    private void updateBacklog() {
+        backlog.update(unreadBytes + waitingBytes);
+    }
+
     private void reset(String code, String reason) {
         if (over) {
             return;
@@ -131,6 +155,8 @@ final class MachineStream<R> implements StreamListener, OpenedStream {
             }
         });
         for (byte[] next = reading ? unread.poll() : null; next != null; next = reading ? unread.poll() : null) {
+            unreadBytes -= next.length;
+            updateBacklog();
             take(ByteBuffer.wrap(next));
         }
         endIfRead();
@@ -286,6 +312,7 @@ final class MachineStream<R> implements StreamListener, OpenedStream {
             waitingBytes -= bytes;
             connection.feed(new ConnectionInput.Write(number, part));
         }
+        updateBacklog();
         int bytes = before - waitingBytes;
         int own = Math.min(handshakeBytes, bytes);
         handshakeBytes -= own;
@@ -310,6 +337,7 @@ final class MachineStream<R> implements StreamListener, OpenedStream {
 
     private void end() {
         over = true;
+        backlog.close();
         deadlineTimer.stop();
     }
 
@@ -321,6 +349,8 @@ final class MachineStream<R> implements StreamListener, OpenedStream {
             byte[] copy = new byte[data.remaining()];
             data.get(copy);
             unread.add(copy);
+            unreadBytes += copy.length;
+            updateBacklog();
         }
     }
 

@@ -11,7 +11,7 @@ import java.time.Duration;
 /** Creates the exceptions for failed stream operations. */
 final class StreamExceptions {
     static final String NO_MEMORY =
-            "was reset by the local peer, whose memory limit for unread data is reached; use fewer streams at once";
+            "was reset by the local peer, whose memory limit for unread data is reached; use fewer streams at once, or read them faster";
 
     private StreamExceptions() {}
 

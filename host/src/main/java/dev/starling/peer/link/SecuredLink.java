@@ -1,5 +1,6 @@
 package dev.starling.peer.link;
 
+import dev.starling.mux.YamuxMachine;
 import dev.starling.swarm.ConnectionSetup;
 import dev.starling.swarm.ConnectionStack;
 
@@ -10,4 +11,9 @@ import dev.starling.swarm.ConnectionStack;
 public interface SecuredLink extends Link {
     /** Creates the connection's state machine. The host calls this once, on the link's event loop. */
     ConnectionStack connection(ConnectionSetup setup);
+
+    /** Creates the state machine of a link whose receive windows grow within the host's memory limits. By default, they do not. */
+    default ConnectionStack connection(ConnectionSetup setup, YamuxMachine.Growth growth) {
+        return connection(setup);
+    }
 }

@@ -4,6 +4,7 @@ import dev.starling.encoding.Multiaddr;
 import dev.starling.identity.Identity;
 import dev.starling.mux.YamuxConfig;
 import dev.starling.peer.PeerOptions;
+import dev.starling.peer.flow.HeapBudgets;
 import dev.starling.peer.host.WaitPoint;
 import dev.starling.peer.host.WorldDriver;
 import dev.starling.peer.link.Dialing;
@@ -46,6 +47,9 @@ final class MemoryNet implements AutoCloseable {
     private final List<Throwable> failures = new ArrayList<>();
     private volatile @Nullable Thread loopThread;
     private int ports = 1000;
+
+    /** The budgets of the hosts that are created from now on. */
+    HeapBudgets budgets = new HeapBudgets(4L << 30);
 
     Libp2pHost host(int seed) {
         return host(seed, YamuxConfig.DEFAULT, SwarmConfig.DEFAULT);
@@ -231,7 +235,12 @@ final class MemoryNet implements AutoCloseable {
         public void reading(boolean wanted) {}
     }
 
-    private final class Links implements LinkDriver {
+    private final class Links implements LinkDriver, HeapBudgets.Source {
+        @Override
+        public HeapBudgets budgets() {
+            return budgets;
+        }
+
         private final List<End> ends = new ArrayList<>();
 
         @Override

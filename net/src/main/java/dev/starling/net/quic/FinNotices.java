@@ -20,7 +20,8 @@ import org.jspecify.annotations.Nullable;
  * unidirectional stream that Starling allows.
  *
  * <p>Two notices with negative stream ids carry the halves of the sender's stateless reset token. Netty can send only one
- * token for all connections as a transport parameter, and quiche ignores the tokens of later connection ids.
+ * token for all connections as a transport parameter, and quiche ignores the tokens of later connection ids. The other negative ids belong to
+ * {@link StreamLimits}.
  */
 final class FinNotices {
     /**
@@ -36,19 +37,22 @@ final class FinNotices {
     /** The batching delay. Nearly all FINs arrive without help. */
     private static final long BATCH_DELAY_NS = 100_000_000L;
 
-    /** Receives the remote peer's notices. */
+    /** Receives notices. */
     interface Listener {
-        void endsAt(long stream, long bytes);
+        void notice(long id, long value);
     }
 
     private final QuicChannel channel;
+    private final Runnable writable;
     private final ByteArrayOutputStream batch = new ByteArrayOutputStream();
     private @Nullable QuicStreamChannel stream;
     private @Nullable ChannelFuture writing;
     private long batchesSent;
     private long deadlineNs = Env.NEVER;
 
-    FinNotices(QuicChannel channel) {
+    /** @param writable called when a batch that had to wait has been accepted */
+    FinNotices(QuicChannel channel, Runnable writable) {
+        this.writable = writable;
         this.channel = channel;
     }
 
@@ -75,7 +79,7 @@ final class FinNotices {
                 } else if (id == TOKEN_SECOND_HALF) {
                     resetToken.accept(pair(firstHalf, value));
                 } else {
-                    listener.endsAt(id, value);
+                    listener.notice(id, value);
                 }
             }
 
@@ -121,6 +125,16 @@ final class FinNotices {
         return deadlineNs;
     }
 
+    /**
+     * Sends the limits at once, because a sender may be waiting for them.
+     */
+    void sendLimits(StreamLimits limits, long nowNs) {
+        if (limits.hasUnsent() && (writing == null || writing.isDone())) {
+            limits.drainTo((id, limit) -> batch.writeBytes(pair(id, limit)));
+            send(nowNs);
+        }
+    }
+
     /** Sends the queued notices, unless the previous batch is still waiting. */
     void send(long nowNs) {
         if (isEmpty()) {
@@ -137,6 +151,9 @@ final class FinNotices {
         // No stream can be created after the connection has closed.
         if (stream != null) {
             writing = stream.writeAndFlush(Unpooled.wrappedBuffer(batch.toByteArray()));
+            if (!writing.isDone()) {
+                writing.addListener(done -> writable.run());
+            }
         }
         batchesSent++;
         batch.reset();

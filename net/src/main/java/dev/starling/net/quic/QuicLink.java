@@ -1,6 +1,7 @@
 package dev.starling.net.quic;
 
 import dev.starling.encoding.Multiaddr;
+import dev.starling.mux.YamuxMachine;
 import dev.starling.net.tcp.LinkCounters;
 import dev.starling.net.tcp.LinkFault;
 import dev.starling.peer.link.LinkAcceptor;
@@ -113,7 +114,12 @@ final class QuicLink extends ChannelInboundHandlerAdapter implements SecuredLink
 
     @Override
     public ConnectionStack connection(ConnectionSetup setup) {
-        QuicStreams made = new QuicStreams(this, channel, setup.yamux().streams());
+        return connection(setup, YamuxMachine.Growth.UNLIMITED);
+    }
+
+    @Override
+    public ConnectionStack connection(ConnectionSetup setup, YamuxMachine.Growth growth) {
+        QuicStreams made = new QuicStreams(this, channel, setup.yamux(), growth);
         streams = made;
         return new ConnectionMachine(setup, remote, MUXER, made);
     }
@@ -269,7 +275,7 @@ final class QuicLink extends ChannelInboundHandlerAdapter implements SecuredLink
                 return;
             }
             noticeStreamOpen = true;
-            FinNotices.read(stream, present::endsAt, token -> resetToken = token);
+            FinNotices.read(stream, present::notice, token -> resetToken = token);
         } else {
             present.accepted(stream);
         }

@@ -7,8 +7,7 @@ import java.time.Duration;
  *
  * @param streamBytes the initial flow-control window of a stream; it grows for a stream that is read quickly
  * @param connectionBytes the flow-control window of a connection, which bounds the memory that an untrusted peer can
- *     occupy
- * @param unreadBytes the bytes of a stream that are delivered before the application reads them
+ *     occupy. The default is the size to which a sender can make quiche grow it in any case
  * @param unsentBytes the size of a stream's send buffer
  * @param inboundStreams the number of streams that the remote peer may have open, as in go-libp2p and rust-libp2p
  * @param abandonedMax the limit on streams that did not close cleanly, for each of which Netty retains an object; at
@@ -22,7 +21,7 @@ import java.time.Duration;
 record QuicOptions(
         int streamBytes,
         int connectionBytes,
-        int unreadBytes,
+
         int unsentBytes,
         int inboundStreams,
         int abandonedMax,
@@ -32,23 +31,12 @@ record QuicOptions(
         int handshakesPerIp,
         int retryFrom) {
     static final QuicOptions DEFAULT = new QuicOptions(
-            1 << 20,
-            3 << 19,
-            256 << 10,
-            256 << 10,
-            256,
-            20_000,
-            Duration.ofSeconds(30),
-            Duration.ofSeconds(10),
-            512,
-            64,
-            64);
+            1 << 20, 24 << 20, 256 << 10, 256, 20_000, Duration.ofSeconds(30), Duration.ofSeconds(10), 512, 64, 64);
 
     QuicOptions handshakes(int max, int perIp, int retry) {
         return new QuicOptions(
                 streamBytes,
                 connectionBytes,
-                unreadBytes,
                 unsentBytes,
                 inboundStreams,
                 abandonedMax,
@@ -63,7 +51,6 @@ record QuicOptions(
         return new QuicOptions(
                 streamBytes,
                 connectionBytes,
-                unreadBytes,
                 unsentBytes,
                 max,
                 abandonedMax,
@@ -78,7 +65,6 @@ record QuicOptions(
         return new QuicOptions(
                 streamBytes,
                 connectionBytes,
-                unreadBytes,
                 unsentBytes,
                 inboundStreams,
                 max,
@@ -93,7 +79,6 @@ record QuicOptions(
         return new QuicOptions(
                 streamBytes,
                 connectionBytes,
-                unreadBytes,
                 unsentBytes,
                 inboundStreams,
                 abandonedMax,

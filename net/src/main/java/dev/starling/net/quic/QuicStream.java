@@ -3,6 +3,7 @@ package dev.starling.net.quic;
 import dev.starling.core.Env;
 import dev.starling.mux.MuxOutput;
 import dev.starling.net.loop.EventLoops;
+import dev.starling.peer.flow.ReceiveWindow;
 import io.netty.buffer.ByteBuf;
 import io.netty.channel.ChannelFuture;
 import io.netty.channel.ChannelHandlerContext;
@@ -39,6 +40,7 @@ final class QuicStream extends ChannelInboundHandlerAdapter {
     private static final long NO_CODE = -1;
 
     final long number;
+    final ReceiveWindow window;
     private final QuicStreams streams;
     private final QuicStreamChannel channel;
     private final ArrayDeque<ByteBuf> inbound = new ArrayDeque<>(2);
@@ -66,6 +68,8 @@ final class QuicStream extends ChannelInboundHandlerAdapter {
 
     private PacketSender.@Nullable PendingFins pendingFin;
     private long sent;
+    /** The offset up to which the remote peer's notices allow sending. */
+    private long sendLimit = ReceiveWindow.INITIAL_BYTES;
     /** The bytes that had been sent when the remote peer's FIN was emitted. */
     private long sentBeforeRemoteFin;
 
@@ -86,6 +90,7 @@ final class QuicStream extends ChannelInboundHandlerAdapter {
 
     private boolean finished;
     private boolean resetHere;
+    private boolean remoteReset;
     private boolean over;
     /** Whether the current read has returned data. */
     private boolean readReturnedData;
@@ -97,7 +102,8 @@ final class QuicStream extends ChannelInboundHandlerAdapter {
     /** Whether the stream will be read at the end of the current burst. */
     boolean readRequested;
 
-    QuicStream(QuicStreams streams, QuicStreamChannel channel) {
+    QuicStream(QuicStreams streams, QuicStreamChannel channel, ReceiveWindow window) {
+        this.window = window;
         this.streams = streams;
         this.channel = channel;
         stopWatch = new StopSendingWatch(channel);
@@ -108,6 +114,10 @@ final class QuicStream extends ChannelInboundHandlerAdapter {
 
     boolean isOurs() {
         return channel.isLocalCreated();
+    }
+
+    boolean hasRemoteEnded() {
+        return ended;
     }
 
     // ---- input
@@ -148,6 +158,7 @@ final class QuicStream extends ChannelInboundHandlerAdapter {
 
     private void discard(ByteBuf in) {
         discardedBytes += in.readableBytes();
+        openWindow(in.readableBytes());
         in.release();
         if (discardedBytes > UNWANTED_BYTES_MAX && !over && resetCode == NO_CODE) {
             resetCode = 0;
@@ -164,7 +175,8 @@ final class QuicStream extends ChannelInboundHandlerAdapter {
     }
 
     private boolean wantsData() {
-        return unread < streams.options().unreadBytes() && !finRead && resetCode == NO_CODE;
+        // A stream whose window is exactly full is still read, for its FIN or reset.
+        return unread <= window.size() && !finRead && resetCode == NO_CODE;
     }
 
     void continueReading() {
@@ -205,8 +217,15 @@ final class QuicStream extends ChannelInboundHandlerAdapter {
         }
     }
 
+    private void openWindow(int bytes) {
+        if (!ended && !over) {
+            streams.consumed(this, bytes);
+        }
+    }
+
     void consumed(int bytes) {
         boolean full = !wantsData();
+        openWindow(Math.min(bytes, unread));
         unread -= Math.min(bytes, unread);
         if (full && wantsData() && !over) {
             continueReading();
@@ -218,6 +237,7 @@ final class QuicStream extends ChannelInboundHandlerAdapter {
 
     void stopReading() {
         unwanted = true;
+        openWindow(unread);
         drop();
         if (wantsData()) {
             continueReading();
@@ -266,10 +286,20 @@ final class QuicStream extends ChannelInboundHandlerAdapter {
         }
     }
 
-    /** Passes to quiche what can be sent now, with the FIN on the last buffer. */
-    void push(long nowNs) {
+    /** Passes to quiche what can be sent now and in one turn, with the FIN on the last buffer. */
+    void push(int turnBytes, long nowNs) {
+        if (remoteReset && !out.isEmpty()) {
+            stopped();
+            return;
+        }
+        long turnEnd = sent + turnBytes;
         for (ByteBuf next = out.peek(); next != null && !over; next = out.peek()) {
-            long room = stopWatch.isWatching() ? 0 : room();
+            if (credit() <= 0 && !stopWatch.isWatching()) {
+                // The next notice resumes this stream. It is not blocked by the connection, so FINs need not wait for
+                // it.
+                return;
+            }
+            long room = stopWatch.isWatching() ? 0 : Math.min(room(), Math.min(credit(), turnEnd - sent));
             if (room <= 0) {
                 if (ended || stopWatch.isStalled(sent, nowNs)) {
                     watchForStopSending();
@@ -291,9 +321,22 @@ final class QuicStream extends ChannelInboundHandlerAdapter {
         }
     }
 
+    private long credit() {
+        return Math.max(sendLimit, streams.initialSendLimit()) - sent;
+    }
+
+    void updateSendLimit(long limit) {
+        remoteReset |= limit == StreamLimits.RESET;
+        sendLimit = Math.max(sendLimit, limit);
+        if (!out.isEmpty()) {
+            streams.pushSoon(this);
+        }
+    }
+
+    /** The first turn of a stream is never bulk, because it carries the protocol negotiation, which has a timeout. */
     boolean hasBulkOutput() {
         ByteBuf next = out.peek();
-        return next != null && (out.size() > 2 || next.readableBytes() > QuicCodecs.PACKET_BYTES);
+        return next != null && sent > 0 && (out.size() > 2 || next.readableBytes() > QuicCodecs.PACKET_BYTES);
     }
 
     /** Checks for STOP_SENDING, because quiche forgets it when the FIN is read. Returns whether the read must wait. */
@@ -307,7 +350,7 @@ final class QuicStream extends ChannelInboundHandlerAdapter {
 
     private void watchForStopSending() {
         ByteBuf next = out.peek();
-        if (next == null || stopWatch.isWatching() || reportedCapacity() > 0) {
+        if (next == null || stopWatch.isWatching() || reportedCapacity() > 0 || credit() <= 0) {
             return;
         }
         sent++;
@@ -430,7 +473,7 @@ final class QuicStream extends ChannelInboundHandlerAdapter {
         if (next == null || streams.hasUnacceptedWrites()) {
             return streams.hasUnacceptedWrites() ? 0 : reportedCapacity();
         }
-        if (next.readableBytes() > 1) {
+        if (next.readableBytes() > 1 && credit() > 0) {
             writeToChannel(next.readRetainedSlice(1), false);
         }
         return streams.hasUnacceptedWrites() ? 0 : reportedCapacity();

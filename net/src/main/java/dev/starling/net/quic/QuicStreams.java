@@ -7,6 +7,8 @@ import dev.starling.mux.MuxEnd;
 import dev.starling.mux.MuxInput;
 import dev.starling.mux.MuxOutput;
 import dev.starling.mux.YamuxConfig;
+import dev.starling.mux.YamuxMachine;
+import dev.starling.peer.flow.ReceiveWindow;
 import io.netty.channel.RecvByteBufAllocator;
 import io.netty.handler.codec.quic.DefaultQuicStreamFrame;
 import io.netty.handler.codec.quic.QuicChannel;
@@ -36,9 +38,17 @@ final class QuicStreams implements Multiplexer {
      */
     private static final long STUCK_NS = 200_000_000L;
 
+    /** The blocked streams together send about this much in one round, unless their turns would become too short. */
+    private static final int ROUND_BYTES = 1 << 20;
+
+    private static final int TURN_BYTES_MIN = 16 << 10;
+
     private final QuicLink link;
     private final QuicChannel channel;
     private final YamuxConfig.Streams limits;
+    private final YamuxConfig.Windows windows;
+    private final YamuxMachine.Growth growth;
+    private final StreamLimits streamLimits = new StreamLimits();
     private final Map<Long, QuicStream> all = new LinkedHashMap<>();
     private final ArrayDeque<QuicStream> withEvents = new ArrayDeque<>();
     /** The inbound streams that have not been announced yet. */
@@ -85,15 +95,17 @@ final class QuicStreams implements Multiplexer {
     private @Nullable RemoteClose remoteClose;
     private boolean closed;
 
-    QuicStreams(QuicLink link, QuicChannel channel, YamuxConfig.Streams limits) {
+    QuicStreams(QuicLink link, QuicChannel channel, YamuxConfig config, YamuxMachine.Growth growth) {
         this.link = link;
         this.channel = channel;
-        this.limits = limits;
+        this.growth = growth;
+        limits = config.streams();
+        windows = config.windows();
         quiescence = new QuiescenceDetector(link.path());
         capacity = new SendCapacity(channel, link.path());
         unconfirmedFins = new UnconfirmedFins(capacity, quiescence);
         delivery = new DeliveryProbe(channel, link, capacity);
-        notices = new FinNotices(channel);
+        notices = new FinNotices(channel, link::scheduleNotification);
         earlyNotices = new EarlyFinNotices(link.theirFirstStream(), options().inboundStreams());
     }
 
@@ -114,6 +126,19 @@ final class QuicStreams implements Multiplexer {
     void requestRead(QuicStream stream) {
         stream.readRequested = true;
         link.requestRead(stream);
+    }
+
+    /** Opens a stream's window for bytes that were read or discarded. Other implementations have only QUIC's own flow control. */
+    void consumed(QuicStream stream, int bytes) {
+        if (notices.isRemoteStarling()
+                && stream.window.consume(bytes, link.loop().nowNs(), quiescence::rttNs)) {
+            streamLimits.announce(stream.number, stream.window.limit());
+            link.scheduleNotification();
+        }
+    }
+
+    long initialSendLimit() {
+        return streamLimits.remoteInitialLimit();
     }
 
     void pushSoon(QuicStream stream) {
@@ -253,6 +278,12 @@ final class QuicStreams implements Multiplexer {
         if (all.remove(stream.number) != null && stream.isOurs()) {
             outboundStreams--;
         }
+        stream.window.release();
+        if (stream.hasRemoteEnded()) {
+            streamLimits.forget(stream.number);
+        } else if (notices.isRemoteStarling()) {
+            streamLimits.announce(stream.number, StreamLimits.RESET);
+        }
         lingering.remove(stream.number);
         blocked.remove(stream);
         link.scheduleNotification();
@@ -268,8 +299,17 @@ final class QuicStreams implements Multiplexer {
         link.scheduleNotification();
     }
 
-    /** Handles a FIN notice from the remote peer. */
-    void endsAt(long stream, long bytes) {
+    /** Handles a notice from the remote peer. */
+    void notice(long id, long value) {
+        if (id >= 0) {
+            endsAt(id, value);
+            return;
+        }
+        streamLimits.received(id, value, all);
+        link.scheduleNotification();
+    }
+
+    private void endsAt(long stream, long bytes) {
         QuicStream one = all.get(stream);
         if (one == null) {
             earlyNotices.endsAt(stream, bytes);
@@ -279,7 +319,7 @@ final class QuicStreams implements Multiplexer {
     }
 
     private QuicStream prepare(QuicStreamChannel stream) {
-        QuicStream made = new QuicStream(this, stream);
+        QuicStream made = new QuicStream(this, stream, new ReceiveWindow(stream.streamId(), windows, growth));
         stream.config()
                 .setAllowHalfClosure(true)
                 .setAutoRead(false)
@@ -292,14 +332,22 @@ final class QuicStreams implements Multiplexer {
 
     /** Sends the data that was written since the last call. */
     void flush(long nowNs) {
+        sendLimits(nowNs);
         long givenBefore = submittedBytes;
         long sentBefore = link.sender().bytes();
         for (QuicStream next = outputs.poll(); next != null; next = outputs.poll()) {
             next.hasOutput = false;
-            push(next, nowNs);
+            push(next, turnBytes(), nowNs);
         }
         if (submittedBytes > givenBefore && !link.isAnswering()) {
             congested = link.sender().bytes() - sentBefore < submittedBytes - givenBefore;
+        }
+    }
+
+    private void sendLimits(long nowNs) {
+        if (used && !closed && notices.isRemoteStarling()) {
+            streamLimits.adaptTo(all.size());
+            notices.sendLimits(streamLimits, nowNs);
         }
     }
 
@@ -332,16 +380,35 @@ final class QuicStreams implements Multiplexer {
     private void pushBlocked(boolean bulk, long nowNs) {
         List<QuicStream> again =
                 blocked.stream().filter(one -> one.hasBulkOutput() == bulk).toList();
+        int turn = turnBytes();
+        List<QuicStream> served = new ArrayList<>();
         again.forEach(blocked::remove);
-        again.forEach(stream -> push(stream, nowNs));
+        for (QuicStream stream : again) {
+            long before = stream.sentBytes();
+            push(stream, turn, nowNs);
+            // A single byte is only a probe.
+            if (stream.sentBytes() > before + 1) {
+                served.add(stream);
+            }
+        }
+        // The streams that got no capacity are first in the next round.
+        for (QuicStream stream : served) {
+            if (blocked.remove(stream)) {
+                blocked.add(stream);
+            }
+        }
+    }
+
+    private int turnBytes() {
+        return Math.max(TURN_BYTES_MIN, ROUND_BYTES / Math.max(1, blocked.size()));
     }
 
     /** Bulk data waits for the FINs. quiche accepts more than it can send, and a FIN fits only when that backlog is gone. */
-    private void push(QuicStream stream, long nowNs) {
+    private void push(QuicStream stream, int turnBytes, long nowNs) {
         if (!waitingFins.isEmpty() && stream.hasBulkOutput()) {
             markBlocked(stream, nowNs);
         } else {
-            stream.push(nowNs);
+            stream.push(turnBytes, nowNs);
         }
     }
 
@@ -454,7 +521,7 @@ final class QuicStreams implements Multiplexer {
             used = true;
             link.confirm();
             link.ownResetToken().ifPresent(token -> notices.addResetToken(token, nowNs));
-            notices.send(nowNs);
+            sendLimits(nowNs);
         }
     }
 

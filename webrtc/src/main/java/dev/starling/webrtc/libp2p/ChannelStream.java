@@ -2,6 +2,8 @@ package dev.starling.webrtc.libp2p;
 
 import dev.starling.datachannel.Channel;
 import dev.starling.encoding.LengthPrefixed;
+import dev.starling.peer.flow.ReceiveWindow;
+import java.nio.ByteBuffer;
 import java.util.ArrayDeque;
 
 /** The state of one libp2p stream on a data channel. */
@@ -21,8 +23,23 @@ final class ChannelStream {
     /** The data bytes of each queued message, or {@link #PREFIX}. */
     final ArrayDeque<Integer> queued = new ArrayDeque<>(2);
 
+    /** The written data beyond {@link #sendLimit}. A FIN waits behind it. */
+    final ArrayDeque<ByteBuffer> held = new ArrayDeque<>(0);
+
+    final ReceiveWindow window;
+
+    /** The offset up to which a remote peer that sends limits accepts data. */
+    long sendLimit = ReceiveWindow.INITIAL_BYTES;
+
+    long sentBytes;
+    /** The unread bytes that count against the association's receive window. */
+    long chargedBytes;
+
     long unreadBytes;
     long discardedBytes;
+    /** Whether the application has closed its direction. */
+    boolean finishing;
+
     boolean finSent;
     boolean finAcknowledged;
     boolean finReceived;
@@ -38,7 +55,8 @@ final class ChannelStream {
 
     private int creditBytes = FIRST_CREDIT_BYTES;
 
-    ChannelStream(long number, Channel channel, boolean outbound) {
+    ChannelStream(long number, Channel channel, boolean outbound, ReceiveWindow window) {
+        this.window = window;
         this.number = number;
         this.channel = channel;
         this.outbound = outbound;

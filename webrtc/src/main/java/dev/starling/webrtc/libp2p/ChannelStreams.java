@@ -10,6 +10,8 @@ import dev.starling.mux.MuxEnd;
 import dev.starling.mux.MuxInput;
 import dev.starling.mux.MuxOutput;
 import dev.starling.mux.YamuxConfig;
+import dev.starling.mux.YamuxMachine;
+import dev.starling.peer.flow.ReceiveWindow;
 import dev.starling.sctp.Delivery;
 import dev.starling.webrtc.loop.SessionRunner;
 import java.nio.ByteBuffer;
@@ -29,8 +31,9 @@ import java.util.function.Consumer;
  * Presents the data channels of a session as libp2p streams. Events are collected as they happen and emitted with the
  * next input.
  *
- * <p>SCTP has one receive window for all channels. Unread bytes close it, which slows the sender down. A reader that
- * keeps it closed for ten seconds while other streams are open is reset, because it blocks them.
+ * <p>SCTP has one receive window for all channels. Two Starlings therefore send each other a limit for each stream, and
+ * data within it does not occupy that window. The unread bytes of any other sender close it, which slows the sender down. A reader
+ * that keeps it closed for ten seconds while other streams are open is reset, because it blocks them.
  */
 final class ChannelStreams implements Multiplexer {
     private static final long STALL_NS = 10_000_000_000L;
@@ -46,6 +49,8 @@ final class ChannelStreams implements Multiplexer {
     private final SessionRunner runner;
     private final Session session;
     private final YamuxConfig.Streams limits;
+    private final YamuxConfig.Windows windows;
+    private final YamuxMachine.Growth growth;
     private final Map<Long, ChannelStream> streams = new LinkedHashMap<>();
     private final Map<Channel, ChannelStream> byChannel = new HashMap<>();
     /** The streams that wait for FIN_ACK or are abandoned, with the times at which they are given up. */
@@ -56,20 +61,25 @@ final class ChannelStreams implements Multiplexer {
     private final Set<Long> notTaken = new HashSet<>();
     private long lastNumber;
     private int outboundStreams;
-    private long unreadBytes;
+    private long chargedBytes;
     private long waitingBytes;
     private long takenBytes;
     private long undeliveredBytes;
     private long resetCode;
     private long stallNs = Env.NEVER;
+    /** Whether the remote peer sends and obeys limits. */
+    private boolean limited;
+
     private boolean begun;
     private boolean goingAway;
     private boolean remoteClosed;
     private boolean closed;
 
-    ChannelStreams(SessionRunner runner, YamuxConfig.Streams limits) {
+    ChannelStreams(SessionRunner runner, YamuxConfig config, YamuxMachine.Growth growth) {
         this.runner = runner;
-        this.limits = limits;
+        this.growth = growth;
+        limits = config.streams();
+        windows = config.windows();
         session = runner.session();
     }
 
@@ -94,7 +104,8 @@ final class ChannelStreams implements Multiplexer {
     }
 
     private ChannelStream add(Channel channel, boolean outbound) {
-        ChannelStream stream = new ChannelStream(++lastNumber, channel, outbound);
+        long number = ++lastNumber;
+        ChannelStream stream = new ChannelStream(number, channel, outbound, new ReceiveWindow(number, windows, growth));
         streams.put(stream.number, stream);
         byChannel.put(channel, stream);
         return stream;
@@ -124,6 +135,8 @@ final class ChannelStreams implements Multiplexer {
     }
 
     private void receive(ChannelStream stream, Frame frame) {
+        limited |= frame.limit() > 0;
+        stream.sendLimit = Math.max(stream.sendLimit, frame.limit());
         if (!frame.data().isEmpty() && !stream.finReceived && !stream.readingStopped) {
             changeUnread(stream, frame.data().length());
             events.add(new MuxOutput.Data(
@@ -138,6 +151,7 @@ final class ChannelStreams implements Multiplexer {
         }
         stream.remoteStopped |= frame.flag() == Frame.STOP_SENDING;
         stream.finAcknowledged |= frame.flag() == Frame.FIN_ACK && stream.finSent;
+        sendHeld(stream);
         settle(stream);
     }
 
@@ -164,7 +178,7 @@ final class ChannelStreams implements Multiplexer {
         }
         boolean blocked = !stream.finSent && stream.queued.stream().anyMatch(bytes -> bytes > DISCARDED_BYTES_MAX);
         stream.remoteStopped = true;
-        if (stream.finReceived && !blocked) {
+        if (stream.finReceived && !blocked && stream.held.isEmpty()) {
             closeChannel(stream, false);
             settle(stream);
         } else {
@@ -182,8 +196,10 @@ final class ChannelStreams implements Multiplexer {
 
     private void changeUnread(ChannelStream stream, long bytes) {
         stream.unreadBytes += bytes;
-        unreadBytes += bytes;
-        session.association().unread(unreadBytes);
+        long charged = Math.max(0, stream.unreadBytes - (limited && begun ? stream.window.size() : 0));
+        chargedBytes += charged - stream.chargedBytes;
+        stream.chargedBytes = charged;
+        session.association().unread(chargedBytes);
         if (!session.association().isWindowClosed()) {
             stallNs = Env.NEVER;
         } else if (bytes < 0 || stallNs == Env.NEVER) {
@@ -191,8 +207,22 @@ final class ChannelStreams implements Multiplexer {
         }
     }
 
+    private void consumed(ChannelStream stream, long bytes) {
+        if (limited
+                && !stream.finReceived
+                && stream.window.consume(bytes, runner.loop().env().nowNs(), session.association()::rttNs)) {
+            sendControl(stream, Frame.encodeLimit(stream.window.limit(), Bytes.EMPTY));
+        }
+        changeUnread(stream, -bytes);
+        settle(stream);
+    }
+
     private void sendFlag(ChannelStream stream, int flag) {
-        if (session.send(stream.channel, Frame.encode(flag), false, 0)) {
+        sendControl(stream, Frame.encode(flag));
+    }
+
+    private void sendControl(ChannelStream stream, byte[] frame) {
+        if (session.send(stream.channel, frame, false, 0)) {
             stream.queued.add(0);
         }
     }
@@ -215,6 +245,7 @@ final class ChannelStreams implements Multiplexer {
     private void release(ChannelStream stream) {
         if (!stream.gone) {
             stream.gone = true;
+            stream.window.release();
             changeUnread(stream, -stream.unreadBytes);
             streams.remove(stream.number);
             outboundStreams -= stream.outbound ? 1 : 0;
@@ -227,8 +258,10 @@ final class ChannelStreams implements Multiplexer {
         if (!stream.channelClosed) {
             stream.channelClosed = true;
             long queued = stream.queued.stream()
-                    .mapToLong(bytes -> Math.max(0, bytes))
-                    .sum();
+                            .mapToLong(bytes -> Math.max(0, bytes))
+                            .sum()
+                    + stream.held.stream().mapToLong(ByteBuffer::remaining).sum();
+            stream.held.clear();
             waitingBytes -= queued;
             undeliveredBytes += intended ? 0 : queued;
             stream.queued.clear();
@@ -275,10 +308,7 @@ final class ChannelStreams implements Multiplexer {
             case MuxInput.Reset(long number) -> use(number, stream -> reset(stream, true));
             case MuxInput.StopReading(long number) -> use(number, this::stopReading);
             case MuxInput.Consumed(long number, int bytes) ->
-                use(number, stream -> {
-                    changeUnread(stream, -Math.min(bytes, stream.unreadBytes));
-                    settle(stream);
-                });
+                use(number, stream -> consumed(stream, Math.min(bytes, stream.unreadBytes)));
             case MuxInput.Ping(long token) ->
                 events.add(
                         closed
@@ -338,10 +368,50 @@ final class ChannelStreams implements Multiplexer {
             }
             return;
         }
-        while (data.hasRemaining() && !stream.finSent) {
-            int bytes = Math.min(Frame.DATA_BYTES_MAX, data.remaining());
-            waitingBytes += bytes;
-            List<byte[]> messages = Frame.encode(data);
+        if (stream.finishing) {
+            return;
+        }
+        waitingBytes += data.remaining();
+        if (stream.held.isEmpty()) {
+            send(stream, data);
+        }
+        if (data.hasRemaining()) {
+            stream.held.add(ByteBuffer.allocate(data.remaining()).put(data).flip());
+        }
+    }
+
+    /** Sends the held data that the limit allows, and then a FIN that has waited for it. */
+    private void sendHeld(ChannelStream stream) {
+        for (ByteBuffer next = stream.held.peek(); next != null; next = stream.held.peek()) {
+            send(stream, next);
+            if (next.hasRemaining()) {
+                return;
+            }
+            stream.held.remove();
+        }
+        if (stream.finishing && !stream.finSent) {
+            stream.finSent = true;
+            sendFlag(stream, Frame.FIN);
+        }
+    }
+
+    /** Sends data up to the limit, which no longer applies once the remote peer discards what it receives. */
+    private void send(ChannelStream stream, ByteBuffer data) {
+        long limit = limited && !stream.remoteStopped ? stream.sendLimit : Long.MAX_VALUE;
+        while (data.hasRemaining() && stream.sentBytes < limit) {
+            // The first limit accompanies data, because other implementations may take a frame without data or flag for
+            // the end.
+            boolean first = stream.sentBytes == 0;
+            int bytesMax = first ? Frame.DATA_BESIDE_LIMIT_BYTES_MAX : Frame.DATA_BYTES_MAX;
+            int bytes = (int) Math.min(Math.min(bytesMax, data.remaining()), limit - stream.sentBytes);
+            ByteBuffer part = data.slice(data.position(), bytes);
+            data.position(data.position() + bytes);
+            stream.sentBytes += bytes;
+            List<byte[]> messages = first
+                    ? List.of(Frame.encodeLimit(
+                            stream.window.limit(),
+                            Bytes.wrap(ByteBuffer.allocate(bytes).put(part).array())))
+                    : Frame.encode(part);
             if (messages.size() > 1) {
                 stream.queued.add(ChannelStream.PREFIX);
             }
@@ -351,9 +421,9 @@ final class ChannelStreams implements Multiplexer {
     }
 
     private void finish(ChannelStream stream) {
-        if (!stream.finSent) {
-            stream.finSent = true;
-            sendFlag(stream, Frame.FIN);
+        if (!stream.finishing) {
+            stream.finishing = true;
+            sendHeld(stream);
             settle(stream);
         }
     }

@@ -2,6 +2,7 @@ package dev.starling.webrtc.libp2p;
 
 import dev.starling.core.Bytes;
 import dev.starling.encoding.ProtoReader;
+import dev.starling.encoding.ProtoWriter;
 import dev.starling.encoding.Varint;
 import java.nio.ByteBuffer;
 import java.util.Arrays;
@@ -11,8 +12,9 @@ import java.util.List;
  * A frame of a libp2p stream on a data channel (libp2p specs, webrtc, "Multiplexing").
  *
  * @param flag one of the flags, or {@link #NONE}
+ * @param limit Starling's extension: the offset up to which the frame's sender accepts data on this stream, or 0
  */
-record Frame(int flag, Bytes data) {
+record Frame(int flag, Bytes data, long limit) {
     static final int NONE = -1;
     static final int FIN = 0;
     static final int STOP_SENDING = 1;
@@ -24,7 +26,12 @@ record Frame(int flag, Bytes data) {
     /** The limit for the data, which leaves room for two lengths and a tag. */
     static final int DATA_BYTES_MAX = BYTES_MAX - 5;
 
+    static final int DATA_BESIDE_LIMIT_BYTES_MAX = 2048;
+
     private static final int JOINED_BYTES_MAX = 4096;
+    /** Far above the fields of the specification. Other implementations skip it. */
+    private static final int LIMIT_FIELD = 1000;
+
     private static final byte FLAG_TAG = 0x08;
     private static final byte DATA_TAG = 0x12;
 
@@ -50,6 +57,20 @@ record Frame(int flag, Bytes data) {
         return split ? List.of(prefix, out) : List.of(out);
     }
 
+    /** Returns a frame with a limit and at most {@link #DATA_BESIDE_LIMIT_BYTES_MAX} bytes of data, and its length prefix. */
+    static byte[] encodeLimit(long limit, Bytes data) {
+        ProtoWriter frame = new ProtoWriter();
+        if (!data.isEmpty()) {
+            frame.bytes(2, data);
+        }
+        byte[] body = frame.number(LIMIT_FIELD, limit).toArray();
+        byte[] prefix = Varint.encode(body.length);
+        return ByteBuffer.allocate(prefix.length + body.length)
+                .put(prefix)
+                .put(body)
+                .array();
+    }
+
     /**
      * Decodes a frame without its length prefix. An unknown flag is ignored, as in proto2.
      *
@@ -57,6 +78,7 @@ record Frame(int flag, Bytes data) {
      */
     static Frame decode(Bytes encoded) {
         int flag = NONE;
+        long limit = 0;
         Bytes data = Bytes.EMPTY;
         ProtoReader in = ProtoReader.of(encoded);
         while (in.next()) {
@@ -65,10 +87,12 @@ record Frame(int flag, Bytes data) {
                 flag = value >= FIN && value <= FIN_ACK ? (int) value : NONE;
             } else if (in.field() == 2) {
                 data = in.bytes(BYTES_MAX);
+            } else if (in.field() == LIMIT_FIELD) {
+                limit = in.number();
             } else {
                 in.skip();
             }
         }
-        return new Frame(flag, data);
+        return new Frame(flag, data, limit);
     }
 }

@@ -5,6 +5,7 @@ import dev.starling.datachannel.Session;
 import dev.starling.dtls.Fingerprint;
 import dev.starling.encoding.Multiaddr;
 import dev.starling.identity.PublicKey;
+import dev.starling.mux.YamuxMachine;
 import dev.starling.peer.link.Dialing;
 import dev.starling.peer.link.LinkAcceptor;
 import dev.starling.peer.link.LinkHandler;
@@ -86,7 +87,12 @@ final class SessionLink implements SecuredLink, SessionRunner.Handler {
 
     @Override
     public ConnectionStack connection(ConnectionSetup setup) {
-        ChannelStreams created = new ChannelStreams(runner, setup.yamux().streams());
+        return connection(setup, YamuxMachine.Growth.UNLIMITED);
+    }
+
+    @Override
+    public ConnectionStack connection(ConnectionSetup setup, YamuxMachine.Growth growth) {
+        ChannelStreams created = new ChannelStreams(runner, setup.yamux(), growth);
         streams = created;
         return switch (authentication) {
             case Authentication.ByNoise(NoiseSetup handshake) -> {

@@ -34,6 +34,7 @@ import java.util.Optional;
 import java.util.Random;
 import java.util.function.Consumer;
 import java.util.function.Supplier;
+import java.util.stream.IntStream;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
@@ -186,18 +187,19 @@ final class TransportsTest {
 
     @Test
     @Tag("slow")
-    void a_stalled_reader_is_reset_when_it_blocks_another_stream() {
+    void stalled_readers_block_only_their_own_streams_and_lose_nothing() {
         Peer server = listener();
-        server.handle("/stall", stream -> world.sleep(Duration.ofMinutes(5)));
+        server.handle("/source", stream -> stream.write(new byte[300_000]));
         Connection connection = connect(server);
-        Stream other = connection.open(ECHO);
-        other.write(new byte[1]);
-        Stream stalled = connection.open("/stall");
+        List<Stream> stalled =
+                IntStream.range(0, 5).mapToObj(i -> connection.open("/source")).toList();
+        world.sleep(Duration.ofSeconds(5));
+        Duration start = simulation().elapsed();
 
-        assertThatThrownBy(() -> stalled.write(new byte[2 << 20])).isInstanceOf(PeerException.class);
-        other.closeWrite();
-        assertThat(other.readAll(1)).hasSize(1);
-        assertThat(server.status().counters()).containsEntry("host.webrtc-stream-stalled", 1L);
+        assertEchoes(connection, 10_000);
+        assertThat(simulation().elapsed().minus(start)).isLessThan(Duration.ofSeconds(1));
+        world.sleep(Duration.ofMinutes(3));
+        stalled.forEach(stream -> assertThat(stream.readAll(300_000)).hasSize(300_000));
     }
 
     @Test

@@ -3,6 +3,7 @@ package dev.starling.peer.libp2p.resources;
 import dev.starling.core.Sparse;
 import dev.starling.encoding.PeerId;
 import dev.starling.mux.YamuxMachine;
+import dev.starling.peer.flow.ByteBudget;
 import dev.starling.resources.ConnectionScope;
 import dev.starling.resources.Refusal;
 import dev.starling.resources.Reservation;
@@ -23,6 +24,13 @@ public final class StreamResources implements YamuxMachine.Growth {
     private @Nullable ConnectionScope connection;
     /** The memory reservations for the growth of each stream's window. */
     private Map<Long, Reservation> grown = Map.of();
+
+    /** The sum of that growth. */
+    private final ByteBudget.Lease windows;
+
+    public StreamResources(ByteBudget windowBudget) {
+        windows = windowBudget.lease();
+    }
 
     public void begin(ConnectionScope scope) {
         connection = scope;
@@ -94,6 +102,15 @@ public final class StreamResources implements YamuxMachine.Growth {
             // The window of a stream does not grow until its protocol is known.
             return false;
         }
+        long before = windows.bytes();
+        if (windows.resize(before + bytes) && reserveGrowth(stream, scope, bytes)) {
+            return true;
+        }
+        windows.resize(before);
+        return false;
+    }
+
+    private boolean reserveGrowth(long stream, StreamScope scope, int bytes) {
         Reservation present = grown.get(stream);
         if (present != null) {
             return present.resize(present.bytes() + bytes, Priority.MEDIUM).isEmpty();
@@ -110,11 +127,13 @@ public final class StreamResources implements YamuxMachine.Growth {
         Reservation present = grown.get(stream);
         if (present != null) {
             grown = Sparse.without(grown, stream);
+            windows.resize(windows.bytes() - present.bytes());
             present.release();
         }
     }
 
     public void releaseAll() {
+        windows.close();
         grown.values().forEach(Reservation::release);
         grown = Map.of();
         scopes.values().forEach(StreamScope::release);
