@@ -9,6 +9,10 @@ module dev.starling.core {
 
     exports dev.starling.admission;
     exports dev.starling.core;
+    exports dev.starling.display to
+            dev.starling.apps,
+            dev.starling.net,
+            dev.starling.services;
     exports dev.starling.encoding;
     exports dev.starling.gnutella.head;
     exports dev.starling.identity;

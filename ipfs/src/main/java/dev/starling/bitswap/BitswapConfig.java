@@ -27,4 +27,19 @@ public record BitswapConfig(
         int backlogBytes) {
     public static final BitswapConfig DEFAULT = new BitswapConfig(
             768, 64 << 10, 4 << 20, 16 << 20, 500_000_000L, 5_000_000_000L, 1024, 8, 3 << 19, 64 << 20);
+
+    /** Returns a copy with another limit for the responses that wait for all peers together. */
+    public BitswapConfig backlogBytes(long bytes) {
+        return new BitswapConfig(
+                requestsPerSourceMax,
+                windowBytesMin,
+                windowBytesFirst,
+                windowBytesMax,
+                queueDelayNs,
+                silenceNs,
+                wantsPerPeerMax,
+                jobsMax,
+                backlogPerPeerBytes,
+                (int) Math.min(Integer.MAX_VALUE, bytes));
+    }
 }

@@ -24,7 +24,8 @@ import org.jspecify.annotations.Nullable;
  */
 final class DagWalk {
     private static final int READ_AHEAD_BLOCKS = 1024;
-    private static final long READ_AHEAD_BYTES = 16 << 20;
+    /** The read-ahead of one level may take the limit for all levels divided by this number. */
+    private static final int LEVELS = 3;
     /** The blocks that were fetched ahead at all levels together stay below this. */
     private static final long HELD_BYTES_MAX = 48 << 20;
 
@@ -54,6 +55,8 @@ final class DagWalk {
     private final Deque<Step> stack = new ArrayDeque<>();
     private final Set<Bytes> visited = new HashSet<>();
     private long heldBytes;
+    /** The part of {@link #HELD_BYTES_MAX} that the memory budget allows. */
+    private long allowedBytes;
 
     private DagWalk(UnixFs fs) {
         this.fs = fs;
@@ -112,11 +115,14 @@ final class DagWalk {
     }
 
     private void readAhead() {
+        allowedBytes = fs.session.readAheadBytes(HELD_BYTES_MAX, heldBytes);
         int blocks = 0;
         long bytes = 0;
         for (Step step : stack) {
             bytes += step.bytes;
-            if (++blocks > READ_AHEAD_BLOCKS || bytes > READ_AHEAD_BYTES || heldBytes + step.bytes > HELD_BYTES_MAX) {
+            if (++blocks > READ_AHEAD_BLOCKS
+                    || bytes > allowedBytes / LEVELS
+                    || heldBytes + step.bytes > allowedBytes) {
                 break;
             }
             if (!step.requested && !step.obsolete) {
@@ -143,7 +149,7 @@ final class DagWalk {
                     step.bytes = block.remaining();
                     // A block that is larger than its link claimed is dropped if there is no room, and requested again
                     // in its turn.
-                    step.requested = heldBytes + step.bytes <= HELD_BYTES_MAX || step.equals(stack.peek());
+                    step.requested = heldBytes + step.bytes <= allowedBytes || step.equals(stack.peek());
                     if (step.requested) {
                         heldBytes += step.bytes;
                         step.block = Blocks.compact(block);

@@ -10,7 +10,7 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * Reads one file in order from any position. The read-ahead doubles while reading is sequential, so random access fetches little and a long
- * read fills the link. Not thread-safe.
+ * read fills the link. It shrinks when many readers share the memory budget. Not thread-safe.
  */
 final class FileReader {
     private static final long READ_AHEAD_FIRST_BYTES = 256 << 10;
@@ -26,6 +26,8 @@ final class FileReader {
     private long start;
 
     private long readAhead;
+    /** The offset of the last block that has been requested. */
+    private long requestedTo;
 
     private FileReader(UnixFs fs, UnixFsNode.File root, long end, long firstReadAhead) {
         this.fs = fs;
@@ -68,6 +70,7 @@ final class FileReader {
         fs.session.clear();
         ready.clear();
         start = position;
+        requestedTo = position;
         readAhead = firstReadAhead;
         FileWalk fresh = new FileWalk(
                 fs, position, end, /* keep= */ true, (offset, data, leaf) -> ready.put(offset, Blocks.compact(data)));
@@ -95,9 +98,11 @@ final class FileReader {
     }
 
     private void requestAhead(FileWalk current, long position) {
+        long allowed = fs.session.readAheadBytes(Math.min(readAhead, end - position), requestedTo - position);
         for (FileWalk.Piece next = current.peek();
-                next != null && next.offset() - position < readAhead && fs.session.hasRoom();
+                next != null && next.offset() - position < allowed && fs.session.hasRoom();
                 next = current.peek()) {
+            requestedTo = Math.max(requestedTo, next.offset());
             current.requestNext();
         }
     }

@@ -14,6 +14,7 @@ import dev.starling.peer.Connection;
 import dev.starling.peer.Peer;
 import dev.starling.peer.PeerException;
 import dev.starling.peer.Pending;
+import dev.starling.peer.flow.HeapBudgets;
 import dev.starling.peer.protocol.HostProtocol;
 import dev.starling.peer.protocol.ProtocolHost;
 import dev.starling.unixfs.UnixFsNode;
@@ -76,7 +77,7 @@ public final class Ipfs {
 
     private Ipfs(ProtocolHost host, IpfsOptions options, Routing routing) {
         this.host = host;
-        store = options.openStore();
+        store = options.openStore(HeapBudgets.of(host));
         dht = routing.dht();
         limits = options.dagLimits();
         timeout = options.blockTimeout();

@@ -3,6 +3,7 @@ package dev.starling.ipfs;
 import dev.starling.dht.Dht;
 import dev.starling.ipfs.exchange.Routing;
 import dev.starling.peer.Peer;
+import dev.starling.peer.flow.HeapBudgets;
 import dev.starling.peer.http.UrlText;
 import dev.starling.peer.link.LinkDriver;
 import java.net.URI;
@@ -117,8 +118,10 @@ public final class IpfsOptions {
         return with(copy -> copy.warnings = listener);
     }
 
-    BlockStore openStore() {
-        return store == null ? BlockStore.inMemory(MEMORY_BYTES) : store;
+    BlockStore openStore(HeapBudgets budgets) {
+        return store == null
+                ? BlockStore.inMemory(Math.min(MEMORY_BYTES, budgets.limitBytes(HeapBudgets.Use.CONTENT)))
+                : store;
     }
 
     Routing routing(Peer peer) {

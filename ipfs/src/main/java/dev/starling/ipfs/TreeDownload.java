@@ -109,7 +109,7 @@ final class TreeDownload {
 
     private void drain() {
         while (true) {
-            if (!fs.session.hasRoom() || !startNext()) {
+            if (!fs.session.mayFetchAhead() || !startNext()) {
                 if (fs.session.isIdle()) {
                     return;
                 }

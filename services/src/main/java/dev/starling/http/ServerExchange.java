@@ -1,5 +1,6 @@
 package dev.starling.http;
 
+import dev.starling.display.VisibleText;
 import dev.starling.gnutella.head.Head;
 import dev.starling.peer.PeerException;
 import dev.starling.peer.Stream;
@@ -27,7 +28,7 @@ final class ServerExchange {
     /** Responds with an error before there is a valid request. */
     void refuse(int status, String reason) {
         host.count("http-" + status);
-        byte[] text = (reason + "\n").getBytes(StandardCharsets.UTF_8);
+        byte[] text = (VisibleText.inline(reason) + "\n").getBytes(StandardCharsets.UTF_8);
         Framing framing = Framing.ofLength(text.length);
         stream.write(ResponseHead.encode(
                 status, List.of(ResponseHead.PLAIN_TEXT), framing, host.home().epochMs()));
@@ -87,7 +88,11 @@ final class ServerExchange {
             host.count("http-" + status);
             try {
                 exchange.respondWithError(
-                        status, ofRequest.map(PeerException::getMessage).orElse("the handler failed") + "\n");
+                        status,
+                        ofRequest
+                                        .map(PeerException::getMessage)
+                                        .map(VisibleText::inline)
+                                        .orElse("the handler failed") + "\n");
             } catch (IOException e) {
                 abort();
             }

@@ -8,6 +8,7 @@ import dev.starling.peer.Stream;
 import dev.starling.services.Deadline;
 import java.io.ByteArrayOutputStream;
 import java.time.Duration;
+import java.util.function.IntConsumer;
 
 /** The wire format of docs/protocol/rpc.md: a message is a header frame and a payload frame. */
 final class RpcFrames {
@@ -99,6 +100,11 @@ final class RpcFrames {
      * @throws PeerException with {@code TOO_LARGE}, {@code PROTOCOL} or the codes of {@link Stream#readExactly}
      */
     static byte[] readFrame(Stream stream, String name, int bytesMax) {
+        return readFrame(stream, name, bytesMax, bytes -> {});
+    }
+
+    /** Reads a frame, and reports its size so far after each piece. The callback may throw to refuse the rest. */
+    static byte[] readFrame(Stream stream, String name, int bytesMax, IntConsumer grown) {
         long length = readLength(stream, name);
         if (length > bytesMax) {
             throw tooLarge(name, stream.protocol(), length, bytesMax);
@@ -106,6 +112,7 @@ final class RpcFrames {
         ByteArrayOutputStream frame = new ByteArrayOutputStream();
         while (frame.size() < length) {
             frame.writeBytes(stream.readExactly((int) Math.min(PIECE_BYTES, length - frame.size())));
+            grown.accept(frame.size());
         }
         return frame.toByteArray();
     }

@@ -4,6 +4,8 @@ import dev.starling.encoding.PeerId;
 import dev.starling.peer.PeerException;
 import dev.starling.peer.Stream;
 import dev.starling.peer.StreamHandler;
+import dev.starling.peer.flow.ByteBudget;
+import dev.starling.peer.flow.HeapBudgets;
 import dev.starling.peer.protocol.ProtocolHost;
 import dev.starling.services.Deadline;
 import dev.starling.services.Failures;
@@ -17,7 +19,12 @@ final class RpcServer<Q, R> implements StreamHandler {
     /** The time that a caller may stall while it sends the request or receives the response. */
     static final Duration IDLE_TIMEOUT = Duration.ofSeconds(30);
 
+    /** A request of at most this size is served even if memory is exhausted. */
+    private static final int SMALL_BYTES = 16 << 10;
+
     private final ProtocolHost host;
+    private final ByteBudget requests;
+    private final ByteBudget responses;
     private final RpcMethod<Q, R> method;
     private final Predicate<? super PeerId> allowed;
     private final RpcHandler<Q, R> handler;
@@ -28,6 +35,8 @@ final class RpcServer<Q, R> implements StreamHandler {
         this.method = method;
         this.allowed = allowed;
         this.handler = handler;
+        requests = HeapBudgets.of(host).get(HeapBudgets.Use.MESSAGES);
+        responses = HeapBudgets.of(host).get(HeapBudgets.Use.BACKLOGS);
     }
 
     @Override
@@ -60,12 +69,15 @@ final class RpcServer<Q, R> implements StreamHandler {
     private void serveUntilDeadline(Stream stream, Deadline deadline) {
         Runnable cancelReset = deadline.resetOnExpiry(stream);
         try {
-            byte[] response = respond(readRequest(stream), new RpcCall(stream.connection(), deadline));
+            byte[] response;
+            try (ByteBudget.Lease memory = requests.lease()) {
+                response = respond(readRequest(stream, memory), new RpcCall(stream.connection(), deadline));
+            }
             if (deadline.isExpired()) {
                 host.count("rpc-expired");
                 stream.reset();
             } else {
-                RpcFrames.writeResponse(stream, response);
+                writeResponse(stream, response);
             }
         } finally {
             cancelReset.run();
@@ -80,10 +92,32 @@ final class RpcServer<Q, R> implements StreamHandler {
         }
     }
 
-    private Q readRequest(Stream stream) {
+    /** The response stays in memory until the caller has read it. */
+    private void writeResponse(Stream stream, byte[] response) {
+        try (ByteBudget.Backlog backlog = responses.backlog(() -> host.home().execute(() -> evict(stream)))) {
+            // A single message of the size that the application allows always fits.
+            backlog.update(Math.min(response.length, responses.limitBytes() / 2));
+            RpcFrames.writeResponse(stream, response);
+        }
+    }
+
+    private void evict(Stream stream) {
+        host.count("stream-evicted");
+        stream.reset();
+    }
+
+    private void reserve(ByteBudget.Lease memory, int bytes) {
+        // The buffer doubles as it grows, and the decoded request is a second copy.
+        if (bytes > SMALL_BYTES && !memory.resize(Math.min(2L * bytes, requests.limitBytes()))) {
+            throw error(
+                    RpcException.BUSY, method.protocol + " has no memory for another large request; try again later");
+        }
+    }
+
+    private Q readRequest(Stream stream, ByteBudget.Lease memory) {
         byte[] payload;
         try {
-            payload = RpcFrames.readFrame(stream, "request", method.requestBytesMax);
+            payload = RpcFrames.readFrame(stream, "request", method.requestBytesMax, bytes -> reserve(memory, bytes));
         } catch (PeerException e) {
             throw asErrorResponse(e);
         }

@@ -10,6 +10,9 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import dev.starling.peer.PeerException;
 import dev.starling.peer.Pending;
 import dev.starling.peer.Stream;
+import dev.starling.peer.flow.ByteBudget;
+import dev.starling.peer.flow.HeapBudgets;
+import dev.starling.peer.protocol.ProtocolHost;
 import dev.starling.services.TwoPeers;
 import java.time.Duration;
 import java.time.temporal.ChronoUnit;
@@ -182,5 +185,18 @@ class RpcTest extends TwoPeers {
                 server.handle("/test/1", stream -> stream.write(HexFormat.of().parseHex(hex)))) {
             assertFails(code, () -> call(""));
         }
+    }
+
+    @Test
+    void a_server_without_memory_refuses_large_requests_and_serves_small_ones() {
+        TEXT.serve(server, caller -> true, (request, call) -> "ok");
+        ByteBudget budget = HeapBudgets.of(ProtocolHost.of(server)).get(HeapBudgets.Use.MESSAGES);
+        try (ByteBudget.Lease all = budget.lease()) {
+            all.resize(budget.limitBytes());
+            assertError(RpcException.BUSY, () -> call("x".repeat(40_000)));
+            assertThat(call("x")).isEqualTo("ok");
+        }
+        assertThat(call("x".repeat(40_000))).isEqualTo("ok");
+        assertThat(budget.usedBytes()).isZero();
     }
 }

@@ -8,6 +8,8 @@ import dev.starling.core.Env;
 import dev.starling.core.IpAddress;
 import dev.starling.encoding.Multiaddr;
 import dev.starling.peer.Peer;
+import dev.starling.peer.flow.ByteBudget;
+import dev.starling.peer.flow.HeapBudgets;
 import dev.starling.peer.link.Link;
 import dev.starling.peer.link.LinkHandler;
 import dev.starling.peer.link.LinkLoop;
@@ -48,9 +50,14 @@ public final class TransitRelay implements AutoCloseable {
 
     private static final long WAITING_NS_MAX = 900_000_000_000L;
     private static final int UNSENT_MAX = 1 << 20;
+    private static final int UNSENT_MAX_IF_SCARCE = 32 << 10;
+    /** The time in which the last data of a failed client can reach its partner, before the reset discards it. */
+    private static final long RESET_DELAY_NS = 1_000_000_000L;
+
     private static final long SECOND_NS = 1_000_000_000L;
 
     private final ProtocolHost host;
+    private final ByteBudget memory;
     private volatile Settings settings;
     private final ServiceMonitor monitor = new ServiceMonitor("transit");
     private final BandwidthLimiter totalRate;
@@ -63,6 +70,7 @@ public final class TransitRelay implements AutoCloseable {
     private TransitRelay(ProtocolHost host, Multiaddr address, Settings initial) {
         this.host = host;
         settings = initial;
+        memory = HeapBudgets.of(host).get(HeapBudgets.Use.BACKLOGS);
         totalRate = new BandwidthLimiter(() -> settings.policy().totalBytesPerSecond());
         listening = host.listenPlainly(address, this::accepted);
     }
@@ -132,6 +140,10 @@ public final class TransitRelay implements AutoCloseable {
         return end;
     }
 
+    private int unsentMax() {
+        return memory.isScarce() ? UNSENT_MAX_IF_SCARCE : UNSENT_MAX;
+    }
+
     private boolean isAllowed(Client end) {
         AllowList allowed = settings.policy().allowed();
         return end.address.map(allowed::allows).orElse(allowed.isOpen());
@@ -192,6 +204,7 @@ public final class TransitRelay implements AutoCloseable {
         private volatile @Nullable Client other;
 
         private final AtomicLong unsent = new AtomicLong();
+        private final ByteBudget.Backlog backlog;
         /** The start of the current one-second interval. The next field counts its bytes. */
         private long secondNs;
 
@@ -199,12 +212,14 @@ public final class TransitRelay implements AutoCloseable {
         private volatile boolean full;
         private boolean throttled;
         private boolean joined;
+        private boolean finished;
 
         Client(long number, Link link) {
             this.number = number;
             this.link = link;
             address = link.remoteAddress().endpoint().map(Endpoint::ip);
             timer = link.loop().timer(this::due);
+            backlog = memory.backlog(() -> link.loop().execute(() -> refuse(this, Refusal.FULL)));
         }
 
         void begin() {
@@ -226,6 +241,7 @@ public final class TransitRelay implements AutoCloseable {
         void write(ByteBuffer data, boolean last) {
             unsent.addAndGet(data.remaining());
             link.loop().execute(() -> {
+                backlog.update(unsent.get());
                 link.write(data);
                 link.flush();
                 if (last) {
@@ -254,9 +270,11 @@ public final class TransitRelay implements AutoCloseable {
             Client to = Objects.requireNonNull(other);
             int count = data.remaining();
             to.write(ByteBuffer.allocate(count).put(data).flip(), false);
-            if (to.unsent.get() > UNSENT_MAX) {
+            if (to.unsent.get() > unsentMax()) {
                 full = true;
-                link.reading(false);
+                // The partner may have sent everything before it could see the flag.
+                full = to.unsent.get() > 0;
+                link.reading(!full && !throttled);
             }
             pace(count);
         }
@@ -284,7 +302,9 @@ public final class TransitRelay implements AutoCloseable {
         @Override
         public void sent(int count) {
             Client from = other;
-            if (unsent.addAndGet(-count) < UNSENT_MAX / 2 && from != null && from.full) {
+            long left = unsent.addAndGet(-count);
+            backlog.update(left);
+            if (from != null && from.full && left < unsentMax() / 2) {
                 from.link.loop().execute(() -> {
                     from.full = false;
                     from.link.reading(!from.throttled);
@@ -294,6 +314,7 @@ public final class TransitRelay implements AutoCloseable {
 
         @Override
         public void ended() {
+            finished = true;
             Client to = other;
             if (to != null) {
                 to.write(ByteBuffer.allocate(0), true);
@@ -306,13 +327,17 @@ public final class TransitRelay implements AutoCloseable {
         public void closed(String code, String reason) {
             timer.at(Env.NEVER);
             ends.remove(number);
+            backlog.close();
             Client to = other;
             if (to == null) {
                 synchronized (matcher) {
                     matcher.left(number);
                 }
-            } else {
+            } else if (finished) {
                 to.link.loop().execute(to.link::finish);
+            } else {
+                LinkLoop loop = to.link.loop();
+                loop.execute(() -> loop.timer(to.link::abort).at(loop.nowNs() + RESET_DELAY_NS));
             }
         }
     }

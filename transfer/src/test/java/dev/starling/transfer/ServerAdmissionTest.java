@@ -44,6 +44,7 @@ class ServerAdmissionTest {
     private final class TransitClient implements LinkHandler {
         Link link;
         long received;
+        boolean finished;
         boolean closed;
 
         TransitClient(TransitRelay relay, String token) {
@@ -80,6 +81,7 @@ class ServerAdmissionTest {
 
         @Override
         public void ended() {
+            finished = true;
             closed = true;
         }
 
@@ -182,5 +184,18 @@ class ServerAdmissionTest {
 
         mailboxes.configure(MailboxLimits.DEFAULT, 10, new ServicePolicy(AllowList.OPEN, 1_000_000));
         assertThat(mailboxes.charge(1000)).isEqualTo(Duration.ofMillis(1));
+    }
+
+    @Test
+    void the_transit_relay_passes_a_reset_on_as_a_reset() {
+        TransitRelay relay = transit(2, ServicePolicy.OPEN);
+        TransitClient one = new TransitClient(relay, "a");
+        TransitClient other = new TransitClient(relay, "a");
+
+        one.link.loop().execute(one.link::abort);
+        world.run(Duration.ofSeconds(3));
+
+        assertThat(other.closed).isTrue();
+        assertThat(other.finished).isFalse();
     }
 }

@@ -5,6 +5,8 @@ import dev.starling.documents.Browser;
 import dev.starling.documents.Visit;
 import dev.starling.peer.PeerException;
 import dev.starling.peer.World;
+import dev.starling.peer.flow.ByteBudget;
+import dev.starling.peer.flow.HeapBudgets;
 import dev.starling.webrtc.ChannelMessage;
 import dev.starling.webrtc.DataChannel;
 import java.io.ByteArrayOutputStream;
@@ -29,6 +31,9 @@ final class ChannelBrowser implements Browser {
     private final Consumer<String> notes;
     private final BlockingQueue<ChannelMessage> outbox = new LinkedBlockingQueue<>();
     private final AtomicLong backlogBytes = new AtomicLong();
+    private final ByteBudget.Backlog backlog = HeapBudgets.PROCESS
+            .get(HeapBudgets.Use.BACKLOGS)
+            .backlog(() -> Thread.startVirtualThread(this::dropAsTooSlow));
     private volatile boolean tooSlow;
 
     /**
@@ -66,6 +71,7 @@ final class ChannelBrowser implements Browser {
         } catch (PeerException lost) {
             // The connection has failed and was counted. The browser connects again if it is still there.
         } finally {
+            backlog.close();
             outbox.add(END);
             if (tooSlow) {
                 visit.tooSlow();
@@ -82,7 +88,7 @@ final class ChannelBrowser implements Browser {
                 } else {
                     channel.send(next.data().shared());
                 }
-                backlogBytes.addAndGet(-cost(next));
+                backlog.update(backlogBytes.addAndGet(-cost(next)));
             }
         } catch (PeerException e) {
             if (e.code() == PeerException.Code.TOO_LARGE) {
@@ -100,7 +106,14 @@ final class ChannelBrowser implements Browser {
     private void enqueue(ChannelMessage message) {
         if (backlogBytes.addAndGet(cost(message)) <= BACKLOG_BYTES_MAX) {
             outbox.add(message);
-        } else if (!tooSlow) {
+            backlog.update(backlogBytes.get());
+        } else {
+            dropAsTooSlow();
+        }
+    }
+
+    private void dropAsTooSlow() {
+        if (!tooSlow) {
             tooSlow = true;
             channel.close();
         }

@@ -18,6 +18,7 @@ import dev.starling.documents.BrowserRooms;
 import dev.starling.documents.Documents;
 import dev.starling.documents.OpenDocument;
 import dev.starling.documents.Presence;
+import dev.starling.peer.flow.HeapBudgets;
 import java.net.URLEncoder;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
@@ -57,8 +58,6 @@ import picocli.CommandLine.Parameters;
 public final class CursorsCommand extends CliCommand {
     private static final int PORT = 8800;
     private static final int ROOM_CHARS_MAX = 200;
-    /** Browsers' data may fill the maximum heap divided by this number. */
-    private static final int MEMORY_SHARE = 4;
 
     private static final long NOTE_REPEAT_NS = 60_000_000_000L;
     private static final int RECENT_NOTES_MAX = 100;
@@ -156,7 +155,7 @@ public final class CursorsCommand extends CliCommand {
                             session.peer(),
                             options -> options.opening((name, given) -> open(documents, name, given, password))
                                     .signalling(given -> isAuthorized(given, password))
-                                    .weightMax(Runtime.getRuntime().maxMemory() / MEMORY_SHARE));
+                                    .weightMax(HeapBudgets.PROCESS.limitBytes(HeapBudgets.Use.CONTENT)));
                     WebServer server = shell().worlds()
                             .startServer(
                                     rooms,

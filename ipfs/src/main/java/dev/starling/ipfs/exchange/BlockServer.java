@@ -11,6 +11,7 @@ import dev.starling.bitswap.ServeMachine.Input;
 import dev.starling.bitswap.ServeMachine.Output;
 import dev.starling.encoding.Multihash;
 import dev.starling.encoding.PeerId;
+import dev.starling.peer.flow.HeapBudgets;
 import dev.starling.peer.link.LoopEnv;
 import dev.starling.peer.protocol.ProtocolHost;
 import java.nio.ByteBuffer;
@@ -31,13 +32,15 @@ final class BlockServer {
     private final ProtocolHost host;
     private final LocalBlocks blocks;
     private final Function<PeerId, Optional<OutboundStreams>> streams;
-    private final ServeMachine machine = new ServeMachine(BitswapConfig.DEFAULT);
+    private final ServeMachine machine;
     private final LoopEnv<Output> env;
 
     BlockServer(ProtocolHost host, LocalBlocks blocks, Function<PeerId, Optional<OutboundStreams>> streams) {
         this.host = host;
         this.blocks = blocks;
         this.streams = streams;
+        machine = new ServeMachine(
+                BitswapConfig.DEFAULT.backlogBytes(HeapBudgets.of(host).limitBytes(HeapBudgets.Use.MESSAGES)));
         env = new LoopEnv<>(host.home(), this::perform);
     }
 

@@ -17,6 +17,7 @@ import dev.starling.encoding.PeerId;
 import dev.starling.peer.Connection;
 import dev.starling.peer.PeerException;
 import dev.starling.peer.Pending;
+import dev.starling.peer.flow.HeapBudgets;
 import dev.starling.peer.link.LinkLoop;
 import dev.starling.peer.link.LoopEnv;
 import dev.starling.peer.protocol.HostConnection;
@@ -61,7 +62,7 @@ public final class Exchange implements HostProtocol {
     private final LocalBlocks local;
     private final Routing routing;
     private final List<WebService> routers;
-    private final InboundMemory memory = new InboundMemory();
+    private final InboundMemory memory;
     private final BitswapPeers peers;
     private final KnownProviders known;
     private final BlockServer server;
@@ -90,6 +91,7 @@ public final class Exchange implements HostProtocol {
         routers = services(routing, routing.routers());
         peers = new BitswapPeers(host, this::setUsable);
         known = new KnownProviders(host);
+        memory = new InboundMemory(HeapBudgets.of(host));
         server = new BlockServer(host, local, peers::streams);
         env = new LoopEnv<>(host.home(), outputs::add);
         timer = host.home().timer(this::tick);

@@ -2,6 +2,7 @@ package dev.starling.ipfs.exchange;
 
 import dev.starling.bitswap.BitswapCodec;
 import dev.starling.encoding.PeerId;
+import dev.starling.peer.flow.HeapBudgets;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.HashSet;
@@ -32,7 +33,12 @@ final class InboundMemory {
 
     private final Map<PeerId, Account> accounts = new HashMap<>();
     private final Set<PeerId> providers = new HashSet<>();
+    private final long incompleteMax;
     private long incomplete;
+
+    InboundMemory(HeapBudgets budgets) {
+        incompleteMax = Math.min(INCOMPLETE_BYTES, budgets.limitBytes(HeapBudgets.Use.MESSAGES));
+    }
 
     /** Sets whether blocks have been requested from a peer. */
     synchronized void expectBlocks(PeerId peer, boolean expected) {
@@ -49,7 +55,7 @@ final class InboundMemory {
         boolean provider = providers.contains(peer);
         boolean admitted =
                 account.incomplete + bytes <= (provider ? INCOMPLETE_PER_PEER_BYTES : BitswapCodec.MESSAGE_BYTES_MAX)
-                        && (provider || bytes <= SMALL_MESSAGE_BYTES || incomplete + bytes <= INCOMPLETE_BYTES);
+                        && (provider || bytes <= SMALL_MESSAGE_BYTES || incomplete + bytes <= incompleteMax);
         if (admitted) {
             account.incomplete += bytes;
             incomplete += bytes;

@@ -7,6 +7,8 @@ import dev.starling.encoding.Multihash;
 import dev.starling.ipld.Blocks;
 import dev.starling.peer.PeerException;
 import dev.starling.peer.Pending;
+import dev.starling.peer.flow.ByteBudget;
+import dev.starling.peer.flow.HeapBudgets;
 import dev.starling.peer.protocol.ProtocolHost;
 import java.nio.ByteBuffer;
 import java.time.Duration;
@@ -30,6 +32,9 @@ public final class Session implements AutoCloseable {
     private static final long EXPECTED_BYTES_MAX = 24 << 20;
     /** Expected sizes are claims, so blocks that would exceed this are dropped and requested again. */
     private static final long ARRIVED_BYTES_MAX = 48 << 20;
+    /** The read-ahead that a session has even if the budget is exhausted. */
+    private static final long READ_AHEAD_BYTES_MIN = 64 << 10;
+
     /** Wants are sent when this many have accumulated, or when the thread has to wait. */
     private static final int BATCH_WANTS = 64;
 
@@ -51,6 +56,7 @@ public final class Session implements AutoCloseable {
     private final Duration waitMax;
 
     private final Consumer<WantInput> client;
+    private final ByteBudget.Lease readAhead;
 
     /** The requests that wait for room. */
     private final Deque<Request> backlog = new ArrayDeque<>();
@@ -72,6 +78,7 @@ public final class Session implements AutoCloseable {
     private @Nullable PeerException failure;
 
     private volatile int providers;
+    private volatile long arrivedBytesMax = ARRIVED_BYTES_MAX;
     private volatile boolean closed;
 
     Session(
@@ -89,6 +96,7 @@ public final class Session implements AutoCloseable {
         this.id = id;
         this.root = root;
         this.client = client;
+        readAhead = HeapBudgets.of(host).get(HeapBudgets.Use.READ_AHEAD).lease();
     }
 
     Cid root() {
@@ -119,6 +127,22 @@ public final class Session implements AutoCloseable {
     /** Returns whether a further request would start at once. */
     public boolean hasRoom() {
         return backlog.isEmpty() && isBelowLimits();
+    }
+
+    /** Returns {@link #hasRoom} within the read-ahead budget, for a caller that does not retain the blocks. */
+    public boolean mayFetchAhead() {
+        return hasRoom() && expectedBytes < readAheadBytes(EXPECTED_BYTES_MAX, expectedBytes);
+    }
+
+    /**
+     * Returns how many bytes the caller may have requested and not yet consumed. All sessions share one budget.
+     *
+     * @param held the bytes that it has now
+     */
+    public long readAheadBytes(long wanted, long held) {
+        long allowed = Math.max(READ_AHEAD_BYTES_MIN, readAhead.share(wanted, held));
+        arrivedBytesMax = Math.min(ARRIVED_BYTES_MAX, 2 * readAhead.bytes() + Blocks.BYTES_MAX);
+        return allowed;
     }
 
     private boolean isBelowLimits() {
@@ -317,7 +341,7 @@ public final class Session implements AutoCloseable {
         // A view would keep its whole message alive, which the limit does not count.
         ByteBuffer own = Blocks.compact(block);
         synchronized (this) {
-            boolean fits = arrivedBytes + own.remaining() <= ARRIVED_BYTES_MAX;
+            boolean fits = arrivedBytes + own.remaining() <= arrivedBytesMax;
             arrivedBytes += fits ? own.remaining() : 0;
             arrivals.add(new Arrival(hash, fits ? own : null, own.remaining()));
         }
@@ -326,6 +350,9 @@ public final class Session implements AutoCloseable {
 
     /** May be called from any thread. */
     void fail(PeerException cause) {
+        if (cause.code() == PeerException.Code.CLOSED) {
+            readAhead.close();
+        }
         synchronized (this) {
             if (failure == null || cause.code() == PeerException.Code.CLOSED) {
                 failure = cause;

@@ -28,6 +28,7 @@ public final class HttpExchange implements AutoCloseable {
     private long unreadBytes;
     private boolean keepAlive;
     private boolean responseBegun;
+    private boolean bodyBegun;
     private boolean complete;
 
     HttpExchange(ServerConnection connection, HttpHead head, boolean keepAliveAllowed) throws HttpException {
@@ -172,12 +173,13 @@ public final class HttpExchange implements AutoCloseable {
 
     /**
      * Begins a 200 response of unknown length. Closing the stream marks the body as complete, and the connection ends with it. HTTP/1.0
-     * has no chunks, so there the end of the connection is the only mark.
+     * has no chunks, so there the connection ends with a reset unless the stream was closed, even if this process is killed.
      */
     public OutputStream respondChunked(Map<String, String> headers) throws IOException {
         closeAfterResponse();
-        return unlessHead(writeHead(
+        OutputStream body = unlessHead(writeHead(
                 200, headers, http10 ? Map.of("Accept-Ranges", "none") : Map.of("Transfer-Encoding", "chunked")));
+        return http10 && !method.equals("HEAD") ? new CloseDelimitedBody(connection.socket(), body) : body;
     }
 
     private ResponseWriter writeHead(int status, Map<String, String> headers, Map<String, String> framing)
@@ -189,6 +191,7 @@ public final class HttpExchange implements AutoCloseable {
         }
         ResponseWriter writer = new ResponseWriter(connection.output());
         writer.head(status, all);
+        bodyBegun = true;
         responseBegun = true;
         return writer;
     }
@@ -211,6 +214,11 @@ public final class HttpExchange implements AutoCloseable {
     /** Tests whether a response head has been written, or the handler has taken over the socket. */
     boolean hasResponseBegun() {
         return responseBegun;
+    }
+
+    /** Tests whether a response head has been written through this exchange. */
+    boolean hasBodyBegun() {
+        return bodyBegun;
     }
 
     boolean isReusable() {

@@ -1,5 +1,6 @@
 package dev.starling.net.http;
 
+import dev.starling.display.VisibleText;
 import io.netty.buffer.ByteBuf;
 import io.netty.buffer.Unpooled;
 import java.io.EOFException;
@@ -67,6 +68,13 @@ final class ServerConnection implements AutoCloseable {
             throws IOException, HttpException {
         try {
             handler.handle(exchange);
+        } catch (HttpException invalid) {
+            if (exchange.hasBodyBegun()) {
+                // An error response would become part of the body.
+                handler.rejected(invalid.reason);
+                throw new IOException(invalid.reason, invalid);
+            }
+            throw invalid;
         } catch (RuntimeException failure) {
             if (!exchange.hasResponseBegun()) {
                 try {
@@ -81,7 +89,7 @@ final class ServerConnection implements AutoCloseable {
     }
 
     private void reject(HttpException invalid, boolean isHead) throws IOException {
-        byte[] text = (invalid.reason + "\n").getBytes(StandardCharsets.UTF_8);
+        byte[] text = (VisibleText.inline(invalid.reason) + "\n").getBytes(StandardCharsets.UTF_8);
         Map<String, String> headers = new LinkedHashMap<>();
         headers.put("Content-Type", "text/plain; charset=utf-8");
         headers.put("X-Content-Type-Options", "nosniff");

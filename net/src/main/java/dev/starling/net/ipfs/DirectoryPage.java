@@ -1,5 +1,6 @@
 package dev.starling.net.ipfs;
 
+import dev.starling.display.VisibleText;
 import dev.starling.ipfs.IpfsLink;
 import dev.starling.ipfs.IpfsPath;
 import java.net.URLEncoder;
@@ -38,7 +39,8 @@ final class DirectoryPage {
     }
 
     private static String escaped(String text) {
-        return text.replace("&", "&amp;")
+        return VisibleText.inline(text)
+                .replace("&", "&amp;")
                 .replace("<", "&lt;")
                 .replace(">", "&gt;")
                 .replace("\"", "&quot;");

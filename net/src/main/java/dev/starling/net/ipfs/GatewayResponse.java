@@ -1,13 +1,16 @@
 package dev.starling.net.ipfs;
 
+import dev.starling.display.VisibleText;
 import dev.starling.encoding.Cid;
 import dev.starling.ipfs.Ipfs;
 import dev.starling.ipfs.IpfsEntry;
 import dev.starling.ipfs.IpfsPath;
 import dev.starling.net.http.ByteRange;
+import dev.starling.net.http.ContentDisposition;
 import dev.starling.net.http.HttpExchange;
 import dev.starling.net.http.RequestTarget;
 import dev.starling.peer.PeerException;
+import dev.starling.peer.flow.ByteBudget;
 import java.io.BufferedOutputStream;
 import java.io.ByteArrayOutputStream;
 import java.io.IOException;
@@ -28,6 +31,11 @@ final class GatewayResponse {
     private static final String RAW = "application/vnd.ipld.raw";
     private static final String CAR = "application/vnd.ipld.car";
     private static final String INDEX = "index.html";
+    /** A streamed response holds one block beside its read-ahead, and importers make blocks of at most this size. */
+    private static final int BLOCK_BYTES = 1 << 20;
+    /** A response of at most this size is served even if memory is exhausted. */
+    private static final int SMALL_BYTES = 64 << 10;
+
     /** The media types that select a format. A client that asks for one must not mistake the content itself for it. */
     private static final Map<String, String> FORMATS = Map.ofEntries(
             Map.entry(RAW, "raw"),
@@ -41,11 +49,13 @@ final class GatewayResponse {
     private final HttpExchange exchange;
     private final RequestTarget target;
     private final boolean isolated;
+    private final ByteBudget.Lease memory;
     private final Map<String, String> headers = new LinkedHashMap<>();
     private boolean begun;
 
     /** Creates a response, which is sandboxed unless the request has come to the root's own origin. */
-    GatewayResponse(Ipfs ipfs, HttpExchange exchange, RequestTarget target, boolean isolated) {
+    GatewayResponse(Ipfs ipfs, HttpExchange exchange, RequestTarget target, boolean isolated, ByteBudget.Lease memory) {
+        this.memory = memory;
         this.ipfs = ipfs;
         this.exchange = exchange;
         this.target = target;
@@ -68,7 +78,7 @@ final class GatewayResponse {
 
     void text(int status, String sentence) throws IOException {
         header("Content-Type", ContentTypes.TEXT).header("Cache-Control", "no-store");
-        exchange.respond(status, headers, (sentence + "\n").getBytes(StandardCharsets.UTF_8));
+        exchange.respond(status, headers, (VisibleText.inline(sentence) + "\n").getBytes(StandardCharsets.UTF_8));
     }
 
     /** After the head, closing the connection is the only means to tell the client that the body is incomplete. */
@@ -77,7 +87,19 @@ final class GatewayResponse {
             exchange.close();
         } else {
             resetHeaders();
+            if (status == 503) {
+                header("Retry-After", "5");
+            }
             text(status, reason);
+        }
+    }
+
+    /** Reserves the memory that this response holds while its client reads. */
+    private void reserve(long bytes) {
+        if (bytes > SMALL_BYTES && !isHead() && !memory.resize(bytes)) {
+            throw new PeerException(
+                    PeerException.Code.BUSY,
+                    "the gateway has no memory for another download; try again later, or give it a larger heap");
         }
     }
 
@@ -173,6 +195,7 @@ final class GatewayResponse {
             fail(400, "This gateway writes only CAR files of version 1.");
             return;
         }
+        reserve(BLOCK_BYTES);
         ipfs.block(path);
         header("ETag", "\"" + path.lastElement() + ".car\"");
         header("Content-Type", CAR + "; version=1; order=dfs; dups=n");
@@ -221,6 +244,7 @@ final class GatewayResponse {
 
     private void whole(String version, String type, byte[] body) throws IOException {
         if (!isNotModified(version, body.length)) {
+            reserve(body.length);
             exchange.respond(200, header("Content-Type", type).headers, body);
         }
     }
@@ -252,13 +276,12 @@ final class GatewayResponse {
             header("Content-Range", "bytes */" + entry.bytes()).text(416, "The file has " + entry.bytes() + " bytes.");
             return;
         }
+        reserve(Math.min(BLOCK_BYTES, entry.bytes()));
         String name = target.query().getOrDefault("filename", entry.name());
         header("Accept-Ranges", "bytes").header("Content-Type", contentType(path, name));
         boolean download = "true".equals(target.query().get("download"));
         if (download || target.query().containsKey("filename")) {
-            header(
-                    "Content-Disposition",
-                    (download ? "attachment" : "inline") + "; filename*=UTF-8''" + DirectoryPage.encoded(name));
+            header("Content-Disposition", ContentDisposition.of(download, name));
         }
         long bytes = range.to() - range.from();
         boolean partial = bytes < entry.bytes()

@@ -13,6 +13,8 @@ import dev.starling.net.http.RequestTarget;
 import dev.starling.net.http.ServerLimits;
 import dev.starling.net.web.ListeningSocket;
 import dev.starling.peer.PeerException;
+import dev.starling.peer.flow.ByteBudget;
+import dev.starling.peer.flow.HeapBudgets;
 import java.io.IOException;
 import java.net.ServerSocket;
 import java.util.List;
@@ -33,7 +35,7 @@ public final class IpfsGateway implements AutoCloseable {
     private static final Pattern SUBDOMAIN =
             Pattern.compile("([a-z0-9]{1,63})\\.(ip[fn]s)\\.(localhost(?::[0-9]{1,5})?)");
     private static final int LABEL_CHARS_MAX = 63;
-    /** Each response may hold a read-ahead of 16 MiB. */
+
     private static final int CONNECTIONS_MAX = 64;
 
     private static final long NAME_LIFETIME_NS = 60_000_000_000L;
@@ -71,13 +73,20 @@ public final class IpfsGateway implements AutoCloseable {
     }
 
     private void handle(HttpExchange exchange) throws IOException, HttpException {
+        try (ByteBudget.Lease memory =
+                HeapBudgets.PROCESS.get(HeapBudgets.Use.MESSAGES).lease()) {
+            handle(exchange, memory);
+        }
+    }
+
+    private void handle(HttpExchange exchange, ByteBudget.Lease memory) throws IOException, HttpException {
         exchange.requireHost();
         String host = exchange.header("host").orElse("").toLowerCase(Locale.ROOT);
         Matcher subdomain = SUBDOMAIN.matcher(host);
         boolean isolated = subdomain.matches();
         checkAccess(exchange, host, isolated ? subdomain.group(3) : host);
         RequestTarget target = RequestTarget.parse(exchange.target());
-        GatewayResponse response = new GatewayResponse(ipfs, exchange, target, isolated);
+        GatewayResponse response = new GatewayResponse(ipfs, exchange, target, isolated, memory);
         if (!exchange.method().equals("GET") && !exchange.method().equals("HEAD")) {
             response.header("Allow", "GET, HEAD").text(405, "This gateway is read-only.");
         } else if (!target.path().startsWith("/")
@@ -136,10 +145,10 @@ public final class IpfsGateway implements AutoCloseable {
                 case NOT_FOUND -> 404;
                 case TIMEOUT -> 504;
                 case UNSUPPORTED -> 501;
-                case CLOSED, INTERRUPTED -> 503;
+                case BUSY, CLOSED, INTERRUPTED -> 503;
                 default -> 502;
             };
-            if (status != 404 && status != 503) {
+            if (e.code() == PeerException.Code.BUSY || (status != 404 && status != 503)) {
                 problems.accept("cannot serve " + path + ": " + e.getMessage());
             }
             response.fail(status, String.valueOf(e.getMessage()));

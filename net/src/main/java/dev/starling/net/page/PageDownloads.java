@@ -1,10 +1,14 @@
 package dev.starling.net.page;
 
+import dev.starling.display.VisibleText;
 import dev.starling.net.http.ByteRange;
+import dev.starling.net.http.ContentDisposition;
 import dev.starling.net.http.HttpExchange;
 import dev.starling.net.page.FilePage.Listener;
 import dev.starling.net.page.FilePage.Visitor;
 import dev.starling.peer.PeerException;
+import dev.starling.peer.flow.ByteBudget;
+import dev.starling.peer.flow.HeapBudgets;
 import dev.starling.transfer.Contents;
 import dev.starling.transfer.Listing;
 import java.io.BufferedOutputStream;
@@ -26,6 +30,7 @@ import org.jspecify.annotations.Nullable;
 /** Serves the downloads of a {@link FilePage}: single files with range requests, or all files as one zip archive. */
 final class PageDownloads {
     private static final int BUFFER_BYTES = 256 << 10;
+    private static final int SMALL_BUFFER_BYTES = 64 << 10;
     /** The number of files that the page lists. The zip archive contains all of them. */
     private static final int SHOWN_MAX = 1000;
 
@@ -63,11 +68,14 @@ final class PageDownloads {
         lines.append("key=").append(person.key);
         lines.append("&from=").append(encoded(from)).append("&text=").append(encoded(text));
         if (all != null) {
-            lines.append("&name=").append(encoded(all.name())).append("&bytes=").append(all.bytes());
+            lines.append("&name=")
+                    .append(encoded(VisibleText.inline(all.name())))
+                    .append("&bytes=")
+                    .append(all.bytes());
             lines.append("&files=").append(files.size()).append("&folder=").append(all.folder());
         }
         for (File file : files.subList(0, Math.min(SHOWN_MAX, files.size()))) {
-            lines.append("\npath=").append(encoded(file.entry.path()));
+            lines.append("\npath=").append(encoded(VisibleText.inline(file.entry.path())));
             lines.append("&bytes=").append(file.entry.bytes());
         }
         return lines.toString();
@@ -91,10 +99,7 @@ final class PageDownloads {
     private static Map<String, String> headers(String name) {
         Map<String, String> headers = FilePage.headers("application/octet-stream");
         String last = name.substring(name.lastIndexOf('/') + 1);
-        headers.put(
-                "Content-Disposition",
-                "attachment; filename*=UTF-8''"
-                        + encoded(last).replace("+", "%20").replace("*", "%2A"));
+        headers.put("Content-Disposition", ContentDisposition.of(/* attachment= */ true, last));
         return headers;
     }
 
@@ -143,28 +148,32 @@ final class PageDownloads {
      */
     private void copy(Contents all, Listing.Entry entry, long at, long bytes, OutputStream out, LongConsumer leaving)
             throws IOException {
-        byte[] buffer = new byte[(int) Math.min(BUFFER_BYTES, Math.max(1, bytes))];
-        for (long done = 0; done < bytes; ) {
-            int count = (int) Math.min(buffer.length, bytes - done);
-            all.read(at + done, buffer, 0, count);
-            done += count;
-            Optional<String> changed = done == bytes ? all.changed(entry) : Optional.empty();
-            if (changed.isPresent()) {
-                throw new PeerException(
-                        PeerException.Code.STORAGE,
-                        "the download was aborted, because a file changed while it was being sent: " + changed.get()
-                                + "; send it again when it no longer changes");
+        try (ByteBudget.Lease memory =
+                HeapBudgets.PROCESS.get(HeapBudgets.Use.BUFFERS).lease()) {
+            byte[] buffer =
+                    new byte[Math.clamp(bytes, 1, memory.resize(BUFFER_BYTES) ? BUFFER_BYTES : SMALL_BUFFER_BYTES)];
+            for (long done = 0; done < bytes; ) {
+                int count = (int) Math.min(buffer.length, bytes - done);
+                all.read(at + done, buffer, 0, count);
+                done += count;
+                Optional<String> changed = done == bytes ? all.changed(entry) : Optional.empty();
+                if (changed.isPresent()) {
+                    throw new PeerException(
+                            PeerException.Code.STORAGE,
+                            "the download was aborted, because a file changed while it was being sent: " + changed.get()
+                                    + "; send it again when it no longer changes");
+                }
+                leaving.accept(done);
+                out.write(buffer, 0, count);
             }
-            leaving.accept(done);
-            out.write(buffer, 0, count);
         }
     }
 
     private void zip(HttpExchange exchange, Contents all, Visitor person) throws IOException {
         Listing listing = all.listing();
         // The stream is closed only on success, because a browser treats a clean end as a complete download.
-        ZipOutputStream zip = new ZipOutputStream(
-                new BufferedOutputStream(exchange.respondChunked(headers(listing.name() + ".zip")), BUFFER_BYTES));
+        ZipOutputStream zip = new ZipOutputStream(new BufferedOutputStream(
+                exchange.respondChunked(headers(listing.name() + ".zip")), SMALL_BUFFER_BYTES));
         // Most files are already compressed, and the local network is fast.
         zip.setLevel(Deflater.NO_COMPRESSION);
         String root = listing.folder() ? listing.name() + "/" : "";

@@ -1,5 +1,6 @@
 package dev.starling.net.page;
 
+import dev.starling.display.VisibleText;
 import dev.starling.net.files.DownloadFolder;
 import dev.starling.net.http.HttpExchange;
 import dev.starling.net.page.FilePage.Listener;
@@ -95,7 +96,7 @@ final class PageUploads implements AutoCloseable {
             }
         } catch (PeerException e) {
             watch.problem(String.valueOf(e.getMessage()));
-            FilePage.respondText(exchange, 507, String.valueOf(e.getMessage()));
+            FilePage.respondText(exchange, 507, VisibleText.inline(String.valueOf(e.getMessage())));
         }
     }
 

@@ -8,6 +8,7 @@ import dev.starling.net.http.HttpServer;
 import dev.starling.net.http.ServerLimits;
 import dev.starling.net.websocket.MemoryBudget;
 import dev.starling.net.websocket.WebSocketConnection;
+import dev.starling.peer.flow.HeapBudgets;
 import dev.starling.peer.link.TextServer;
 import dev.starling.transfer.Mailboxes;
 import java.io.IOException;
@@ -25,7 +26,8 @@ public final class MailboxDoor implements AutoCloseable {
     private static final int CONNECTIONS_MAX = 2_000;
     private static final int MESSAGE_BYTES_MAX = 4 << 20;
     private static final int WAITING_BYTES_MAX = 8 << 20;
-    private static final long WAITING_BYTES_ALL = 64 << 20;
+    private static final long WAITING_BYTES_ALL =
+            Math.min(64 << 20, HeapBudgets.PROCESS.limitBytes(HeapBudgets.Use.MESSAGES));
     private static final int PING_INTERVAL_MS = 60_000;
     private static final int GOING_AWAY = 1001;
     private static final int POLICY_VIOLATION = 1008;

@@ -14,6 +14,7 @@ import dev.starling.net.tcp.InterfaceAddresses;
 import dev.starling.net.websocket.MemoryBudget;
 import dev.starling.net.websocket.WebSocketConnection;
 import dev.starling.net.websocket.WsHandshake;
+import dev.starling.peer.flow.HeapBudgets;
 import java.io.IOException;
 import java.net.ServerSocket;
 import java.util.LinkedHashMap;
@@ -40,8 +41,6 @@ public final class WebDoor implements AutoCloseable {
     private static final int CONNECTIONS_MAX = 1_000;
     private static final int MESSAGE_BYTES_MAX = 16 << 20;
     private static final int WAITING_BYTES_MAX = 64 << 20;
-    /** The divisor of the maximum heap size that gives the memory limit for all slow browsers together. */
-    private static final int MEMORY_SHARE = 4;
 
     private static final int PING_INTERVAL_MS = 5_000;
     private static final int MESSAGES_PER_SECOND_MAX = 500;
@@ -147,7 +146,7 @@ public final class WebDoor implements AutoCloseable {
      * @throws LocalServer.PortTaken if the port is in use
      */
     public static WebDoor open(BrowserRooms rooms, Settings settings, Site site) throws IOException {
-        long together = Runtime.getRuntime().maxMemory() / MEMORY_SHARE;
+        long together = HeapBudgets.PROCESS.limitBytes(HeapBudgets.Use.MESSAGES);
         return open(rooms, settings, site, new MemoryBudget(WAITING_BYTES_MAX, together));
     }
 

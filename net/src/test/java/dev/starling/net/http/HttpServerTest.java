@@ -1,11 +1,13 @@
 package dev.starling.net.http;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import java.io.IOException;
 import java.net.InetAddress;
 import java.net.ServerSocket;
 import java.net.Socket;
+import java.net.SocketException;
 import java.nio.charset.StandardCharsets;
 import java.util.List;
 import java.util.Map;
@@ -19,6 +21,10 @@ class HttpServerTest {
             "\r\nDate: [A-Z][a-z]{2}, \\d\\d [A-Z][a-z]{2} \\d{4} \\d\\d:\\d\\d:\\d\\d GMT\r\n";
 
     private static String response(String method, HttpServer.Handler handler) throws IOException {
+        return response(method, "1.1", handler);
+    }
+
+    private static String response(String method, String version, HttpServer.Handler handler) throws IOException {
         InetAddress loopback = InetAddress.getLoopbackAddress();
         try (HttpServer server =
                         new HttpServer(List.of(new ServerSocket(0, 1, loopback)), ServerLimits.forNetwork(1, 1));
@@ -26,7 +32,7 @@ class HttpServerTest {
             server.start("test", handler);
             client.setSoTimeout(10_000);
             client.getOutputStream()
-                    .write((method + " / HTTP/1.1\r\nHost: x\r\n\r\n").getBytes(StandardCharsets.US_ASCII));
+                    .write((method + " / HTTP/" + version + "\r\nHost: x\r\n\r\n").getBytes(StandardCharsets.US_ASCII));
             return new String(client.getInputStream().readAllBytes(), StandardCharsets.UTF_8);
         }
     }
@@ -87,5 +93,28 @@ class HttpServerTest {
 
         assertThat(response("\r\nGET", echo)).startsWith("HTTP/1.1 200 ").endsWith("\r\n\r\nGET");
         assertThat(response("\r\n".repeat(20) + "GET", echo)).startsWith("HTTP/1.1 400 ");
+    }
+
+    @Test
+    void a_body_without_framing_ends_with_a_reset_unless_it_is_complete() throws IOException {
+        assertThatThrownBy(() -> response(
+                        "GET",
+                        "1.0",
+                        exchange -> exchange.respondChunked(Map.of()).write('a')))
+                .isInstanceOf(SocketException.class);
+        assertThat(response(
+                        "GET",
+                        "1.0",
+                        exchange -> exchange.respondChunked(Map.of()).close()))
+                .endsWith("\r\n\r\n");
+    }
+
+    @Test
+    void a_rejection_does_not_fill_up_a_body_that_has_begun() throws IOException {
+        HttpServer.Handler failing = exchange -> {
+            exchange.respond(200, Map.of(), 10L).write('a');
+            throw new HttpException(400, "too late");
+        };
+        assertThat(response("GET", failing)).endsWith("\r\n\r\na");
     }
 }

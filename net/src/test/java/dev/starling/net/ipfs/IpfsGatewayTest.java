@@ -13,6 +13,9 @@ import dev.starling.net.RealWorld;
 import dev.starling.net.page.MonitoringServer;
 import dev.starling.peer.Peer;
 import dev.starling.peer.World;
+import dev.starling.peer.flow.ByteBudget;
+import dev.starling.peer.flow.HeapBudgets;
+import dev.starling.testing.Eventually;
 import java.io.ByteArrayOutputStream;
 import java.io.IOException;
 import java.net.InetAddress;
@@ -195,5 +198,33 @@ class IpfsGatewayTest {
                 0,
                 path -> new MonitoringServer.Response(
                         200, "application/json", Bytes.utf8(body).toArray()));
+    }
+
+    @Test
+    void control_characters_are_escaped_in_listings_errors_and_file_names() throws IOException {
+        root = ipfs.add(Source.directory(Map.of("a\u001b\u202eb", text("x"))), ImportProfile.UNIXFS_V0_2015);
+
+        assertThat(get("/")).contains("href=\"./a%1B%E2%80%AEb\"", "a\\x1b\\u202eb");
+        assertThat(get("/missing%1B")).doesNotContain("\u001b");
+        assertThat(get("/a%1B%E2%80%AEb?download=true")).contains("UTF-8''a__b");
+    }
+
+    private static ByteBudget.Lease exhaust(HeapBudgets.Use use) {
+        ByteBudget budget = HeapBudgets.PROCESS.get(use);
+        ByteBudget.Lease all = budget.lease();
+        Eventually.holds(() -> all.resize(budget.limitBytes()));
+        return all;
+    }
+
+    @Test
+    void downloads_continue_without_read_ahead_and_get_503_without_memory() throws IOException {
+        try (ByteBudget.Lease unused = exhaust(HeapBudgets.Use.READ_AHEAD)) {
+            assertThat(get("/film.mp4").length()).isGreaterThan(film.length);
+            assertThat(get("/?format=car")).endsWith("\r\n0\r\n\r\n");
+        }
+        try (ByteBudget.Lease unused = exhaust(HeapBudgets.Use.MESSAGES)) {
+            assertThat(get("/film.mp4")).startsWith("HTTP/1.1 503").contains("Retry-After");
+            assertThat(get("/site/")).endsWith("home");
+        }
     }
 }

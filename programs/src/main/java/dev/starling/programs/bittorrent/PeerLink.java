@@ -6,6 +6,7 @@ import dev.starling.bittorrent.wire.WireMessage;
 import dev.starling.bittorrent.wire.WireReader;
 import dev.starling.core.Bytes;
 import dev.starling.core.Env;
+import dev.starling.peer.flow.ByteBudget;
 import dev.starling.peer.link.Link;
 import dev.starling.peer.link.LinkHandler;
 import dev.starling.peer.link.LinkLoop;
@@ -72,6 +73,7 @@ final class PeerLink implements LinkHandler {
 
     private final Link link;
     private final Owner owner;
+    private final ByteBudget.Backlog backlog;
     private final @Nullable WireHandshake ours;
     private final ConcurrentLinkedQueue<Outgoing> outbox = new ConcurrentLinkedQueue<>();
     private final AtomicBoolean scheduled = new AtomicBoolean();
@@ -92,19 +94,20 @@ final class PeerLink implements LinkHandler {
     private int servedOfFirst;
 
     /** Wraps an inbound link. */
-    static PeerLink accepted(Link link, Owner owner) {
-        return new PeerLink(link, owner, null, /* disguised= */ false);
+    static PeerLink accepted(Link link, ByteBudget memory, Owner owner) {
+        return new PeerLink(link, memory, owner, null, /* disguised= */ false);
     }
 
     /** Wraps an outbound link and sends the handshake. */
-    static PeerLink dialed(Link link, Owner owner, WireHandshake ours, boolean disguised) {
-        return new PeerLink(link, owner, ours, disguised);
+    static PeerLink dialed(Link link, ByteBudget memory, Owner owner, WireHandshake ours, boolean disguised) {
+        return new PeerLink(link, memory, owner, ours, disguised);
     }
 
-    private PeerLink(Link link, Owner owner, @Nullable WireHandshake ours, boolean disguised) {
+    private PeerLink(Link link, ByteBudget memory, Owner owner, @Nullable WireHandshake ours, boolean disguised) {
         this.link = link;
         this.owner = owner;
         this.ours = ours;
+        backlog = memory.backlog(this::abort);
         handshakeTimer = link.loop().timer(link::abort);
         handshakeTimer.at(link.loop().nowNs() + HANDSHAKE_NS);
         if (ours != null && disguised) {
@@ -148,6 +151,7 @@ final class PeerLink implements LinkHandler {
 
     private void flush() {
         scheduled.set(false);
+        backlog.update(unreadBytes.get());
         boolean some = false;
         for (Outgoing next = outbox.poll(); next != null; next = outbox.poll()) {
             if (closed) {
@@ -286,7 +290,7 @@ final class PeerLink implements LinkHandler {
 
     @Override
     public void sent(int bytes) {
-        unreadBytes.addAndGet(-bytes);
+        backlog.update(unreadBytes.addAndGet(-bytes));
         int left = bytes;
         int contents = 0;
         while (left > 0 && !leaving.isEmpty()) {
@@ -321,6 +325,7 @@ final class PeerLink implements LinkHandler {
     @Override
     public void closed(String code, String reason) {
         closed = true;
+        backlog.close();
         leaving.forEach(lost -> lost.done().run());
         leaving.clear();
         handshakeTimer.at(Env.NEVER);

@@ -11,6 +11,8 @@ import dev.starling.encoding.Multiaddr;
 import dev.starling.identity.Hashes;
 import dev.starling.peer.PeerException;
 import dev.starling.peer.World;
+import dev.starling.peer.flow.ByteBudget;
+import dev.starling.peer.flow.HeapBudgets;
 import dev.starling.peer.http.UrlText;
 import dev.starling.peer.link.Link;
 import dev.starling.peer.link.LinkDriver;
@@ -38,6 +40,7 @@ public final class TorrentClient implements AutoCloseable {
     private final World world;
     private final TorrentConfig config;
     private final LinkDriver links;
+    private final ByteBudget backlogs;
     private final IpAddress from;
     private final Endpoint listening;
     private final SplittableRandom random;
@@ -54,8 +57,9 @@ public final class TorrentClient implements AutoCloseable {
         peerId = Bytes.concat(Bytes.utf8(PROGRAM), Bytes.of(secret, 8, PEER_ID_BYTES - PROGRAM.length()));
         from = own(listen);
         links = world.links();
+        backlogs = HeapBudgets.of(links).get(HeapBudgets.Use.BACKLOGS);
         try {
-            listening = links.listen(listen, link -> PeerLink.accepted(link, new InboundHandshake()))
+            listening = links.listen(listen, link -> PeerLink.accepted(link, backlogs, new InboundHandshake()))
                     .addresses()
                     .getFirst()
                     .endpoint()
@@ -67,7 +71,7 @@ public final class TorrentClient implements AutoCloseable {
                     config.dht(),
                     config.privateAddresses(),
                     links.home(),
-                    link -> PeerLink.accepted(link, new InboundHandshake()),
+                    link -> PeerLink.accepted(link, backlogs, new InboundHandshake()),
                     this::found);
             trackers = new TrackerClient(world, links, from, random.nextInt(), config.privateAddresses());
         } catch (PeerException e) {
@@ -301,7 +305,7 @@ public final class TorrentClient implements AutoCloseable {
                 }
             }
         };
-        return PeerLink.dialed(link, owner, handshake(infoHash), method != DialMethod.PLAIN);
+        return PeerLink.dialed(link, backlogs, owner, handshake(infoHash), method != DialMethod.PLAIN);
     }
 
     /** The owner of an inbound connection during its handshake. */

@@ -1,0 +1,5 @@
+/** Makes untrusted text safe to display in terminals and pages. This package is not public API. */
+@NullMarked
+package dev.starling.display;
+
+import org.jspecify.annotations.NullMarked;
