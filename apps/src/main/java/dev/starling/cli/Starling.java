@@ -4,7 +4,7 @@ import dev.starling.cli.frame.ExitCode;
 import dev.starling.cli.frame.NativeCurves;
 import dev.starling.cli.frame.RealEnvironment;
 import dev.starling.cli.frame.Shell;
-import dev.starling.cli.frame.StandardStreams;
+import dev.starling.cli.stdio.StandardStreams;
 import dev.starling.cli.terminal.StandardDescriptor;
 import java.io.IOException;
 import java.nio.file.Path;

@@ -7,12 +7,13 @@ import dev.starling.peer.flow.ByteBudget;
 import dev.starling.peer.flow.HeapBudgets;
 import dev.starling.peer.flow.ReceiveWindow;
 import dev.starling.peer.host.WaitPoint;
+import dev.starling.peer.libp2p.buffer.InFlightWrites;
 import dev.starling.peer.libp2p.buffer.ReceiveBuffer;
 import dev.starling.peer.libp2p.buffer.SendBuffer;
 import dev.starling.peer.libp2p.resources.ConnectionResources;
+import dev.starling.peer.libp2p.resources.SendCredit;
 import dev.starling.peer.libp2p.resources.StreamMemory;
 import dev.starling.swarm.ConnectionInput;
-import java.io.ByteArrayOutputStream;
 import java.io.InputStream;
 import java.io.OutputStream;
 import java.nio.ByteBuffer;
@@ -145,18 +146,19 @@ final class HostedStream implements Stream, StreamListener {
         }
     }
 
+    private boolean hasFailed() {
+        synchronized (lock) {
+            return failure != null;
+        }
+    }
+
     /** Resets the stream to free its unread data. */
     void evict() {
-        synchronized (lock) {
-            if (failure != null) {
-                return;
-            }
+        if (hasFailed()) {
+            return;
         }
         connection.host().count("stream-evicted");
-        markFailed(
-                new PeerException(
-                        PeerException.Code.BUSY, "the stream for " + protocol + " " + StreamExceptions.NO_MEMORY),
-                true);
+        markFailed(StreamExceptions.evicted(protocol), true);
         connection.feed(new ConnectionInput.Reset(number));
         connection.forget(number);
         connection.host().streamClosed(this, ConnectionResources.CODE);
@@ -238,9 +240,7 @@ final class HostedStream implements Stream, StreamListener {
 
     @Override
     public void connectionLost(String code, String reason) {
-        markFailed(
-                new PeerException(PeerException.Code.CLOSED, "the connection is closed (" + code + "): " + reason),
-                false);
+        markFailed(StreamExceptions.connectionLost(code, reason), false);
         connection.host().streamClosed(this, code);
     }
 
@@ -293,9 +293,7 @@ final class HostedStream implements Stream, StreamListener {
             boolean finish;
             synchronized (lock) {
                 chunk = out.poll();
-                if (chunk == null) {
-                    pumping = false;
-                }
+                pumping = chunk != null;
                 finish = chunk == null && writeClosed && !finishSent && failure == null;
                 finishSent |= finish;
             }
@@ -383,15 +381,8 @@ final class HostedStream implements Stream, StreamListener {
         if (ended && !readClosed) {
             return -1;
         }
-        PeerException cause = failure;
-        if (cause != null) {
-            throw StreamExceptions.withCallerStack(cause);
-        }
-        throw new PeerException(
-                PeerException.Code.CLOSED,
-                writes.closing()
-                        ? "the local peer is being closed"
-                        : "the stream for " + protocol + " was closed for reading");
+        throwIfFailed();
+        throw StreamExceptions.closedForReading(protocol, writes.closing());
     }
 
     private void awaitReadable() {
@@ -429,28 +420,12 @@ final class HostedStream implements Stream, StreamListener {
 
     @Override
     public byte[] readExactly(int length) {
-        byte[] all = new byte[length];
-        int at = 0;
-        while (at < length) {
-            int bytes = read(all, at, length - at);
-            if (bytes < 0) {
-                throw StreamExceptions.truncated(protocol, at, length);
-            }
-            at += bytes;
-        }
-        return all;
+        return WholeReads.exactly(this, length);
     }
 
     @Override
     public byte[] readAll(int max) {
-        ByteArrayOutputStream all = new ByteArrayOutputStream();
-        for (byte[] part = read(); part.length > 0; part = read()) {
-            if (all.size() + part.length > max) {
-                throw StreamExceptions.tooLarge(protocol, max);
-            }
-            all.writeBytes(part);
-        }
-        return all.toByteArray();
+        return WholeReads.all(this, max);
     }
 
     @Override
@@ -483,19 +458,14 @@ final class HostedStream implements Stream, StreamListener {
             }
             int bytes;
             synchronized (writers) {
-                bytes = reserve(left);
+                synchronized (lock) {
+                    checkWritable();
+                    bytes = credit.take(left);
+                }
                 put(from, at, bytes);
             }
             at += bytes;
         } while (at < end);
-    }
-
-    /** Takes up to {@code wanted} bytes of credit and returns the amount taken. */
-    private int reserve(int wanted) {
-        synchronized (lock) {
-            checkWritable();
-            return credit.take(wanted);
-        }
     }
 
     /** Buffers data, copying large pieces outside the stream's lock. The writers' lock prevents interleaving. */
@@ -534,15 +504,16 @@ final class HostedStream implements Stream, StreamListener {
         }
     }
 
-    private void checkWritable() {
-        PeerException cause = failure;
-        if (cause != null) {
-            throw StreamExceptions.withCallerStack(cause);
+    private void throwIfFailed() {
+        if (failure != null) {
+            throw StreamExceptions.withCallerStack(failure);
         }
+    }
+
+    private void checkWritable() {
+        throwIfFailed();
         if (writeClosed) {
-            throw new PeerException(
-                    PeerException.Code.CLOSED,
-                    "the stream for " + protocol + " was closed for writing, so nothing more can be written to it");
+            throw StreamExceptions.closedForWriting(protocol);
         }
     }
 
@@ -589,10 +560,8 @@ final class HostedStream implements Stream, StreamListener {
 
     @Override
     public void reset() {
-        synchronized (lock) {
-            if (failure != null) {
-                return;
-            }
+        if (hasFailed()) {
+            return;
         }
         markFailed(StreamExceptions.resetLocally(protocol), true);
         connection.loop().execute(() -> {

@@ -15,6 +15,28 @@ final class StreamExceptions {
 
     private StreamExceptions() {}
 
+    static PeerException evicted(String protocol) {
+        return new PeerException(PeerException.Code.BUSY, "the stream for " + protocol + " " + NO_MEMORY);
+    }
+
+    static PeerException closedForReading(String protocol, boolean peerIsClosing) {
+        return new PeerException(
+                PeerException.Code.CLOSED,
+                peerIsClosing
+                        ? "the local peer is being closed"
+                        : "the stream for " + protocol + " was closed for reading");
+    }
+
+    static PeerException closedForWriting(String protocol) {
+        return new PeerException(
+                PeerException.Code.CLOSED,
+                "the stream for " + protocol + " was closed for writing, so nothing more can be written to it");
+    }
+
+    static PeerException connectionLost(String code, String reason) {
+        return new PeerException(PeerException.Code.CLOSED, "the connection is closed (" + code + "): " + reason);
+    }
+
     /**
      * Returns the exception for a reset stream.
      *

@@ -2,7 +2,8 @@ package dev.starling.net.quic;
 
 import dev.starling.core.Env;
 import dev.starling.mux.MuxOutput;
-import dev.starling.net.loop.EventLoops;
+import dev.starling.net.quic.stream.StopSendingWatch;
+import dev.starling.net.quic.stream.UnsentData;
 import dev.starling.peer.flow.ReceiveWindow;
 import io.netty.buffer.ByteBuf;
 import io.netty.channel.ChannelFuture;
@@ -33,15 +34,13 @@ final class QuicStream extends ChannelInboundHandlerAdapter {
     /** The data that is discarded after the application has stopped reading. Beyond this, the stream is reset. */
     private static final int UNWANTED_BYTES_MAX = 1 << 20;
 
-    /** The minimum size of an output buffer, so that consecutive small writes are coalesced. */
-    private static final int PIECE_BYTES = 512;
-
     private static final QuicStreamPriority FIRST = new QuicStreamPriority(0, true);
     private static final long NO_CODE = -1;
 
     final long number;
     final ReceiveWindow window;
     private final QuicStreams streams;
+    private final SendScheduler scheduler;
     private final QuicStreamChannel channel;
     private final ArrayDeque<ByteBuf> inbound = new ArrayDeque<>(2);
     /** The received bytes that the application has not consumed. */
@@ -63,8 +62,7 @@ final class QuicStream extends ChannelInboundHandlerAdapter {
     /** The bytes that quiche has accepted since the last Writable event. */
     private int taken;
 
-    /** The written data that has not been passed to quiche. */
-    private final ArrayDeque<ByteBuf> out = new ArrayDeque<>(2);
+    private final UnsentData out = new UnsentData();
 
     private PacketSender.@Nullable PendingFins pendingFin;
     private long sent;
@@ -102,14 +100,15 @@ final class QuicStream extends ChannelInboundHandlerAdapter {
     /** Whether the stream will be read at the end of the current burst. */
     boolean readRequested;
 
-    QuicStream(QuicStreams streams, QuicStreamChannel channel, ReceiveWindow window) {
+    QuicStream(QuicStreams streams, SendScheduler scheduler, QuicStreamChannel channel, ReceiveWindow window) {
         this.window = window;
         this.streams = streams;
+        this.scheduler = scheduler;
         this.channel = channel;
         stopWatch = new StopSendingWatch(channel);
         number = channel.streamId();
-        handedAt = streams.handed();
-        lostBefore = streams.lostPackets();
+        handedAt = scheduler.handed();
+        lostBefore = scheduler.lostPackets();
     }
 
     boolean isOurs() {
@@ -252,10 +251,7 @@ final class QuicStream extends ChannelInboundHandlerAdapter {
     }
 
     private void dropUnsent() {
-        for (ByteBuf next = out.poll(); next != null; next = out.poll()) {
-            streams.taken(next.readableBytes(), resetHere);
-            next.release();
-        }
+        streams.taken(out.clear(), resetHere);
     }
 
     // ---- output
@@ -268,21 +264,14 @@ final class QuicStream extends ChannelInboundHandlerAdapter {
             return;
         }
         streams.written(bytes);
-        ByteBuf last = out.peekLast();
-        if (last != null && last.writableBytes() >= bytes) {
-            last.writeBytes(data);
-        } else {
-            out.add(EventLoops.buffers()
-                    .directBuffer(Math.max(bytes, PIECE_BYTES))
-                    .writeBytes(data));
-        }
-        streams.pushSoon(this);
+        out.add(data);
+        scheduler.pushSoon(this);
     }
 
     void finish() {
         if (!finishing && !over) {
             finishing = true;
-            streams.pushSoon(this);
+            scheduler.pushSoon(this);
         }
     }
 
@@ -293,7 +282,7 @@ final class QuicStream extends ChannelInboundHandlerAdapter {
             return;
         }
         long turnEnd = sent + turnBytes;
-        for (ByteBuf next = out.peek(); next != null && !over; next = out.peek()) {
+        while (!out.isEmpty() && !over) {
             if (credit() <= 0 && !stopWatch.isWatching()) {
                 // The next notice resumes this stream. It is not blocked by the connection, so FINs need not wait for
                 // it.
@@ -304,20 +293,16 @@ final class QuicStream extends ChannelInboundHandlerAdapter {
                 if (ended || stopWatch.isStalled(sent, nowNs)) {
                     watchForStopSending();
                 }
-                streams.markBlocked(this, nowNs);
+                scheduler.markBlocked(this, nowNs);
                 return;
             }
-            if (next.readableBytes() > room) {
-                writeToChannel(next.readRetainedSlice((int) room), false);
-            } else {
-                out.remove();
-                writeToChannel(next, finishing && out.isEmpty());
-            }
+            ByteBuf next = out.take(room);
+            writeToChannel(next, finishing && out.isEmpty());
         }
         if (stopWatch.isWatching() && !over) {
-            streams.markBlocked(this, nowNs);
+            scheduler.markBlocked(this, nowNs);
         } else if (finishing && !finWritten && !over) {
-            streams.sendBareFin(this);
+            scheduler.sendBareFin(this);
         }
     }
 
@@ -329,14 +314,13 @@ final class QuicStream extends ChannelInboundHandlerAdapter {
         remoteReset |= limit == StreamLimits.RESET;
         sendLimit = Math.max(sendLimit, limit);
         if (!out.isEmpty()) {
-            streams.pushSoon(this);
+            scheduler.pushSoon(this);
         }
     }
 
     /** The first turn of a stream is never bulk, because it carries the protocol negotiation, which has a timeout. */
     boolean hasBulkOutput() {
-        ByteBuf next = out.peek();
-        return next != null && sent > 0 && (out.size() > 2 || next.readableBytes() > QuicCodecs.PACKET_BYTES);
+        return sent > 0 && out.isBulk(QuicCodecs.PACKET_BYTES);
     }
 
     /** Checks for STOP_SENDING, because quiche forgets it when the FIN is read. Returns whether the read must wait. */
@@ -349,16 +333,11 @@ final class QuicStream extends ChannelInboundHandlerAdapter {
     }
 
     private void watchForStopSending() {
-        ByteBuf next = out.peek();
-        if (next == null || stopWatch.isWatching() || reportedCapacity() > 0 || credit() <= 0) {
+        if (out.isEmpty() || stopWatch.isWatching() || reportedCapacity() > 0 || credit() <= 0) {
             return;
         }
         sent++;
-        ByteBuf first = next.readRetainedSlice(1);
-        if (!next.isReadable()) {
-            out.remove().release();
-        }
-        stopWatch.watch(first, done -> taken(1, done));
+        stopWatch.watch(out.take(1), done -> taken(1, done));
     }
 
     /**
@@ -389,10 +368,10 @@ final class QuicStream extends ChannelInboundHandlerAdapter {
 
     private boolean writeFinTwice() {
         for (int i = 0; i < 2 && writeFin(); i++) {
-            if (!streams.hasSentAll(reportedCapacity())) {
+            if (!scheduler.hasSentAll(reportedCapacity())) {
                 return false;
             }
-            if (streams.lostPackets() == lostBefore) {
+            if (scheduler.lostPackets() == lostBefore) {
                 break;
             }
         }
@@ -401,9 +380,9 @@ final class QuicStream extends ChannelInboundHandlerAdapter {
 
     /** Writes the FIN once, and returns whether quiche accepted it. */
     private boolean writeFin() {
-        streams.handing(0);
-        ChannelFuture write = channel.write(streams.end());
-        handedAt = streams.handed();
+        scheduler.handing(0);
+        ChannelFuture write = channel.write(scheduler.end());
+        handedAt = scheduler.handed();
         if (write.cause() instanceof RepeatableFin.FinWritten) {
             finished = true;
             streams.markEvents(this);
@@ -469,14 +448,13 @@ final class QuicStream extends ChannelInboundHandlerAdapter {
 
     /** Returns the current capacity. quiche reports it only after a write, so one pending byte is sent as a probe. */
     long probeCapacity() {
-        ByteBuf next = out.peek();
-        if (next == null || streams.hasUnacceptedWrites()) {
-            return streams.hasUnacceptedWrites() ? 0 : reportedCapacity();
+        if (out.isEmpty() || scheduler.hasUnacceptedWrites()) {
+            return scheduler.hasUnacceptedWrites() ? 0 : reportedCapacity();
         }
-        if (next.readableBytes() > 1 && credit() > 0) {
-            writeToChannel(next.readRetainedSlice(1), false);
+        if (out.nextBytes() > 1 && credit() > 0) {
+            writeToChannel(out.take(1), false);
         }
-        return streams.hasUnacceptedWrites() ? 0 : reportedCapacity();
+        return scheduler.hasUnacceptedWrites() ? 0 : reportedCapacity();
     }
 
     /** Records that the FIN is queued in quiche until the window opens. */
@@ -489,7 +467,7 @@ final class QuicStream extends ChannelInboundHandlerAdapter {
             return true;
         }
         PacketSender.PendingFins packets = pendingFin;
-        if (packets == null || packets.areSent(streams.isFull())) {
+        if (packets == null || packets.areSent(scheduler.isFull())) {
             pendingFin = null;
             return false;
         }
@@ -497,22 +475,22 @@ final class QuicStream extends ChannelInboundHandlerAdapter {
     }
 
     private long room() {
-        return streams.room(channel.bytesBeforeUnwritable(), handedAt);
+        return scheduler.room(channel.bytesBeforeUnwritable(), handedAt);
     }
 
     private void writeToChannel(ByteBuf what, boolean end) {
         int bytes = what.readableBytes();
         sent += bytes;
         finWritten = end;
-        streams.handing(bytes);
+        scheduler.handing(bytes);
         // A FIN in the frame is ordered after the queued data, whereas shutdownOutput would overtake it.
         ChannelFuture taking = channel.write(end ? new DefaultQuicStreamFrame(what, true) : what);
         taking.addListener(done -> {
             finished |= end;
-            streams.answered(bytes);
+            scheduler.answered(bytes);
             taken(bytes, done);
         });
-        handedAt = streams.handed();
+        handedAt = scheduler.handed();
         if (!taking.isDone() && (bytes == 0 || channel.bytesBeforeUnwritable() > 0)) {
             // The write is pending despite free capacity: the remote peer sent STOP_SENDING, quiche has released the
             // stream, and Netty would wait forever.

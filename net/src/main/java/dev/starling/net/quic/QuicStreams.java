@@ -10,7 +10,6 @@ import dev.starling.mux.YamuxConfig;
 import dev.starling.mux.YamuxMachine;
 import dev.starling.peer.flow.ReceiveWindow;
 import io.netty.channel.RecvByteBufAllocator;
-import io.netty.handler.codec.quic.DefaultQuicStreamFrame;
 import io.netty.handler.codec.quic.QuicChannel;
 import io.netty.handler.codec.quic.QuicStreamChannel;
 import io.netty.handler.codec.quic.QuicStreamType;
@@ -19,11 +18,9 @@ import java.nio.ByteBuffer;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.LinkedHashMap;
-import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.SequencedMap;
-import java.util.Set;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
@@ -32,17 +29,6 @@ import org.jspecify.annotations.Nullable;
  * Their events are emitted on the next {@link MuxInput.FromBelow}, whose bytes are only a signal to poll.
  */
 final class QuicStreams implements Multiplexer {
-    /**
-     * If no packet arrives for this long while streams are blocked, the capacity that quiche reports is trusted as it
-     * is.
-     */
-    private static final long STUCK_NS = 200_000_000L;
-
-    /** The blocked streams together send about this much in one round, unless their turns would become too short. */
-    private static final int ROUND_BYTES = 1 << 20;
-
-    private static final int TURN_BYTES_MIN = 16 << 10;
-
     private final QuicLink link;
     private final QuicChannel channel;
     private final YamuxConfig.Streams limits;
@@ -57,33 +43,15 @@ final class QuicStreams implements Multiplexer {
     private final ArrayDeque<Long> tokens = new ArrayDeque<>();
     /** The streams that are neither written nor read any more, with the times at which they are reset. */
     private final SequencedMap<Long, Long> lingering = new LinkedHashMap<>();
-    /** The streams that were written to or finished since the last {@link #flush}. */
-    private final ArrayDeque<QuicStream> outputs = new ArrayDeque<>();
-
-    /** The streams whose bare FIN waits until quiche can send it immediately. */
-    private final List<QuicStream> waitingFins = new ArrayList<>();
 
     private final UnconfirmedFins unconfirmedFins;
     private final FinNotices notices;
     private final EarlyFinNotices earlyNotices;
-    private final RepeatableFin end = new RepeatableFin();
-
-    private boolean congested;
-
-    /** The streams that have data but no send capacity. */
-    private final Set<QuicStream> blocked = new LinkedHashSet<>();
-
-    private long stuckNs;
-
     private final SendCapacity capacity;
+    private final SendScheduler scheduler;
     private final QuiescenceDetector quiescence;
     private final DeliveryProbe delivery;
     private final ReadGrace grace = new ReadGrace();
-    /** The total number of bytes passed to quiche. */
-    private long submittedBytes;
-    /** The bytes passed to quiche that it has not accepted yet. */
-    private long unacceptedBytes;
-
     private int outboundStreams;
     private int abandoned;
     private long waiting;
@@ -106,6 +74,7 @@ final class QuicStreams implements Multiplexer {
         unconfirmedFins = new UnconfirmedFins(capacity, quiescence);
         delivery = new DeliveryProbe(channel, link, capacity);
         notices = new FinNotices(channel, link::scheduleNotification);
+        scheduler = new SendScheduler(link, capacity, quiescence, unconfirmedFins, notices);
         earlyNotices = new EarlyFinNotices(link.theirFirstStream(), options().inboundStreams());
     }
 
@@ -139,113 +108,6 @@ final class QuicStreams implements Multiplexer {
 
     long initialSendLimit() {
         return streamLimits.remoteInitialLimit();
-    }
-
-    void pushSoon(QuicStream stream) {
-        if (!stream.hasOutput) {
-            stream.hasOutput = true;
-            outputs.add(stream);
-        }
-    }
-
-    /** Sends a FIN after all of a stream's data has been sent. It needs a packet of its own, which may be lost. */
-    void sendBareFin(QuicStream stream) {
-        if (congested || unacceptedBytes > 0 || !blocked.isEmpty() || !hasSentAll(stream.reportedCapacity())) {
-            if (blocked.isEmpty() && waitingFins.isEmpty()) {
-                stuckNs = link.loop().nowNs() + STUCK_NS;
-            }
-            waitingFins.add(stream);
-            link.markBlocked();
-        } else {
-            link.afterBurst(() -> sendFin(stream));
-        }
-    }
-
-    private void sendFin(QuicStream stream) {
-        if (stream.finWrites() == 0) {
-            notices.add(stream.number, stream.sentBytes(), link.loop().nowNs());
-            link.scheduleNotification();
-        }
-        PacketSender.PendingFins waiting = link.sender()
-                .sendFinRepeatedly(
-                        link.remote(),
-                        quiescence.rttNs(),
-                        () -> unconfirmedFins.send(stream, link.loop().nowNs()));
-        congested = waiting != null;
-        stream.setPendingFin(waiting);
-    }
-
-    private void repeatUnconfirmedFins() {
-        unconfirmedFins.pollDue(link.loop().nowNs()).forEach(this::sendFin);
-        link.scheduleNotification();
-    }
-
-    /** Returns an empty frame with the FIN bit. */
-    DefaultQuicStreamFrame end() {
-        return end.frame();
-    }
-
-    /** See {@link SendCapacity#hasSentAll}. */
-    boolean hasSentAll(long reported) {
-        return capacity.hasSentAll(reported, link.sentSinceReceived());
-    }
-
-    long lostPackets() {
-        return capacity.lostPackets();
-    }
-
-    /** Sends the waiting FINs after a burst has freed capacity. */
-    private void sendWaitingFins() {
-        congested = false;
-        while (!waitingFins.isEmpty() && !congested && unacceptedBytes == 0 && capacity.fitsFin()) {
-            sendFin(waitingFins.removeFirst());
-        }
-        if (!waitingFins.isEmpty()) {
-            link.markBlocked();
-        }
-    }
-
-    /** Returns a stream's capacity (see {@link SendCapacity#of}). There is none while quiche has unaccepted writes. */
-    long room(long reported, long handedAt) {
-        return unacceptedBytes > 0
-                ? Long.MIN_VALUE / 2
-                : capacity.of(reported, handedAt, link.bursts(), !waitingFins.isEmpty());
-    }
-
-    /** Marks a stream as blocked until a packet arrives. */
-    void markBlocked(QuicStream stream, long nowNs) {
-        if (blocked.isEmpty()) {
-            stuckNs = nowNs + STUCK_NS;
-        }
-        blocked.add(stream);
-        link.markBlocked();
-    }
-
-    /** Tests whether any stream is blocked. */
-    boolean isFull() {
-        return unacceptedBytes > 0 || !blocked.isEmpty();
-    }
-
-    boolean hasUnacceptedWrites() {
-        return unacceptedBytes > 0;
-    }
-
-    void handing(int bytes) {
-        submittedBytes += bytes;
-        unacceptedBytes += bytes;
-        capacity.addSubmitted(Math.max(bytes, SendCapacity.FIN_BYTES));
-    }
-
-    /** Records that quiche has accepted or rejected a write. */
-    void answered(int bytes) {
-        unacceptedBytes -= bytes;
-        if (unacceptedBytes == 0 && !blocked.isEmpty()) {
-            link.markBlocked();
-        }
-    }
-
-    long handed() {
-        return capacity.submittedBytes();
     }
 
     void written(int bytes) {
@@ -285,7 +147,7 @@ final class QuicStreams implements Multiplexer {
             streamLimits.announce(stream.number, StreamLimits.RESET);
         }
         lingering.remove(stream.number);
-        blocked.remove(stream);
+        scheduler.remove(stream);
         link.scheduleNotification();
     }
 
@@ -319,7 +181,8 @@ final class QuicStreams implements Multiplexer {
     }
 
     private QuicStream prepare(QuicStreamChannel stream) {
-        QuicStream made = new QuicStream(this, stream, new ReceiveWindow(stream.streamId(), windows, growth));
+        QuicStream made =
+                new QuicStream(this, scheduler, stream, new ReceiveWindow(stream.streamId(), windows, growth));
         stream.config()
                 .setAllowHalfClosure(true)
                 .setAutoRead(false)
@@ -333,15 +196,7 @@ final class QuicStreams implements Multiplexer {
     /** Sends the data that was written since the last call. */
     void flush(long nowNs) {
         sendLimits(nowNs);
-        long givenBefore = submittedBytes;
-        long sentBefore = link.sender().bytes();
-        for (QuicStream next = outputs.poll(); next != null; next = outputs.poll()) {
-            next.hasOutput = false;
-            push(next, turnBytes(), nowNs);
-        }
-        if (submittedBytes > givenBefore && !link.isAnswering()) {
-            congested = link.sender().bytes() - sentBefore < submittedBytes - givenBefore;
-        }
+        scheduler.flush(nowNs);
     }
 
     private void sendLimits(long nowNs) {
@@ -356,60 +211,12 @@ final class QuicStreams implements Multiplexer {
         if (goingAway) {
             link.scheduleNotification();
         }
-        stuckNs = nowNs + STUCK_NS;
-        if (!waitingFins.isEmpty()) {
-            // A stream with a stalled reader is not probed, because its write would block all others.
-            QuicStream asked = blocked.stream()
-                    .filter(one -> one.reportedCapacity() > 0)
-                    .findFirst()
-                    .orElse(waitingFins.getFirst());
-            capacity.measure(asked::probeCapacity);
-        }
-        // Short messages and FINs go before the streams that would take all of the capacity.
-        pushBlocked(false, nowNs);
-        if (waitingFins.isEmpty()) {
-            pushBlocked(true, nowNs);
-        } else {
-            link.afterBurst(() -> {
-                sendWaitingFins();
-                pushBlocked(true, nowNs);
-            });
-        }
+        scheduler.push(nowNs);
     }
 
-    private void pushBlocked(boolean bulk, long nowNs) {
-        List<QuicStream> again =
-                blocked.stream().filter(one -> one.hasBulkOutput() == bulk).toList();
-        int turn = turnBytes();
-        List<QuicStream> served = new ArrayList<>();
-        again.forEach(blocked::remove);
-        for (QuicStream stream : again) {
-            long before = stream.sentBytes();
-            push(stream, turn, nowNs);
-            // A single byte is only a probe.
-            if (stream.sentBytes() > before + 1) {
-                served.add(stream);
-            }
-        }
-        // The streams that got no capacity are first in the next round.
-        for (QuicStream stream : served) {
-            if (blocked.remove(stream)) {
-                blocked.add(stream);
-            }
-        }
-    }
-
-    private int turnBytes() {
-        return Math.max(TURN_BYTES_MIN, ROUND_BYTES / Math.max(1, blocked.size()));
-    }
-
-    /** Bulk data waits for the FINs. quiche accepts more than it can send, and a FIN fits only when that backlog is gone. */
-    private void push(QuicStream stream, int turnBytes, long nowNs) {
-        if (!waitingFins.isEmpty() && stream.hasBulkOutput()) {
-            markBlocked(stream, nowNs);
-        } else {
-            stream.push(turnBytes, nowNs);
-        }
+    /** Tests whether any stream waits for send capacity. */
+    boolean isFull() {
+        return scheduler.isFull();
     }
 
     void closedByRemote(RemoteClose how) {
@@ -430,7 +237,7 @@ final class QuicStreams implements Multiplexer {
 
     void release() {
         dropData();
-        end.release();
+        scheduler.release();
     }
 
     // ---- Multiplexer
@@ -554,18 +361,8 @@ final class QuicStreams implements Multiplexer {
         }
     }
 
-    private boolean isBlocked() {
-        return !blocked.isEmpty() || !waitingFins.isEmpty();
-    }
-
     private void tick(Env<? super MuxOutput> env) {
-        if (isBlocked() && env.nowNs() >= stuckNs) {
-            capacity.trustReport();
-            push(env.nowNs());
-        }
-        if (env.nowNs() >= unconfirmedFins.deadlineNs()) {
-            link.afterBurst(this::repeatUnconfirmedFins);
-        }
+        scheduler.tick(env.nowNs());
         if (env.nowNs() >= notices.deadlineNs()) {
             notices.send(env.nowNs());
         }
@@ -622,9 +419,9 @@ final class QuicStreams implements Multiplexer {
             return Env.NEVER;
         }
         long linger = lingering.isEmpty() ? Env.NEVER : lingering.firstEntry().getValue();
-        long stuck = isBlocked() ? stuckNs : Env.NEVER;
-        long again = Math.min(Math.min(notices.deadlineNs(), unconfirmedFins.deadlineNs()), grace.deadlineNs());
-        return Math.min(Math.min(stuck, linger), Math.min(quiescence.deadlineNs(), again));
+
+        long again = Math.min(notices.deadlineNs(), grace.deadlineNs());
+        return Math.min(Math.min(scheduler.deadlineNs(), linger), Math.min(quiescence.deadlineNs(), again));
     }
 
     // ---- delivery state

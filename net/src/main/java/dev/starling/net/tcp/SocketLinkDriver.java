@@ -16,8 +16,8 @@ import dev.starling.net.loop.NettyTransport;
 import dev.starling.net.socket.BindErrors;
 import dev.starling.net.tls.WebSocketTls;
 import dev.starling.peer.PeerException;
-import dev.starling.peer.http.TimedFetcher;
 import dev.starling.peer.flow.HeapBudgets;
+import dev.starling.peer.http.TimedFetcher;
 import dev.starling.peer.link.Dialing;
 import dev.starling.peer.link.LinkAcceptor;
 import dev.starling.peer.link.LinkDriver;
@@ -60,7 +60,8 @@ import org.jspecify.annotations.Nullable;
  * The {@link LinkDriver} of one peer on the real network. It runs TCP and WebSocket links on the event loops that the
  * world shares.
  */
-public final class SocketLinkDriver implements LinkDriver, TimedFetcher, DriverLoop.Owner, ChannelFutureListener, HeapBudgets.Source {
+public final class SocketLinkDriver
+        implements LinkDriver, TimedFetcher, DriverLoop.Owner, ChannelFutureListener, HeapBudgets.Source {
     /**
      * The limit on data that waits in the kernel and is not yet in flight. Without it, a bulk stream fills megabytes of
      * the send buffer, and every other stream of the connection queues behind them. The JDK's sockets lack this option.

@@ -1,4 +1,4 @@
-package dev.starling.net.quic;
+package dev.starling.net.quic.stream;
 
 import io.netty.buffer.ByteBuf;
 import io.netty.buffer.Unpooled;
@@ -11,7 +11,7 @@ import java.util.function.Consumer;
  * of the stream is left in its queue. That byte does not count as an unaccepted write of the connection, because a stalled
  * reader would then block all other streams.
  */
-final class StopSendingWatch {
+public final class StopSendingWatch {
     /** The time without progress after which a stream is watched. Shorter waits are usual in a bulk transfer. */
     private static final long STALLED_NS = 150_000_000L;
 
@@ -24,16 +24,16 @@ final class StopSendingWatch {
     private long blockedAtBytes = -1;
     private long blockedSinceNs;
 
-    StopSendingWatch(QuicStreamChannel channel) {
+    public StopSendingWatch(QuicStreamChannel channel) {
         this.channel = channel;
     }
 
-    boolean isWatching() {
+    public boolean isWatching() {
         return watching;
     }
 
     /** Records that the stream is blocked after this many bytes, and returns whether it has been for a while. */
-    boolean isStalled(long sentBytes, long nowNs) {
+    public boolean isStalled(long sentBytes, long nowNs) {
         if (sentBytes != blockedAtBytes) {
             blockedAtBytes = sentBytes;
             blockedSinceNs = nowNs;
@@ -42,7 +42,7 @@ final class StopSendingWatch {
     }
 
     /** Writes the stream's next byte, and reports when quiche has accepted or rejected it. */
-    void watch(ByteBuf next, Consumer<Future<?>> outcome) {
+    public void watch(ByteBuf next, Consumer<Future<?>> outcome) {
         watching = true;
         rechecks = 0;
         channel.write(next).addListener(done -> {
@@ -52,7 +52,7 @@ final class StopSendingWatch {
     }
 
     /** Makes Netty offer the byte to quiche again. It does that by itself only while the congestion window is open. */
-    void recheck() {
+    public void recheck() {
         if (watching && rechecks < RECHECKS_MAX) {
             rechecks++;
             channel.write(Unpooled.EMPTY_BUFFER);

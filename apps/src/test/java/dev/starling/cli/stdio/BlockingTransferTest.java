@@ -1,4 +1,4 @@
-package dev.starling.cli.frame;
+package dev.starling.cli.stdio;
 
 import static org.assertj.core.api.Assertions.assertThat;
 

@@ -1,4 +1,4 @@
-package dev.starling.peer.libp2p;
+package dev.starling.peer.libp2p.resources;
 
 import dev.starling.peer.flow.ByteBudget;
 
@@ -6,7 +6,7 @@ import dev.starling.peer.flow.ByteBudget;
  * Decides how much an application may write to a stream. The multiplexer's credit is the upper bound. Beyond a small guaranteed
  * buffer, unsent data also needs a lease, so that many stalled streams cannot fill the heap. Guarded by the stream's lock.
  */
-final class SendCredit {
+public final class SendCredit {
     private static final int GUARANTEED_BYTES = 32 << 10;
     /** A blocked writer is woken only for this much credit, unless the multiplexer's buffer is smaller. */
     private static final int WAKE_BYTES = 128 << 10;
@@ -21,13 +21,13 @@ final class SendCredit {
     /** Whether the budget has refused the last write. */
     private boolean refused;
 
-    SendCredit(ByteBudget budget) {
+    public SendCredit(ByteBudget budget) {
         this.budget = budget;
         lease = budget.lease();
     }
 
     /** Adds the multiplexer's credit, which it returns for data that it has sent. */
-    void add(int bytes) {
+    public void add(int bytes) {
         credit += bytes;
         creditMax = Math.max(creditMax, credit);
         unsentBytes = Math.max(0, unsentBytes - bytes);
@@ -35,13 +35,13 @@ final class SendCredit {
     }
 
     /** Returns whether a writer with this many bytes should proceed. */
-    boolean isAvailable(int wanted) {
+    public boolean isAvailable(int wanted) {
         return credit >= Math.min(wanted, Math.min(WAKE_BYTES, (creditMax + 1) / 2))
                 && (!refused || unsentBytes <= GUARANTEED_BYTES / 2);
     }
 
     /** Takes up to {@code wanted} bytes of credit and returns the amount taken. */
-    int take(int wanted) {
+    public int take(int wanted) {
         int bytes = Math.min(wanted, credit);
         // Stalled writers keep their leases, so they leave half of the budget to the copy buffers of active streams.
         refused = unsentBytes + bytes > GUARANTEED_BYTES && (budget.isScarce() || !cover(unsentBytes + bytes));
@@ -57,7 +57,7 @@ final class SendCredit {
         return lease.resize(Math.max(0, bytes - GUARANTEED_BYTES));
     }
 
-    void release() {
+    public void release() {
         lease.close();
     }
 }

@@ -1,4 +1,4 @@
-package dev.starling.cli.frame;
+package dev.starling.cli.stdio;
 
 import java.io.IOException;
 import java.nio.ByteBuffer;

@@ -1,4 +1,4 @@
-package dev.starling.peer.libp2p;
+package dev.starling.peer.libp2p.buffer;
 
 import dev.starling.peer.PeerException;
 
@@ -7,9 +7,9 @@ import dev.starling.peer.PeerException;
  * refused, the stream must be reset, so that the remote peer does not mistake partial data for the whole. Guarded by
  * the stream's lock.
  */
-final class InFlightWrites {
+public final class InFlightWrites {
     /** The way in which the stream must end. */
-    enum End {
+    public enum End {
         /** Wait until the last write call has returned. */
         LATER,
         /** Close the stream after the written data. */
@@ -23,23 +23,23 @@ final class InFlightWrites {
     private boolean endDue;
     private int inFlight;
 
-    boolean closing() {
+    public boolean closing() {
         return closing;
     }
 
     /** Refuses further write calls. */
-    void close() {
+    public void close() {
         closing = true;
     }
 
     /** Requests the end of the stream and returns how it must end. */
-    End end() {
+    public End end() {
         closing = true;
         endDue = inFlight > 0;
         return endDue ? End.LATER : refused ? End.PARTIAL : End.WHOLE;
     }
 
-    void begin() {
+    public void begin() {
         if (closing) {
             refused = true;
             throw new PeerException(
@@ -49,7 +49,7 @@ final class InFlightWrites {
     }
 
     /** Records that a call has returned. Returns whether the stream can now end. */
-    boolean finish() {
+    public boolean finish() {
         return --inFlight == 0 && endDue;
     }
 }

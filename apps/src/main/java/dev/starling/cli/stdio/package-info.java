@@ -1,0 +1,5 @@
+/** The standard streams of the process. */
+@NullMarked
+package dev.starling.cli.stdio;
+
+import org.jspecify.annotations.NullMarked;
