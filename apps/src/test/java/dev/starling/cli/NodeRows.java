@@ -39,7 +39,7 @@ final class NodeRows {
                                 Stream.of(row(start + " --key " + EMPTY, "--key")))),
                 Stream.of(
                         row("init --timeout never", "--timeout", "never"),
-                        row("init seed.example.org", "seed.example.org", "no port"),
+                        row("init laptop", "laptop", "no port"),
                         row("id --announce nowhere", "nowhere"),
                         row("id --state " + EMPTY, "--state"),
                         row("pair laptop --relay-url 192.0.2.7:4000", "192.0.2.7:4000", "ws://")));

@@ -14,8 +14,8 @@ public final class SeedAddressConverter implements ITypeConverter<Multiaddr> {
     public Multiaddr convert(String text) {
         String bare = Texts.pasted(text);
         String host = bare.matches("(\\p{XDigit}*:){2,}[\\p{XDigit}.]*") ? "[" + bare + "]" : bare;
-        // A port, a peer id and a ticket are not host names.
-        boolean onlyHost = host.matches("\\[[^/]+]|[\\p{L}\\p{N}_.-]+") && !host.matches("[0-9]+|\\p{Alnum}{46,}");
+        // A single word needs a port, because it is more often a contact or a name for this machine than a host.
+        boolean onlyHost = host.matches("\\[[^/]+]|localhost|[\\p{L}\\p{N}_-]+\\.[\\p{L}\\p{N}_.-]+");
         return new StreamAddressConverter().convert(onlyHost ? host + ":" + DEFAULT_PORT : text);
     }
 }

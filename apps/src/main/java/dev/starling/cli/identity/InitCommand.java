@@ -9,7 +9,6 @@ import dev.starling.cli.frame.JsonLine;
 import dev.starling.cli.frame.Shell;
 import dev.starling.cli.frame.TerminalText;
 import dev.starling.cli.profile.Configuration;
-import dev.starling.cli.profile.SeedSettings;
 import dev.starling.cli.profile.ServiceDirectory;
 import dev.starling.cli.profile.SharedKey;
 import dev.starling.cli.profile.TomlFile;

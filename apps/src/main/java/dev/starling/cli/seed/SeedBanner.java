@@ -3,7 +3,6 @@ package dev.starling.cli.seed;
 import dev.starling.cli.address.JoinAddresses.Scope;
 import dev.starling.cli.frame.CommandEnvironment;
 import dev.starling.cli.frame.JsonLine;
-import dev.starling.cli.frame.TerminalText;
 import dev.starling.cli.frame.TextStyle;
 import dev.starling.cli.profile.ServiceDirectory;
 import dev.starling.core.Endpoint;
@@ -110,7 +109,7 @@ record SeedBanner(
                         "others join with  --bootstrap " + reachable.getFirst() + "  (press Ctrl-C to stop)"));
         if (relays) {
             text.append("\nto use it without flags, run once on each machine:  starling init ")
-                    .append(TerminalText.word(reachable.getFirst().toString()));
+                    .append(initArgument());
             text.append("\nlibp2p relay at ").append(String.join(", ", addresses()));
         }
         if (!reflectors.isEmpty()) {
@@ -123,6 +122,12 @@ record SeedBanner(
         text.append(files.text());
         metricsUrl().ifPresent(url -> text.append("\nmetrics at ").append(url));
         return text.toString();
+    }
+
+    /** Shells take the brackets of an IPv6 address for a pattern, and cmd.exe knows only double quotes. */
+    private String initArgument() {
+        Endpoint best = reachable.getFirst();
+        return best.ip().v4() ? best.toString() : "\"" + best + "\"";
     }
 
     private List<String> addresses() {

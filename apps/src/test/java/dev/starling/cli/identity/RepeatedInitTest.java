@@ -4,7 +4,6 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.starling.cli.Cli;
 import dev.starling.cli.address.SeedAddressConverter;
-import dev.starling.cli.profile.SeedSettings;
 import dev.starling.cli.profile.ServiceDirectory;
 import dev.starling.cli.profile.TomlFile;
 import dev.starling.encoding.Multiaddr;

@@ -1,6 +1,11 @@
-package dev.starling.cli.profile;
+package dev.starling.cli.identity;
 
 import dev.starling.cli.address.JoinAddresses.Scope;
+import dev.starling.cli.profile.Configuration;
+import dev.starling.cli.profile.ServiceDirectory;
+import dev.starling.cli.profile.Setting;
+import dev.starling.cli.profile.SharedKey;
+import dev.starling.cli.profile.TomlFile;
 import dev.starling.encoding.Multiaddr;
 import dev.starling.peer.Addresses;
 import dev.starling.peer.PeerException;
@@ -8,15 +13,15 @@ import java.util.List;
 import java.util.stream.Stream;
 
 /** The keys of the configuration file that describe the user's seed. */
-public final class SeedSettings {
+final class SeedSettings {
     private final TomlFile config;
 
-    public SeedSettings(TomlFile config) {
+    SeedSettings(TomlFile config) {
         this.config = config;
     }
 
     /** Returns the values of a key, or an empty list. */
-    public List<String> values(SharedKey key) {
+    List<String> values(SharedKey key) {
         return config.settings().stream()
                 .filter(setting -> setting.path().equals(List.of(key.key())))
                 .map(Setting::values)
@@ -25,7 +30,7 @@ public final class SeedSettings {
     }
 
     /** Returns whether the seed is one of the bootstrap peers, in any notation. */
-    public boolean names(Multiaddr seed) {
+    boolean names(Multiaddr seed) {
         return values(SharedKey.BOOTSTRAP).stream().anyMatch(entry -> isSame(entry, seed));
     }
 
@@ -41,7 +46,7 @@ public final class SeedSettings {
     }
 
     /** Returns whether the file names servers other than the public network's. */
-    public boolean hasOwnServers() {
+    boolean hasOwnServers() {
         return Stream.of(
                         SharedKey.BOOTSTRAP,
                         SharedKey.RELAY_URL,
@@ -53,13 +58,13 @@ public final class SeedSettings {
     }
 
     /** Returns whether the file has a TURN password. */
-    public boolean hasPassword() {
+    boolean hasPassword() {
         return !values(SharedKey.TURN).isEmpty()
                 || values(SharedKey.ICE).stream().anyMatch(server -> server.contains("@"));
     }
 
     /** Makes the seed the bootstrap peer. If it already is one, the others stay, and so does its peer id unless a new one is given. */
-    public void useAddress(Multiaddr seed) {
+    void useAddress(Multiaddr seed) {
         if (!names(seed)) {
             config.set(SharedKey.BOOTSTRAP.key(), List.of(seed.toString()));
             setIf(SharedKey.PRIVATE, Scope.of(seed) != Scope.INTERNET, true);
@@ -78,7 +83,7 @@ public final class SeedSettings {
     }
 
     /** Replaces the addresses of the services. */
-    public void useServices(Multiaddr seed, ServiceDirectory services) {
+    void useServices(Multiaddr seed, ServiceDirectory services) {
         String name = seed.components().getFirst().text();
         String host = name.contains(":") ? "[" + name + "]" : name;
         setIf(SharedKey.RELAY_URL, services.mailboxPort() != 0, "ws://" + host + ":" + services.mailboxPort() + "/v1");
