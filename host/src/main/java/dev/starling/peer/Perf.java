@@ -71,6 +71,21 @@ public final class Perf {
      */
     public static Result run(
             World world, Connection connection, long uploadBytes, long downloadBytes, LongConsumer progress) {
+        return run(world, connection, uploadBytes, downloadBytes, Duration.ZERO, progress);
+    }
+
+    /**
+     * Runs one measurement like {@link #run(World, Connection, long, long, LongConsumer)}.
+     *
+     * @param timeout the limit for each read and write, as in {@link Stream#timeout}, or zero for no limit
+     */
+    public static Result run(
+            World world,
+            Connection connection,
+            long uploadBytes,
+            long downloadBytes,
+            Duration timeout,
+            LongConsumer progress) {
         if (uploadBytes < 0 || downloadBytes < 0) {
             throw new IllegalArgumentException(
                     "byte counts must not be negative: upload " + uploadBytes + ", download " + downloadBytes);
@@ -78,6 +93,7 @@ public final class Perf {
         Duration began = world.elapsed();
         Stream stream = connection.open(PROTOCOL);
         try {
+            stream.timeout(timeout);
             Duration open = world.elapsed();
             stream.write(ByteBuffer.allocate(Long.BYTES).putLong(downloadBytes).array());
             byte[] block = new byte[BLOCK_BYTES];

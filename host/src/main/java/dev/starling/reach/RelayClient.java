@@ -358,6 +358,7 @@ public final class RelayClient implements HostProtocol, Transport {
         private final PeerId wanted;
         private final LinkAcceptor acceptor;
         private final Failure failure;
+        private final long startNs = host().home().nowNs();
         private volatile boolean cancelled;
 
         RelayDialing(Multiaddr address, PeerId wanted, LinkAcceptor acceptor, Failure failure) {
@@ -396,7 +397,8 @@ public final class RelayClient implements HostProtocol, Transport {
 
         @Override
         public void failed(PeerException why) {
-            fail("relay-unreachable", "the relay cannot be reached: " + why.getMessage());
+            boolean silent = host().home().nowNs() - startNs >= RELAY_DIAL_TIMEOUT.toNanos();
+            fail(silent ? "relay-timeout" : "relay-unreachable", "the relay cannot be reached: " + why.getMessage());
         }
 
         private void fail(String code, String reason) {

@@ -137,11 +137,12 @@ final class RendezvousClient implements HostProtocol, Discovery {
             PeerRecord opened = PeerRecord.open(envelope);
             if (!opened.peerId().equals(host.identity().peerId())) {
                 host.book(book -> {
-                    book.certified(
-                            envelope,
-                            opened,
-                            addressSource.apply(point.connection),
-                            host.home().nowNs());
+                    Optional<IpAddress> source = addressSource.apply(point.connection);
+                    long nowNs = host.home().nowNs();
+                    if (!book.certified(envelope, opened, source, nowNs)) {
+                        // The registration is current, so its lower sequence number may come from a corrected clock.
+                        book.learned(opened.peerId(), opened.addresses(), source, nowNs);
+                    }
                     found.accept(opened.peerId());
                 });
             }

@@ -173,7 +173,7 @@ public final class ConnectionMachine implements ConnectionStack {
                 feedMuxer(new MuxInput.Reset(stream), env);
             }
             case ConnectionInput.StopReading(long stream) -> {
-                if (!streams.deferStopReading(stream)) {
+                if (!streams.deferStopReading(stream, env.nowNs())) {
                     feedMuxer(new MuxInput.StopReading(stream), env);
                 }
             }

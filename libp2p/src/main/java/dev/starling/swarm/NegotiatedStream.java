@@ -26,6 +26,9 @@ final class NegotiatedStream {
     /** The write credit from the multiplexer that has not been passed to the application yet. */
     int writable;
 
+    /** The time at which the negotiation fails, while the stream has no owner. */
+    long deadlineNs;
+
     NegotiatedStream(long number, long token, boolean outbound, MultistreamMachine negotiation) {
         this.number = number;
         this.token = token;

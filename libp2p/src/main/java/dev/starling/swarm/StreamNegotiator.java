@@ -29,7 +29,10 @@ final class StreamNegotiator {
     private Map<Long, List<String>> requested = Map.of();
 
     private Map<Long, NegotiatedStream> all = Map.of();
-    /** The streams that are negotiating and have no owner yet. All have the same timeout, so the first one expires first. */
+    /**
+     * The streams that are negotiating while no owner reads them. The confirmation of a lazy proposal is otherwise subject
+     * to the reader's timeout. All have the same timeout, so the first one expires first.
+     */
     private SequencedMap<Long, NegotiatedStream> negotiating = NO_STREAMS;
 
     StreamNegotiator(Predicate<String> supported, Consumer<MuxInput> muxerQueue) {
@@ -42,11 +45,7 @@ final class StreamNegotiator {
     }
 
     long deadlineNs() {
-        if (negotiating.isEmpty()) {
-            return Env.NEVER;
-        }
-        MultistreamMachine negotiation = negotiating.firstEntry().getValue().negotiation;
-        return negotiation == null ? Env.NEVER : negotiation.deadlineNs();
+        return negotiating.isEmpty() ? Env.NEVER : negotiating.firstEntry().getValue().deadlineNs;
     }
 
     /**
@@ -102,11 +101,18 @@ final class StreamNegotiator {
 
     private void begin(NegotiatedStream stream, Env<? super ConnectionOutput> env) {
         all = Sparse.with(all, stream.number, stream);
+        negotiate(stream, new LayerInput.Begin(), env);
+        if (!stream.announced) {
+            startTimeout(stream, env.nowNs());
+        }
+    }
+
+    private void startTimeout(NegotiatedStream stream, long nowNs) {
         if (negotiating.isEmpty()) {
             negotiating = new LinkedHashMap<>(2);
         }
-        negotiating.put(stream.number, stream);
-        negotiate(stream, new LayerInput.Begin(), env);
+        stream.deadlineNs = nowNs + MultistreamMachine.TIMEOUT_NS;
+        negotiating.putLast(stream.number, stream);
     }
 
     void data(long number, ByteBuffer data, Env<? super ConnectionOutput> env) {
@@ -172,8 +178,7 @@ final class StreamNegotiator {
 
     private void announce(NegotiatedStream stream, String protocol, Env<? super ConnectionOutput> env) {
         stream.announced = true;
-        // The owner's timeouts apply from now on, also to the confirmation of a lazy proposal.
-        endNegotiation(stream.number);
+
         env.out(
                 stream.outbound
                         ? new ConnectionOutput.Opened(stream.token, stream.number, protocol)
@@ -217,12 +222,13 @@ final class StreamNegotiator {
      * Defers StopReading if the stream is still negotiating, because the response must still be read. Returns whether
      * it did.
      */
-    boolean deferStopReading(long number) {
+    boolean deferStopReading(long number, long nowNs) {
         NegotiatedStream stream = all.get(number);
         if (stream == null || stream.negotiation == null) {
             return false;
         }
         stream.stopReadingHeld = true;
+        startTimeout(stream, nowNs);
         return true;
     }
 

@@ -177,4 +177,34 @@ class CallerTimeoutTest {
                 .hasMessageContaining("none of the 1 queried peers knows");
         assertThat(world.elapsed()).isBetween(Duration.ofSeconds(25), Duration.ofSeconds(60));
     }
+
+    @Test
+    void a_refused_address_does_not_end_the_wait_for_a_silent_relay() {
+        Peer server = reachable();
+        Peer other = world.peer(options -> options.srp(false).listen("/ip4/0.0.0.0/tcp/4001"));
+        Multiaddr stale = Multiaddr.parse("/ip4/"
+                + other.addresses().getFirst().endpoint().orElseThrow().ip() + "/tcp/4002/p2p/" + server.peerId());
+        Multiaddr circuit = Multiaddr.parse(seedAddress + "/p2p-circuit/p2p/" + server.peerId());
+        Peer client = unconnected();
+        world.partition(List.of(List.of(client, other)));
+        world.at(world.elapsed().plusSeconds(25), world::heal);
+
+        assertThat(client.connect(List.of(stale, circuit), TIMEOUT).relayed()).isTrue();
+    }
+
+    @Test
+    void an_unconfirmed_stream_is_released_after_its_owner_has_closed_it() {
+        Peer client = unconnected();
+        Connection connection = client.connect(seedAddress);
+        world.run(Duration.ofSeconds(2));
+        cutOff(client, 1000);
+
+        connection.open(ECHO).close();
+        world.run(Duration.ofSeconds(9));
+        int before = connection.streams();
+        world.run(Duration.ofSeconds(2));
+
+        assertThat(connection.isOpen()).isTrue();
+        assertThat(connection.streams()).isEqualTo(before - 1);
+    }
 }

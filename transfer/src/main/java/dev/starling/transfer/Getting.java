@@ -30,9 +30,6 @@ public final class Getting implements AutoCloseable {
 
     private static final Duration REDIAL_TIMEOUT = Duration.ofSeconds(5);
 
-    /** How long the first libp2p dial waits for a bootstrap relay, if the sender has listed no relay. */
-    private static final Duration BOOTSTRAP_WAIT = Duration.ofSeconds(5);
-
     /** The maximum number of reconnection attempts to a sender that was reached once. */
     private static final int ATTEMPTS = 15;
 
@@ -416,11 +413,7 @@ public final class Getting implements AutoCloseable {
                 () -> transit.connect(met.keys(), channel.remoteHints(), byLibp2p, options.peerTimeout()));
         Optional<Attempt> next = attempts.next(byLibp2p ? HEAD_START : MessageQueue.FOREVER);
         if (next.isEmpty()) {
-            attempt(
-                    attempts,
-                    settled,
-                    "libp2p connection to the sender",
-                    () -> stream(partner, BOOTSTRAP_WAIT, options.peerTimeout()));
+            attempt(attempts, settled, "libp2p connection to the sender", () -> stream(partner, options.peerTimeout()));
             next = attempts.next(REDIAL_TIMEOUT);
             if (next.isEmpty()) {
                 channel.check();
@@ -476,13 +469,9 @@ public final class Getting implements AutoCloseable {
         };
     }
 
-    private Pipe stream(RemoteStarling partner, Duration bootstrapWait, Duration within) {
-        Connection first = LoopbackPolicy.forServer(options.server())
-                .connect(
-                        host,
-                        partner.peer(),
-                        BootstrapRelays.addTo(partner.addresses(), partner.peer(), host, bootstrapWait),
-                        within);
+    private Pipe stream(RemoteStarling partner, Duration within) {
+        Connection first =
+                LoopbackPolicy.forServer(options.server()).connect(host, partner.peer(), partner.addresses(), within);
         if (offer instanceof Offered.Files files && files.files() == 1 && files.bytes() <= SMALL_FILE_BYTES) {
             return new StreamPipe(first.open(Transfers.PROTOCOL));
         }
@@ -511,7 +500,7 @@ public final class Getting implements AutoCloseable {
             // A sender that cancels reports this through the mailbox.
             channel.receive(RETRY_INTERVAL);
             try {
-                return stream(partner, Duration.ZERO, REDIAL_TIMEOUT);
+                return stream(partner, REDIAL_TIMEOUT);
             } catch (PeerException gone) {
                 if (gone.code() == PeerException.Code.INTERRUPTED) {
                     throw gone;

@@ -2,6 +2,7 @@ package dev.starling.transfer;
 
 import dev.starling.core.IpAddress;
 import dev.starling.encoding.Multiaddr;
+import dev.starling.encoding.MultiaddrProtocol;
 import dev.starling.encoding.PeerId;
 import dev.starling.peer.Connection;
 import dev.starling.peer.PeerException;
@@ -44,21 +45,36 @@ record LoopbackPolicy(boolean loopbackAllowed) {
         return addresses.stream().filter(address -> !refuses(address)).toList();
     }
 
-    /** Connects to a peer at addresses that the other side has supplied. The host checks them after it has resolved DNS names. */
+    /**
+     * Connects to a peer at addresses that the other side has supplied. The host checks them after it has resolved DNS names.
+     *
+     * <p>The other side lists its addresses as soon as it starts, which may be before it knows its relay's peer id. If it has
+     * listed no relay, it is therefore also looked up by its id, because both sides normally use the same relay.
+     */
     Connection connect(ProtocolHost host, PeerId peer, List<Multiaddr> addresses, Duration timeout) {
+        boolean alsoById = !addresses.isEmpty()
+                && !host.bootstrap().isEmpty()
+                && addresses.stream().noneMatch(address -> address.has(MultiaddrProtocol.P2P_CIRCUIT));
         Pending<Connection> result = host.pending();
-        host.connectUntrusted(
-                peer, addresses, loopbackAllowed ? LOOPBACK : LOCAL_NETWORK, timeout, new ProtocolHost.Answer() {
-                    @Override
-                    public void connected(HostConnection connection) {
-                        result.complete(connection);
-                    }
+        ProtocolHost.Answer answer = new ProtocolHost.Answer() {
+            private int running = alsoById ? 2 : 1;
 
-                    @Override
-                    public void failed(PeerException why) {
-                        result.fail(why);
-                    }
-                });
+            @Override
+            public void connected(HostConnection connection) {
+                result.complete(connection);
+            }
+
+            @Override
+            public void failed(PeerException why) {
+                if (--running == 0) {
+                    result.fail(why);
+                }
+            }
+        };
+        if (alsoById) {
+            host.connect(peer, List.of(), timeout, answer);
+        }
+        host.connectUntrusted(peer, addresses, loopbackAllowed ? LOOPBACK : LOCAL_NETWORK, timeout, answer);
         // The host reports its own timeout with the reason of each attempt; the margin is for a busy loop.
         return result.await(timeout.plusSeconds(2))
                 .orElseThrow(() -> new PeerException(

@@ -124,9 +124,17 @@ public final class PerfCommand extends CliCommand {
         int of = mib(upload + download);
         LongConsumer moved = bytes -> progress.at("MiB moved", mib(bytes), of);
         return session.await("perf", () -> {
-            Duration firstByte =
-                    Perf.run(session.world(), connection, 0, 1, bytes -> {}).firstByte();
-            return new Measured(firstByte, Perf.run(session.world(), connection, upload, download, moved));
+            Duration firstByte = Perf.run(session.world(), connection, 0, 1, settings.timeout(), bytes -> {})
+                    .firstByte();
+            return new Measured(
+                    firstByte,
+                    Perf.run(
+                            session.world(),
+                            connection,
+                            upload,
+                            download,
+                            settings.explicitTimeout().orElse(Duration.ZERO),
+                            moved));
         });
     }
 

@@ -35,15 +35,20 @@ final class HandshakeCredentials {
     }
 
     /** Returns the security protocol with the given name for one connection. Runs on the link's event loop. */
-    ConnectionSetup.Security security(String name, LinkLoop loop, boolean dialer, Optional<PeerId> expected) {
+    ConnectionSetup.Security security(
+            String name, LinkLoop loop, boolean dialer, Optional<PeerId> expected, long timeoutNs) {
         List<String> muxers = List.of(ConnectionSetup.YAMUX);
         return switch (name) {
             case "noise" -> {
                 Optional<NoiseStaticKey> own = Optional.of(staticKey(loop));
+                NoiseLimits usual = NoiseLimits.DEFAULT;
+                NoiseLimits limits = timeoutNs == usual.handshakeNs()
+                        ? usual
+                        : new NoiseLimits(timeoutNs, usual.payloadBytesMax(), usual.muxersMax(), usual.framesMax());
                 yield new ConnectionSetup.Security(
                         NoiseMachine.PROTOCOL,
-                        () -> new NoiseMachine(new NoiseSetup(
-                                identity, own, verified, dialer, expected, muxers, NoiseLimits.DEFAULT)));
+                        () -> new NoiseMachine(
+                                new NoiseSetup(identity, own, verified, dialer, expected, muxers, limits)));
             }
             // Creating certificates is the slowest part of startup, so it waits until TLS has been negotiated.
             case "tls" ->

@@ -18,6 +18,7 @@ import dev.starling.peer.host.WaitPoint;
 import dev.starling.peer.host.WorldDriver;
 import dev.starling.peer.libp2p.cache.CachingProofVerifier;
 import dev.starling.peer.libp2p.cache.PeerRecordCache;
+import dev.starling.peer.libp2p.delay.DelayedLinkDriver;
 import dev.starling.peer.libp2p.identify.LocalIdentifyInfo;
 import dev.starling.peer.link.LinkDriver;
 import dev.starling.peer.link.LinkLoop;
@@ -404,8 +405,9 @@ public final class Libp2pHost implements AutoCloseable {
      *
      * @param only the single security protocol to propose, or empty to negotiate among all at the cost of a round trip
      */
-    ConnectionSetup setup(LinkLoop loop, boolean dialer, Optional<String> only, Optional<PeerId> expected) {
-        return setup(credentials, protocols::serves, loop, dialer, only, expected);
+    ConnectionSetup setup(
+            LinkLoop loop, boolean dialer, Optional<String> only, Optional<PeerId> expected, long timeoutNs) {
+        return setup(credentials, protocols::serves, loop, dialer, only, expected, timeoutNs);
     }
 
     /**
@@ -414,7 +416,14 @@ public final class Libp2pHost implements AutoCloseable {
      */
     ConnectionSetup anonymousSetup(LinkLoop loop, PeerId expected) {
         HandshakeCredentials throwaway = new HandshakeCredentials(Identity.generate(loop.random()), verified);
-        return setup(throwaway, id -> false, loop, true, Optional.empty(), Optional.of(expected));
+        return setup(
+                throwaway,
+                id -> false,
+                loop,
+                true,
+                Optional.empty(),
+                Optional.of(expected),
+                ConnectionSetup.UPGRADE_NS);
     }
 
     private ConnectionSetup setup(
@@ -423,13 +432,25 @@ public final class Libp2pHost implements AutoCloseable {
             LinkLoop loop,
             boolean dialer,
             Optional<String> only,
-            Optional<PeerId> expected) {
+            Optional<PeerId> expected,
+            long timeoutNs) {
         List<ConnectionSetup.Security> security = new ArrayList<>();
         for (String name : only.map(List::of).orElse(options.peerOptions().security())) {
-            security.add(as.security(name, loop, dialer, expected));
+            security.add(as.security(name, loop, dialer, expected, timeoutNs));
         }
         return new ConnectionSetup(
-                dialer, security, serves, options.peerOptions().yamux(), ConnectionSetup.UPGRADE_NS);
+                dialer, security, serves, options.peerOptions().yamux(), timeoutNs);
+    }
+
+    /** Asks the application's connection gate. A gate that throws has refused. */
+    boolean gatePermits(Multiaddr address, Optional<PeerId> peer, boolean outbound) {
+        try {
+            return options.peerOptions().gate().permits(address, peer, outbound);
+        } catch (RuntimeException e) {
+            count("gate-failed");
+            failures.report("the connection gate", e);
+            return false;
+        }
     }
 
     WaitPoint waitPoint() {

@@ -3,8 +3,12 @@ package dev.starling.peer.libp2p;
 import dev.starling.core.Bytes;
 import dev.starling.core.Env;
 import dev.starling.peer.PeerStore;
+import dev.starling.peer.Pending;
+import dev.starling.peer.host.Uninterrupted;
+import dev.starling.peer.host.WaitPoint;
 import dev.starling.peer.link.LinkLoop;
 import dev.starling.peerstore.PeerBook;
+import java.time.Duration;
 import java.util.Map;
 import org.jspecify.annotations.Nullable;
 
@@ -75,5 +79,16 @@ final class PeerBookPersister {
         if (store != null) {
             all.put("book.writes", writes);
         }
+    }
+
+    /** Writes a snapshot on the event loop, and blocks the calling thread until that is done. */
+    void writeAndWait(WaitPoint waitPoint) {
+        Pending<Boolean> done = new Pending<>(waitPoint);
+        home.execute(() -> {
+            changed();
+            write();
+            done.complete(true);
+        });
+        Uninterrupted.get(() -> done.await(Duration.ofSeconds(5)));
     }
 }

@@ -15,7 +15,6 @@ import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
 import java.util.Set;
-import java.util.function.BooleanSupplier;
 import java.util.function.Consumer;
 import java.util.function.LongSupplier;
 import org.jspecify.annotations.Nullable;
@@ -30,31 +29,33 @@ final class PeerSearches {
     /** The head start of the known addresses. It is limited because a stale address may never respond. */
     private static final long KNOWN_ADDRESS_HEAD_START_NS = 1_000_000_000L;
 
+    /** The time after which a peer that is not a bootstrap peer, and has not identified itself, stops delaying searches. */
+    private static final long IDENTIFY_WAIT_NS = 30_000_000_000L;
+
     private final LinkLoop home;
     private final ConnectRequests requests;
     private final LongSupplier tokens;
     private final Consumer<PeerSearch> protocols;
-    private final BooleanSupplier joining;
+    private final BootstrapDialer bootstrap;
     private final Map<Long, Search> open = new HashMap<>();
     /** The outbound connections whose identify has not finished. */
-    private final Set<Long> unidentified = new HashSet<>();
+    private final Map<Long, LinkLoop.Timer> unidentified = new HashMap<>();
 
     /**
      * @param tokens supplies unique request ids
      * @param protocols passes a search to all protocols
-     * @param joining returns whether a further bootstrap peer may still connect
      */
     PeerSearches(
             LinkLoop home,
             ConnectRequests requests,
             LongSupplier tokens,
             Consumer<PeerSearch> protocols,
-            BooleanSupplier joining) {
+            BootstrapDialer bootstrap) {
         this.home = home;
         this.requests = requests;
         this.tokens = tokens;
         this.protocols = protocols;
-        this.joining = joining;
+        this.bootstrap = bootstrap;
     }
 
     /** Starts a request. One that has addresses goes directly to {@link ConnectRequests#submit}. */
@@ -80,13 +81,21 @@ final class PeerSearches {
 
     void connectionOpened(HostedConnection connection) {
         if (connection.outbound()) {
-            unidentified.add(connection.number());
+            LinkLoop.Timer timer = home.timer(() -> {
+                if (!bootstrap.includes(connection.remote())) {
+                    connectionIdentified(connection);
+                }
+            });
+            timer.at(home.nowNs() + IDENTIFY_WAIT_NS);
+            unidentified.put(connection.number(), timer);
         }
     }
 
     /** Called when the protocols have received a connection's identify information, or when none will arrive. */
     void connectionIdentified(HostedConnection connection) {
-        if (unidentified.remove(connection.number())) {
+        LinkLoop.Timer timer = unidentified.remove(connection.number());
+        if (timer != null) {
+            timer.at(Env.NEVER);
             reevaluate();
         }
     }
@@ -159,7 +168,7 @@ final class PeerSearches {
                                 public void failed(PeerException why) {
                                     dials.remove(dial);
                                     // A relay that reconnects offers the same circuit address again.
-                                    if (joining.getAsBoolean()) {
+                                    if (bootstrap.isJoining()) {
                                         to.forEach(found::remove);
                                     }
                                     // The failure of a discovered address is more informative than "no address known".
@@ -183,7 +192,7 @@ final class PeerSearches {
                 return;
             }
             long nowNs = home.nowNs();
-            boolean mayFindMore = activeLookups > 0 || joining.getAsBoolean() || !unidentified.isEmpty();
+            boolean mayFindMore = activeLookups > 0 || bootstrap.isJoining() || !unidentified.isEmpty();
             // Running dials end at the same deadline, and then report how far they have got.
             if (dials.isEmpty() && (nowNs >= endNs || !mayFindMore)) {
                 open.remove(token);

@@ -12,7 +12,7 @@ import dev.starling.peer.ConnectionEvent;
 import dev.starling.peer.ConnectionGate;
 import dev.starling.peer.PeerException;
 import dev.starling.peer.Pending;
-import dev.starling.peer.host.Uninterrupted;
+import dev.starling.peer.libp2p.cache.HandshakeTimeouts;
 import dev.starling.peer.libp2p.cache.SecurityProtocolCache;
 import dev.starling.peer.libp2p.resources.ConnectionResources;
 import dev.starling.peer.link.Dialing;
@@ -25,6 +25,7 @@ import dev.starling.peer.protocol.ProtocolHost;
 import dev.starling.peerstore.PeerBook;
 import dev.starling.peerstore.PeerBookConfig;
 import dev.starling.resources.ConnectionScope;
+import dev.starling.swarm.ConnectionSetup;
 import dev.starling.swarm.SwarmInput;
 import dev.starling.swarm.SwarmMachine;
 import dev.starling.swarm.SwarmOutput;
@@ -73,6 +74,7 @@ final class SwarmDriver implements ConnectionLifecycleListener {
     private final ConnectionGate gate;
     private final ConnectionResources connectionResources;
     private final SecurityProtocolCache securityCache;
+    private final HandshakeTimeouts handshakeTimeouts = new HandshakeTimeouts();
     /** The connections that have ended but are still sending their last data. Accessed from any thread. */
     private final Set<HostedConnection> draining = ConcurrentHashMap.newKeySet();
 
@@ -92,16 +94,7 @@ final class SwarmDriver implements ConnectionLifecycleListener {
         home = links.home();
         machine = new SwarmMachine(
                 options.identity().peerId(), options.peerOptions().swarm(), book, links::dials);
-        ConnectionGate given = options.peerOptions().gate();
-        gate = (address, peer, outbound) -> {
-            try {
-                return given.permits(address, peer, outbound);
-            } catch (RuntimeException e) {
-                host.count("gate-failed");
-                host.failures().report("the connection gate", e);
-                return false;
-            }
-        };
+        gate = host::gatePermits;
         connectionResources = new ConnectionResources(options.peerOptions().resources());
         securityCache = new SecurityProtocolCache(options.peerOptions().security());
         requests = new ConnectRequests(
@@ -130,7 +123,7 @@ final class SwarmDriver implements ConnectionLifecycleListener {
                         peer -> established(peer) != null,
                         request -> requests.submit(tokens.incrementAndGet(), request),
                         this::dialed));
-        searches = new PeerSearches(home, requests, tokens::incrementAndGet, this::search, bootstrap::isJoining);
+        searches = new PeerSearches(home, requests, tokens::incrementAndGet, this::search, bootstrap);
         retries = new ConnectRetries(home, searches);
         env = new LoopEnv<>(home, this::out);
         deadlineTimer = new DeadlineTimer(home, machine::deadlineNs, () -> feed(new SwarmInput.Tick()));
@@ -254,8 +247,10 @@ final class SwarmDriver implements ConnectionLifecycleListener {
     /** Handles a successfully dialed link. Runs on the link's event loop. */
     private LinkHandler arrived(Attempt attempt, Link link) {
         long number = attempt.number();
+        long limitNs =
+                handshakeTimeouts.limitNs(link.remoteAddress(), link.loop().nowNs());
         HostedConnection connection = new HostedConnection(
-                host, number, link, host.setup(link.loop(), true, attempt.only(), attempt.expected()), this);
+                host, number, link, host.setup(link.loop(), true, attempt.only(), attempt.expected(), limitNs), this);
         home.execute(() -> {
             if (dials.remove(number) == null) {
                 on(connection, () -> connection.abort("cancelled", "the dial was cancelled"));
@@ -298,8 +293,9 @@ final class SwarmDriver implements ConnectionLifecycleListener {
     LinkHandler incoming(Link link) {
         long number = 2 * inbound.incrementAndGet();
         boolean holePunch = host.transports().isHolePunching(link.remoteAddress());
-        HostedConnection connection = new HostedConnection(
-                host, number, link, host.setup(link.loop(), holePunch, Optional.empty(), Optional.empty()), this);
+        ConnectionSetup setup =
+                host.setup(link.loop(), holePunch, Optional.empty(), Optional.empty(), ConnectionSetup.UPGRADE_NS);
+        HostedConnection connection = new HostedConnection(host, number, link, setup, this);
         home.execute(() -> {
             if (connection.hasEnded()) {
                 return;
@@ -346,6 +342,8 @@ final class SwarmDriver implements ConnectionLifecycleListener {
                 changed();
             } else if (!connection.outbound()) {
                 host.publishEvent(new ConnectionEvent.Refused(connection.remoteAddress(), code, reason));
+            } else if (code.endsWith("timeout")) {
+                handshakeTimeouts.exceeded(connection.remoteAddress(), home.nowNs());
             }
             host.count("over-" + code);
             feed(new SwarmInput.Gone(connection.number(), code, reason));
@@ -511,13 +509,7 @@ final class SwarmDriver implements ConnectionLifecycleListener {
 
     /** Passes a snapshot of the peer store to persistent storage, and blocks until that is done. */
     void persistBook() {
-        Pending<Boolean> done = new Pending<>(host.waitPoint());
-        home.execute(() -> {
-            bookPersister.changed();
-            bookPersister.write();
-            done.complete(true);
-        });
-        Uninterrupted.get(() -> done.await(Duration.ofSeconds(5)));
+        bookPersister.writeAndWait(host.waitPoint());
     }
 
     void submit(SwarmInput input) {

@@ -1,4 +1,4 @@
-package dev.starling.peer.libp2p;
+package dev.starling.peer.libp2p.delay;
 
 import dev.starling.core.IpAddress;
 import dev.starling.discovery.DnsaddrOutput;
@@ -25,7 +25,7 @@ import java.util.function.Consumer;
 import java.util.function.Predicate;
 
 /** A link driver decorator that delays the inbound bytes of its links. Connection setup is not delayed. */
-record DelayedLinkDriver(LinkDriver links, PathDelay delay) implements LinkDriver, ProxyDialer {
+public record DelayedLinkDriver(LinkDriver links, PathDelay delay) implements LinkDriver, ProxyDialer {
     @Override
     public LinkLoop home() {
         return links.home();

@@ -1,4 +1,4 @@
-package dev.starling.peer.libp2p;
+package dev.starling.peer.libp2p.delay;
 
 import dev.starling.core.Env;
 import dev.starling.encoding.Multiaddr;
