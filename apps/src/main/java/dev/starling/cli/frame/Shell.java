@@ -25,6 +25,11 @@ public record Shell(
         boolean outIsTerminal,
         boolean errIsTerminal,
         CommandEnvironment worlds) {
+    /** Returns stdout for a remote peer's bytes: a new {@link TerminalSafeOutputStream} on a terminal, and otherwise {@link #out}. */
+    public OutputStream outForRemoteBytes() {
+        return outIsTerminal ? new TerminalSafeOutputStream(out) : out;
+    }
+
     /** Returns an environment variable, or an empty string if it is not set. */
     public String variable(String name) {
         return environment.getOrDefault(name, "");

@@ -6,7 +6,6 @@ import dev.starling.cli.frame.CommandFailed;
 import dev.starling.cli.frame.Console;
 import dev.starling.cli.frame.ExitCode;
 import dev.starling.cli.frame.Shell;
-import dev.starling.cli.frame.TerminalSafeOutputStream;
 import dev.starling.cli.session.HostSession;
 import dev.starling.cli.session.HostSettings;
 import dev.starling.cli.session.IdentityUse;
@@ -87,7 +86,7 @@ public final class CallCommand extends CliCommand {
             throw usage("PROTOCOL must be one line of 1 to " + ID_BYTES_MAX + " bytes, such as /echo/1.0.0, not \"" + id
                     + "\"");
         }
-        OutputStream out = shell().outIsTerminal() ? new TerminalSafeOutputStream(shell().out()) : shell().out();
+        OutputStream out = shell().outForRemoteBytes();
         try (HostSession session = meeting.open(shell(), console, settings, to)) {
             StreamPipe wire = new StreamPipe(session.stop(), id, /* keepOpen= */ false);
             session.peer().onConnection(wire::onEvent);

@@ -49,8 +49,7 @@ public final class CatCommand extends FetchAction {
         checkFetchOptions();
         try (IpfsSession session = openSession(console)) {
             session.await(() -> {
-                OutputStream out =
-                        shell().outIsTerminal() ? new TerminalSafeOutputStream(shell().out()) : shell().out();
+                OutputStream out = shell().outForRemoteBytes();
                 long bytes = session.ipfs().copy(path, offset, length, out);
                 if (out instanceof TerminalSafeOutputStream terminal) {
                     terminal.end();

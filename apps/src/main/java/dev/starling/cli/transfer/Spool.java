@@ -4,10 +4,12 @@ import dev.starling.cli.frame.CommandFailed;
 import dev.starling.cli.frame.FileErrors;
 import dev.starling.cli.frame.Output;
 import dev.starling.cli.frame.Shell;
+import dev.starling.cli.frame.TerminalSafeOutputStream;
 import dev.starling.net.disk.OwnerOnly;
 import dev.starling.net.disk.TemporaryPath;
 import java.io.IOException;
 import java.io.InputStream;
+import java.io.OutputStream;
 import java.nio.file.Files;
 import java.nio.file.Path;
 
@@ -73,8 +75,12 @@ final class Spool implements AutoCloseable {
 
     void drain() {
         try {
-            Files.copy(target(), shell.out());
-            shell.out().flush();
+            OutputStream out = shell.outForRemoteBytes();
+            Files.copy(target(), out);
+            if (out instanceof TerminalSafeOutputStream terminal) {
+                terminal.end();
+            }
+            out.flush();
         } catch (IOException e) {
             throw Output.failure(e);
         }

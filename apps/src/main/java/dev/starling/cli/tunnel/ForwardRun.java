@@ -7,7 +7,6 @@ import dev.starling.cli.frame.Console;
 import dev.starling.cli.frame.ExitCode;
 import dev.starling.cli.frame.JsonLine;
 import dev.starling.cli.frame.Shell;
-import dev.starling.cli.frame.TerminalSafeOutputStream;
 import dev.starling.cli.frame.TerminalText;
 import dev.starling.cli.frame.TlsFiles;
 import dev.starling.cli.host.StreamPipe;
@@ -158,7 +157,7 @@ final class ForwardRun implements AutoCloseable {
         } catch (PeerException e) {
             throw new CommandFailed(unreachable(route, e));
         }
-        OutputStream out = shell.outIsTerminal() ? new TerminalSafeOutputStream(shell.out()) : shell.out();
+        OutputStream out = shell.outForRemoteBytes();
         try {
             pipe.run(stream, shell.in(), out);
             return ExitCode.DONE;
