@@ -79,7 +79,7 @@ public final class KeyFile {
     public static void write(Path file, Identity identity, KeyFormat format, boolean replace) {
         try {
             if (replace || StagedFile.isPipeOrDevice(file)) {
-                StagedFile.replace(file, format.encode(identity), StagedFile.Access.OWNER_ONLY);
+                StagedFile.replaceTarget(file, format.encode(identity), StagedFile.Access.OWNER_ONLY);
             } else {
                 StagedFile.create(file, format.encode(identity), StagedFile.Access.OWNER_ONLY);
             }

@@ -19,6 +19,6 @@ public final class OutputFile {
      * @throws IOException if the path is a folder or cannot be written
      */
     public static void replace(Path given, byte[] content) throws IOException {
-        StagedFile.replace(given, content, StagedFile.Access.DEFAULT);
+        StagedFile.replaceTarget(given, content, StagedFile.Access.DEFAULT);
     }
 }

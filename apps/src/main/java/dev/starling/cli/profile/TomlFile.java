@@ -35,9 +35,11 @@ public final class TomlFile {
 
     private final Path file;
     private final TomlParseResult root;
+    private final boolean blank;
 
     private TomlFile(Path file, String text) {
         this.file = file;
+        blank = text.isBlank();
         root = Toml.parse(text);
         if (root.hasErrors()) {
             TomlParseError first = root.errors().getFirst();
@@ -98,6 +100,11 @@ public final class TomlFile {
     /** Reads a file, or starts from {@code text} if it does not exist. */
     public static TomlFile readOr(Path file, String text) {
         return Files.notExists(file) ? new TomlFile(file, text) : read(file);
+    }
+
+    /** Returns whether the file had nothing but white space, not even a comment. */
+    public boolean isBlank() {
+        return blank;
     }
 
     /** Returns all values in the order of their lines. An empty table is listed with the key "". */
@@ -175,7 +182,7 @@ public final class TomlFile {
     /** Replaces the file atomically. */
     public void write(StagedFile.Access access) {
         try {
-            StagedFile.replace(file, root.toToml().getBytes(StandardCharsets.UTF_8), access);
+            StagedFile.replaceTarget(file, root.toToml().getBytes(StandardCharsets.UTF_8), access);
         } catch (IOException e) {
             throw problem("cannot write " + file + ": " + FileProblems.text(e));
         }

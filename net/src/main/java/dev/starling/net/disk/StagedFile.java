@@ -8,6 +8,7 @@ import java.nio.channels.FileChannel;
 import java.nio.file.FileAlreadyExistsException;
 import java.nio.file.FileSystemException;
 import java.nio.file.Files;
+import java.nio.file.LinkOption;
 import java.nio.file.Path;
 import java.nio.file.StandardCopyOption;
 import java.nio.file.StandardOpenOption;
@@ -66,14 +67,19 @@ public final class StagedFile implements Closeable {
         }
     }
 
-    /** Creates or replaces a file. A symbolic link keeps pointing to its target, and a pipe or a device receives the content. */
-    public static void replace(Path given, byte[] content, Access access) throws IOException {
+    /** Creates or replaces a file that the user manages. A symbolic link keeps pointing to its target, and a pipe or a device receives the content. */
+    public static void replaceTarget(Path given, byte[] content, Access access) throws IOException {
         if (isPipeOrDevice(given)) {
             Files.write(given, content, StandardOpenOption.WRITE);
             return;
         }
-        Path file = followLinks(given);
-        boolean inherits = access == Access.DEFAULT && OwnerOnly.POSIX && Files.exists(file);
+        replace(followLinks(given), content, access);
+    }
+
+    /** Creates or replaces a file. A symbolic link is itself replaced, so that it cannot redirect the content to another file. */
+    public static void replace(Path file, byte[] content, Access access) throws IOException {
+        boolean inherits =
+                access == Access.DEFAULT && OwnerOnly.POSIX && Files.isRegularFile(file, LinkOption.NOFOLLOW_LINKS);
         try (StagedFile staged = new StagedFile(file, inherits ? Access.OWNER_ONLY : access)) {
             Path next = staged.temporary.path();
             if (inherits) {

@@ -73,4 +73,16 @@ class StagedFileTest {
         StagedFile.replace(file, new byte[1], StagedFile.Access.OWNER_ONLY);
         assertThat(Files.getPosixFilePermissions(file)).isEqualTo(PosixFilePermissions.fromString("rw-------"));
     }
+
+    @Test
+    @DisabledOnOs(value = OS.WINDOWS, disabledReason = "symbolic links need a privilege")
+    void a_link_is_followed_only_on_request() throws IOException {
+        Path other = folder.resolve("other");
+        Files.createSymbolicLink(file, other);
+        StagedFile.replaceTarget(file, new byte[1], StagedFile.Access.DEFAULT);
+        assertThat(file).isSymbolicLink();
+        StagedFile.replace(file, new byte[2], StagedFile.Access.OWNER_ONLY);
+        assertThat(file).hasSize(2);
+        assertThat(other).hasSize(1);
+    }
 }
