@@ -94,6 +94,10 @@ public final class InitCommand extends CliCommand {
                 config.set(SharedKey.BOOTSTRAP.key(), List.of(Configuration.PUBLIC_NETWORK));
             } else {
                 useSeed(config, node, reported, console);
+                TomlFile earlier = TomlFile.readOr(file, TEMPLATE);
+                if (!settings.includes(new SeedSettings(earlier))) {
+                    console.note("the earlier settings are saved in " + earlier.backUp());
+                }
             }
             UserFolders.create(file.toAbsolutePath().resolve("..").normalize());
             config.write(settings.hasPassword() ? StagedFile.Access.OWNER_ONLY : StagedFile.Access.DEFAULT);
@@ -151,17 +155,18 @@ public final class InitCommand extends CliCommand {
             console.note("the stored settings of this seed stay as they are");
             return;
         }
-        if (reported.isEmpty() && settings.hasOwnServers()) {
-            console.note("the earlier settings are saved in " + config.backUp());
-        }
         boolean list = node.has(MultiaddrProtocol.DNSADDR);
         ServiceDirectory services =
                 list ? new ServiceDirectory(0, 0, 0, "", "") : reported.orElse(ServiceDirectory.ASSUMED);
+        for (SharedKey kept : settings.useServices(node, services)) {
+            console.note(
+                    kept.key()
+                            + " names another host and stays; to use the seed's server, remove that key and run this command again");
+        }
         settings.useAddress(node);
-        settings.useServices(node, services);
-        if (services.mailboxPort() == 0) {
+        if (settings.values(SharedKey.RELAY_URL).isEmpty()) {
             console.note("the seed has no mailbox server, so 'send' and 'pair' use magic-wormhole's public one");
-        } else if (reported.isEmpty()) {
+        } else if (reported.isEmpty() && !list) {
             console.note("the seed's default ports are assumed");
         }
     }

@@ -9,11 +9,21 @@ import dev.starling.cli.profile.TomlFile;
 import dev.starling.encoding.Multiaddr;
 import dev.starling.peer.Addresses;
 import dev.starling.peer.PeerException;
+import java.util.ArrayList;
+import java.util.EnumMap;
 import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
 import java.util.stream.Stream;
 
 /** The keys of the configuration file that describe the user's seed. */
 final class SeedSettings {
+    /** Finds the host in a URL, in {@code tcp:HOST:PORT}, and in a STUN or TURN server with or without a user. */
+    private static final Pattern HOST =
+            Pattern.compile("(?i)(?:.*@|wss?://|(?:tcp|stuns?|turns?):)?(\\[[^\\]]*]|[^:/?]*)");
+
     private final TomlFile config;
 
     SeedSettings(TomlFile config) {
@@ -45,16 +55,18 @@ final class SeedSettings {
         }
     }
 
-    /** Returns whether the file names servers other than the public network's. */
-    boolean hasOwnServers() {
+    /** Returns whether these settings have every value of the earlier ones, except for the public network's. */
+    boolean includes(SeedSettings earlier) {
         return Stream.of(
                         SharedKey.BOOTSTRAP,
                         SharedKey.RELAY_URL,
                         SharedKey.TRANSIT_HELPER,
                         SharedKey.ICE,
-                        SharedKey.TURN)
-                .flatMap(key -> values(key).stream())
-                .anyMatch(value -> !value.equals(Configuration.PUBLIC_NETWORK));
+                        SharedKey.TURN,
+                        SharedKey.PRIVATE)
+                .allMatch(key -> earlier.values(key).stream()
+                        .allMatch(value -> value.equals(Configuration.PUBLIC_NETWORK)
+                                || values(key).contains(value)));
     }
 
     /** Returns whether the file has a TURN password. */
@@ -82,24 +94,85 @@ final class SeedSettings {
         }
     }
 
-    /** Replaces the addresses of the services. */
-    void useServices(Multiaddr seed, ServiceDirectory services) {
-        String name = seed.components().getFirst().text();
-        String host = name.contains(":") ? "[" + name + "]" : name;
-        setIf(SharedKey.RELAY_URL, services.mailboxPort() != 0, "ws://" + host + ":" + services.mailboxPort() + "/v1");
-        setIf(SharedKey.TRANSIT_HELPER, services.transitPort() != 0, "tcp:" + host + ":" + services.transitPort());
+    /**
+     * Replaces the services of this seed and of the bootstrap peers that it supersedes. Call this before {@link #useAddress}.
+     *
+     * @return the keys whose only value stays at another host, although the seed has that service
+     */
+    List<SharedKey> useServices(Multiaddr seed, ServiceDirectory services) {
+        String host = hostOf(seed);
+        Map<SharedKey, List<String>> offered = new EnumMap<>(SharedKey.class);
+        offered.put(
+                SharedKey.RELAY_URL,
+                listIf(services.mailboxPort() != 0, "ws://" + host + ":" + services.mailboxPort() + "/v1"));
+        offered.put(
+                SharedKey.TRANSIT_HELPER,
+                listIf(services.transitPort() != 0, "tcp:" + host + ":" + services.transitPort()));
 
         String stun = host + ":" + services.stunPort();
         boolean hasTurn = services.stunPort() != 0 && !services.turnUser().isEmpty();
         // A restricted seed reports no TURN user, so one that its operator has provided stays.
         if (hasTurn || !hasUserAt(stun)) {
             String turn = services.turnUser() + ":" + services.turnPassword() + "@" + stun;
-            setIf(
+            offered.put(
                     SharedKey.ICE,
-                    services.stunPort() != 0,
-                    hasTurn ? List.of("stun:" + stun, "turn:" + turn) : List.of("stun:" + stun));
-            setIf(SharedKey.TURN, hasTurn, turn);
+                    hasTurn
+                            ? List.of("stun:" + stun, "turn:" + turn)
+                            : listIf(services.stunPort() != 0, "stun:" + stun));
+            offered.put(SharedKey.TURN, listIf(hasTurn, turn));
         }
+        return merge(
+                offered,
+                Stream.concat(Stream.of(host), names(seed) ? Stream.empty() : bootstrapHosts())
+                        .toList());
+    }
+
+    private List<SharedKey> merge(Map<SharedKey, List<String>> offered, List<String> replacedHosts) {
+        List<SharedKey> kept = new ArrayList<>();
+        offered.forEach((key, servers) -> {
+            List<String> others = values(key).stream()
+                    .filter(value -> !isAt(value, replacedHosts))
+                    .toList();
+            if (key.isList() || others.isEmpty()) {
+                store(key, Stream.concat(servers.stream(), others.stream()).toList());
+            } else if (!servers.isEmpty()) {
+                kept.add(key);
+            }
+        });
+        return kept;
+    }
+
+    /** An unchanged key keeps its order and layout. */
+    private void store(SharedKey key, List<String> servers) {
+        if (servers.isEmpty()) {
+            config.remove(key.key());
+        } else if (!Set.copyOf(servers).equals(Set.copyOf(values(key)))) {
+            config.set(key.key(), key.isList() ? servers : servers.getFirst());
+        }
+    }
+
+    private Stream<String> bootstrapHosts() {
+        return values(SharedKey.BOOTSTRAP).stream().flatMap(entry -> {
+            try {
+                return Stream.of(hostOf(Addresses.stream(entry)));
+            } catch (PeerException contactOrInvalid) {
+                return Stream.empty();
+            }
+        });
+    }
+
+    private static String hostOf(Multiaddr address) {
+        String name = address.components().getFirst().text();
+        return name.contains(":") ? "[" + name + "]" : name;
+    }
+
+    private static boolean isAt(String server, List<String> hosts) {
+        Matcher found = HOST.matcher(server);
+        return found.lookingAt() && hosts.stream().anyMatch(host -> host.equalsIgnoreCase(found.group(1)));
+    }
+
+    private static List<String> listIf(boolean wanted, String value) {
+        return wanted ? List.of(value) : List.of();
     }
 
     private boolean hasUserAt(String server) {

@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import dev.starling.cli.Cli;
 import dev.starling.cli.address.SeedAddressConverter;
 import dev.starling.cli.profile.ServiceDirectory;
+import dev.starling.cli.profile.SharedKey;
 import dev.starling.cli.profile.TomlFile;
 import dev.starling.encoding.Multiaddr;
 import dev.starling.peer.Addresses;
@@ -90,5 +91,26 @@ class RepeatedInitTest {
     })
     void the_port_of_a_seed_is_9001_by_default(String given, String meant) {
         assertThat(new SeedAddressConverter().convert(given)).isEqualTo(Addresses.stream(meant));
+    }
+
+    @Test
+    void servers_at_other_hosts_stay_and_only_a_replaced_value_needs_a_backup() throws IOException {
+        Files.writeString(config, """
+                bootstrap = ["[::1]:1"]
+                relay-url = "wss://mail.example/v1"
+                ice = ["stun:[::1]:3478", "turn:ann:secret@turn.example:3478"]
+                turn = "ann:secret@turn.example:3478"
+                """);
+        SeedSettings earlier = new SeedSettings(TomlFile.read(config));
+        SeedSettings settings = new SeedSettings(TomlFile.read(config));
+        Multiaddr seed = Multiaddr.parse("/ip6/::1/tcp/1");
+        assertThat(settings.useServices(seed, new ServiceDirectory(4000, 4001, 3478, "u", "p")))
+                .containsExactly(SharedKey.RELAY_URL, SharedKey.TURN);
+        assertThat(settings.includes(earlier)).isTrue();
+
+        settings.useServices(seed, new ServiceDirectory(4000, 4001, 5000, "u", "p"));
+        assertThat(settings.values(SharedKey.ICE))
+                .containsExactly("stun:[::1]:5000", "turn:u:p@[::1]:5000", "turn:ann:secret@turn.example:3478");
+        assertThat(settings.includes(earlier)).isFalse();
     }
 }
