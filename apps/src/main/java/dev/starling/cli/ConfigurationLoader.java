@@ -76,13 +76,15 @@ final class ConfigurationLoader {
      */
     Configuration apply(List<String> arguments) {
         Optional<Path> file = file();
-        List<Setting> inFile = file.map(path -> TomlFile.read(path).settings()).orElse(List.of());
+        Optional<TomlFile> content = file.map(TomlFile::read);
+        List<Setting> inFile = content.map(TomlFile::settings).orElse(List.of());
         new ConfigurationCheck(shell).check(inFile);
         Map<String, Setting> applied = choose(inFile);
         if (!applied.isEmpty()) {
             parse(arguments, applied);
         }
-        return new Configuration(file, inFile, applied);
+        return new Configuration(
+                file, inFile, applied, content.filter(TomlFile::isBlank).isPresent());
     }
 
     private Optional<Path> file() {
@@ -91,7 +93,18 @@ final class ConfigurationLoader {
             // init creates the file.
             return named.filter(path -> !command.equals(List.of("init")) || Files.exists(path));
         }
+        if (shell.environment().containsKey("STARLING_CONFIG") && controlsAccess()) {
+            throw new CommandFailed(
+                    "STARLING_CONFIG is set but empty; give it the path of a file, or unset it to use the profile's file");
+        }
         return UserFolders.of(shell.environment()).map(UserFolders::configFile).filter(ProfileFiles::mayExist);
+    }
+
+    /** Returns whether the wrong file could make this command admit more peers. */
+    private boolean controlsAccess() {
+        return line.getCommandSpec().options().stream()
+                .map(OptionSpec::longestName)
+                .anyMatch(name -> RESTRICTING.contains(name) || name.equals("--allow"));
     }
 
     /** Returns the setting that applies to each option, by the option's longest name. */

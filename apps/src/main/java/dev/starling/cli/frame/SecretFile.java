@@ -37,10 +37,12 @@ public final class SecretFile {
         return checked(secret, "the secret in " + file, command);
     }
 
-    /** Returns the secret in the variable {@code STARLING_SECRET}, or an empty string if the variable is not set. */
+    /** Returns the secret in the variable {@code STARLING_SECRET}, or an empty string if it is not set and {@link OpenDefault} permits that. */
     public static String fromEnvironment(CliCommand command) {
         String value = command.shell().environment().get("STARLING_SECRET");
         if (value == null) {
+            OpenDefault.check(command, "admits every peer that knows the name, without a secret")
+                    .ifPresent(warning -> note(command, warning));
             return "";
         }
         String secret = withoutLineEnds(value);
@@ -59,14 +61,16 @@ public final class SecretFile {
     /** Warns of white space around a secret. It stays a part of the secret, because existing groups may depend on it. */
     public static String checked(String secret, String source, CliCommand command) {
         if (!Texts.stripped(secret).equals(secret)) {
-            Console.write(
-                    command.shell(),
-                    TerminalText.inline("note: " + source
-                                    + " begins or ends with a blank or an empty line. That is a part of the"
-                                    + " secret, so remove it unless the other peers have it too.")
-                            + "\n");
+            note(
+                    command,
+                    source + " begins or ends with a blank or an empty line. That is a part of the"
+                            + " secret, so remove it unless the other peers have it too.");
         }
         return secret;
+    }
+
+    private static void note(CliCommand command, String text) {
+        Console.write(command.shell(), TerminalText.inline("note: " + text) + "\n");
     }
 
     /** Removes the trailing line breaks that editors, templates and mounted files add. */

@@ -38,7 +38,7 @@ final class GroupOptions {
                 order = 2,
                 description =
                         "The group's secret, which grants full read and write access. Other users of this machine can see it in the"
-                                + " process list; --secret-file and the variable STARLING_SECRET avoid that. Default: the group's name,"
+                                + " process list; --secret-file and the variable STARLING_SECRET (an error if empty) avoid that. Default: the group's name,"
                                 + " so anyone who knows or guesses the name can join.")
         @Nullable
         String text;
@@ -68,10 +68,7 @@ final class GroupOptions {
 
     private String secretOr(String name, CliCommand command) {
         if (secret.text != null) {
-            if (secret.text.isEmpty()) {
-                throw command.usage(
-                        "--secret is empty; give a secret, or leave the option out to use the group's name as the secret");
-            }
+            check(command);
             return SecretFile.checked(secret.text, "--secret", command);
         }
         if (secret.file != null) {
@@ -79,5 +76,12 @@ final class GroupOptions {
         }
         String variable = SecretFile.fromEnvironment(command);
         return variable.isEmpty() ? name : variable;
+    }
+
+    void check(CliCommand command) {
+        if (secret.text != null && secret.text.isEmpty()) {
+            throw command.usage(
+                    "--secret is empty; give a secret, or leave the option out to use the group's name as the secret");
+        }
     }
 }

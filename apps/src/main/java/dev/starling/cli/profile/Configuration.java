@@ -11,12 +11,18 @@ import java.util.Optional;
  * @param file the configuration file, if there is one
  * @param inFile all settings of that file
  * @param applied the settings that became options of this command, by the option's longest name
+ * @param blank whether the file has nothing but white space
  */
-public record Configuration(Optional<Path> file, List<Setting> inFile, Map<String, Setting> applied) {
+public record Configuration(Optional<Path> file, List<Setting> inFile, Map<String, Setting> applied, boolean blank) {
     public static final Configuration NONE = new Configuration(Optional.empty(), List.of(), Map.of());
 
     /** The bootstrap peers of the public IPFS network, which a profile without a seed uses. */
     public static final String PUBLIC_NETWORK = "/dnsaddr/bootstrap.libp2p.io";
+
+    /** Creates a configuration whose file is not blank. */
+    public Configuration(Optional<Path> file, List<Setting> inFile, Map<String, Setting> applied) {
+        this(file, inFile, applied, /* blank= */ false);
+    }
 
     /** Returns whether an option's value comes from the environment or the file, and not from the command line. */
     public boolean provides(String option) {

@@ -53,6 +53,15 @@ public final class Contacts {
                 .orElse(NONE);
     }
 
+    /** Reads the contacts, or returns none if that fails. The caller's {@link WatchedContacts} reports the failure. */
+    public static Contacts readOrNone(Map<String, String> environment) {
+        try {
+            return read(environment);
+        } catch (PeerException unreadable) {
+            return NONE;
+        }
+    }
+
     private static Contacts of(TomlFile file) {
         SortedMap<String, Ticket> all = new TreeMap<>();
         Map<String, String> damaged = new LinkedHashMap<>();
@@ -126,6 +135,14 @@ public final class Contacts {
     /** Returns the peer that a contact name, a ticket, a peer id or a multiaddr names, or throws with {@code BAD_ADDRESS}. */
     public Ticket resolve(String text) {
         return isName(text) ? named(text).orElseThrow(() -> invalid(unknown(text))) : Ticket.parse(text);
+    }
+
+    /** Returns a warning for each name in an allow-list that is unknown or damaged. */
+    public List<String> warningsFor(String list, List<String> entries) {
+        return entries.stream()
+                .filter(entry -> isName(entry) && named(entry).isEmpty())
+                .map(name -> "\"" + name + "\" in " + list + " admits no peer: " + unknown(name))
+                .toList();
     }
 
     /** Returns the error message for a name that is not a contact. */

@@ -178,7 +178,14 @@ final class AdmissionOptions {
             description = "Bandwidth limit for all TURN allocations together, in bytes per second. Default: no limit.")
     private @Nullable Long turnRate;
 
+    private boolean toleratesUnknownContacts;
+
     AdmissionOptions() {}
+
+    /** Accepts unknown names from the command line too. They were contacts at the start, and their removal must not block a reload. */
+    void tolerateUnknownContacts() {
+        toleratesUnknownContacts = true;
+    }
 
     boolean isAnyGiven() {
         return hasRelayOption() || hasMailboxOption() || hasTransitOption() || hasTurnOption();
@@ -221,6 +228,14 @@ final class AdmissionOptions {
         List<String> entries = relayAllow.stream()
                 .map(entry -> Contacts.isName(entry) ? entry : check.resolve(entry))
                 .toList();
+        if (entries.stream().anyMatch(Contacts::isName)
+                && (toleratesUnknownContacts || command.configuration().provides("--relay-allow"))) {
+            AllowList unnamed = check.parse(
+                    entries.stream().filter(entry -> !Contacts.isName(entry)).toList());
+            // LiveSettings reports the unknown names and an unreadable file.
+            return Optional.of(new ServiceSettings.Relay(limits, check.policy(unnamed, relayRate), entries)
+                    .with(Contacts.readOrNone(command.shell().environment())));
+        }
         return Optional.of(
                 new ServiceSettings.Relay(limits, check.policy(check.peers(relayAllow), relayRate), entries));
     }
@@ -315,6 +330,10 @@ final class AdmissionOptions {
                 throw command.usage(option + " has no entries, which would allow every client; add an entry, or remove"
                         + " the setting to allow all");
             }
+            return parse(entries);
+        }
+
+        AllowList parse(List<String> entries) {
             try {
                 return AllowList.parse(entries.stream().map(this::resolve).toList());
             } catch (IllegalArgumentException invalid) {
@@ -326,13 +345,15 @@ final class AdmissionOptions {
         /** Replaces a contact name, a ticket or a multiaddr with its peer id. */
         private String resolve(String entry) {
             try {
-                if (Contacts.isName(entry) || Ticket.isTicket(entry) || entry.startsWith("/")) {
+                if (Contacts.isName(entry)) {
                     return Contacts.read(command.shell().environment())
                             .resolve(entry)
                             .peerId()
                             .toString();
                 }
-                return entry;
+                return Ticket.isTicket(entry) || entry.startsWith("/")
+                        ? Ticket.parse(entry).peerId().toString()
+                        : entry;
             } catch (PeerException invalid) {
                 throw command.usage(service + "-allow: \"" + entry
                         + "\" is not an IP address, a network or a known peer: " + invalid.getMessage());

@@ -71,4 +71,11 @@ final class AnnounceOption {
                 .distinct()
                 .toList();
     }
+
+    /** Validates the value without resolving a name. */
+    void check(CliCommand command) {
+        if (host != null && !DNS_NAME.matcher(Texts.pasted(host)).matches()) {
+            address(command);
+        }
+    }
 }

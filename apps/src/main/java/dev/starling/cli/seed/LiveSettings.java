@@ -50,6 +50,7 @@ final class LiveSettings {
             current = current.with(relay.with(now));
             services.accept(current);
             applied = now.all();
+            now.warningsFor("relay-allow", relay.entries()).forEach(warnings);
         }
     }
 }

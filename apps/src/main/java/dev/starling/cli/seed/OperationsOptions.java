@@ -52,12 +52,17 @@ final class OperationsOptions {
 
     /** Returns the address of the monitoring server, resolving a name. */
     Optional<Endpoint> metrics(CliCommand command) {
+        return metricsAddress(command)
+                .map(address -> address.endpoint(command.shell().worlds()));
+    }
+
+    /** Parses the address without resolving a name. */
+    Optional<UdpAddress> metricsAddress(CliCommand command) {
         if (metrics == null) {
             return Optional.empty();
         }
         try {
-            return Optional.of(
-                    UdpAddress.parse(metrics).endpoint(command.shell().worlds()));
+            return Optional.of(UdpAddress.parse(metrics));
         } catch (PeerException invalid) {
             throw command.usage("--metrics takes a host and a port, such as 127.0.0.1:9464, not \"" + metrics + "\"");
         }

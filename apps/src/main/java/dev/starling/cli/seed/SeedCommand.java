@@ -9,6 +9,7 @@ import dev.starling.cli.frame.CommandFailed;
 import dev.starling.cli.frame.Console;
 import dev.starling.cli.frame.ExitCode;
 import dev.starling.cli.frame.JsonLine;
+import dev.starling.cli.frame.OpenDefault;
 import dev.starling.cli.frame.Shell;
 import dev.starling.cli.operations.LogLevel;
 import dev.starling.cli.operations.NodeLog;
@@ -25,8 +26,6 @@ import dev.starling.peer.PeerException;
 import dev.starling.peer.PeerOptions;
 import dev.starling.peer.protocol.ProtocolHost;
 import dev.starling.reach.RelayService;
-import java.nio.file.Files;
-import java.nio.file.Path;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
@@ -137,6 +136,8 @@ public final class SeedCommand extends CliCommand {
         // The command line may enable the services whose options the file sets.
         all = true;
         settings();
+        announce.check(this);
+        operations.metricsAddress(this);
     }
 
     @Override
@@ -173,25 +174,11 @@ public final class SeedCommand extends CliCommand {
         }
     }
 
-    /**
-     * A full disk or a failed deployment leaves an empty file, with which a restricted seed would restart as an open one. The profile's file
-     * serves all commands and may be empty on purpose, so it gets only a warning.
-     */
     private Optional<String> checkForLostSettings(ServiceSettings settings) {
-        Optional<Path> file = configurationFile().filter(Files::isRegularFile);
-        boolean named = namedConfigurationFile().isPresent();
-        boolean empty = configuration().inFile().isEmpty();
-        if (file.isEmpty() || hasTable() || settings.openServices().isEmpty() || (!named && !empty)) {
-            return Optional.empty();
-        }
-        String problem =
-                file.get() + " has no settings for the seed, which leaves these services open to every client: "
-                        + String.join(", ", settings.openServices())
-                        + "; restore the file, or write the line [seed] into it to confirm that";
-        if (named && empty) {
-            throw usage(problem);
-        }
-        return Optional.of(problem);
+        List<String> open = settings.openServices();
+        return open.isEmpty()
+                ? Optional.empty()
+                : OpenDefault.check(this, "leaves these services open to every client: " + String.join(", ", open));
     }
 
     private boolean hasTable() {
@@ -248,6 +235,7 @@ public final class SeedCommand extends CliCommand {
                 .filter(option -> !option.getValue().equals(fixed.get(option.getKey())))
                 .map(Map.Entry::getKey)
                 .toList();
+        next.admission.tolerateUnknownContacts();
         ServiceSettings settings = next.settings();
         if (reservations(settings) > reservationCapacity) {
             throw new CommandFailed("--relay-max-reservations can be raised above " + reservationCapacity

@@ -86,6 +86,9 @@ final class TurnOptions {
             throw command.usage(
                     "--turn-user, --turn-secret-file and --turn-address require --turn; add --turn or --all, or remove these options");
         }
+        if (address != null) {
+            parse(command, address);
+        }
         if (users.isEmpty() && secret == null && command.configuration().provides("--turn-user")) {
             throw command.usage(
                     "--turn-user has no entries, which would enable a generated user; add an entry, or remove the setting");
@@ -191,11 +194,7 @@ final class TurnOptions {
 
     private IpAddress own(CliCommand command, Endpoint listen) {
         if (address != null) {
-            try {
-                return IpAddress.parse(address);
-            } catch (IllegalArgumentException noAddress) {
-                throw command.usage("--turn-address must be an IP address such as 192.0.2.7, not \"" + address + "\"");
-            }
+            return parse(command, address);
         }
         if (!listen.ip().isAny()) {
             return listen.ip();
@@ -209,5 +208,13 @@ final class TurnOptions {
                     + (outer.isEmpty() ? "" : " " + outer) + "; choose one with --turn-address IP");
         }
         return outer.getFirst();
+    }
+
+    private static IpAddress parse(CliCommand command, String address) {
+        try {
+            return IpAddress.parse(address);
+        } catch (IllegalArgumentException noAddress) {
+            throw command.usage("--turn-address must be an IP address such as 192.0.2.7, not \"" + address + "\"");
+        }
     }
 }

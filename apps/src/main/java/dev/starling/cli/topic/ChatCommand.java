@@ -76,7 +76,7 @@ public final class ChatCommand extends CliCommand {
             paramLabel = "FILE",
             order = 2,
             description =
-                    "Read the room's secret from the text file FILE. Default: the environment variable STARLING_SECRET; without a secret, anyone who knows the room's name can join.")
+                    "Read the room's secret from the text file FILE. Default: the environment variable STARLING_SECRET (an error if empty); without a secret, anyone who knows the room's name can join.")
     private @Nullable Path secret;
 
     @Option(
@@ -116,6 +116,15 @@ public final class ChatCommand extends CliCommand {
     @Override
     public void checkValues() {
         settings.check(this);
+        name();
+        mailbox();
+    }
+
+    private Optional<URI> mailbox() {
+        return Optional.ofNullable(server)
+                .map(url -> MailboxUrl.parse(url)
+                        .orElseThrow(() -> usage("\"" + url
+                                + "\" is not a valid mailbox server; expected e.g. ws://192.0.2.7:4000/v1")));
     }
 
     @Override
@@ -174,10 +183,7 @@ public final class ChatCommand extends CliCommand {
     }
 
     private ChatFiles.Settings transfers() {
-        Optional<URI> named = Optional.ofNullable(server)
-                .map(url -> MailboxUrl.parse(url)
-                        .orElseThrow(() -> usage("\"" + url
-                                + "\" is not a valid mailbox server; expected e.g. ws://192.0.2.7:4000/v1")));
+        Optional<URI> named = mailbox();
         createDownloadFolder();
         return new ChatFiles.Settings(named, into, settings.timeout());
     }

@@ -94,7 +94,7 @@ public final class CursorsCommand extends CliCommand {
             paramLabel = "FILE",
             order = 3,
             description = "Read the room's secret from FILE; it becomes part of the printed URL. Default: the variable"
-                    + " STARLING_SECRET; without a secret, anyone can join.")
+                    + " STARLING_SECRET (an error if empty); without a secret, anyone can join.")
     private @Nullable Path secret;
 
     @Option(
@@ -132,6 +132,8 @@ public final class CursorsCommand extends CliCommand {
         settings.check(this);
         check();
         ice.check(this);
+        // The command line may add a bootstrap peer.
+        webRtc.check(this, /* hasBootstrap= */ true);
     }
 
     @Override

@@ -15,6 +15,7 @@ import dev.starling.net.tunnel.TunnelAddress;
 import dev.starling.net.tunnel.Tunnels;
 import dev.starling.peer.PeerException;
 import dev.starling.peer.PeerOptions;
+import dev.starling.reach.Ticket;
 import java.util.ArrayList;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
@@ -86,14 +87,14 @@ public final class ExposeCommand extends CliCommand {
     public void checkValues() {
         settings.check(this);
         for (DeclaredTunnels.Table table : DeclaredTunnels.of(configuration(), "expose")) {
-            fromTable(table, Contacts.read(shell().environment()));
+            fromTable(table);
         }
     }
 
     @Override
     public int run(Console console) {
         settings.check(this);
-        List<TunnelDeclaration> tunnels = declarations();
+        List<TunnelDeclaration> tunnels = declarations(console);
         TlsFiles files = new TlsFiles(null, null, settings.trust);
         try (HostSession session =
                 HostSession.serving(shell(), console, settings, files, options -> apply(options, console))) {
@@ -123,8 +124,7 @@ public final class ExposeCommand extends CliCommand {
         }
     }
 
-    private List<TunnelDeclaration> declarations() {
-        Contacts contacts = Contacts.read(shell().environment());
+    private List<TunnelDeclaration> declarations(Console console) {
         // --allow takes several values, so it also takes a target that follows them.
         if (target == null
                 && allowed.size() > 1
@@ -132,14 +132,19 @@ public final class ExposeCommand extends CliCommand {
             target = allowed.removeLast();
         }
         if (target != null) {
-            return List.of(fromArguments(target, contacts));
+            return List.of(fromArguments(target, Contacts.read(shell().environment())));
         }
         List<TunnelDeclaration> declared = DeclaredTunnels.of(configuration(), "expose").stream()
                 .filter(table -> name == null || table.name().equals(name))
-                .map(table -> fromTable(table, contacts))
+                .map(ExposeCommand::fromTable)
                 .toList();
         if (declared.isEmpty() || !allowed.isEmpty() || everyone) {
             throw usage("missing argument TARGET: specify the server to offer, such as 127.0.0.1:22");
+        }
+        Contacts contacts = Contacts.readOrNone(shell().environment());
+        for (TunnelDeclaration tunnel : declared) {
+            contacts.warningsFor("[expose." + tunnel.name() + "]", tunnel.allowed())
+                    .forEach(console::note);
         }
         return declared;
     }
@@ -157,27 +162,30 @@ public final class ExposeCommand extends CliCommand {
                             : "access is denied by default: add --allow PEER, or --public to admit every peer");
         }
         try {
-            return declaration(service, TunnelAddress.parse(server), allowed, everyone, contacts);
+            TunnelDeclaration tunnel = declaration(service, TunnelAddress.parse(server), allowed, everyone);
+            // An unknown name on the command line is a typo, whereas one in a table may be a removed contact.
+            allowed.forEach(contacts::resolve);
+            return tunnel;
         } catch (PeerException e) {
             throw usage(String.valueOf(e.getMessage()));
         }
     }
 
-    private static TunnelDeclaration fromTable(DeclaredTunnels.Table table, Contacts contacts) {
+    private static TunnelDeclaration fromTable(DeclaredTunnels.Table table) {
         TunnelAddress server = table.address("target");
         if (table.list("allow").isEmpty() != table.flag("public")) {
             throw table.invalid(
                     "allow", "set either allow = [\"PEER\"] or public = true, to say which peers may connect");
         }
         try {
-            return declaration(table.name(), server, table.list("allow"), table.flag("public"), contacts);
+            return declaration(table.name(), server, table.list("allow"), table.flag("public"));
         } catch (PeerException e) {
             throw table.invalid("allow", String.valueOf(e.getMessage()));
         }
     }
 
     private static TunnelDeclaration declaration(
-            String service, TunnelAddress server, List<String> peers, boolean open, Contacts contacts) {
+            String service, TunnelAddress server, List<String> peers, boolean open) {
         Tunnels.protocol(service);
         if (server.path().isEmpty() && server.port() == 0) {
             throw new PeerException(
@@ -186,8 +194,10 @@ public final class ExposeCommand extends CliCommand {
         }
         List<String> allow = new ArrayList<>();
         for (String peer : peers) {
-            String id = contacts.resolve(peer).peerId().toString();
-            allow.add(Contacts.isName(peer) ? Contacts.checkedName(peer) : id);
+            allow.add(
+                    Contacts.isName(peer)
+                            ? Contacts.checkedName(peer)
+                            : Ticket.parse(peer).peerId().toString());
         }
         return new TunnelDeclaration(service, server, List.copyOf(allow), open);
     }

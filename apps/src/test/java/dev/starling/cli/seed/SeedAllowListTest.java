@@ -3,6 +3,7 @@ package dev.starling.cli.seed;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import dev.starling.admission.AllowList;
 import dev.starling.cli.Cli;
 import dev.starling.cli.frame.CommandFailed;
 import dev.starling.cli.frame.ExitCode;
@@ -103,7 +104,7 @@ class SeedAllowListTest {
     }
 
     @ParameterizedTest
-    @CsvSource({"'', has no settings", "# The settings of, has no settings", "[seed];turn-user = [], has no entries"})
+    @CsvSource({"'', has no settings", ";;, has no settings", "[seed];turn-user = [], has no entries"})
     void a_seed_does_not_start_open_with_a_file_that_has_lost_its_settings(String lines, String message)
             throws IOException {
         Path file = Files.writeString(home.resolve("seed.toml"), lines.replace(';', '\n'));
@@ -148,5 +149,22 @@ class SeedAllowListTest {
                 .map(settings -> settings.relay().orElseThrow().policy().allowed())
                 .map(list -> list.allows(PeerId.parse(ANN), Optional.empty()))
                 .containsExactly(true, false);
+    }
+
+    @Test
+    void a_removed_contact_admits_no_peer_and_does_not_block_a_reload() throws IOException {
+        Configuration file = new Configuration(Optional.of(home.resolve("config.toml")), List.of(), Map.of());
+        for (String contacts : List.of("", "ann = 'damaged'", "not TOML")) {
+            Files.writeString(home.resolve("contacts.toml"), contacts);
+            SeedCommand next = CommandLine.populateCommand(command(), "--relay", "--relay-allow", "ann");
+            next.configured(file, this::command);
+            SeedCommand running = command();
+            running.configured(file, () -> next);
+            ServiceSettings settings = running.reload(Map.of()).settings();
+            assertThat(settings.relay().orElseThrow().policy().allowed()).isSameAs(AllowList.CLOSED);
+            List<String> warnings = new ArrayList<>();
+            new LiveSettings(settings, environment, warnings::add).followContacts(_ -> {});
+            assertThat(warnings.getLast()).contains("in relay-allow admits no peer");
+        }
     }
 }
