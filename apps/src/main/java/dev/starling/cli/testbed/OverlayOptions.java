@@ -205,4 +205,15 @@ final class OverlayOptions {
             throw command.usage("--kill-at takes 1 to " + (most > 0 ? most : ROUNDS_MAX) + ", not " + killAt);
         }
     }
+
+    /** Validates the values that are given, and returns whether they select an overlay. */
+    boolean checkValues(CliCommand command, int peers, long seed) {
+        int most = rounds(command, command.given(), /* simulated= */ false, /* once= */ false);
+        if (overlay == null) {
+            return false;
+        }
+        victims(command, settings(command, peers, seed));
+        killAt(command, command.given(), most, /* once= */ false);
+        return true;
+    }
 }

@@ -6,7 +6,6 @@ import dev.starling.testbed.live.Control;
 import dev.starling.testbed.scenario.Recording;
 import java.io.BufferedWriter;
 import java.io.IOException;
-import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.function.BiConsumer;
@@ -16,16 +15,17 @@ import org.jspecify.annotations.Nullable;
 final class RecordingFile implements BiConsumer<Duration, Control>, AutoCloseable {
     private final @Nullable Path path;
     private final @Nullable BufferedWriter writer;
+    private String unwrittenHead = "";
 
     private RecordingFile(@Nullable Path path, @Nullable BufferedWriter writer) {
         this.path = path;
         this.writer = writer;
     }
 
-    /** Creates or truncates the file. */
+    /** Opens the file, which keeps its content until the first {@link #line}. */
     static RecordingFile open(@Nullable Path path) {
         try {
-            return new RecordingFile(path, path == null ? null : Files.newBufferedWriter(path));
+            return new RecordingFile(path, path == null ? null : new DeferredFile(path).writer());
         } catch (IOException e) {
             throw new CommandFailed("cannot write the recording " + path + ": " + FileErrors.text(e));
         }
@@ -41,12 +41,18 @@ final class RecordingFile implements BiConsumer<Duration, Control>, AutoCloseabl
         return andThen(other);
     }
 
+    /** Sets the first line, which is written together with the next one, when the run has started. */
+    void head(String line) {
+        unwrittenHead = line + System.lineSeparator();
+    }
+
     void line(String line) {
         if (writer == null) {
             return;
         }
         try {
-            writer.write(line);
+            writer.write(unwrittenHead + line);
+            unwrittenHead = "";
             writer.newLine();
             writer.flush();
         } catch (IOException e) {

@@ -249,6 +249,26 @@ public final class TestbedCommand extends CliCommand {
     }
 
     @Override
+    public void checkValues() {
+        if (!overlays.checkValues(this, peers, seed)) {
+            checkMainJob();
+        }
+        port();
+        shape();
+        transport();
+    }
+
+    private void checkMainJob() {
+        int most = simulated ? SIMULATED_PEERS_MAX : PEERS_MAX;
+        if (peers < 2 || peers > most) {
+            throw usage("--peers takes 2 to " + most + (simulated ? "" : ", or up to 10000 with --simulated") + ", not "
+                    + peers);
+        }
+        port();
+        tracing.check(this, record);
+    }
+
+    @Override
     public int run(Console console) {
         Optional<OverlayOptions.Run> overlay = overlays.check(
                 this, action, peers, seed, simulated, once, noPage ? Optional.empty() : Optional.of(port()));
@@ -323,13 +343,7 @@ public final class TestbedCommand extends CliCommand {
     }
 
     private int mainJob(Console console) {
-        int most = simulated ? SIMULATED_PEERS_MAX : PEERS_MAX;
-        if (peers < 2 || peers > most) {
-            throw usage("--peers takes 2 to " + most + (simulated ? "" : ", or up to 10000 with --simulated") + ", not "
-                    + peers);
-        }
-        port();
-        tracing.check(this, record);
+        checkMainJob();
         if (!simulated) {
             OpenFileLimit.require(sockets(transport(), peers, shape()), "a testbed of " + peers + " peers");
         }
@@ -393,10 +407,11 @@ public final class TestbedCommand extends CliCommand {
                 JobTraces traces = tracing.open(shell(), world, file.seed(), traceRate);
                 MainJob job = MainJob.of(
                         world, settings, ScenarioReporter.watched(progress, stop), traces, once ? Watch.NONE : log)) {
-            recording.line(
+            recording.head(
                     Recording.withTraceRate(Recording.head(file.simulated(), settings, file.links()), traceRate));
             Duration began = world.elapsed();
             boolean started = job.start();
+            tracing.beginFile();
             if (!started) {
                 console.note("not all peers were ready and linked after "
                         + world.elapsed().minus(began).toSeconds() + " s; continuing with the other peers");

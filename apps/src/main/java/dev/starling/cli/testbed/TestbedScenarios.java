@@ -126,7 +126,7 @@ final class TestbedScenarios {
         try (ScenarioReporter reporter = new ScenarioReporter(shell, console);
                 World world = virtual ? ScenarioRun.world(scenario) : sockets();
                 RecordingFile recording = RecordingFile.open(record)) {
-            recording.line(Recording.head(virtual, scenario.settings(virtual), scenario.links()));
+            recording.head(Recording.head(virtual, scenario.settings(virtual), scenario.links()));
             Iterator<Scenario.Event> events = scenario.events().iterator();
             ScenarioRun.Result result = ScenarioRun.run(
                     scenario,

@@ -15,7 +15,6 @@ import java.io.IOException;
 import java.net.URI;
 import java.net.URLDecoder;
 import java.nio.charset.StandardCharsets;
-import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
@@ -56,6 +55,8 @@ final class TraceOptions {
                     + " to trace, from 0 to 1. Default: ${DEFAULT-VALUE}.")
     private double rate = 1;
 
+    private @Nullable DeferredFile opened;
+
     TraceOptions() {}
 
     /**
@@ -67,7 +68,8 @@ final class TraceOptions {
         List<SpanSink> sinks = new ArrayList<>();
         if (file != null) {
             try {
-                sinks.add(new JsonLinesExporter(Files.newBufferedWriter(file)));
+                opened = new DeferredFile(file);
+                sinks.add(new JsonLinesExporter(opened.writer()));
             } catch (IOException e) {
                 throw new CommandFailed("cannot write " + file + ": " + FileErrors.text(e));
             }
@@ -79,6 +81,17 @@ final class TraceOptions {
             sinks.add(new ZipkinExporter(zipkin));
         }
         return JobTraces.of(world, seed, share, sinks);
+    }
+
+    /** Discards the spans of an earlier run once this one has started, because it may write none. */
+    void beginFile() {
+        try {
+            if (opened != null) {
+                opened.begin();
+            }
+        } catch (IOException e) {
+            throw new CommandFailed("cannot write " + file + ": " + FileErrors.text(e));
+        }
     }
 
     double rate() {

@@ -1,14 +1,20 @@
 package dev.starling.testbed.lab;
 
 import java.io.IOException;
+import java.nio.file.DirectoryIteratorException;
+import java.nio.file.DirectoryStream;
 import java.nio.file.Files;
+import java.nio.file.NoSuchFileException;
 import java.nio.file.Path;
 import java.nio.file.StandardCopyOption;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Locale;
+import java.util.Objects;
 import java.util.Optional;
+import java.util.Set;
 import java.util.UUID;
+import java.util.concurrent.ConcurrentHashMap;
 import java.util.stream.Collectors;
 
 /**
@@ -19,7 +25,11 @@ public final class LabStore {
     private static final String COLUMNS = "label,x,claimed,relation,within,missing,mean,sd,min,p50,p90,p99,max";
     private static final int NUMBERS_FROM = 4;
 
+    private static final String TEMPORARY_GLOB = ".starling-????????-????-????-????-????????????.new";
+    private static final int ATTEMPTS_MAX = 8;
+
     private final Path folder;
+    private final Set<Path> cleaned = ConcurrentHashMap.newKeySet();
 
     /**
      * Creates a store.
@@ -62,6 +72,35 @@ public final class LabStore {
         Path file = folder.resolve(name);
         // Resolve a symbolic link so that it is not replaced.
         Path target = Files.exists(file) ? file.toRealPath() : file;
+        removeLeftovers(Objects.requireNonNull(target.toAbsolutePath().getParent()));
+        for (int attempt = 1; ; attempt++) {
+            try {
+                replace(target, text);
+                return;
+            } catch (NoSuchFileException e) {
+                // Another run may have taken the temporary file for a leftover, which each run does only once.
+                if (attempt == ATTEMPTS_MAX) {
+                    throw e;
+                }
+            }
+        }
+    }
+
+    /** Removes the temporary files of killed runs before the first write to a directory. */
+    private void removeLeftovers(Path directory) {
+        if (!cleaned.add(directory)) {
+            return;
+        }
+        try (DirectoryStream<Path> leftovers = Files.newDirectoryStream(directory, TEMPORARY_GLOB)) {
+            for (Path leftover : leftovers) {
+                Files.deleteIfExists(leftover);
+            }
+        } catch (IOException | DirectoryIteratorException notPermitted) {
+            // A leftover blocks nothing, and the next run tries again.
+        }
+    }
+
+    private static void replace(Path target, String text) throws IOException {
         Path next = target.resolveSibling(".starling-" + UUID.randomUUID() + ".new");
         try {
             Files.writeString(next, text);

@@ -74,4 +74,13 @@ class LabStoreTest {
                 .doesNotContain("http:", "https:", "<script");
         assertThat(Files.readString(file().resolveSibling("claims.md"))).contains("| infect-and-die |", "| holds |");
     }
+
+    @Test
+    void the_next_run_removes_the_temporary_file_of_a_killed_one() throws IOException {
+        Path leftover = Files.createFile(folder.resolve(".starling-01234567-89ab-cdef-0123-456789abcdef.new"));
+        Path other = Files.createFile(folder.resolve(".starling-notes.new"));
+        new LabStore(folder).keep("claims.md", "text");
+        assertThat(leftover).doesNotExist();
+        assertThat(other).exists();
+    }
 }
