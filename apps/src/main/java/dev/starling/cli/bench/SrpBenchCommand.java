@@ -49,16 +49,25 @@ final class SrpBenchCommand extends CliCommand {
     }
 
     @Override
-    public int run(Console console) {
+    public void checkValues() {
         if (beside != null && (beside < 1 || beside > PORT_MAX)) {
             throw usage("--beside takes a port from 1 to " + PORT_MAX + ", not " + beside);
         }
-        List<SrpBenchmark.Part> parts;
+        parts();
+    }
+
+    private List<SrpBenchmark.Part> parts() {
         try {
-            parts = FigureTable.parts(List.of(SrpBenchmark.Part.values()), only);
+            return FigureTable.parts(List.of(SrpBenchmark.Part.values()), only);
         } catch (IllegalArgumentException e) {
             throw usage(String.valueOf(e.getMessage()));
         }
+    }
+
+    @Override
+    public int run(Console console) {
+        checkValues();
+        List<SrpBenchmark.Part> parts = parts();
         Progress progress = new Progress(shell(), true);
         FigureTable table = new FigureTable(console, progress);
         SrpBenchmark.Meters meters = new SrpBenchmark.Meters(

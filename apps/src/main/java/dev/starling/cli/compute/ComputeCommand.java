@@ -148,6 +148,19 @@ public final class ComputeCommand extends CliCommand {
     @Override
     public void checkValues() {
         settings.check(this);
+        if (copies != null && (copies < 1 || copies > COPIES_MAX)) {
+            throw usage("--copies must be from 1 to " + COPIES_MAX + ", not " + copies);
+        }
+        parallelism();
+        limits();
+    }
+
+    private int parallelism() {
+        int parallelism = cores == null ? Runtime.getRuntime().availableProcessors() : cores;
+        if (parallelism < (local ? 1 : 0) || parallelism > CORES_MAX) {
+            throw usage("--cores must be from " + (local ? 1 : 0) + " to " + CORES_MAX + ", not " + parallelism);
+        }
+        return parallelism;
     }
 
     @Override
@@ -163,13 +176,7 @@ public final class ComputeCommand extends CliCommand {
                     throw usage("--local uses no network, so it cannot be combined with " + option
                             + "; leave out one of them");
                 });
-        if (copies != null && (copies < 1 || copies > COPIES_MAX)) {
-            throw usage("--copies must be from 1 to " + COPIES_MAX + ", not " + copies);
-        }
-        int parallelism = cores == null ? Runtime.getRuntime().availableProcessors() : cores;
-        if (parallelism < (local ? 1 : 0) || parallelism > CORES_MAX) {
-            throw usage("--cores must be from " + (local ? 1 : 0) + " to " + CORES_MAX + ", not " + parallelism);
-        }
+        int parallelism = parallelism();
         Limits limits = limits();
         try {
             byte[] bytes = readProgram(module);

@@ -68,14 +68,20 @@ public final class FindCommand extends CliCommand {
     }
 
     @Override
+    public void checkValues() {
+        if (count != null && count < 1) {
+            throw usage("--count must be at least 1, not " + count);
+        }
+        settings.check(this);
+    }
+
+    @Override
     public int run(Console console) {
         LookupTarget what = wanted;
         if (what == null) {
             throw usage("missing argument: specify a peer id (12D3Koo…), a CID (bafy…) or a name (/ipns/k51…)");
         }
-        if (count != null && count < 1) {
-            throw usage("--count must be at least 1, not " + count);
-        }
+        checkValues();
         try (DhtSession session = DhtSession.open(this, console, settings, network, Mode.CLIENT, options -> {})) {
             switch (what) {
                 case LookupTarget.OfPeer(PeerId peer) -> peer(session, peer, console);

@@ -85,6 +85,11 @@ public final class ProvideCommand extends CliCommand {
     }
 
     @Override
+    public void checkValues() {
+        settings.check(this);
+    }
+
+    @Override
     public int run(Console console) {
         Cid content = cid;
         if (content == null) {

@@ -43,6 +43,11 @@ public final class PublishNameCommand extends CliCommand {
     }
 
     @Override
+    public void checkValues() {
+        settings.check(this);
+    }
+
+    @Override
     public int run(Console console) {
         String path = path();
         if (settings.state() == null && settings.lastingId(shell()).isEmpty()) {

@@ -45,6 +45,11 @@ public final class ResolveNameCommand extends CliCommand {
     }
 
     @Override
+    public void checkValues() {
+        settings.check(this);
+    }
+
+    @Override
     public int run(Console console) {
         PeerId wanted = name;
         if (wanted == null) {

@@ -106,18 +106,26 @@ public final class PublishCommand extends CliCommand {
     }
 
     @Override
-    public int run(Console console) {
-        ClusterKeys keys = group.keys(this);
-        if (text == null && file == null && !configuration().provides("--bootstrap")) {
-            text = network.lastAddressMeantAsText();
-        }
-        network.requireBootstrap(this);
+    public void checkValues() {
+        network.check(this);
+        group.check(this);
         if (holders < 1) {
             throw usage("--wait must be at least 1, not " + holders);
         }
         if (event.isEmpty()) {
             throw usage("--event is empty; give a label, or leave the option out to use the label \"message\"");
         }
+        options();
+    }
+
+    @Override
+    public int run(Console console) {
+        ClusterKeys keys = group.keys(this);
+        if (text == null && file == null && !configuration().provides("--bootstrap")) {
+            text = network.lastAddressMeantAsText();
+        }
+        network.requireBootstrap(this);
+        checkValues();
         PublishOptions options = options();
         byte[] message = message();
         Endpoint listen = PeerSession.listen(network, shell().worlds());

@@ -83,15 +83,22 @@ public final class SubscribeCommand extends CliCommand {
     }
 
     @Override
-    public int run(Console console) {
-        ClusterKeys keys = group.keys(this);
-        network.requireBootstrap(this);
+    public void checkValues() {
+        network.check(this);
+        group.check(this);
         if (count != null && count < 1) {
             throw usage("--count must be at least 1, not " + count);
         }
         if (event != null && event.isEmpty()) {
             throw usage("--event is empty; give a label, or leave the option out to print all messages");
         }
+    }
+
+    @Override
+    public int run(Console console) {
+        ClusterKeys keys = group.keys(this);
+        network.requireBootstrap(this);
+        checkValues();
         Endpoint listen = PeerSession.listen(network, shell().worlds());
         try (PeerSession session =
                 PeerSession.open(shell(), console, network, listen, o -> o.clusterId(keys.clusterId()))) {

@@ -165,6 +165,9 @@ public final class HostCommand extends CliCommand {
     @Override
     public void checkValues() {
         settings.check(this);
+        if (topics.contains("")) {
+            throw usage("--topic is empty; specify the topic's name");
+        }
     }
 
     @Override
@@ -224,9 +227,6 @@ public final class HostCommand extends CliCommand {
         if (certificateKey != null && certificate == null) {
             throw usage("--certificate-key requires --certificate; add --certificate FILE with the certificate"
                     + " chain that belongs to the key");
-        }
-        if (topics.contains("")) {
-            throw usage("--topic is empty; specify the topic's name");
         }
         if (!announced.isEmpty() && listen.isEmpty()) {
             console.note("--announce without --listen: this host listens on a random port, to which "

@@ -78,10 +78,15 @@ public final class IdCommand extends CliCommand {
     }
 
     @Override
-    public int run(Console console) {
+    public void checkValues() {
         if (key != null && state != null) {
             throw usage(CommandEnvironment.ONE_IDENTITY);
         }
+    }
+
+    @Override
+    public int run(Console console) {
+        checkValues();
         Ticket ticket = OwnTicket.of(shell(), key == null ? state : key, bootstrap, announced);
         String text = ticket.toString();
         // A QR code stores capitals more compactly, and the case of a ticket does not matter.

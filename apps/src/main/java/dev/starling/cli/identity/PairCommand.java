@@ -92,6 +92,13 @@ public final class PairCommand extends CliCommand {
     }
 
     @Override
+    public void checkValues() {
+        if (server != null) {
+            mailbox(server);
+        }
+    }
+
+    @Override
     public int run(Console console) {
         if (name != null && Code.isValid(name)) {
             throw usage("missing argument NAME: put your name for the other machine first, as in starling pair desktop "

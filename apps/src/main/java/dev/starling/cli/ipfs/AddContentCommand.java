@@ -79,13 +79,23 @@ public final class AddContentCommand extends IpfsAction {
     }
 
     @Override
+    public void checkValues() {
+        checkOutput();
+        network.settings.check(this);
+    }
+
+    private void checkOutput() {
+        if (onlyHash && car != null) {
+            throw usage("--only-hash and --car exclude each other; --car prints the CID too, so leave out --only-hash");
+        }
+    }
+
+    @Override
     public int run(Console console) {
         if (path == null) {
             throw usage("missing argument PATH: specify a file or a folder");
         }
-        if (onlyHash && car != null) {
-            throw usage("--only-hash and --car exclude each other; --car prints the CID too, so leave out --only-hash");
-        }
+        checkOutput();
         boolean serves = !onlyHash && car == null;
         if (serves) {
             network.check(this);

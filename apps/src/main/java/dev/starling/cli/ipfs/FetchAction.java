@@ -32,6 +32,11 @@ public abstract class FetchAction extends IpfsAction {
         return content;
     }
 
+    @Override
+    public void checkValues() {
+        fetch.checkValues(this);
+    }
+
     final void checkFetchOptions() {
         fetch.check(this);
     }

@@ -100,4 +100,10 @@ final class FetchOptions {
                     "\"" + UrlText.redact(bare) + "\" is not a base URL such as https://example.org");
         }
     }
+
+    /** Validates the values that are given, without requiring a source. */
+    void checkValues(CliCommand command) {
+        limits.check(command);
+        network.settings.check(command);
+    }
 }

@@ -48,16 +48,26 @@ public final class GatewayCommand extends IpfsAction {
     }
 
     @Override
-    public int run(Console console) {
+    public void checkValues() {
         if (port < 0 || port > 65_535) {
             throw usage("--port must be between 0 and 65535, not " + port);
         }
-        IpAddress address;
+        address();
+        fetch.checkValues(this);
+    }
+
+    private IpAddress address() {
         try {
-            address = IpAddress.parse(bind);
+            return IpAddress.parse(bind);
         } catch (IllegalArgumentException e) {
             throw usage("--bind must be an IP address such as 127.0.0.1, not \"" + bind + "\"");
         }
+    }
+
+    @Override
+    public int run(Console console) {
+        checkValues();
+        IpAddress address = address();
         fetch.check(this);
         try (IpfsSession session = IpfsSession.forFetching(this, console, fetch, /* lasting= */ true);
                 IpfsGateway gateway = IpfsGateway.open(session.ipfs(), bind, port, console::note)) {

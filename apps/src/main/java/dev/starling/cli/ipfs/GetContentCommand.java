@@ -36,11 +36,17 @@ public final class GetContentCommand extends FetchAction {
     }
 
     @Override
-    public int run(Console console) {
-        IpfsPath path = content();
+    public void checkValues() {
         if ("-".equals(output)) {
             throw usage("--output takes a file or a folder, not \"-\"; 'starling ipfs cat' writes a file to stdout");
         }
+        super.checkValues();
+    }
+
+    @Override
+    public int run(Console console) {
+        IpfsPath path = content();
+        checkValues();
         checkFetchOptions();
         Path target = ContentDownload.target(shell(), Destination.of(shell(), output, this::usage), path);
         if (output != null && !output.endsWith("/") && Files.isDirectory(shell().path(output))) {

@@ -57,6 +57,9 @@ public final class ImportCommand extends IpfsAction {
     @Override
     public void checkValues() {
         limits.check(this);
+        if (output == null) {
+            network.settings.check(this);
+        }
     }
 
     @Override

@@ -84,6 +84,14 @@ public final class LiveGnutellaCommand extends CliCommand {
     }
 
     @Override
+    public void checkValues() {
+        options.checkSearch(this);
+        if (listen != null) {
+            SharingOptions.listen(this, listen);
+        }
+    }
+
+    @Override
     public int run(Console console) {
         options.check(this);
         Position own = position != null ? position : connect.isEmpty() ? Position.ULTRAPEER : Position.LEAF;

@@ -88,6 +88,17 @@ public final class LiveNapsterCommand extends CliCommand {
     }
 
     @Override
+    public void checkValues() {
+        if (nick != null && (nick.length() > NICK_CHARS || !nick.matches("[A-Za-z0-9_\\[\\]{}@^!$-]+"))) {
+            throw usage("--nick must have 1 to " + NICK_CHARS + " letters, digits or _[]{}-@^!$, not \"" + nick + "\"");
+        }
+        options.checkSearch(this);
+        if (listen != null) {
+            SharingOptions.listen(this, listen);
+        }
+    }
+
+    @Override
     public int run(Console console) {
         options.check(this);
         if (serve == (server != null)) {
@@ -96,9 +107,7 @@ public final class LiveNapsterCommand extends CliCommand {
         if (serve && (folder != null || nick != null || options.search != null || options.firewalled)) {
             throw usage("a server does not share or search files; for that, run a separate  starling napster --server");
         }
-        if (nick != null && (nick.length() > NICK_CHARS || !nick.matches("[A-Za-z0-9_\\[\\]{}@^!$-]+"))) {
-            throw usage("--nick must have 1 to " + NICK_CHARS + " letters, digits or _[]{}-@^!$, not \"" + nick + "\"");
-        }
+        checkValues();
         StopSignal stop = new StopSignal();
         shell().worlds().signalsTo(stop);
         try (World world = shell().worlds().open(console::note)) {

@@ -50,9 +50,7 @@ final class SharingOptions {
     SharingOptions() {}
 
     void check(CliCommand command) {
-        if (search != null && search.isBlank()) {
-            throw command.usage("--search is empty; specify one or more words of a file name");
-        }
+        checkSearch(command);
         if (get && search == null) {
             throw command.usage("--get requires --search; add --search WORDS to say which file to download");
         }
@@ -99,5 +97,11 @@ final class SharingOptions {
                         () -> new CommandFailed(
                                 option + ": " + text.substring(0, colon)
                                         + " cannot be resolved to an IPv4 address; check its spelling and the network, or give an IP address"));
+    }
+
+    void checkSearch(CliCommand command) {
+        if (search != null && search.isBlank()) {
+            throw command.usage("--search is empty; specify one or more words of a file name");
+        }
     }
 }

@@ -54,9 +54,17 @@ final class DocumentsSimulation extends Simulation {
     }
 
     @Override
+    void checkSettings() {
+        settings();
+    }
+
+    private DocumentsExperiment.Settings settings() {
+        return new DocumentsExperiment.Settings(peers(), edits, loss, crashing, (int) apart.toSeconds());
+    }
+
+    @Override
     boolean run(Console console, Progress progress, long firstSeed, int runs) {
-        DocumentsExperiment.Settings settings =
-                new DocumentsExperiment.Settings(peers(), edits, loss, crashing, (int) apart.toSeconds());
+        DocumentsExperiment.Settings settings = settings();
         boolean right = true;
         for (int i = 0; i < runs; i++) {
             DocumentsExperiment.Run run = DocumentsExperiment.run(settings, firstSeed + i, progress);

@@ -68,10 +68,20 @@ abstract class ExperimentSimulation extends Simulation implements DistributableR
     }
 
     @Override
-    final boolean run(Console console, Progress progress, long firstSeed, int count) {
+    void checkSettings() {
+        checkThreads();
+        experiment();
+    }
+
+    private void checkThreads() {
         if (threads < 1 || threads > THREADS_MAX) {
             throw usage("--threads takes 1 to " + THREADS_MAX + ", not " + threads);
         }
+    }
+
+    @Override
+    final boolean run(Console console, Progress progress, long firstSeed, int count) {
+        checkThreads();
         Experiment experiment = experiment();
         Duration before = cpu();
         boolean held;

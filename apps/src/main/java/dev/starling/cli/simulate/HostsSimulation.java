@@ -58,10 +58,18 @@ final class HostsSimulation extends Simulation {
     }
 
     @Override
-    boolean run(Console console, Progress progress, long firstSeed, int runs) {
+    void checkSettings() {
+        settings();
+    }
+
+    private HostsExperiment.Settings settings() {
         Duration[] range = latencies.range();
-        HostsExperiment.Settings settings =
-                new HostsExperiment.Settings(peers(), links, security, range[0], range[1], duration);
+        return new HostsExperiment.Settings(peers(), links, security, range[0], range[1], duration);
+    }
+
+    @Override
+    boolean run(Console console, Progress progress, long firstSeed, int runs) {
+        HostsExperiment.Settings settings = settings();
         List<HostsExperiment.Run> done = new ArrayList<>();
         for (int i = 0; i < runs; i++) {
             HostsExperiment.Run run = HostsExperiment.run(settings, firstSeed + i, progress);

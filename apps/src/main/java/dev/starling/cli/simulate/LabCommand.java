@@ -207,10 +207,31 @@ public final class LabCommand extends CliCommand {
     }
 
     @Override
-    public int run(Console console) {
+    public void checkValues() {
+        checkThreads();
+        comparedMethods();
+    }
+
+    private void checkThreads() {
         if (threads < 1 || threads > 64) {
             throw usage("--threads takes 1 to 64, not " + threads);
         }
+    }
+
+    private Map<String, Experiment> comparedMethods() {
+        if (runs < 1 || runs > 10_000) {
+            throw usage("--runs must be from 1 to 10000, not " + runs);
+        }
+        try {
+            return Comparison.ways(peers, dead);
+        } catch (IllegalArgumentException e) {
+            throw usage(String.valueOf(e.getMessage()));
+        }
+    }
+
+    @Override
+    public int run(Console console) {
+        checkThreads();
         if (!more.isEmpty() && !SHARING.contains(action)) {
             throw usage("unexpected argument \"" + more.getFirst()
                     + "\"; only manifest, share and gather take more than one argument after the action");
@@ -278,15 +299,7 @@ public final class LabCommand extends CliCommand {
         if (!name.isEmpty()) {
             throw usage("'lab compare' takes no argument, but was given \"" + name + "\"");
         }
-        if (runs < 1 || runs > 10_000) {
-            throw usage("--runs must be from 1 to 10000, not " + runs);
-        }
-        Map<String, Experiment> methods;
-        try {
-            methods = Comparison.ways(peers, dead);
-        } catch (IllegalArgumentException e) {
-            throw usage(String.valueOf(e.getMessage()));
-        }
+        Map<String, Experiment> methods = comparedMethods();
         Progress progress = new Progress(shell(), true);
         methods.forEach((method, experiment) -> {
             progress.at(method, 0, 1);

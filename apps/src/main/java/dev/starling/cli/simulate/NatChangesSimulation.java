@@ -49,12 +49,17 @@ final class NatChangesSimulation extends Simulation {
     private record Row(Transport transport, NatRebindingExperiment.Change what, String side, long silenceMs) {}
 
     @Override
-    boolean run(Console console, Progress progress, long firstSeed, int runs) {
-        noteFixedPeers(console);
-        String nat = kind.toLowerCase(Locale.ROOT);
+    void checkSettings() {
         if (withinMs < 1) {
             throw new IllegalArgumentException("--within must be at least 1 ms, not " + withinMs);
         }
+    }
+
+    @Override
+    boolean run(Console console, Progress progress, long firstSeed, int runs) {
+        noteFixedPeers(console);
+        String nat = kind.toLowerCase(Locale.ROOT);
+        checkSettings();
         List<Row> rows = new ArrayList<>();
         for (Transport transport : Transport.values()) {
             for (NatRebindingExperiment.Change what : NatRebindingExperiment.Change.values()) {

@@ -78,11 +78,18 @@ final class NatMatrixSimulation extends Simulation {
     }
 
     @Override
-    boolean run(Console console, Progress progress, long firstSeed, int runs) {
-        noteFixedPeers(console);
+    void checkSettings() {
         if (latencyMs < 0 || latencyMs > LATENCY_MS_MAX) {
             throw new IllegalArgumentException("--latency takes 0 to " + LATENCY_MS_MAX + " ms, not " + latencyMs);
         }
+        transport();
+        kinds();
+    }
+
+    @Override
+    boolean run(Console console, Progress progress, long firstSeed, int runs) {
+        noteFixedPeers(console);
+        checkSettings();
         NatMatrix matrix = NatMatrix.run(transport(), kinds(), Duration.ofMillis(latencyMs), firstSeed, runs, progress);
         progress.clear();
         if (svg != null) {

@@ -32,7 +32,7 @@ final class NatMixSimulation extends Simulation {
     }
 
     @Override
-    boolean run(Console console, Progress progress, long firstSeed, int runs) {
+    void checkSettings() {
         if (peers() < 2 || peers() > NatMeshExperiment.HOMES_MAX) {
             throw new IllegalArgumentException(
                     "--peers takes 2 to " + NatMeshExperiment.HOMES_MAX + ", not " + peers());
@@ -40,6 +40,11 @@ final class NatMixSimulation extends Simulation {
         if (!(hard >= 0 && hard <= 1)) {
             throw new IllegalArgumentException("--hard takes a fraction from 0 to 1, not " + hard);
         }
+    }
+
+    @Override
+    boolean run(Console console, Progress progress, long firstSeed, int runs) {
+        checkSettings();
         boolean allConnected = true;
         for (int i = 0; i < runs; i++) {
             long seed = firstSeed + i;

@@ -85,6 +85,19 @@ abstract class Simulation extends CliCommand {
     }
 
     @Override
+    public void checkValues() {
+        count();
+        try {
+            checkSettings();
+        } catch (IllegalArgumentException e) {
+            throw usage(String.valueOf(e.getMessage()));
+        }
+    }
+
+    /** Validates this simulation's own options without running it. It may throw {@link IllegalArgumentException}. */
+    void checkSettings() {}
+
+    @Override
     public final int run(Console console) {
         int count = count();
         try {

@@ -77,17 +77,28 @@ final class SrpClaimsSimulation extends Simulation {
     }
 
     @Override
-    boolean run(Console console, Progress progress, long firstSeed, int runs) {
-        if (flock != null) {
-            return flock(flock, console, progress, firstSeed);
+    void checkSettings() {
+        if (flock == null) {
+            plan(1, 1);
         }
-        SrpClaims.Plan plan = new SrpClaims.Plan(
+    }
+
+    private SrpClaims.Plan plan(long firstSeed, int runs) {
+        return new SrpClaims.Plan(
                 Set.copyOf(FigureTable.parts(List.of(SrpClaims.Part.values()), only)),
                 peers(),
                 sizes.isEmpty() ? List.of(1024) : sizes,
                 flooded,
                 firstSeed,
                 runs);
+    }
+
+    @Override
+    boolean run(Console console, Progress progress, long firstSeed, int runs) {
+        if (flock != null) {
+            return flock(flock, console, progress, firstSeed);
+        }
+        SrpClaims.Plan plan = plan(firstSeed, runs);
         Path folder = report.toAbsolutePath().getParent();
         if (Files.isDirectory(report) || folder == null || !Files.isWritable(folder)) {
             throw new IllegalArgumentException("--report must name a file in a writable folder, not " + report);

@@ -134,6 +134,11 @@ final class SrpSimulation extends Simulation {
     }
 
     @Override
+    void checkSettings() {
+        settings();
+    }
+
+    @Override
     boolean run(Console console, Progress progress, long firstSeed, int runs) {
         SrpExperiment.Settings settings = settings();
         List<SrpExperiment.Run> done = new ArrayList<>();

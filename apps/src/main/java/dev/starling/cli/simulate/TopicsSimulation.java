@@ -71,9 +71,13 @@ final class TopicsSimulation extends Simulation {
     }
 
     @Override
-    boolean run(Console console, Progress progress, long firstSeed, int count) {
+    void checkSettings() {
+        settings();
+    }
+
+    private TopicsExperiment.Settings settings() {
         Duration[] range = latencies.range();
-        TopicsExperiment.Settings settings = new TopicsExperiment.Settings(
+        return new TopicsExperiment.Settings(
                 peers(),
                 links,
                 messages,
@@ -82,6 +86,11 @@ final class TopicsSimulation extends Simulation {
                 8 * bandwidth,
                 range[0],
                 range[1]);
+    }
+
+    @Override
+    boolean run(Console console, Progress progress, long firstSeed, int count) {
+        TopicsExperiment.Settings settings = settings();
         List<TopicsExperiment.Run> runs = new ArrayList<>();
         double cpuSum = 0;
         for (int i = 0; i < count; i++) {

@@ -37,13 +37,21 @@ public final class TrackerCommand extends CliCommand {
     }
 
     @Override
-    public int run(Console console) {
-        Endpoint wanted;
+    public void checkValues() {
+        endpoint();
+    }
+
+    private Endpoint endpoint() {
         try {
-            wanted = Endpoint.parse(listen);
+            return Endpoint.parse(listen);
         } catch (IllegalArgumentException e) {
             throw usage("--listen: " + e.getMessage());
         }
+    }
+
+    @Override
+    public int run(Console console) {
+        Endpoint wanted = endpoint();
         StopSignal stop = new StopSignal();
         shell().worlds().signalsTo(stop);
         try (World world = shell().worlds().open(console::note);

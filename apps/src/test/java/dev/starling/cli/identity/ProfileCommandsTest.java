@@ -245,4 +245,38 @@ class ProfileCommandsTest {
                         "expose.web.target",
                         "perf.runs");
     }
+
+    @Test
+    void config_marks_values_that_are_out_of_range() throws IOException {
+        String refused = """
+                testbed.peers = 1
+                testbed.port = 70000
+                testbed.rounds = 0
+                testbed.topology = "knot"
+                simulate.gossip.threads = 0
+                simulate.flood.peers = 0
+                simulate.hosts.peers = 0
+                simulate.nat-mix.peers = 1
+                lab.threads = 0
+                ipfs.get.max-entries = 0
+                ipfs.gateway.port = 70000
+                compute.copies = 0
+                find.count = 0
+                publish.wait = 0
+                subscribe.count = 0
+                chat.name = ""
+                napster.nick = ""
+                seed.announce = "0.0.0.0"
+                """;
+        configure(refused + "simulate.rumor.peers = 50\nipfs.ls.max-entries = 5\n");
+        Cli.Result result = run("config", "--json");
+        assertThat(result.lines())
+                .as(result.err())
+                .map(Json::object)
+                .filteredOn(line -> line.containsKey("problem"))
+                .map(line -> String.valueOf(line.get("name")))
+                .hasSameElementsAs(refused.lines()
+                        .map(line -> line.substring(0, line.indexOf(' ')))
+                        .toList());
+    }
 }
