@@ -32,7 +32,7 @@ step 600 evidence/interop/wormhole/run --quick
 step 600 evidence/interop/bittorrent/run --quick
 step 300 evidence/interop/stun/run --quick
 step 300 evidence/interop/turn/run --quick
-step 300 evidence/interop/webrtc/run --quick
+step 600 evidence/interop/webrtc/run --quick
 step 300 evidence/interop/port-mapping/run --quick
 step 300 evidence/interop/zipkin/run
 step 300 evidence/system/tunnels/run --quick

@@ -208,6 +208,8 @@ await check('the page keeps a secret out of URLs, unless its server is too old f
     await opened.addInitScript(() => {
       window.WebSocket = class extends WebSocket { logged = console.debug(this.url) }
     })
+    // Firefox reports an import that a reload interrupts.
+    await opened.evaluate(async () => { await starlingRoom.document() })
     await opened.reload()
     return opened
   }
@@ -229,6 +231,15 @@ await check('the page keeps a secret out of URLs, unless its server is too old f
       constructor(url, protocols) { super(url, protocols?.slice(0, 1)) }
     }
   } })
+  if (browserName === 'firefox') {
+    // Firefox may recognize such a server only after a failover, so the same server also stands in for another peer.
+    await until('the first attempt has ended', () => ben.evaluate(() => starlingRoom.connected || starlingRoom.failure?.kind === 'forbidden'))
+    await ben.evaluate(() => {
+      if (starlingRoom.connected) return
+      starlingRoom.doors[0] = location.origin.replace('127.0.0.1', '127.1')
+      starlingRoom.again(starlingRoom.password)
+    })
+  }
   await until('the page falls back', () => ben.evaluate(() => starlingRoom.needsQuery))
   await uses(ben)
   equal(complaints, [], 'complaints')
@@ -252,6 +263,8 @@ await check('an editor from npm (Quill with y-websocket) at two peers, beside No
   const at = peer => peer.origin.replace('http', 'ws')
   const ann = await page(`${editor.origin}/?at=${at(first)}`), ben = await page(`${editor.origin}/?at=${at(second)}`)
   await until('both are synced', async () => (await ann.evaluate(() => provider.synced)) && ben.evaluate(() => provider.synced))
+  await ann.bringToFront()
+  await ann.click('.ql-editor')
   await ann.locator('.ql-editor').pressSequentially('Hello from ')
   await until('it arrives', async () => (await ben.evaluate(() => quill.getText())).includes('Hello from'))
   await ben.evaluate(() => { quill.insertText(11, 'Quill', { bold: true }, 'user') })

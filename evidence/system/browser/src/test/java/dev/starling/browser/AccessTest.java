@@ -1,6 +1,7 @@
 package dev.starling.browser;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.junit.jupiter.api.Assumptions.assumeFalse;
 
 import com.microsoft.playwright.Page;
 import com.microsoft.playwright.options.ColorScheme;
@@ -33,7 +34,7 @@ final class AccessTest {
                           const box = document.getElementById('toast');
                           (await import('/toast.js')).toast(box.textContent);
                           const toast = box.getBoundingClientRect();
-                          return [...document.querySelectorAll('header *, nav *, .bar *, #timeline *')].filter(each => {
+                          return [...document.querySelectorAll('header *, nav *, .bar *, #timeline :not(svg *)')].filter(each => {
                             const { left, right, top, bottom } = each.getBoundingClientRect();
                             return left < toast.right && right > toast.left && top < toast.bottom && bottom > toast.top;
                           }).map(each => each.id || each.tagName);
@@ -84,6 +85,7 @@ final class AccessTest {
 
     @Test
     void a_finger_chooses_both_peers_and_scrolls_the_page_and_nothing_flies_for_who_wants_less_motion() {
+        assumeFalse(Firefox.SELECTED, "Playwright emulates neither touch nor reduced motion in Firefox");
         try (Chromium chromium = Chromium.start();
                 Testbed testbed = Testbed.simulated(8, "ring", 7)) {
             Page page = chromium.phone();

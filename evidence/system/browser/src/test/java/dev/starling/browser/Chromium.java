@@ -9,6 +9,7 @@ import com.microsoft.playwright.BrowserContext;
 import com.microsoft.playwright.BrowserType;
 import com.microsoft.playwright.CDPSession;
 import com.microsoft.playwright.ConsoleMessage;
+import com.microsoft.playwright.Download;
 import com.microsoft.playwright.Page;
 import com.microsoft.playwright.Playwright;
 import com.microsoft.playwright.assertions.LocatorAssertions;
@@ -95,8 +96,15 @@ final class Chromium implements AutoCloseable {
 
     /** A new page in a profile of its own. */
     Page page(int width, int height, ColorScheme scheme) {
-        return page(
+        Page page = page(
                 new Browser.NewContextOptions().setViewportSize(width, height).setColorScheme(scheme));
+        if (Firefox.SELECTED) {
+            // Playwright cannot set the colour scheme in Firefox. The testbed's pages read it by script.
+            page.addInitScript(
+                    "{ const match = matchMedia; window.matchMedia = query => match(query.replace('(prefers-color-scheme: light)', '"
+                            + (scheme == ColorScheme.LIGHT ? "all" : "not all") + "')); }");
+        }
+        return page;
     }
 
     /** One that is narrow and is touched. */
@@ -181,6 +189,16 @@ final class Chromium implements AutoCloseable {
             session.send("Input.dispatchTouchEvent", event);
         }
         page.waitForFunction("before => scrollY > before", before);
+    }
+
+    /** Saves the file that a button generates, and returns its suggested name. */
+    static String download(Page page, String button, Path target) {
+        if (Firefox.SELECTED) {
+            return Firefox.download(page, button, target);
+        }
+        Download download = page.waitForDownload(() -> page.click(button));
+        download.saveAs(target);
+        return download.suggestedFilename();
     }
 
     static void screenshot(Page page, String name) {

@@ -10,6 +10,7 @@ import dev.starling.testbed.live.Overview;
 import dev.starling.testbed.live.RunPlan;
 import dev.starling.testbed.observe.Observation;
 import dev.starling.testbed.web.JobSnapshots;
+import java.nio.file.Path;
 import java.util.List;
 import java.util.Set;
 import java.util.TreeSet;
@@ -251,8 +252,8 @@ final class ControlsTest {
             page.waitForSelector("#dialog-share[open]");
             assertThat(page.inputValue("#share-file")).contains("\"seed\":5", "cut 1 2");
             String link = page.inputValue("#share-link");
-            var download = page.waitForDownload(() -> page.click("#save-file"));
-            assertThat(download.suggestedFilename()).isEqualTo("starling-5.jsonl");
+            assertThat(Chromium.download(page, "#save-file", Path.of("target/shared.jsonl")))
+                    .isEqualTo("starling-5.jsonl");
             page.click("#dialog-share [data-close]");
 
             page.fill("#seed", "6");

@@ -2,7 +2,6 @@ package dev.starling.browser;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import com.microsoft.playwright.Download;
 import com.microsoft.playwright.Page;
 import com.microsoft.playwright.options.ColorScheme;
 import java.io.IOException;
@@ -23,9 +22,8 @@ final class HallTest {
     }
 
     private static Path save(Page page, String button, String name) {
-        Download download = page.waitForDownload(() -> page.click(button));
         Path path = KEPT.resolve(name);
-        download.saveAs(path);
+        Chromium.download(page, button, path);
         return path;
     }
 

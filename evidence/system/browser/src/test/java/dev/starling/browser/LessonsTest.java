@@ -135,7 +135,7 @@ final class LessonsTest {
 
             Path file = folder.resolve("run.html");
             page.click("#hall");
-            page.waitForDownload(() -> page.click("#save-page")).saveAs(file);
+            Chromium.download(page, "#save-page", file);
             Page alone = chromium.page(1440, 900, ColorScheme.DARK);
             alone.navigate(file.toUri().toString());
             Chromium.sees(alone, "#connection", "a saved run");

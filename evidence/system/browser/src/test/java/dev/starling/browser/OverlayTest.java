@@ -155,7 +155,7 @@ final class OverlayTest {
                 visit(page, "peers restart with");
                 Chromium.sees(page, "#now", ": 0 have it");
                 page.click("#hall");
-                page.waitForDownload(() -> page.click("#save-page")).saveAs(file);
+                Chromium.download(page, "#save-page", file);
                 page.click("#dialog-hall [data-close]");
 
                 List<?> halfway = (List<?>) page.evaluate(HALFWAY);
@@ -226,10 +226,9 @@ final class OverlayTest {
             page.click("[data-line='kill 30%']");
             Chromium.sees(page, "#legend", "hop 1", "hostile", "dead");
             page.click("#hall");
-            assertThat(page.waitForDownload(() -> page.click("#save-svg")).path())
-                    .content()
-                    .startsWith("<svg")
-                    .contains("<path");
+            Path picture = Path.of("target/overlay.svg");
+            Chromium.download(page, "#save-svg", picture);
+            assertThat(picture).content().startsWith("<svg").contains("<path");
             assertThat(chromium.complaints()).isEmpty();
         }
     }

@@ -158,7 +158,8 @@ final class PageInBrowserAttackTest {
             assertThat(page.evaluate("() => window.hit")).isEqualTo(0);
             assertThat(page.evaluate("() => fetch('http://127.0.0.1:9/').then(() => 'out', () => 'stopped')"))
                     .isEqualTo("stopped");
-            assertThat(chromium.complaints()).anyMatch(text -> text.contains("Content Security Policy"));
+            assertThat(chromium.complaints())
+                    .anyMatch(text -> text.replace('-', ' ').contains("Content Security Policy"));
             assertThat((String) page.evaluate("() => location.href")).doesNotContain("token");
         }
     }

@@ -11,7 +11,10 @@ const fromBase64 = text => Uint8Array.from(atob(text.replaceAll('-', '+').replac
 /** A failure of the network, the seed or the peer. Every other error has its cause in this browser. */
 class RemoteError extends Error {}
 
+class NoCandidatesError extends Error {}
+
 function failureOf(error) {
+  if (error instanceof NoCandidatesError) return { kind: 'no-candidates' }
   const kind = !(error instanceof RemoteError) ? 'local' : error.message.includes('did not accept the invitation') ? 'rejected' : 'silent'
   return { kind, detail: error.message || error.name }
 }
@@ -64,7 +67,7 @@ class Link {
       await connection.setRemoteDescription({ type: 'answer', sdp })
       await next(channel, 'open', `the seed at ${ip} cannot be reached on UDP port ${port}, or has another certificate than the link names`).catch(error => {
         if (connection.localDescription.sdp.includes('a=candidate:')) throw error
-        throw new Error('it has no network address for WebRTC; check the network, and any setting or extension that blocks WebRTC')
+        throw new NoCandidatesError()
       })
       channel.send(await message)
       const { data } = await next(channel, 'message', 'the peer does not respond')

@@ -200,6 +200,12 @@ export class Room extends EventTarget {
     for (const client of this.people.keys()) {
       if (client !== this.id && !this.#unseen.has(client)) this.#unseen.set(client, performance.now())
     }
+    if (code === FORBIDDEN && !wasConnected && this.password && this.server !== this.#first && !this.needsQuery) {
+      // Firefox reports no subprotocol if the server closes at once. Another peer of the room has the same password,
+      // so this one is too old to have read it.
+      this.#older.add(this.server)
+      return this.#connect()
+    }
     if (code >= 4400 && code < 4500) {
       this.failure = { kind: code === FORBIDDEN ? 'forbidden' : 'refused', detail: reason }
       if (code !== FORBIDDEN) this.#outbox.abandon()

@@ -11,6 +11,7 @@ function connectionText({ kind, detail }) {
     case 'refused': return `Sharing has stopped: ${detail}. Copy what you wrote last, and reload the page.`
     case 'rejected': return `You cannot join, because ${detail}. Ask for a new link.`
     case 'local': return `This browser cannot connect: ${detail}.`
+    case 'no-candidates': return 'No peer can be contacted, because this browser has no network address for WebRTC. Check the network, and any setting or extension that blocks WebRTC.'
     case 'busy': return `The peer has closed the connection${cause}. Trying again.`
     case 'ended': return `The command that served this room has ended${cause}. The page reconnects if it is started again.`
     default: return navigator.onLine ? `No peer responds${cause}. Trying again.` : `No peer responds${cause}, and this device is offline. Trying again.`
