@@ -7,6 +7,7 @@ import static org.assertj.core.api.Assertions.assertThatExceptionOfType;
 import dev.starling.core.Bytes;
 import dev.starling.identity.Identity;
 import dev.starling.identity.KeyFormat;
+import dev.starling.net.disk.StagedFile;
 import java.io.IOException;
 import java.nio.file.FileSystemException;
 import java.nio.file.Files;
@@ -101,7 +102,7 @@ class OutputFileTest {
         CompletableFuture<String> read = reading(pipe);
         OutputFile.replace(pipe, NEW);
         assertThat(read.get(30, TimeUnit.SECONDS)).isEqualTo("new");
-        assertThat(OutputFile.isPipeOrDevice(pipe)).isTrue();
+        assertThat(StagedFile.isPipeOrDevice(pipe)).isTrue();
     }
 
     @Test
@@ -110,7 +111,7 @@ class OutputFileTest {
         CompletableFuture<String> read = reading(pipe);
         KeyFile.write(pipe, IDENTITY, KeyFormat.PEM, false);
         assertThat(read.get(30, TimeUnit.SECONDS)).startsWith("-----BEGIN PRIVATE KEY-----");
-        assertThat(OutputFile.isPipeOrDevice(pipe)).isTrue();
+        assertThat(StagedFile.isPipeOrDevice(pipe)).isTrue();
     }
 
     @Test

@@ -94,8 +94,7 @@ final class PieceExchange {
                     from + " has announced no address, so pieces cannot be fetched from that receiver");
         }
         ProtocolHost host = ProtocolHost.of(peer);
-        Connection first =
-                machine.connect(host, from, BootstrapRelays.addTo(whole, from, host, Duration.ZERO), CONNECT_TIMEOUT);
+        Connection first = machine.connect(host, from, whole, CONNECT_TIMEOUT);
         Connection connection = DirectConnection.await(peer, first, DirectConnection.TIMEOUT)
                 .orElseThrow(() -> new PeerException(
                         PeerException.Code.UNREACHABLE,

@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import dev.starling.identity.Identity;
 import dev.starling.mux.YamuxConfig;
 import dev.starling.peer.PeerOptions;
+import dev.starling.peer.flow.ByteBudget;
 import dev.starling.resources.Resources;
 import java.util.ArrayList;
 import java.util.List;
@@ -21,7 +22,7 @@ final class StreamMemoryTest {
     private int peers;
 
     private StreamResources connection() {
-        StreamResources shares = new StreamResources();
+        StreamResources shares = new StreamResources(new ByteBudget(Long.MAX_VALUE));
         shares.begin(resources.openConnection(true, Optional.empty()).granted().orElseThrow());
         assertThat(shares.attributeToPeer(
                         Identity.generate(new SplittableRandom(peers++)).peerId()))
