@@ -164,7 +164,7 @@ public final class ConnectionMachine implements ConnectionStack {
             case ConnectionInput.Write(long stream, ByteBuffer data, int headroom) ->
                 feedMuxer(new MuxInput.Write(stream, data, headroom), env);
             case ConnectionInput.Finish(long stream) -> {
-                if (!streams.deferFinish(stream)) {
+                if (!streams.deferFinish(stream, env.nowNs())) {
                     feedMuxer(new MuxInput.Finish(stream), env);
                 }
             }

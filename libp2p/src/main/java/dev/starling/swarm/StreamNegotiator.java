@@ -8,10 +8,11 @@ import dev.starling.mux.MultistreamMachine;
 import dev.starling.mux.MuxInput;
 import java.nio.ByteBuffer;
 import java.util.Collections;
-import java.util.LinkedHashMap;
+import java.util.Comparator;
 import java.util.List;
 import java.util.Map;
-import java.util.SequencedMap;
+import java.util.NavigableSet;
+import java.util.TreeSet;
 import java.util.function.Consumer;
 import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
@@ -21,8 +22,12 @@ import org.jspecify.annotations.Nullable;
  * the multiplexer are queued, because these methods run inside the multiplexer's own call.
  */
 final class StreamNegotiator {
-    private static final SequencedMap<Long, NegotiatedStream> NO_STREAMS =
-            Collections.unmodifiableSequencedMap(new LinkedHashMap<>(1));
+    /** The time for which a stream that its owner has closed waits for the confirmation, so that its data still arrives. */
+    private static final long LINGER_NS = 60_000_000_000L;
+
+    private static final Comparator<NegotiatedStream> BY_DEADLINE = Comparator.<NegotiatedStream>comparingLong(
+                    stream -> stream.deadlineNs)
+            .thenComparingLong(stream -> stream.number);
 
     private final Predicate<String> supported;
     private final Consumer<MuxInput> muxerQueue;
@@ -30,10 +35,10 @@ final class StreamNegotiator {
 
     private Map<Long, NegotiatedStream> all = Map.of();
     /**
-     * The streams that are negotiating while no owner reads them. The confirmation of a lazy proposal is otherwise subject
-     * to the reader's timeout. All have the same timeout, so the first one expires first.
+     * The streams that are negotiating without an owner, by deadline. While a stream has an owner, the confirmation of a
+     * lazy proposal is subject to the owner's timeout.
      */
-    private SequencedMap<Long, NegotiatedStream> negotiating = NO_STREAMS;
+    private NavigableSet<NegotiatedStream> negotiating = Collections.emptyNavigableSet();
 
     StreamNegotiator(Predicate<String> supported, Consumer<MuxInput> muxerQueue) {
         this.supported = supported;
@@ -45,7 +50,7 @@ final class StreamNegotiator {
     }
 
     long deadlineNs() {
-        return negotiating.isEmpty() ? Env.NEVER : negotiating.firstEntry().getValue().deadlineNs;
+        return negotiating.isEmpty() ? Env.NEVER : negotiating.first().deadlineNs;
     }
 
     /**
@@ -76,10 +81,11 @@ final class StreamNegotiator {
     }
 
     private void endNegotiation(long number) {
-        if (!negotiating.isEmpty()) {
-            negotiating.remove(number);
+        NegotiatedStream stream = all.get(number);
+        if (stream != null && !negotiating.isEmpty()) {
+            negotiating.remove(stream);
             if (negotiating.isEmpty()) {
-                negotiating = NO_STREAMS;
+                negotiating = Collections.emptyNavigableSet();
             }
         }
     }
@@ -103,16 +109,23 @@ final class StreamNegotiator {
         all = Sparse.with(all, stream.number, stream);
         negotiate(stream, new LayerInput.Begin(), env);
         if (!stream.announced) {
-            startTimeout(stream, env.nowNs());
+            setDeadline(stream, env.nowNs() + MultistreamMachine.TIMEOUT_NS);
         }
     }
 
-    private void startTimeout(NegotiatedStream stream, long nowNs) {
+    private void setDeadline(NegotiatedStream stream, long deadlineNs) {
         if (negotiating.isEmpty()) {
-            negotiating = new LinkedHashMap<>(2);
+            negotiating = new TreeSet<>(BY_DEADLINE);
         }
-        stream.deadlineNs = nowNs + MultistreamMachine.TIMEOUT_NS;
-        negotiating.putLast(stream.number, stream);
+        negotiating.remove(stream);
+        stream.deadlineNs = deadlineNs;
+        negotiating.add(stream);
+    }
+
+    private void lingerIfClosed(NegotiatedStream stream, long nowNs) {
+        if (stream.finishHeld && stream.stopReadingHeld) {
+            setDeadline(stream, nowNs + LINGER_NS);
+        }
     }
 
     void data(long number, ByteBuffer data, Env<? super ConnectionOutput> env) {
@@ -209,12 +222,13 @@ final class StreamNegotiator {
      * Defers our FIN if the stream is still negotiating, and returns whether it did. js-libp2p resets a stream that
      * ends while it is still reading the proposal. The written data has already been sent, so this costs no round trip.
      */
-    boolean deferFinish(long number) {
+    boolean deferFinish(long number, long nowNs) {
         NegotiatedStream stream = all.get(number);
         if (stream == null || stream.negotiation == null) {
             return false;
         }
         stream.finishHeld = true;
+        lingerIfClosed(stream, nowNs);
         return true;
     }
 
@@ -228,7 +242,7 @@ final class StreamNegotiator {
             return false;
         }
         stream.stopReadingHeld = true;
-        startTimeout(stream, nowNs);
+        lingerIfClosed(stream, nowNs);
         return true;
     }
 
@@ -277,13 +291,13 @@ final class StreamNegotiator {
 
     /** Discards the state of a stream. */
     void forget(long number) {
-        all = Sparse.without(all, number);
         endNegotiation(number);
+        all = Sparse.without(all, number);
     }
 
     void tick(Env<? super ConnectionOutput> env) {
         while (deadlineNs() <= env.nowNs()) {
-            negotiate(negotiating.firstEntry().getValue(), new LayerInput.Tick(), env);
+            negotiate(negotiating.first(), new LayerInput.Tick(), env);
         }
     }
 
@@ -299,6 +313,6 @@ final class StreamNegotiator {
                         stream.token, "closed", "the connection ended before the stream was open")));
         requested = Map.of();
         all = Map.of();
-        negotiating = NO_STREAMS;
+        negotiating = Collections.emptyNavigableSet();
     }
 }

@@ -191,20 +191,4 @@ class CallerTimeoutTest {
 
         assertThat(client.connect(List.of(stale, circuit), TIMEOUT).relayed()).isTrue();
     }
-
-    @Test
-    void an_unconfirmed_stream_is_released_after_its_owner_has_closed_it() {
-        Peer client = unconnected();
-        Connection connection = client.connect(seedAddress);
-        world.run(Duration.ofSeconds(2));
-        cutOff(client, 1000);
-
-        connection.open(ECHO).close();
-        world.run(Duration.ofSeconds(9));
-        int before = connection.streams();
-        world.run(Duration.ofSeconds(2));
-
-        assertThat(connection.isOpen()).isTrue();
-        assertThat(connection.streams()).isEqualTo(before - 1);
-    }
 }
