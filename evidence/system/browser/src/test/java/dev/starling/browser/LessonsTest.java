@@ -75,7 +75,7 @@ final class LessonsTest {
             assertThat(page.textContent("#spread-text")).contains("39 of 39", "over up to 20 hops");
             Chromium.sees(page, "#legend", "hop 1, 8, 15: 6", "hop 7, 14: 4");
             heldAtTheEnd(page, 3);
-            assertThat(testbed.live().overview().clock().speed()).isEqualTo(1);
+            page.waitForCondition(() -> testbed.live().overview().clock().speed() == 1);
             assertThat(chromium.complaints()).isEmpty();
         }
     }
@@ -203,7 +203,9 @@ final class LessonsTest {
             goOn(page);
             act(page, "add");
             heldAtTheEnd(page, 1);
-            assertThat(chromium.complaints()).singleElement().asString().contains("status of 400");
+            assertThat(chromium.complaints())
+                    .hasSize(Firefox.SELECTED ? 0 : 1)
+                    .allMatch(line -> line.contains("status of 400"));
         }
     }
 
@@ -251,7 +253,7 @@ final class LessonsTest {
                       const canvas = document.getElementById('st-canvas');
                       const box = canvas.getBoundingClientRect();
                       for (const type of ['pointerdown', 'pointerup']) {
-                        canvas.dispatchEvent(new PointerEvent(type, { clientX: box.x + x, clientY: box.y + y, pointerId: 1, bubbles: true }));
+                        canvas.dispatchEvent(new PointerEvent(type, { clientX: box.x + x, clientY: box.y + y, pointerId: /Firefox/.test(navigator.userAgent) ? 0 : 1, bubbles: true }));
                       }
                       return true;
                     }""");

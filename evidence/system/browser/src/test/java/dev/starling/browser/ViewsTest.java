@@ -99,7 +99,7 @@ final class ViewsTest {
                       const m = d.message(i);
                       const click = (peer, time) => { const p = d.point(peer, time), b = c.getBoundingClientRect();
                         for (const type of ['pointerdown', 'pointerup'])
-                          c.dispatchEvent(new PointerEvent(type, { clientX: b.x + p.x, clientY: b.y + p.y, pointerId: 1, bubbles: true })); };
+                          c.dispatchEvent(new PointerEvent(type, { clientX: b.x + p.x, clientY: b.y + p.y, pointerId: /Firefox/.test(navigator.userAgent) ? 0 : 1, bubbles: true })); };
                       c.setPointerCapture = () => {};
                       click(m.from, m.sent - 0.002 * (d.to - d.from));
                       click(m.to, m.end + 0.002 * (d.to - d.from));
