@@ -10,6 +10,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.SplittableRandom;
 import java.util.function.BooleanSupplier;
+import java.util.function.LongSupplier;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -93,10 +94,10 @@ public final class OverlayJob implements AutoCloseable {
             checking.run();
             if (i % AT_ONCE == AT_ONCE - 1) {
                 // Starting hundreds of peers at once would mostly measure their handshakes.
-                await(settings.patience(), net::settled);
+                await(settings.patience(), net::settled, net::linkEnds);
             }
         }
-        boolean settled = await(settings.patience(), net::settled);
+        boolean settled = await(settings.patience(), net::settled, net::linkEnds);
         return settled && warm();
     }
 
@@ -116,8 +117,14 @@ public final class OverlayJob implements AutoCloseable {
     }
 
     private boolean await(Duration atMost, BooleanSupplier done) {
+        return await(atMost, done, () -> 0);
+    }
+
+    /** Waits for a condition. The timeout starts again whenever the amount of finished work reaches a new maximum. */
+    private boolean await(Duration atMost, BooleanSupplier done, LongSupplier progress) {
         JobClock.Deadline end = clock.deadline(atMost);
         while (!done.getAsBoolean()) {
+            end.progress(progress.getAsLong());
             checking.run();
             paint();
             Duration left = end.left();
