@@ -51,6 +51,23 @@ await check('edits are unsent until they are acknowledged, and outlast the tab a
   equal([await records(again), await warns(again), await again.textContent('#status'), complaints], [0, false, '', []], 'what is left')
 })
 
+await check('unsent edits follow a new invitation to the same room, but not to a room with another password', async () => {
+  const [peer] = await peers(1, 'desk'), ann = await page(peer.url)
+  const applied = await ann.evaluate(async () => {
+    const { Outbox } = await import('/-/outbox.js')
+    const visit = (invitation, room) => {
+      const outbox = new Outbox(() => Uint8Array.of(7), () => {}), updates = []
+      outbox.open(invitation, 1, update => updates.push(...update))
+      outbox.adopt(room, update => updates.push(...update))
+      return { outbox, updates }
+    }
+    visit('first link', 'desk secret').outbox.add(Uint8Array.of(7), ['text'])
+    dispatchEvent(new Event('pagehide'))
+    return [visit('second link', 'desk other').updates, visit('third link', 'desk secret').updates]
+  })
+  equal(applied, [[], [7]], 'the restored updates')
+})
+
 await check('a page without storage warns that unsent edits would be lost, and a page reports the end of its command', async () => {
   const [peer] = await peers(1, 'desk')
   const ann = await page(peer.url, { before: () => {

@@ -7,6 +7,7 @@ export const OVERDUE_MS = 1000
 /** In base64, more than this exceeds the usual quota of 5 MiB. */
 const RECORD_BYTES_MAX = 4 << 20
 const CHUNK_BYTES = 8192
+const KEY_PREFIX = 'starling-unsent-'
 
 function toBase64(bytes) {
   let binary = ''
@@ -26,6 +27,8 @@ export class Outbox {
   /** Each edit has labels that name what it changed, and either its update or the stored record that it came from. */
   #edits = []
   #key = null
+  /** The hash of the room's name and password, if the key is that of an invitation. */
+  #identity
   #timer = 0
   #snapshot
   #onChange
@@ -51,13 +54,26 @@ export class Outbox {
 
   /** Selects the room, and calls `apply` with the updates that other pages have stored for it. Each page writes its own record. */
   open(room, client, apply) {
-    const prefix = `starling-unsent-${hash(room)}-`
+    const prefix = `${KEY_PREFIX}${hash(room)}-`
     if (this.#key) browserStorage.remove(this.#key)
     this.#key = prefix + client
-    for (const key of browserStorage.keys().filter(key => key.startsWith(prefix))) {
+    this.#load(key => key.startsWith(prefix), apply)
+  }
+
+  /** Also applies the updates that were stored under other invitations to this room, such as that of a peer before its restart. */
+  adopt(room, apply) {
+    if (!this.#key) return
+    this.#identity = hash(room)
+    const isLoaded = key => key === this.#key || this.#edits.some(edit => edit.record?.key === key)
+    this.#load(key => key.startsWith(KEY_PREFIX) && !isLoaded(key) && browserStorage.get(key)?.startsWith(`{"identity":${this.#identity},`), apply)
+  }
+
+  #load(isWanted, apply) {
+    for (const key of browserStorage.keys().filter(isWanted)) {
       const value = browserStorage.get(key)
       try {
-        const { labels, updates } = JSON.parse(value)
+        const { identity, labels, updates } = JSON.parse(value)
+        this.#identity ??= identity
         for (const update of updates) apply(fromBase64(update))
         this.#push({ labels, record: { key, value }, atMs: -Infinity })
       } catch (error) {
@@ -114,7 +130,7 @@ export class Outbox {
   #store() {
     if (this.isEmpty || !this.#key) return
     const write = updates => updates.reduce((sum, update) => sum + update.length, 0) <= RECORD_BYTES_MAX &&
-      browserStorage.set(this.#key, JSON.stringify({ labels: [...this.labels(0)], updates: updates.map(toBase64) }))
+      browserStorage.set(this.#key, JSON.stringify({ identity: this.#identity, labels: [...this.labels(0)], updates: updates.map(toBase64) }))
     const whole = write([this.#snapshot()])
     if (whole) this.#removeRecords(this.#edits)
     // Restored edits whose record is gone exist only in this page's record, which a partial one must not replace.

@@ -429,7 +429,10 @@ export class Room extends EventTarget {
   /** Sends all that the peer lacks, once its state vector has arrived and the document is loaded. */
   #answer() {
     if (!this.#doc || !this.#exchange.vector) return
-    this.#sendSync(STEP_2, this.#doc.Y.encodeStateAsUpdate(this.#doc.doc, this.#exchange.vector))
+    const { doc, Y } = this.#doc
+    // An invited page learns the room's password only from the peer.
+    if (this.#link) this.#outbox.adopt(JSON.stringify([this.name, this.password]), update => Y.applyUpdate(doc, update, this))
+    this.#sendSync(STEP_2, Y.encodeStateAsUpdate(doc, this.#exchange.vector))
     this.#exchange.answered = true
     this.#requestAcknowledgement()
   }
