@@ -157,7 +157,7 @@ final class JobStats {
 
     synchronized MainJob.Summary summary(
             World world, MainJob.Transport transport, int peers, int linkEnds, int linksMissing) {
-        List<String> problems = problems(linksMissing);
+
         return new MainJob.Summary(
                 world.name(),
                 transport.toString(),
@@ -170,9 +170,16 @@ final class JobStats {
                 delivered,
                 snapshot,
                 traces.store().statistics(),
-                problems.isEmpty(),
-                linksMissing,
-                problems);
+                problems(linksMissing).isEmpty(),
+                linksMissing);
+    }
+
+    synchronized List<String> problems(MainJob.Summary summary) {
+        if (summary.ok()) {
+            return List.of();
+        }
+        List<String> problems = problems(summary.linksMissing());
+        return problems.isEmpty() ? List.of("a response or a delivery came too late") : List.copyOf(problems);
     }
 
     private List<String> problems(int linksMissing) {

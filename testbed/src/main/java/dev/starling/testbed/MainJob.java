@@ -279,7 +279,6 @@ public sealed interface MainJob extends AutoCloseable permits SrpJob, StreamJob 
      * @param snapshot the last snapshot, if any
      * @param ok whether all uncut links are up and everything was delivered
      * @param linksMissing the number of links of the topology that are down although they are not cut
-     * @param problems the human-readable reasons why the job is not ok
      */
     record Summary(
             String world,
@@ -294,44 +293,7 @@ public sealed interface MainJob extends AutoCloseable permits SrpJob, StreamJob 
             Optional<SnapshotResult> snapshot,
             TraceStore.Statistics traces,
             boolean ok,
-            int linksMissing,
-            List<String> problems) {
-        /** Copies the list. */
-        public Summary {
-            problems = List.copyOf(problems);
-        }
-
-        /** Creates a summary without reasons. */
-        public Summary(
-                String world,
-                String transport,
-                int peers,
-                int links,
-                int pingsSent,
-                int pingsAnswered,
-                double rttMsP50,
-                int published,
-                int delivered,
-                Optional<SnapshotResult> snapshot,
-                TraceStore.Statistics traces,
-                boolean ok,
-                int linksMissing) {
-            this(
-                    world,
-                    transport,
-                    peers,
-                    links,
-                    pingsSent,
-                    pingsAnswered,
-                    rttMsP50,
-                    published,
-                    delivered,
-                    snapshot,
-                    traces,
-                    ok,
-                    linksMissing,
-                    List.of());
-        }
+            int linksMissing) {
 
         /** Creates a summary without missing links. */
         public Summary(
@@ -368,6 +330,9 @@ public sealed interface MainJob extends AutoCloseable permits SrpJob, StreamJob 
     default Summary summary() {
         return picture().summary();
     }
+
+    /** Returns the human-readable reasons why a summary that was just taken is not ok, or an empty list if it is. */
+    List<String> problems(Summary summary);
 
     @Override
     void close();

@@ -558,6 +558,11 @@ public final class SrpJob implements MainJob {
     }
 
     @Override
+    public List<String> problems(Summary summary) {
+        return counts.problems(summary);
+    }
+
+    @Override
     public void close() {
         clock.close();
         members.values().forEach(member -> {

@@ -566,6 +566,11 @@ public final class StreamJob implements MainJob {
     }
 
     @Override
+    public List<String> problems(Summary summary) {
+        return counts.problems(summary);
+    }
+
+    @Override
     public void close() {
         clock.close();
         List<Member> leaving = List.copyOf(members.values());

@@ -75,7 +75,7 @@ class OverloadedJobTest {
             return clock.await(world.pending(), ofSeconds(1));
         });
         assertThat(attempts).hasValue(5);
-        assertThat(stats.summary(world, MainJob.Transport.UDP, 2, 2, 0).problems())
+        assertThat(stats.problems(stats.summary(world, MainJob.Transport.UDP, 2, 2, 0)))
                 .contains("a snapshot did not finish in time")
                 .anyMatch(problem -> problem.startsWith("this machine is too slow"));
     }
@@ -100,7 +100,7 @@ class OverloadedJobTest {
             job.ping(0, 2);
             job.publish(0, "hello");
             job.snapshot(0);
-            assertThat(job.summary().problems())
+            assertThat(job.problems(job.summary()))
                     .containsExactly(
                             "1 of 1 pings got no response",
                             "1 of 2 deliveries did not happen",

@@ -427,7 +427,7 @@ public final class TestbedCommand extends CliCommand {
             MainJob.Summary summary = job.summary();
             boolean played = !page.isFresh();
             if (!played) {
-                summary(console, summary);
+                summary(console, summary, job.problems(summary));
             }
             if (!once) {
                 page.direct(testbed, file, world, job, started);
@@ -533,7 +533,7 @@ public final class TestbedCommand extends CliCommand {
         out.flush();
     }
 
-    static void summary(Console console, MainJob.Summary summary) {
+    static void summary(Console console, MainJob.Summary summary, List<String> problems) {
         Supplier<JsonLine> line = () -> TestbedSummaryFormatter.snapshot(
                         JsonLine.event("summary")
                                 .with("world", summary.world())
@@ -550,7 +550,7 @@ public final class TestbedCommand extends CliCommand {
                                 .with("delivered", summary.delivered()),
                         summary.snapshot())
                 .within("traces", traces -> TestbedSummaryFormatter.traces(traces, summary.traces()))
-                .with("problems", summary.problems())
+                .with("problems", problems)
                 .with("ok", summary.ok());
         TextStyle paint = console.paint();
         Supplier<String> text = () -> String.format(
@@ -567,7 +567,7 @@ public final class TestbedCommand extends CliCommand {
                 summary.published(),
                 summary.delivered(),
                 TestbedSummaryFormatter.inShort(summary.snapshot()),
-                TestbedSummaryFormatter.verdict(paint, summary.problems()));
+                TestbedSummaryFormatter.verdict(paint, problems));
         console.result(line, text);
     }
 }

@@ -7,6 +7,7 @@ import dev.starling.cli.frame.LineInput;
 import dev.starling.cli.frame.Progress;
 import dev.starling.cli.frame.Shell;
 import dev.starling.cli.frame.StopSignal;
+import dev.starling.testbed.MainJob;
 import dev.starling.testbed.live.ControlAnswer;
 import dev.starling.testbed.live.ControlText;
 import dev.starling.testbed.live.LiveTestbed;
@@ -115,7 +116,14 @@ final class TestbedConsole {
         if (!console.json()) {
             TestbedCommand.table(console, now.peers());
         }
-        TestbedCommand.summary(console, now.summary());
+        printSummary(now.summary());
+    }
+
+    private void printSummary(MainJob.Summary summary) {
+        List<String> problems = summary.ok()
+                ? List.of()
+                : testbed().ask(job -> job.problems(summary)).join();
+        TestbedCommand.summary(console, summary, problems);
     }
 
     private void printAnswer(String line, ControlAnswer answer) {
@@ -123,7 +131,7 @@ final class TestbedConsole {
         if (!answer.ok()) {
             console.note(List.of(answer.text().split("\n", -1)));
         } else if (line.equals("ping")) {
-            TestbedCommand.summary(console, testbed().fresh().join().summary());
+            printSummary(testbed().fresh().join().summary());
         } else {
             console.result(() -> line(answer), answer::text);
         }
