@@ -36,6 +36,14 @@ public final class YamuxMachine implements Multiplexer {
 
         /** Releases the memory of a stream that has ended. */
         void giveBack(long stream);
+
+        /** Releases the memory by which a window has shrunk. The default keeps it until the stream ends. */
+        default void shrink(long stream, int bytes) {}
+
+        /** Returns whether windows should give up the memory that they do not need. */
+        default boolean isScarce() {
+            return false;
+        }
     }
 
     private static final long SHUTDOWN_GRACE_NS = 250_000_000L;

@@ -37,8 +37,15 @@ class StalledReadersTest {
                     writers.decrementAndGet();
                 }
             });
+            server.handle("/small", stream -> stream.write(data, 0, 200_000));
             Connection connection = world.peer(options -> options.srp(false))
                     .connect(server.addresses().getFirst());
+            // QUIC's initial credit of 24 MiB is used up first, because quiche may grant less afterwards.
+            for (int i = 0; i < 130; i++) {
+                try (Stream earlier = connection.open("/small")) {
+                    earlier.readAll(data.length);
+                }
+            }
             List<Stream> stalled = new ArrayList<>();
             for (int i = 0; i < Tier.count(40, 200); i++) {
                 Stream stream = connection.open("/source");

@@ -2,6 +2,7 @@ package dev.starling.http;
 
 import dev.starling.peer.PeerException;
 import dev.starling.peer.Stream;
+import dev.starling.peer.flow.OutgoingMessage;
 import java.io.ByteArrayOutputStream;
 import java.io.IOException;
 import java.io.OutputStream;
@@ -32,6 +33,7 @@ final class BodyOutput extends OutputStream {
         this.stream = stream;
         this.framing = framing;
         this.discard = discard;
+        OutgoingMessage.of(stream).setUnfinished(!discard && framing.kind() != Framing.Kind.LENGTH);
     }
 
     /** Returns the failure of the stream, as opposed to a mistake of the application. */
@@ -114,6 +116,7 @@ final class BodyOutput extends OutputStream {
         if (isComplete()) {
             return;
         }
+        OutgoingMessage.of(stream).setUnfinished(false);
         switch (framing.kind()) {
             case LENGTH ->
                 throw new IOException(

@@ -6,6 +6,7 @@ import dev.starling.peer.Stream;
 import dev.starling.peer.StreamHandler;
 import dev.starling.peer.flow.ByteBudget;
 import dev.starling.peer.flow.HeapBudgets;
+import dev.starling.peer.flow.OutgoingMessage;
 import dev.starling.peer.protocol.ProtocolHost;
 import dev.starling.services.Deadline;
 import dev.starling.services.Failures;
@@ -97,6 +98,7 @@ final class RpcServer<Q, R> implements StreamHandler {
         try (ByteBudget.Backlog backlog = responses.backlog(() -> host.home().execute(() -> evict(stream)))) {
             // A single message of the size that the application allows always fits.
             backlog.update(Math.min(response.length, responses.limitBytes() / 2));
+            OutgoingMessage.of(stream).onProgress(backlog::progressed);
             RpcFrames.writeResponse(stream, response);
         }
     }

@@ -197,4 +197,17 @@ class HttpWireTest extends TwoPeers {
         assertFails(Code.PROTOCOL, () -> withResponse("HTTP/1.1 200 ||{\"/a/1\":{", lookup));
         assertFails(Code.NOT_FOUND, () -> withResponse("HTTP/1.1 404 ||", lookup));
     }
+
+    @Test
+    void closing_the_peer_resets_an_unfinished_body_without_a_length() {
+        PeerHttpServer.start(server, caller -> true).route("/", exchange -> {
+            exchange.respondStreaming(200, -1).write(1);
+            world.pending().await(TIMEOUT);
+        });
+        Stream stream = client.open(address, "/http/1.1");
+        stream.write(bytes("GET / HTTP/1.0||"));
+        stream.readExactly(1);
+        server.close();
+        assertFails(Code.RESET, () -> stream.readAll(1000));
+    }
 }

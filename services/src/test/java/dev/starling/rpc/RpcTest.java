@@ -199,4 +199,24 @@ class RpcTest extends TwoPeers {
         assertThat(call("x".repeat(40_000))).isEqualTo("ok");
         assertThat(budget.usedBytes()).isZero();
     }
+
+    @Test
+    void a_response_that_is_being_read_outlasts_a_younger_stalled_backlog() {
+        TEXT.serve(server, caller -> true, (request, call) -> "x".repeat(1_000_000));
+        ByteBudget budget = HeapBudgets.of(ProtocolHost.of(server)).get(HeapBudgets.Use.BACKLOGS);
+        ByteBudget buffers = HeapBudgets.of(ProtocolHost.of(server)).get(HeapBudgets.Use.BUFFERS);
+        buffers.lease().resize(buffers.limitBytes() - buffers.usedBytes());
+        Stream stream = client.open(address, TEXT.protocol);
+        RpcFrames.writeRequest(stream, TIMEOUT, new byte[0]);
+        world.run(Duration.ofSeconds(1));
+        ByteBudget.Backlog stalled = budget.backlog(() -> {});
+        stalled.update(1 << 20);
+        stream.readExactly(200_000);
+        world.run(Duration.ofSeconds(1));
+
+        stalled.update(budget.limitBytes());
+
+        assertThat(budget.usedBytes()).isBetween(1L, 1_000_000L);
+        assertThat(stream.readAll(1_000_000).length).isGreaterThan(800_000);
+    }
 }

@@ -54,6 +54,9 @@ public final class TransitRelay implements AutoCloseable {
     /** The time in which the last data of a failed client can reach its partner, before the reset discards it. */
     private static final long RESET_DELAY_NS = 1_000_000_000L;
 
+    /** The same for a partner that has a backlog. The time restarts whenever its socket accepts data. */
+    private static final long DRAIN_IDLE_NS = 30_000_000_000L;
+
     private static final long SECOND_NS = 1_000_000_000L;
 
     private final ProtocolHost host;
@@ -213,6 +216,9 @@ public final class TransitRelay implements AutoCloseable {
         private boolean throttled;
         private boolean joined;
         private boolean finished;
+        private boolean closed;
+        private LinkLoop.@Nullable Timer reset;
+        private long resetDelayNs;
 
         Client(long number, Link link) {
             this.number = number;
@@ -304,11 +310,24 @@ public final class TransitRelay implements AutoCloseable {
             Client from = other;
             long left = unsent.addAndGet(-count);
             backlog.update(left);
+            postponeReset();
             if (from != null && from.full && left < unsentMax() / 2) {
                 from.link.loop().execute(() -> {
                     from.full = false;
                     from.link.reading(!from.throttled);
                 });
+            }
+        }
+
+        private void drainAndReset() {
+            resetDelayNs = unsent.get() > 0 ? DRAIN_IDLE_NS : RESET_DELAY_NS;
+            reset = link.loop().timer(link::abort);
+            postponeReset();
+        }
+
+        private void postponeReset() {
+            if (reset != null) {
+                reset.at(closed ? Env.NEVER : link.loop().nowNs() + resetDelayNs);
             }
         }
 
@@ -326,6 +345,8 @@ public final class TransitRelay implements AutoCloseable {
         @Override
         public void closed(String code, String reason) {
             timer.at(Env.NEVER);
+            closed = true;
+            postponeReset();
             ends.remove(number);
             backlog.close();
             Client to = other;
@@ -336,8 +357,7 @@ public final class TransitRelay implements AutoCloseable {
             } else if (finished) {
                 to.link.loop().execute(to.link::finish);
             } else {
-                LinkLoop loop = to.link.loop();
-                loop.execute(() -> loop.timer(to.link::abort).at(loop.nowNs() + RESET_DELAY_NS));
+                to.link.loop().execute(to::drainAndReset);
             }
         }
     }

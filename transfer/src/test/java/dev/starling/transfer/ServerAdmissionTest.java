@@ -198,4 +198,23 @@ class ServerAdmissionTest {
         assertThat(other.closed).isTrue();
         assertThat(other.finished).isFalse();
     }
+
+    @Test
+    void the_transit_relay_delivers_accepted_data_to_a_slow_reader_before_the_reset() {
+        TransitRelay relay = transit(2, ServicePolicy.OPEN);
+        TransitClient one = new TransitClient(relay, "a");
+        TransitClient other = new TransitClient(relay, "a");
+        long handshake = other.received;
+        other.link.loop().execute(() -> other.link.reading(false));
+        one.send(new byte[1_000_000]);
+        world.run(Duration.ofSeconds(5));
+        one.link.loop().execute(one.link::abort);
+        world.run(Duration.ofSeconds(10));
+        other.link.loop().execute(() -> other.link.reading(true));
+        world.run(Duration.ofSeconds(40));
+
+        assertThat(other.received - handshake).isEqualTo(1_000_000);
+        assertThat(other.closed).isTrue();
+        assertThat(other.finished).isFalse();
+    }
 }

@@ -80,18 +80,19 @@ public final class StreamPipe {
         Thread.ofPlatform().daemon().name("call stdin").start(() -> send(stream, in));
         Thread.ofPlatform().daemon().name("call stdout").start(() -> receive(stream, out));
         boolean received = false;
-        boolean over = false;
+        String closeCode = null;
         try {
-            while (!received || !over) {
+            // Data that arrived before the stream ended is written first, however slow the output is.
+            while (!received || (closeCode == null && !keepOpen)) {
                 switch (next(SLICE_MS)) {
                     case null -> stop.check();
-                    case Event.Received() -> {
-                        received = true;
-                        over |= keepOpen;
-                    }
-                    case Event.Closed(String code) -> over = finished(code, stream);
+                    case Event.Received() -> received = true;
+                    case Event.Closed(String code) -> closeCode = code;
                     case Event.Failed(RuntimeException cause) -> throw cause;
                 }
+            }
+            if (closeCode != null && !keepOpen) {
+                checkFinished(closeCode, stream);
             }
         } catch (RuntimeException e) {
             stream.reset();
@@ -108,9 +109,9 @@ public final class StreamPipe {
         }
     }
 
-    private boolean finished(String code, Stream stream) {
+    private void checkFinished(String code, Stream stream) {
         if (code.equals("finished")) {
-            return true;
+            return;
         }
         for (Event more = next(REASON_MS); more != null; more = next(REASON_MS)) {
             if (more instanceof Event.Failed(RuntimeException cause)) {

@@ -31,9 +31,7 @@ final class ChannelBrowser implements Browser {
     private final Consumer<String> notes;
     private final BlockingQueue<ChannelMessage> outbox = new LinkedBlockingQueue<>();
     private final AtomicLong backlogBytes = new AtomicLong();
-    private final ByteBudget.Backlog backlog = HeapBudgets.PROCESS
-            .get(HeapBudgets.Use.BACKLOGS)
-            .backlog(() -> Thread.startVirtualThread(this::dropAsTooSlow));
+    private final ByteBudget.Backlog backlog = newBacklog();
     private volatile boolean tooSlow;
 
     /**
@@ -46,11 +44,18 @@ final class ChannelBrowser implements Browser {
         this.notes = notes;
     }
 
+    private ByteBudget.Backlog newBacklog() {
+        return HeapBudgets.PROCESS
+                .get(HeapBudgets.Use.BACKLOGS)
+                .backlog(() -> Thread.startVirtualThread(this::dropAsTooSlow));
+    }
+
     /** Passes messages in both directions until the channel closes. */
     void serve(World world, Visit visit) {
         world.spawn("browser writer", this::write);
         ByteArrayOutputStream joined = new ByteArrayOutputStream();
-        try (channel) {
+        try (channel;
+                ByteBudget.Backlog partial = newBacklog()) {
             for (Optional<ChannelMessage> next = channel.receive(); next.isPresent(); next = channel.receive()) {
                 Bytes data = next.get().data();
                 if (next.get().isText()) {
@@ -66,6 +71,9 @@ final class ChannelBrowser implements Browser {
                         visit.said(Bytes.wrap(joined.toByteArray()));
                         joined = new ByteArrayOutputStream();
                     }
+                    // The buffer doubles as it grows.
+                    partial.update(2L * joined.size());
+                    partial.progressed();
                 }
             }
         } catch (PeerException lost) {

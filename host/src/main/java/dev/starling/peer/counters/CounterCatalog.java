@@ -186,6 +186,11 @@ public final class CounterCatalog {
                             "events",
                             "Changes of the client's address on accepted QUIC connections"),
                     counter(
+                            "links.quic-streams-stalled",
+                            "links.quic.stalled",
+                            "streams",
+                            "QUIC streams that were reset because their unread data blocked the connection"),
+                    counter(
                             "links.quic-sends-failed",
                             "links.quic.failed.sends",
                             "errors",

@@ -4,6 +4,7 @@ import java.util.ArrayList;
 import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.SequencedSet;
+import java.util.function.Predicate;
 
 /**
  * A limit on the memory that many holders use together. Optional memory, such as a read-ahead, is a {@link Lease}, which can be
@@ -15,7 +16,7 @@ public final class ByteBudget {
     private static final int STEP_BYTES = 16 << 10;
 
     private final long limitBytes;
-    /** The backlogs that are not empty, ordered by the time at which they began or last shrank. */
+    /** The backlogs that are not empty, ordered by the time at which they began or last made progress. */
     private final SequencedSet<Backlog> backlogs = new LinkedHashSet<>();
 
     private long usedBytes;
@@ -48,7 +49,29 @@ public final class ByteBudget {
      * @param evict schedules the abort of the holder. It is called at most once, on the thread of any holder, which may hold its own locks
      */
     public Backlog backlog(Runnable evict) {
-        return new Backlog(evict);
+        return new Backlog(evict, evict);
+    }
+
+    /** Returns an empty backlog whose holder {@link #holders} can find. */
+    public Backlog backlog(Object holder, Runnable evict) {
+        return new Backlog(holder, evict);
+    }
+
+    /** Returns the holders of a type that have a backlog, starting with the one that has been stalled longest. */
+    public synchronized <T> List<T> holders(Class<T> type) {
+        return backlogs.stream()
+                .map(backlog -> backlog.holder)
+                .filter(type::isInstance)
+                .map(type::cast)
+                .toList();
+    }
+
+    /** Closes the backlogs of the matching holders without evicting them. The condition must take no lock. */
+    public synchronized void forget(Predicate<Object> holders) {
+        backlogs.stream()
+                .filter(backlog -> holders.test(backlog.holder))
+                .toList()
+                .forEach(Backlog::close);
     }
 
     /** Memory that is granted before it is used. */
@@ -102,11 +125,13 @@ public final class ByteBudget {
 
     /** Data that waits for a reader. */
     public final class Backlog implements AutoCloseable {
+        private final Object holder;
         private final Runnable evict;
         private volatile long bytes;
         private volatile boolean closed;
 
-        private Backlog(Runnable evict) {
+        private Backlog(Object holder, Runnable evict) {
+            this.holder = holder;
             this.evict = evict;
         }
 
@@ -125,6 +150,17 @@ public final class ByteBudget {
                 }
             }
             evicted.forEach(stalled -> stalled.evict.run());
+        }
+
+        /** Records that the reader has advanced, although no memory was released. */
+        public void progressed() {
+            if (bytes > 0) {
+                synchronized (ByteBudget.this) {
+                    if (backlogs.remove(this)) {
+                        backlogs.add(this);
+                    }
+                }
+            }
         }
 
         private void set(long counted) {

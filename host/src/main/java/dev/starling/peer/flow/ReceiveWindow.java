@@ -13,8 +13,11 @@ public final class ReceiveWindow {
     /** The limit that both sides assume for a new stream. */
     public static final int INITIAL_BYTES = YamuxConfig.Windows.FIRST_BYTES;
 
-    /** A window grows to this size whatever the RTT, because scheduling delays dominate on short paths. */
+    /** A fast reader's window grows to this size whatever the RTT, because scheduling delays dominate on short paths. */
     private static final int BULK_BYTES = 2 << 20;
+
+    /** A reader is fast if it consumes half of its window in this time. */
+    private static final long FAST_NS = 50_000_000L;
 
     private final long stream;
     private final YamuxConfig.Windows config;
@@ -40,21 +43,40 @@ public final class ReceiveWindow {
         return limit;
     }
 
-    /** Records bytes that were read or discarded, and returns whether the limit has risen and must be sent. */
+    /** Records bytes that were read or discarded, and returns whether the limit must be sent. */
     public boolean consume(long bytes, long nowNs, LongSupplier rttNs) {
+        if (consumed == 0) {
+            raisedNs = nowNs;
+        }
         consumed += bytes;
         if (limit - consumed > size / 2) {
             return false;
         }
-        int more = (int) Math.min(Math.max(2L * size, BULK_BYTES / 2), config.bytesMax()) - size;
-        if (more > 0
-                && (size < BULK_BYTES || nowNs - raisedNs < config.growWithinRtts() * rttNs.getAsLong())
-                && growth.take(stream, more)) {
-            size += more;
+        long elapsedNs = nowNs - raisedNs;
+        boolean fast = elapsedNs < FAST_NS;
+        if (elapsedNs < config.growWithinRtts() * rttNs.getAsLong()
+                || (fast && size < BULK_BYTES && !growth.isScarce())) {
+            grow();
+        } else if (!fast && size > INITIAL_BYTES && growth.isScarce()) {
+            shrink();
         }
         limit = consumed + size;
         raisedNs = nowNs;
         return true;
+    }
+
+    private void grow() {
+        int more = (int) Math.min(Math.max(2L * size, BULK_BYTES / 2), config.bytesMax()) - size;
+        if (more > 0 && growth.take(stream, more)) {
+            size += more;
+        }
+    }
+
+    /** At most half of the window is outstanding, so halving it never lowers the limit. */
+    private void shrink() {
+        int less = size - Math.max(INITIAL_BYTES, size / 2);
+        growth.shrink(stream, less);
+        size -= less;
     }
 
     /** Releases the memory of a stream that has ended. */

@@ -4,6 +4,7 @@ import dev.starling.peer.Connection;
 import dev.starling.peer.PeerException;
 import dev.starling.peer.Stream;
 import dev.starling.peer.Traced;
+import dev.starling.peer.flow.OutgoingMessage;
 import java.io.InputStream;
 import java.io.OutputStream;
 import java.time.Duration;
@@ -14,7 +15,7 @@ import org.jspecify.annotations.Nullable;
  * A stream decorator that reports the application's protocol id, even if the stream is wrapped, and ends a span when it
  * is closed.
  */
-final class TracedStream implements Stream {
+final class TracedStream implements Stream, OutgoingMessage.Source {
     private final Stream stream;
     private final Connection connection;
     private final String protocol;
@@ -117,5 +118,10 @@ final class TracedStream implements Stream {
         if (span != null) {
             span.end();
         }
+    }
+
+    @Override
+    public OutgoingMessage outgoing() {
+        return OutgoingMessage.of(stream);
     }
 }

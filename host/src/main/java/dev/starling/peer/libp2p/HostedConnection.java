@@ -10,6 +10,7 @@ import dev.starling.peer.PeerException;
 import dev.starling.peer.Pending;
 import dev.starling.peer.RelayLimit;
 import dev.starling.peer.Stream;
+import dev.starling.peer.flow.HeapBudgets;
 import dev.starling.peer.libp2p.PendingStreamOpens.OpenRequest;
 import dev.starling.peer.libp2p.buffer.LazyQueue;
 import dev.starling.peer.libp2p.resources.ConnectionResources;
@@ -34,7 +35,6 @@ import dev.starling.swarm.ConnectionSetup;
 import dev.starling.swarm.ConnectionStack;
 import java.nio.ByteBuffer;
 import java.time.Duration;
-import java.util.Comparator;
 import java.util.List;
 import java.util.Objects;
 import java.util.Optional;
@@ -73,6 +73,7 @@ final class HostedConnection implements HostConnection, LinkHandler {
     private volatile boolean open = true;
     private volatile boolean over;
     private final AtomicBoolean usageReportPending = new AtomicBoolean();
+    private boolean sentAll;
     private boolean handling;
     private boolean inBatch;
     private boolean flushAsked;
@@ -151,13 +152,41 @@ final class HostedConnection implements HostConnection, LinkHandler {
         flushSoon();
     }
 
-    /** Resets the stream with a full window whose reader has been stalled longest, and returns whether there is one. */
-    boolean evictStalledReader() {
-        Optional<HostedStream> stalled = streams.listeners.applications().stream()
-                .filter(HostedStream::hasBacklog)
-                .min(Comparator.comparingLong(HostedStream::receivedAtNs));
+    /** Resets the longest stalled stream with a full window in the resource scope that is at its limit, and returns whether there is one. */
+    boolean evictStalledReader(String scope, String protocol) {
+        Optional<HostedStream> stalled =
+                host.budgets().get(HeapBudgets.Use.BACKLOGS).holders(HostedStream.class).stream()
+                        .filter(stream -> sharesScope(stream, scope, protocol) && stream.hasBacklog())
+                        .findFirst();
         stalled.ifPresent(HostedStream::evict);
         return stalled.isPresent();
+    }
+
+    private boolean sharesScope(HostedStream stream, String scope, String protocol) {
+        HostedConnection other = stream.connection();
+        return other.host.equals(host)
+                && switch (scope) {
+                    case "system", "allowed-system" -> true;
+                    case "protocol" -> stream.protocol().equals(protocol);
+                    case "peer" -> other.remote().equals(remote());
+                    case "protocol-of-peer" ->
+                        other.remote().equals(remote()) && stream.protocol().equals(protocol);
+                    default -> other.number == number;
+                };
+    }
+
+    /** Resets a stream that has failed locally. May be called from any thread. */
+    void resetSoon(HostedStream stream, long id, String code) {
+        loop().execute(() -> {
+            feed(new ConnectionInput.Reset(id));
+            forget(id);
+            host.streamClosed(stream, code);
+        });
+    }
+
+    /** Returns whether the connection has ended without discarding written data. */
+    boolean sentAll() {
+        return sentAll;
     }
 
     void forget(long stream) {
@@ -296,6 +325,7 @@ final class HostedConnection implements HostConnection, LinkHandler {
         }
         String reason = quota != null && quota.isLimited() ? why + "; " + quota.text() : why;
         long lost = machine.undeliveredBytes() + streams.listeners.waitingBytes();
+        sentAll = lost == 0;
         closeCode = code;
         closeReason = lost == 0 ? reason : reason + "; " + lost + " bytes that were written have not been delivered";
         over = true;

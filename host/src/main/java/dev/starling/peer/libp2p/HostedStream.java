@@ -1,10 +1,10 @@
 package dev.starling.peer.libp2p;
 
-import dev.starling.peer.Connection;
 import dev.starling.peer.PeerException;
 import dev.starling.peer.Stream;
 import dev.starling.peer.flow.ByteBudget;
 import dev.starling.peer.flow.HeapBudgets;
+import dev.starling.peer.flow.OutgoingMessage;
 import dev.starling.peer.flow.ReceiveWindow;
 import dev.starling.peer.host.WaitPoint;
 import dev.starling.peer.libp2p.buffer.InFlightWrites;
@@ -19,6 +19,7 @@ import java.io.OutputStream;
 import java.nio.ByteBuffer;
 import java.time.Duration;
 import java.util.Objects;
+import java.util.concurrent.atomic.AtomicBoolean;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -26,7 +27,7 @@ import org.jspecify.annotations.Nullable;
  * connection's event loop. The receive buffer is bounded by the window that the multiplexer has granted, and the send
  * buffer by the credit that it has given. The methods below are grouped by the thread that runs them.
  */
-final class HostedStream implements Stream, StreamListener {
+final class HostedStream implements Stream, StreamListener, OutgoingMessage.Source {
     private static final Duration FOREVER = Duration.ofDays(3650);
     private static final int READ_MAX = 64 << 10;
     /** Consumed bytes are reported in batches, because a window update is sent only after half a window (128 KiB). */
@@ -44,12 +45,11 @@ final class HostedStream implements Stream, StreamListener {
     private final WaitPoint writable;
     private final ReceiveBuffer in = new ReceiveBuffer();
     private final SendBuffer out = new SendBuffer();
+    private final OutgoingMessage outgoing = new OutgoingMessage();
     private final StreamMemory memory;
     private final ByteBudget.Backlog backlog;
     private final SendCredit credit;
     private Duration timeout = FOREVER;
-    /** The time at which data last arrived. Confined to the event loop. */
-    private long receivedAtNs;
     /** The bytes received since the readers were last woken. */
     private int unsignalledBytes;
 
@@ -59,7 +59,7 @@ final class HostedStream implements Stream, StreamListener {
     private boolean writeClosed;
     private boolean finishSent;
     private boolean pumping;
-    private boolean closeReported;
+    private final AtomicBoolean closeReported = new AtomicBoolean();
     private final InFlightWrites writes = new InFlightWrites();
     private @Nullable PeerException failure;
 
@@ -71,7 +71,7 @@ final class HostedStream implements Stream, StreamListener {
         this.memory = memory;
         HeapBudgets budgets = connection.host().budgets();
         backlog = budgets.get(HeapBudgets.Use.BACKLOGS)
-                .backlog(() -> connection.loop().execute(this::evict));
+                .backlog(this, () -> connection.loop().execute(this::evict));
         credit = new SendCredit(budgets.get(HeapBudgets.Use.BUFFERS));
         readable = connection.host().waitPoint();
         writable = connection.host().waitPoint();
@@ -87,7 +87,6 @@ final class HostedStream implements Stream, StreamListener {
     public void data(ByteBuffer data) {
         int bytes = data.remaining();
         int left = bytes;
-        receivedAtNs = connection.loop().nowNs();
         boolean refused = false;
         boolean full = false;
         while (data.hasRemaining() && !refused && !full) {
@@ -104,7 +103,7 @@ final class HostedStream implements Stream, StreamListener {
                 backlog.update(in.size());
                 full = !refused && !memory.reserve(in.size());
             }
-            while (full && connection.evictStalledReader()) {
+            while (full && connection.evictStalledReader(memory.refusingScope(), protocol)) {
                 synchronized (lock) {
                     full = failure == null && !memory.reserve(in.size());
                 }
@@ -135,10 +134,6 @@ final class HostedStream implements Stream, StreamListener {
         }
     }
 
-    long receivedAtNs() {
-        return receivedAtNs;
-    }
-
     /** Returns whether enough data is unread to make the sender wait for a window update. */
     boolean hasBacklog() {
         synchronized (lock) {
@@ -146,22 +141,16 @@ final class HostedStream implements Stream, StreamListener {
         }
     }
 
-    private boolean hasFailed() {
-        synchronized (lock) {
-            return failure != null;
-        }
-    }
-
-    /** Resets the stream to free its unread data. */
+    /** Discards the unread data, and resets the stream if it is still open. May be called on any event loop. */
     void evict() {
-        if (hasFailed()) {
-            return;
+        abort(StreamExceptions.evicted(protocol), ConnectionResources.CODE);
+        synchronized (lock) {
+            if (in.size() > 0) {
+                failure = StreamExceptions.evicted(protocol);
+                discardUnread();
+            }
         }
         connection.host().count("stream-evicted");
-        markFailed(StreamExceptions.evicted(protocol), true);
-        connection.feed(new ConnectionInput.Reset(number));
-        connection.forget(number);
-        connection.host().streamClosed(this, ConnectionResources.CODE);
     }
 
     @Override
@@ -216,20 +205,11 @@ final class HostedStream implements Stream, StreamListener {
         }
     }
 
-    /** Closes the stream after its handler has returned. */
-    void endOfHandler() {
-        if (isClosing()) {
-            end();
-        } else {
-            close();
-        }
-    }
-
     /** Ends the stream because the peer is closing: after its written data, or with a reset if a write was refused. */
     void end() {
         InFlightWrites.End how;
         synchronized (lock) {
-            how = writeClosed ? InFlightWrites.End.WHOLE : writes.end();
+            how = writeClosed ? InFlightWrites.End.WHOLE : writes.end(outgoing.isUnfinished());
         }
         switch (how) {
             case LATER -> {}
@@ -241,7 +221,8 @@ final class HostedStream implements Stream, StreamListener {
     @Override
     public void connectionLost(String code, String reason) {
         markFailed(StreamExceptions.connectionLost(code, reason), false);
-        connection.host().streamClosed(this, code);
+        // Only this loop writes the two flags while the stream is open.
+        connection.host().streamClosed(this, ended && finishSent && connection.sentAll() ? "finished" : code);
     }
 
     @Override
@@ -259,31 +240,32 @@ final class HostedStream implements Stream, StreamListener {
 
     /** Returns true only the first time, so that the end of the stream is reported once. */
     boolean claimCloseReport() {
-        synchronized (lock) {
-            boolean first = !closeReported;
-            closeReported = true;
-            return first;
-        }
+        return closeReported.compareAndSet(false, true);
     }
 
-    private void markFailed(PeerException cause, boolean discard) {
+    private boolean markFailed(PeerException cause, boolean discard) {
         synchronized (lock) {
             if (failure != null) {
-                return;
+                return false;
             }
             failure = cause;
             memory.release();
-            backlog.close();
             credit.release();
             out.clear();
             if (discard) {
-                // The FIN follows the discarded data, so a reader must get the failure instead.
-                ended &= in.size() == 0;
-                in.clear();
+                discardUnread();
             }
         }
         readable.signal();
         writable.signal();
+        return true;
+    }
+
+    /** The FIN follows the discarded data, so a reader must get the failure instead. The caller holds the lock. */
+    private void discardUnread() {
+        ended &= in.size() == 0;
+        in.clear();
+        backlog.close();
     }
 
     /** Passes the written data to the multiplexer, followed by the FIN if the stream is closed for writing. */
@@ -328,7 +310,7 @@ final class HostedStream implements Stream, StreamListener {
     }
 
     @Override
-    public Connection connection() {
+    public HostedConnection connection() {
         return connection;
     }
 
@@ -465,6 +447,7 @@ final class HostedStream implements Stream, StreamListener {
                 put(from, at, bytes);
             }
             at += bytes;
+            outgoing.progressed();
         } while (at < end);
     }
 
@@ -560,15 +543,19 @@ final class HostedStream implements Stream, StreamListener {
 
     @Override
     public void reset() {
-        if (hasFailed()) {
-            return;
+        abort(StreamExceptions.resetLocally(protocol), "reset-here");
+    }
+
+    private void abort(PeerException cause, String code) {
+        backlog.close();
+        if (markFailed(cause, true)) {
+            connection.resetSoon(this, number, code);
         }
-        markFailed(StreamExceptions.resetLocally(protocol), true);
-        connection.loop().execute(() -> {
-            connection.feed(new ConnectionInput.Reset(number));
-            connection.forget(number);
-            connection.host().streamClosed(this, "reset-here");
-        });
+    }
+
+    @Override
+    public OutgoingMessage outgoing() {
+        return outgoing;
     }
 
     @Override

@@ -389,6 +389,10 @@ public final class Libp2pHost implements AutoCloseable {
             swarm.persistBook();
         }
         links.close();
+        // The budget outlives this host, and must not retain it through streams that were never closed.
+        budgets.get(HeapBudgets.Use.BACKLOGS)
+                .forget(holder -> holder instanceof HostedStream stream
+                        && equals(stream.connection().host()));
         swarm.closed();
         long lost = undelivered.get() - before;
         if (lost > 0) {

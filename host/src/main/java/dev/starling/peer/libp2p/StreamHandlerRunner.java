@@ -43,10 +43,14 @@ final class StreamHandlerRunner {
     private void run(HostedStream stream, StreamHandler handler) {
         try {
             handler.serve(stream);
-            stream.endOfHandler();
+            if (stream.isClosing()) {
+                stream.end();
+            } else {
+                stream.close();
+            }
         } catch (PeerException e) {
             if (stream.isClosing()) {
-                stream.endOfHandler();
+                stream.end();
             } else {
                 stream.reset();
             }

@@ -6,11 +6,13 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import dev.starling.peer.Connection;
 import dev.starling.peer.PeerOptions;
 import dev.starling.peer.Stream;
+import dev.starling.peer.flow.ByteBudget;
 import dev.starling.peer.flow.HeapBudgets;
 import dev.starling.resources.ResourceLimits;
 import dev.starling.testing.Eventually;
 import java.time.Duration;
 import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
 import java.util.function.UnaryOperator;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
@@ -28,9 +30,13 @@ class StreamBudgetsTest {
     }
 
     private Connection connect(UnaryOperator<PeerOptions> client) {
-        Libp2pHost server = net.host(1);
+        return connect(net.host(2, client), 1);
+    }
+
+    private Connection connect(Libp2pHost client, int serverNumber) {
+        Libp2pHost server = net.host(serverNumber);
         server.handle("/source", stream -> stream.write(new byte[BYTES]));
-        return net.host(2, client).connect(Optional.empty(), server.addresses(), false, Duration.ofSeconds(30));
+        return client.connect(Optional.empty(), server.addresses(), false, Duration.ofSeconds(30));
     }
 
     private void assertTheOldestStalledReaderMakesRoom(Connection connection) {
@@ -70,5 +76,45 @@ class StreamBudgetsTest {
         net.budgets.get(HeapBudgets.Use.BUFFERS).lease().resize(net.budgets.limitBytes(HeapBudgets.Use.BUFFERS));
 
         assertThat(connect(options -> options).open("/source").readAll(BYTES)).hasSize(BYTES);
+    }
+
+    @Test
+    void a_host_at_its_memory_limit_resets_the_stalled_reader_of_another_peer() {
+        Libp2pHost client = net.host(
+                2,
+                options -> options.resources(limits -> limits.system(new ResourceLimits.Limit(
+                        limits.system().connections(), limits.system().streams(), 1 << 20))));
+        Connection stalled = connect(client, 1);
+        Connection healthy = connect(client, 3);
+        Stream oldest = openUnread(stalled);
+        for (int i = 0; i < 3; i++) {
+            openUnread(stalled);
+        }
+
+        assertThat(healthy.open("/source").readAll(BYTES)).hasSize(BYTES);
+        assertThatThrownBy(() -> oldest.readAll(BYTES)).hasMessageContaining("memory limit");
+    }
+
+    @Test
+    void unread_data_of_a_lost_connection_stays_in_the_budget_and_can_be_evicted() {
+        HostedConnection connection = (HostedConnection) connect(options -> options);
+        HostedStream stream = (HostedStream) openUnread(connection);
+        connection.loop().execute(() -> connection.abort("closed", "aborted by the test"));
+        Eventually.holds(stream::isClosed);
+        ByteBudget budget = net.budgets.get(HeapBudgets.Use.BACKLOGS);
+        assertThat(budget.usedBytes()).isPositive();
+
+        budget.backlog(() -> {}).update(budget.limitBytes());
+        CompletableFuture.runAsync(() -> {}, connection.loop()::execute).join();
+
+        assertThatThrownBy(stream::read).hasMessageContaining("memory limit");
+    }
+
+    private Stream openUnread(Connection connection) {
+        ByteBudget budget = net.budgets.get(HeapBudgets.Use.BACKLOGS);
+        long before = budget.usedBytes();
+        Stream stream = connection.open("/source");
+        Eventually.holds(() -> budget.usedBytes() - before > BYTES - 16_384);
+        return stream;
     }
 }

@@ -139,6 +139,10 @@ final class QuicLink extends ChannelInboundHandlerAdapter implements SecuredLink
         return remoteAddress;
     }
 
+    void countStalledStream() {
+        socket.transport.streamsStalled.increment();
+    }
+
     ActivePath path() {
         return path;
     }

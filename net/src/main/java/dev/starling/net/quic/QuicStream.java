@@ -48,7 +48,7 @@ final class QuicStream extends ChannelInboundHandlerAdapter {
 
     private boolean unwanted;
     private int discardedBytes;
-    private long received;
+    long received;
     /** The final size from the remote peer's notice, or -1. */
     private long finalSize = -1;
 
@@ -125,6 +125,7 @@ final class QuicStream extends ChannelInboundHandlerAdapter {
     public void channelRead(ChannelHandlerContext context, Object message) {
         ByteBuf in = (ByteBuf) message;
         readReturnedData = true;
+        streams.stalls.dataReceived();
         received += in.readableBytes();
         if (finalSize >= 0 && received > finalSize) {
             in.release();
@@ -171,6 +172,10 @@ final class QuicStream extends ChannelInboundHandlerAdapter {
         if (!readRequested && wantsData()) {
             streams.requestRead(this);
         }
+    }
+
+    boolean exceedsWindow() {
+        return unread > window.size() && !ended;
     }
 
     private boolean wantsData() {

@@ -29,6 +29,7 @@ import org.jspecify.annotations.Nullable;
  * Their events are emitted on the next {@link MuxInput.FromBelow}, whose bytes are only a signal to poll.
  */
 final class QuicStreams implements Multiplexer {
+    final StallDetector stalls;
     private final QuicLink link;
     private final QuicChannel channel;
     private final YamuxConfig.Streams limits;
@@ -69,6 +70,7 @@ final class QuicStreams implements Multiplexer {
         this.growth = growth;
         limits = config.streams();
         windows = config.windows();
+        stalls = new StallDetector(link.path());
         quiescence = new QuiescenceDetector(link.path());
         capacity = new SendCapacity(channel, link.path());
         unconfirmedFins = new UnconfirmedFins(capacity, quiescence);
@@ -345,6 +347,7 @@ final class QuicStreams implements Multiplexer {
             }
             QuicStream one = prepare(stream);
             outboundStreams++;
+            stalls.streamOpened(env.nowNs());
             env.out(new MuxOutput.Opened(tokens.remove(), one.number));
             env.out(new MuxOutput.Writable(one.number, options().unsentBytes()));
         }
@@ -363,6 +366,13 @@ final class QuicStreams implements Multiplexer {
 
     private void tick(Env<? super MuxOutput> env) {
         scheduler.tick(env.nowNs());
+        stalls.poll(all.values(), env.nowNs()).ifPresent(blocking -> {
+            link.countStalledStream();
+            resetCode = 0;
+            env.out(new MuxOutput.WasReset(blocking.number));
+            blocking.reset();
+            env.out(new MuxOutput.Gone(blocking.number));
+        });
         if (env.nowNs() >= notices.deadlineNs()) {
             notices.send(env.nowNs());
         }
@@ -420,7 +430,7 @@ final class QuicStreams implements Multiplexer {
         }
         long linger = lingering.isEmpty() ? Env.NEVER : lingering.firstEntry().getValue();
 
-        long again = Math.min(notices.deadlineNs(), grace.deadlineNs());
+        long again = Math.min(Math.min(notices.deadlineNs(), grace.deadlineNs()), stalls.deadlineNs());
         return Math.min(Math.min(scheduler.deadlineNs(), linger), Math.min(quiescence.deadlineNs(), again));
     }
 

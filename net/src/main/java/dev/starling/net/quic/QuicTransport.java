@@ -47,6 +47,7 @@ public final class QuicTransport implements Transport, AutoCloseable {
     private final SocketLinkDriver links;
     private final Identity identity;
     private final QuicOptions options;
+    final LongAdder streamsStalled = new LongAdder();
     private final LongAdder refused = new LongAdder();
     private final LongAdder resetsSent = new LongAdder();
     private final LongAdder migrations = new LongAdder();
@@ -435,6 +436,8 @@ public final class QuicTransport implements Transport, AutoCloseable {
                 refused.sum(),
                 "quic-resets-sent",
                 resetsSent.sum(),
+                "quic-streams-stalled",
+                streamsStalled.sum(),
                 "quic-migrations",
                 migrations.sum(),
                 "quic-sends-failed",

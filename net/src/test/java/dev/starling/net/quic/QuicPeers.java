@@ -90,6 +90,10 @@ final class QuicPeers implements AutoCloseable {
         return transports.get(peer.peerId()).counters().get("quic-handshakes-refused");
     }
 
+    long stalled(Peer peer) {
+        return transports.get(peer.peerId()).counters().get("quic-streams-stalled");
+    }
+
     static int port(Peer peer) {
         return peer.addresses().getFirst().endpoint().orElseThrow().port();
     }

@@ -14,7 +14,7 @@ public final class InFlightWrites {
         LATER,
         /** Close the stream after the written data. */
         WHOLE,
-        /** Reset the stream, because a write was refused. */
+        /** Reset the stream, because a write was refused or a message is unfinished. */
         PARTIAL
     }
 
@@ -33,10 +33,10 @@ public final class InFlightWrites {
     }
 
     /** Requests the end of the stream and returns how it must end. */
-    public End end() {
+    public End end(boolean unfinishedMessage) {
         closing = true;
         endDue = inFlight > 0;
-        return endDue ? End.LATER : refused ? End.PARTIAL : End.WHOLE;
+        return endDue ? End.LATER : refused || unfinishedMessage ? End.PARTIAL : End.WHOLE;
     }
 
     public void begin() {

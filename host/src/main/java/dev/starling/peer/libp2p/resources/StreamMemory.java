@@ -1,9 +1,12 @@
 package dev.starling.peer.libp2p.resources;
 
 import dev.starling.mux.YamuxConfig;
+import dev.starling.resources.Refusal;
 import dev.starling.resources.Reservation;
+import dev.starling.resources.Reserved;
 import dev.starling.resources.Resources.Priority;
 import dev.starling.resources.StreamScope;
+import java.util.Optional;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -19,6 +22,7 @@ public final class StreamMemory {
     private final StreamScope scope;
     private @Nullable Reservation reservation;
     private long reserved;
+    private volatile String refusingScope = "";
 
     public StreamMemory(StreamScope scope) {
         this.scope = scope;
@@ -37,18 +41,26 @@ public final class StreamMemory {
     private boolean grow(int bytes) {
         long wanted = (bytes + STEP_BYTES - 1L) / STEP_BYTES * STEP_BYTES;
         Reservation present = reservation;
-        boolean granted;
-        if (present == null) {
-            present = scope.reserveMemory(wanted, Priority.ALWAYS).granted().orElse(null);
-            reservation = present;
-            granted = present != null;
-        } else {
-            granted = present.resize(wanted, Priority.ALWAYS).isEmpty();
+        Optional<Refusal> refusal = present == null ? reserveFirst(wanted) : present.resize(wanted, Priority.ALWAYS);
+        if (refusal.isPresent()) {
+            refusingScope = refusal.get().scope().split(" ", 2)[0];
+            return false;
         }
-        if (granted) {
-            reserved = wanted;
-        }
-        return granted;
+        reserved = wanted;
+        return true;
+    }
+
+    private Optional<Refusal> reserveFirst(long bytes) {
+        Reserved<Reservation> result = scope.reserveMemory(bytes, Priority.ALWAYS);
+        reservation = result.granted().orElse(null);
+        return result instanceof Reserved.Refused<Reservation>(Refusal refusal)
+                ? Optional.of(refusal)
+                : Optional.empty();
+    }
+
+    /** Returns the kind of scope that last refused memory, such as {@code system}. The caller needs no lock. */
+    public String refusingScope() {
+        return refusingScope;
     }
 
     /** Releases the reservation because the buffer is empty or will not be read. */

@@ -28,7 +28,10 @@ public final class StreamResources implements YamuxMachine.Growth {
     /** The sum of that growth. */
     private final ByteBudget.Lease windows;
 
+    private final ByteBudget windowBudget;
+
     public StreamResources(ByteBudget windowBudget) {
+        this.windowBudget = windowBudget;
         windows = windowBudget.lease();
     }
 
@@ -130,6 +133,20 @@ public final class StreamResources implements YamuxMachine.Growth {
             windows.resize(windows.bytes() - present.bytes());
             present.release();
         }
+    }
+
+    @Override
+    public void shrink(long stream, int bytes) {
+        Reservation present = grown.get(stream);
+        if (present != null
+                && present.resize(present.bytes() - bytes, Priority.ALWAYS).isEmpty()) {
+            windows.resize(windows.bytes() - bytes);
+        }
+    }
+
+    @Override
+    public boolean isScarce() {
+        return windowBudget.isScarce();
     }
 
     public void releaseAll() {
