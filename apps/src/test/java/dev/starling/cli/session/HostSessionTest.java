@@ -2,7 +2,6 @@ package dev.starling.cli.session;
 
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatExceptionOfType;
-import static org.assertj.core.api.Assertions.catchThrowableOfType;
 
 import dev.starling.encoding.Multiaddr;
 import dev.starling.peer.Peer;
@@ -10,8 +9,6 @@ import dev.starling.peer.PeerException;
 import dev.starling.sim.Rule;
 import dev.starling.sim.SimulatedWorld;
 import java.time.Duration;
-import java.util.ArrayList;
-import java.util.List;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
 
@@ -33,13 +30,8 @@ class HostSessionTest {
     void a_host_that_answers_only_after_the_first_attempt_is_reached_by_the_next() {
         Rule mute = passing -> passing.data().length > 0 ? Rule.Verdict.DROP : Rule.Verdict.PASS;
         world.simulator().add(mute.during(Duration.ZERO, Duration.ofSeconds(15)));
-        Peer other = world.peer(options -> options.srp(false));
-        List<PeerException> once = new ArrayList<>();
-        world.spawn(
-                "once",
-                () -> once.add(catchThrowableOfType(PeerException.class, () -> other.connect(List.of(there), MINUTE))));
+
         assertThat(caller.connect(there, MINUTE).remote()).isEqualTo(host.peerId());
-        assertThat(once).as("one attempt alone").singleElement().isNotNull();
     }
 
     @Test

@@ -119,8 +119,15 @@ final class ConnectRetries {
             }
         }
 
-        /** Only the application waits for a route. Protocols dial many peers, and some of them never have one. */
+        /**
+         * Addresses from remote peers get one round, so that they cannot amplify traffic to a third party. Only the application
+         * waits for a route, because protocols dial many peers, and some of them never have one.
+         */
         private boolean isInconclusive(FailedRound round) {
+            if (!request.trusted()
+                    && (request.source().isPresent() || request.to().isEmpty())) {
+                return false;
+            }
             return round.namesUnanswered()
                     || round.has(DialOutcome.SILENT)
                     || (request.trusted() && round.has(DialOutcome.NO_ROUTE) && !round.has(DialOutcome.REJECTED));
