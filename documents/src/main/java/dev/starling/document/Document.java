@@ -64,6 +64,7 @@ public final class Document {
     private long transactions;
     private long dropped;
     private @Nullable Transaction current;
+    private @Nullable Consumer<Runnable> guard;
     private boolean cleaning;
     /** Whether any type of this document has ever had an observer. */
     private boolean observed;
@@ -246,8 +247,31 @@ public final class Document {
         return run(origin, true, edit);
     }
 
-    /** An {@code OpenDocument} uses this monitor as its lock, so that a type that escaped from it cannot bypass the lock. */
-    private synchronized <T> T run(@Nullable Object origin, boolean local, Edit<T> edit) {
+    /**
+     * Runs all later changes through a guard, such as one that takes a lock. It also covers changes through shared types.
+     *
+     * @param guard runs each task at once on the calling thread; tasks can be nested
+     * @throws IllegalStateException if the document already has a guard, as that of an {@code OpenDocument} does
+     */
+    public void guardEdits(Consumer<Runnable> guard) {
+        if (this.guard != null) {
+            throw new IllegalStateException(
+                    "this document already has a guard for its edits, which cannot be replaced");
+        }
+        this.guard = Objects.requireNonNull(guard, "guard");
+    }
+
+    private <T> T run(@Nullable Object origin, boolean local, Edit<T> edit) {
+        Consumer<Runnable> present = guard;
+        if (present == null) {
+            return runUnguarded(origin, local, edit);
+        }
+        List<T> result = new ArrayList<>(1);
+        present.accept(() -> result.add(runUnguarded(origin, local, edit)));
+        return result.getFirst();
+    }
+
+    private <T> T runUnguarded(@Nullable Object origin, boolean local, Edit<T> edit) {
         Transaction joined = current;
         if (joined != null) {
             return edit.in(joined);
@@ -265,7 +289,7 @@ public final class Document {
      * Runs an edit in a transaction of its own. An open transaction ends before it and continues as a new one
      * afterwards.
      */
-    synchronized <T> T editSeparately(Object origin, Edit<T> edit) {
+    <T> T editSeparately(Object origin, Edit<T> edit) {
         Transaction around = current;
         if (around == null) {
             return edit(origin, edit);

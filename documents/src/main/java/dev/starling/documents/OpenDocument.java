@@ -124,6 +124,7 @@ public final class OpenDocument implements AutoCloseable {
         document = new Document(random.nextLong(1L << CLIENT_BITS));
         lock = document;
         gate = new EditGate(lock);
+        document.guardEdits(gate::edit);
         ephemeral = new EphemeralStreams(peer, host, keys, random, this::toPresence);
         long empty = document.weight();
         store = storeFactory.apply(document);
@@ -179,7 +180,7 @@ public final class OpenDocument implements AutoCloseable {
      * origin as remote.
      */
     public void edit(@Nullable Object origin, Consumer<? super Document> edit) {
-        gate.edit(() -> document.transact(origin, () -> edit.accept(document)));
+        document.transact(origin, () -> edit.accept(document));
     }
 
     /**
