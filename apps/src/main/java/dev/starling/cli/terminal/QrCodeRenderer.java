@@ -1,4 +1,4 @@
-package dev.starling.cli.frame;
+package dev.starling.cli.terminal;
 
 import io.nayuki.qrcodegen.QrCode;
 
