@@ -116,7 +116,7 @@ class RealServicesTest {
             PeerHttpResponse response = http.send(PeerHttpRequest.to(address, path));
             assertThat(response.status()).isEqualTo(500);
             assertThat(response.headers() + response.text()).doesNotContain("secret");
-            Eventually.passes(() -> assertThat(failures).hasSize(1));
+            Eventually.passes(() -> assertThat(failures).last().asString().contains("the HTTP handler of " + path));
         }
         assertThat(failures.getFirst()).hasRootCauseMessage("secret");
         assertFails(

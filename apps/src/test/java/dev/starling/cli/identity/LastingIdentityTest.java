@@ -24,7 +24,7 @@ class LastingIdentityTest {
     LastingIdentityTest(@TempDir Path home) throws IOException {
         this.home = home;
         cli().call("init");
-        Files.writeString(home.resolve("config.toml"), "");
+        Files.writeString(home.resolve("config.toml"), "# No bootstrap peers.\n");
         profileId = String.valueOf(Json.object(cli().call("id", "--json").out()).get("peerId"));
     }
 

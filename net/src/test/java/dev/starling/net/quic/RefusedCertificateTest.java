@@ -21,7 +21,8 @@ final class RefusedCertificateTest {
 
         @Override
         public long epochMs() {
-            return real.epochMs() - Duration.ofDays(2).toMillis();
+            // Starling's own certificates are valid from 1970.
+            return -Duration.ofDays(2).toMillis();
         }
     }
 
