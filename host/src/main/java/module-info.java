@@ -34,7 +34,8 @@ module dev.starling.host {
             dev.starling.ipfs,
             dev.starling.net,
             dev.starling.programs,
-            dev.starling.services;
+            dev.starling.services,
+            dev.starling.transfer;
     exports dev.starling.peer.journal to
             dev.starling.documents,
             dev.starling.net;

@@ -448,7 +448,10 @@ final class DhtService implements HostProtocol {
                             switch (event) {
                                 case KadNews.Done done -> pending.complete(result.apply(done));
                                 case KadNews.Failed(KadNews.Reason reason, String text) ->
-                                    pending.fail(new PeerException(code(reason), text));
+                                    pending.fail(
+                                            reason == KadNews.Reason.ALONE && mayRecover()
+                                                    ? unanswered()
+                                                    : new PeerException(code(reason), text));
                                 case KadNews.Heard unused -> {}
                                 case KadNews.Found unused -> {}
                                 case KadNews.Provider unused -> {}

@@ -191,4 +191,14 @@ class CallerTimeoutTest {
 
         assertThat(client.connect(List.of(stale, circuit), TIMEOUT).relayed()).isTrue();
     }
+
+    @ParameterizedTest
+    @ValueSource(ints = {7, 35, 70})
+    void a_peer_is_reached_when_its_own_network_returns(int seconds) {
+        Peer server = reachable();
+        Peer client = reachable();
+        cutOff(server, seconds);
+
+        assertThat(client.connect(server.peerId(), TIMEOUT).remote()).isEqualTo(server.peerId());
+    }
 }

@@ -4,6 +4,7 @@ import dev.starling.core.Env;
 import dev.starling.peer.PeerException;
 import dev.starling.peer.Pending;
 import dev.starling.peer.concurrent.MessageQueue;
+import dev.starling.peer.http.TimedHandler;
 import dev.starling.peer.link.LinkLoop;
 import dev.starling.peer.link.LoopEnv;
 import dev.starling.peer.link.TextLink;
@@ -18,7 +19,7 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
-import java.util.Objects;
+import java.util.Optional;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -28,6 +29,7 @@ import org.jspecify.annotations.Nullable;
 final class MailboxSession implements AutoCloseable {
     private static final Duration CLOSE_TIMEOUT = Duration.ofSeconds(5);
     private static final long RETRY_DELAY_NS = 2_000_000_000L;
+    private static final Duration RETRY_TIMEOUT = Duration.ofSeconds(40);
 
     private final ProtocolHost host;
     private final List<URI> addresses;
@@ -50,6 +52,9 @@ final class MailboxSession implements AutoCloseable {
     /** The failure to report at the caller's deadline, or null unless the first connection is being retried. */
     private @Nullable String failureAtDeadline;
 
+    /** The reason why the last attempt at the first connection failed, or an empty string. */
+    private String lastFailure = "";
+
     MailboxSession(ProtocolHost host, TransferOptions options, WormholePlan plan) {
         this.host = host;
         addresses = options.serverAddresses();
@@ -69,19 +74,20 @@ final class MailboxSession implements AutoCloseable {
     // ---- on the host's event loop
 
     private void retryFor(Duration timeout) {
-        failureAtDeadline = "the mailbox server " + addresses.getLast().getHost() + " did not respond within "
+        failureAtDeadline = "the mailbox server " + addresses.getLast().getHost() + " could not be reached within "
                 + Timeouts.text(timeout);
         deadlineTimer.at(host.home().nowNs() + timeout.toNanos());
     }
 
     private void stopRetrying() {
         failureAtDeadline = null;
+        lastFailure = "";
         retryTimer.at(Env.NEVER);
         deadlineTimer.at(Env.NEVER);
     }
 
     private void onDeadline() {
-        String reason = Objects.requireNonNull(failureAtDeadline);
+        String reason = failureAtDeadline + (lastFailure.isEmpty() ? "" : " (an earlier attempt: " + lastFailure + ")");
         stopRetrying();
         perform(new WormholeOutput.Disconnect());
         handle(new WormholeInput.Disconnected(reason));
@@ -138,9 +144,15 @@ final class MailboxSession implements AutoCloseable {
     }
 
     /** One connection to the server. */
-    private final class ServerConnection implements TextLink.Handler {
+    private final class ServerConnection implements TimedHandler {
         private @Nullable TextLink link;
         private volatile boolean opened;
+
+        /** The first attempt is short, so that a blocked address is skipped soon. Later ones allow for a slow server. */
+        @Override
+        public Optional<Duration> connectTimeout() {
+            return lastFailure.isEmpty() ? Optional.empty() : Optional.of(RETRY_TIMEOUT);
+        }
 
         void begin(TextLink made) {
             link = made;
@@ -199,7 +211,7 @@ final class MailboxSession implements AutoCloseable {
             if (failures.size() < addresses.size()) {
                 dial();
             } else if (failureAtDeadline != null) {
-                failureAtDeadline = String.join("; ", failures);
+                lastFailure = String.join("; ", failures);
                 retryTimer.at(host.home().nowNs() + RETRY_DELAY_NS);
             } else {
                 handle(new WormholeInput.Disconnected(String.join("; ", failures)));

@@ -21,7 +21,7 @@ import java.util.Set;
  */
 final class BlockingConnect implements ConnectRequests.Callback {
     /** The rejections that do not come from the peer itself. */
-    private static final Set<String> UNANSWERED = Set.of("refused", "relay-no-reservation", "relay-connection-failed");
+    private static final Set<String> UNANSWERED = Set.of("refused", "relay-no-reservation");
 
     private final Libp2pHost host;
     private final PeerBook book;

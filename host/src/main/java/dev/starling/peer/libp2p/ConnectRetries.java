@@ -68,6 +68,7 @@ final class ConnectRetries {
         private final LinkLoop.Timer timer = home.timer(this::startRound);
         private final List<Attempt> attempts = new ArrayList<>(0);
         private boolean namesUnanswered;
+        private boolean repeated;
         private @Nullable FailedRound lastRound;
 
         Retry(long token, ConnectRequest request) {
@@ -113,6 +114,7 @@ final class ConnectRetries {
                 lastRound = round;
             }
             if (remainingNs() > 0 && isInconclusive(lastRound)) {
+                repeated = true;
                 timer.at(home.nowNs() + Math.min(RETRY_DELAY_NS, remainingNs()));
             } else {
                 fail(lastRound);
@@ -128,7 +130,12 @@ final class ConnectRetries {
                     && (request.source().isPresent() || request.to().isEmpty())) {
                 return false;
             }
-            return round.namesUnanswered()
+            // The outage that ended an earlier round may also have cost the peer its reservation, which it will renew.
+            boolean awaitsReservation = repeated
+                    && round.attempts().stream()
+                            .anyMatch(attempt -> attempt.code().equals("relay-no-reservation"));
+            return awaitsReservation
+                    || round.namesUnanswered()
                     || round.has(DialOutcome.SILENT)
                     || (request.trusted() && round.has(DialOutcome.NO_ROUTE) && !round.has(DialOutcome.REJECTED));
         }

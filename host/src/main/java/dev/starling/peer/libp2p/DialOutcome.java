@@ -16,7 +16,8 @@ enum DialOutcome {
     static DialOutcome of(Attempt attempt) {
         return switch (attempt.code()) {
             // A circuit ends with "way-lost" if the connection to its relay has fallen silent and was replaced.
-            case "unfinished", "way-lost" -> SILENT;
+            // A relay reports "connection-failed" for a peer that has a reservation but does not respond.
+            case "unfinished", "way-lost", "relay-connection-failed" -> SILENT;
             case "unreachable", "relay-unreachable", "no-port" -> NO_ROUTE;
             case "backing-off", "untried", "black-hole", "no-transport" -> SKIPPED;
             default -> attempt.code().endsWith("timeout") ? SILENT : REJECTED;

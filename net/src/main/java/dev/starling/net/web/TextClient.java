@@ -8,6 +8,7 @@ import dev.starling.net.websocket.FrameEncoder;
 import dev.starling.net.websocket.WebSocketClient;
 import dev.starling.net.websocket.WebSocketConnection;
 import dev.starling.peer.PeerException;
+import dev.starling.peer.http.TimedHandler;
 import dev.starling.peer.link.TextLink;
 import java.io.IOException;
 import java.net.URI;
@@ -56,8 +57,11 @@ public final class TextClient implements TextLink {
     static TextClient open(URI server, Handler handler, ProxySettings proxies, Supplier<SSLSocketFactory> tls) {
         HttpUrl url = parse(server);
         boolean loopback = url.host().matches("localhost|127(\\.[0-9]+){3}|::1");
-        TcpConnector connector = new TcpConnector(
-                loopback ? ProxySettings.NONE : proxies, ip -> true, Optional.empty(), CONNECT_TIMEOUT);
+        Duration timeout = handler instanceof TimedHandler timed
+                ? timed.connectTimeout().orElse(CONNECT_TIMEOUT)
+                : CONNECT_TIMEOUT;
+        TcpConnector connector =
+                new TcpConnector(loopback ? ProxySettings.NONE : proxies, ip -> true, Optional.empty(), timeout);
         TextClient client = new TextClient(handler);
         Thread.ofVirtual()
                 .name("websocket client")

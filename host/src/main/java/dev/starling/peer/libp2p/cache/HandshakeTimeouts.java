@@ -5,7 +5,7 @@ import dev.starling.swarm.ConnectionSetup;
 import dev.starling.tables.ExpiringMap;
 
 /**
- * The time limit of an outbound handshake, which doubles each time that one with the same address exceeds it. A stalled
+ * The time limit of an outbound handshake, which quadruples each time that one with the same address exceeds it. A stalled
  * connection is thus replaced soon, and a path that is always slow still succeeds. This class is thread-safe.
  */
 public final class HandshakeTimeouts {
@@ -24,6 +24,6 @@ public final class HandshakeTimeouts {
 
     /** Records that a handshake has exceeded its limit. */
     public synchronized void exceeded(Multiaddr address, long nowNs) {
-        raised.put(address, Math.min(MAX_NS, 2 * limitNs(address, nowNs)), nowNs + 2 * MAX_NS);
+        raised.put(address, Math.min(MAX_NS, 4 * limitNs(address, nowNs)), nowNs + 2 * MAX_NS);
     }
 }
