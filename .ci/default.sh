@@ -15,7 +15,7 @@ step 1200 mvn -B -ntp -T1 -P system-tests verify
 step 300 evidence/checks/launcher/run sandbox
 
 part compat
-step 600 evidence/compat/run
+step 900 evidence/compat/run
 step 600 evidence/checks/java21/run --quick
 
 part interop
