@@ -15,34 +15,34 @@
   </licenses>
 
   <modules>
-    <module>core</module>
-    <module>compute</module>
-    <module>nat</module>
-    <module>srp</module>
-    <module>libp2p</module>
-    <module>bittorrent</module>
-    <module>snapshot</module>
-    <module>host</module>
-    <module>simulator</module>
-    <module>documents</module>
-    <module>transfer</module>
-    <module>services</module>
-    <module>ipfs</module>
-    <module>webrtc</module>
-    <module>aggregates/protocols</module>
-    <module>aggregates/peer</module>
-    <module>aggregates/sim</module>
-    <module>overlays</module>
-    <module>net</module>
-    <module>library</module>
-    <module>micrometer</module>
-    <module>bom</module>
-    <module>trace</module>
-    <module>programs</module>
-    <module>lab</module>
-    <module>cluster</module>
-    <module>testbed</module>
-    <module>prelink</module>
+    <module>protocols/core</module>
+    <module>features/compute</module>
+    <module>protocols/nat</module>
+    <module>protocols/srp</module>
+    <module>protocols/libp2p</module>
+    <module>protocols/bittorrent</module>
+    <module>protocols/snapshot</module>
+    <module>runtime/host</module>
+    <module>runtime/simulator</module>
+    <module>features/documents</module>
+    <module>features/transfer</module>
+    <module>features/services</module>
+    <module>features/ipfs</module>
+    <module>features/webrtc</module>
+    <module>dist/aggregates/protocols</module>
+    <module>dist/aggregates/peer</module>
+    <module>dist/aggregates/sim</module>
+    <module>protocols/overlays</module>
+    <module>features/net</module>
+    <module>dist/library</module>
+    <module>runtime/micrometer</module>
+    <module>dist/bom</module>
+    <module>runtime/trace</module>
+    <module>features/programs</module>
+    <module>study/lab</module>
+    <module>study/cluster</module>
+    <module>study/testbed</module>
+    <module>launcher/prelinker</module>
     <module>apps</module>
     <module>evidence/checks/arch</module>
     <module>evidence/checks/fuzz</module>

@@ -34,7 +34,7 @@ step 600 evidence/interop/kubo/tunnels
 step 600 evidence/interop/ipfs/run
 step 900 evidence/interop/ipfs/homes
 step 600 evidence/interop/yjs/beside
-step 300 third-party/yjs/run
+step 300 dist/third-party/yjs/run
 step 600 evidence/interop/wormhole/run
 step 600 evidence/interop/port-mapping/run
 step 600 evidence/interop/turn/run

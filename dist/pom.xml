@@ -45,7 +45,7 @@
                   <fileset dir="${project.basedir}/.." includes="starling,LICENSE"/>
                 </copy>
                 <copy todir="${starling.home}" preservelastmodified="true">
-                  <fileset dir="${project.basedir}/.." includes="launcher/**" excludes="launcher/build.sh,launcher/prelink"/>
+                  <fileset dir="${project.basedir}/.." includes="launcher/**" excludes="launcher/build.sh,launcher/prelink,launcher/prelinker/**"/>
                   <fileset dir="${project.basedir}" includes="starling.cmd,systemd/*"/>
                 </copy>
                 <copy todir="${starling.home}/lib" preservelastmodified="true">

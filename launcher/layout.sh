@@ -24,7 +24,8 @@ readonly stamp=$app/built
 # Folders count as sources, because removing or renaming a file changes only its folder.
 build_is_stale() {
   [[ -e $stamp ]] || return 0
-  [[ -n $(find "$root"/{,*/,aggregates/*/}pom.xml "$root"/{*,aggregates/*}/src/main "$root"/*/src/build -newer "$stamp" -print -quit 2>/dev/null) ]]
+  local sources=("$root"/{apps,{protocols,runtime,features,study,launcher,dist/aggregates}/*}/{pom.xml,src/main,src/build})
+  [[ -n $(find "$root/pom.xml" "${sources[@]}" -newer "$stamp" -print -quit 2>/dev/null) ]]
 }
 
 # Sets `build_id`, `cache_prefix` (the path of an AOT cache without its NAME.aot) and `prelinked` (the folder of the

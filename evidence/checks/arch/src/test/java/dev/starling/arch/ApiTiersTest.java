@@ -28,7 +28,7 @@ import javax.tools.ToolProvider;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/** The modules export exactly the packages of {@code api/exports.txt}, and each package is documented as its tier requires. */
+/** The modules export exactly the packages of {@code dist/api/exports.txt}, and each package is documented as its tier requires. */
 class ApiTiersTest {
     private static final Map<String, String> LABELS =
             Map.of("application", "Application API", "extension", "Extension API", "low-level", "Low-level API");
@@ -50,7 +50,7 @@ class ApiTiersTest {
             """;
 
     /** The tier of each exported package. */
-    private static final Map<String, String> TIERS = Sources.read(Sources.repositoryFile("api/exports.txt"))
+    private static final Map<String, String> TIERS = Sources.read(Sources.repositoryFile("dist/api/exports.txt"))
             .lines()
             .filter(line -> !line.isBlank() && !line.startsWith("#"))
             .map(line -> line.split(" "))

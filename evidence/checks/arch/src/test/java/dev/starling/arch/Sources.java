@@ -19,7 +19,7 @@ final class Sources {
         try {
             for (Path folder = Path.of("").toAbsolutePath(); folder != null; folder = folder.getParent()) {
                 Path pom = folder.resolve("pom.xml");
-                if (Files.exists(pom) && Files.readString(pom).contains("<module>core</module>")) {
+                if (Files.exists(pom) && Files.readString(pom).contains("<module>protocols/core</module>")) {
                     return folder;
                 }
             }
@@ -37,12 +37,15 @@ final class Sources {
 
     /** The folders with sources: each module's, and each kind of evidence's. */
     static List<Path> modules() {
-        List<Path> modules = new ArrayList<>(folders(REPOSITORY));
-        modules.addAll(folders(REPOSITORY.resolve("aggregates")));
-        Path evidence = REPOSITORY.resolve("evidence");
-        for (Path group : folders(evidence)) {
-            modules.add(group);
-            modules.addAll(folders(group));
+        List<Path> modules = new ArrayList<>();
+        for (Path top : folders(REPOSITORY)) {
+            modules.add(top);
+            if (!top.endsWith("examples") && !top.endsWith("target")) {
+                for (Path group : folders(top)) {
+                    modules.add(group);
+                    modules.addAll(folders(group));
+                }
+            }
         }
         modules.removeIf(folder -> !Files.isDirectory(folder.resolve("src")));
         return modules;
@@ -50,7 +53,11 @@ final class Sources {
 
     /** The outermost packages that a module ships classes in, without the root's name. */
     static List<String> packages(String module) {
-        Path root = REPOSITORY.resolve(module).resolve("src/main/java/dev/starling");
+        Path root = modules().stream()
+                .filter(folder -> folder.endsWith(module) && !folder.startsWith(REPOSITORY.resolve("evidence")))
+                .findFirst()
+                .orElseThrow()
+                .resolve("src/main/java/dev/starling");
         List<String> packages = new ArrayList<>();
         for (Path file : java(root)) {
             String name = root.relativize(file.getParent()).toString().replace('/', '.');

@@ -24,8 +24,8 @@ final class SourcesTest {
         assertThat(Sources.main())
                 .extracting(Sources::name)
                 .contains(
-                        "core/src/main/java/dev/starling/core/Machine.java",
-                        "srp/src/main/java/dev/starling/srp/SrpMachine.java");
+                        "protocols/core/src/main/java/dev/starling/core/Machine.java",
+                        "protocols/srp/src/main/java/dev/starling/srp/SrpMachine.java");
         assertThat(Sources.all())
                 .extracting(Sources::name)
                 .contains("evidence/checks/arch/src/test/java/dev/starling/arch/SourcesTest.java");

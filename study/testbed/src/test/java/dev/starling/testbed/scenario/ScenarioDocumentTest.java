@@ -1,0 +1,65 @@
+package dev.starling.testbed.scenario;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import dev.starling.testbed.check.Checks;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.List;
+import java.util.TreeSet;
+import java.util.regex.MatchResult;
+import java.util.regex.Pattern;
+import java.util.stream.Stream;
+import org.junit.jupiter.api.Test;
+
+/** docs/reference/scenarios.md says what is there. */
+class ScenarioDocumentTest {
+    private static String page() throws IOException {
+        return Files.readString(Path.of("../../docs/reference/scenarios.md"));
+    }
+
+    private static List<String> find(String regex, String text) {
+        return Pattern.compile(regex, Pattern.MULTILINE)
+                .matcher(text)
+                .results()
+                .map((MatchResult match) -> match.group(1))
+                .toList();
+    }
+
+    @Test
+    void the_file_on_the_page_can_be_read() throws IOException {
+        String yaml = find("(?s)```yaml\n(.*?)```", page()).getFirst();
+        Scenario scenario = ScenarioFile.parse(yaml.replace("world: any ", "world: simulated "));
+        assertThat(scenario.events()).hasSize(4);
+        assertThat(scenario.links().nat()).isEqualTo("srp-30");
+    }
+
+    @Test
+    void the_checks_on_the_page_are_those_that_there_are() throws IOException {
+        TreeSet<String> checks = new TreeSet<>(Checks.names());
+        checks.addAll(OverlayChecks.names());
+        assertThat(new TreeSet<>(find("^\\| `([a-z-]+): ", page()))).isEqualTo(checks);
+    }
+
+    @Test
+    void the_scenarios_on_the_page_are_those_that_come_along() throws IOException {
+        assertThat(find("^\\| `([a-z-]+)` \\|", page()))
+                .isEqualTo(Stream.concat(ScenarioLibrary.NAMES.stream(), ScenarioLibrary.OVERLAYS.stream())
+                        .toList());
+        for (String name : ScenarioLibrary.OVERLAYS) {
+            assertThat(page())
+                    .contains("| `" + name + "` | "
+                            + OverlayScenario.parse(ScenarioLibrary.text(name).orElseThrow())
+                                    .about()
+                            + " |");
+        }
+        for (String name : ScenarioLibrary.NAMES) {
+            assertThat(page())
+                    .contains("| `" + name + "` | "
+                            + ScenarioFile.parse(ScenarioLibrary.text(name).orElseThrow())
+                                    .about()
+                            + " |");
+        }
+    }
+}
