@@ -23,6 +23,7 @@
     <module>protocols/bittorrent</module>
     <module>protocols/snapshot</module>
     <module>runtime/host</module>
+    <module>runtime/sockets</module>
     <module>runtime/simulator</module>
     <module>features/documents</module>
     <module>features/transfer</module>
@@ -156,6 +157,11 @@
       <dependency>
         <groupId>dev.starling</groupId>
         <artifactId>starling-host</artifactId>
+        <version>${project.version}</version>
+      </dependency>
+      <dependency>
+        <groupId>dev.starling</groupId>
+        <artifactId>starling-sockets</artifactId>
         <version>${project.version}</version>
       </dependency>
       <dependency>

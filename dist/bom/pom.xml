@@ -51,6 +51,11 @@
       </dependency>
       <dependency>
         <groupId>dev.starling</groupId>
+        <artifactId>starling-sockets</artifactId>
+        <version>${project.version}</version>
+      </dependency>
+      <dependency>
+        <groupId>dev.starling</groupId>
         <artifactId>starling-simulator</artifactId>
         <version>${project.version}</version>
       </dependency>

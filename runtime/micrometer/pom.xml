@@ -23,7 +23,7 @@
     </dependency>
     <dependency>
       <groupId>dev.starling</groupId>
-      <artifactId>starling-net</artifactId>
+      <artifactId>starling-sockets</artifactId>
       <scope>test</scope>
     </dependency>
     <dependency>

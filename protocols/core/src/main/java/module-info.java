@@ -12,7 +12,8 @@ module dev.starling.core {
     exports dev.starling.display to
             dev.starling.apps,
             dev.starling.net,
-            dev.starling.services;
+            dev.starling.services,
+            dev.starling.sockets;
     exports dev.starling.encoding;
     exports dev.starling.gnutella.head;
     exports dev.starling.identity;
@@ -20,8 +21,8 @@ module dev.starling.core {
             dev.starling.documents,
             dev.starling.host,
             dev.starling.libp2p,
-            dev.starling.net,
             dev.starling.services,
+            dev.starling.sockets,
             dev.starling.transfer;
     exports dev.starling.tables;
     exports dev.starling.text;

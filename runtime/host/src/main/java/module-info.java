@@ -26,6 +26,7 @@ module dev.starling.host {
             dev.starling.net,
             dev.starling.programs,
             dev.starling.services,
+            dev.starling.sockets,
             dev.starling.transfer,
             dev.starling.webrtc;
     exports dev.starling.peer.host;
@@ -35,22 +36,23 @@ module dev.starling.host {
             dev.starling.net,
             dev.starling.programs,
             dev.starling.services,
+            dev.starling.sockets,
             dev.starling.transfer;
     exports dev.starling.peer.journal to
             dev.starling.documents,
-            dev.starling.net;
+            dev.starling.sockets;
     exports dev.starling.peer.link;
     exports dev.starling.peer.listen to
             dev.starling.apps,
-            dev.starling.net;
+            dev.starling.sockets;
     exports dev.starling.peer.mdns to
-            dev.starling.net,
-            dev.starling.simulator;
+            dev.starling.simulator,
+            dev.starling.sockets;
     exports dev.starling.peer.names to
             dev.starling.webrtc;
     exports dev.starling.peer.protocol;
     exports dev.starling.peer.proxy to
-            dev.starling.net,
+            dev.starling.sockets,
             dev.starling.transfer;
     exports dev.starling.peer.serving to
             dev.starling.services,

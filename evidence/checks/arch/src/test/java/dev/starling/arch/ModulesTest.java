@@ -122,14 +122,19 @@ final class ModulesTest {
             return room.mayImport().contains(Room.PEER);
         }
         if (required.startsWith(PREFIX)) {
-            return room(required).filter(room.mayImport()::contains).isPresent();
+            return room(required)
+                    .filter(other -> other == room || room.mayImport().contains(other))
+                    .isPresent();
         }
         return ANNOTATIONS.contains(required)
                 || room.libraries.stream().anyMatch(library -> library.equals("*") || required.startsWith(library));
     }
 
     private static Optional<Room> room(String module) {
-        if (module.equals(PREFIX + "webrtc")) {
+        if (module.equals(PREFIX + "sockets")) {
+            return Optional.of(Room.NET);
+        }
+        if (module.equals(PREFIX + "webrtc") || module.equals(PREFIX + "host")) {
             return Optional.of(Room.PEER);
         }
         return Stream.of(Room.values())

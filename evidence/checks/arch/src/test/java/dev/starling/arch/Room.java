@@ -58,6 +58,7 @@ enum Room {
             case "peer" ->
                 Stream.concat(Sources.packages("host").stream(), featureApis.stream())
                         .toList();
+            case "net" -> Sources.packages("sockets");
             case "sim" -> Sources.packages("simulator");
             default -> Sources.packages(layer);
         };

@@ -1,7 +1,7 @@
 package dev.starling.net.files;
 
 import dev.starling.net.FileProblems;
-import dev.starling.net.store.UserPaths;
+import dev.starling.net.disk.UserPaths;
 import dev.starling.peer.PeerException;
 import dev.starling.transfer.Contents;
 import dev.starling.transfer.Listing;

@@ -3,7 +3,7 @@ package dev.starling.net.files;
 import dev.starling.ipfs.BlockStore;
 import dev.starling.ipfs.Destination;
 import dev.starling.ipfs.Source;
-import dev.starling.net.store.UserPaths;
+import dev.starling.net.disk.UserPaths;
 import dev.starling.peer.PeerException;
 import java.nio.file.Path;
 import java.util.function.Predicate;

@@ -10,7 +10,7 @@ import dev.starling.net.http.HttpExchange;
 import dev.starling.net.http.HttpServer;
 import dev.starling.net.http.RequestTarget;
 import dev.starling.net.http.ServerLimits;
-import dev.starling.net.tcp.InterfaceAddresses;
+import dev.starling.net.socket.InterfaceAddresses;
 import dev.starling.net.websocket.MemoryBudget;
 import dev.starling.net.websocket.WebSocketConnection;
 import dev.starling.net.websocket.WsHandshake;
