@@ -87,7 +87,7 @@
     <nullaway.version>0.14.3</nullaway.version>
     <palantir.version>2.103.0</palantir.version>
     <!-- Raised per module where the tests need more. -->
-    <errorprone.args>-XepDisableWarningsInGeneratedCode -Xep:ArrayRecordComponent:OFF -Xep:EnumOrdinal:OFF -Xep:StringSplitter:OFF -Xep:LabelledBreakTarget:OFF -Xep:EffectivelyPrivate:OFF -Xep:AssignmentExpression:OFF -Xep:FutureReturnValueIgnored:OFF -Xep:StringConcatToTextBlock:OFF -Xep:AvoidValueSetter:OFF -Xep:MissingSummary:OFF -Xep:StatementSwitchToExpressionSwitch:OFF -Xep:InvalidThrows:OFF -Xep:NullAway:ERROR -XepOpt:NullAway:OnlyNullMarked=true</errorprone.args>
+    <errorprone.args>-XepDisableWarningsInGeneratedCode -Xep:ArrayRecordComponent:OFF -Xep:EnumOrdinal:OFF -Xep:StringSplitter:OFF -Xep:LabelledBreakTarget:OFF -Xep:EffectivelyPrivate:OFF -Xep:AssignmentExpression:OFF -Xep:FutureReturnValueIgnored:OFF -Xep:StringConcatToTextBlock:OFF -Xep:AvoidValueSetter:OFF -Xep:MissingSummary:OFF -Xep:StatementSwitchToExpressionSwitch:OFF -Xep:InvalidThrows:OFF -Xep:InlineMeSuggester:OFF -Xep:NullAway:ERROR -XepOpt:NullAway:OnlyNullMarked=true</errorprone.args>
     <!-- What tests may do besides: pass null, name an address, compare identities, and matters of style. -->
     <errorprone.tests>-XepCompilingTestOnlyCode -Xep:NullAway:OFF -Xep:AddressSelection:OFF -Xep:AvoidCommonTypeNames:OFF -Xep:ByteBufferBackingArray:OFF -Xep:CanonicalDuration:OFF -Xep:ClassCanBeStatic:OFF -Xep:ClosingStandardOutputStreams:OFF -Xep:DefaultCharset:OFF -Xep:ImmutableEnumChecker:OFF -Xep:InlineFormatString:OFF -Xep:InputStreamSlowMultibyteRead:OFF -Xep:IntLongMath:OFF -Xep:JavaTimeDefaultTimeZone:OFF -Xep:JavaUtilDate:OFF -Xep:JdkObsolete:OFF -Xep:ListRemoveAmbiguous:OFF -Xep:LongDoubleConversion:OFF -Xep:NonApiType:OFF -Xep:ObjectToString:OFF -Xep:OperatorPrecedence:OFF -Xep:RefactorSwitch:OFF -Xep:ReferenceEquality:OFF -Xep:ShortCircuitBoolean:OFF -Xep:ThreadPriorityCheck:OFF -Xep:UnnecessaryParentheses:OFF -Xep:VoidUsed:OFF -Xep:WaitNotInLoop:OFF</errorprone.tests>
     <chicory.version>1.7.5</chicory.version>
@@ -641,8 +641,9 @@
                 <id>default-testCompile</id>
                 <configuration>
                   <compilerArgs>
-                    <!-- Java 21 has no unnamed variables, so a test must name a resource that it only closes (try). -->
-                    <lint>-Xlint:all,-processing,-requires-automatic,-exports,-this-escape,-path,-try</lint>
+                    <!-- Java 21 has no unnamed variables, so a test must name a resource that it only closes (try). Older
+                         tests call deprecated names, which shows that those still work. -->
+                    <lint>-Xlint:all,-processing,-requires-automatic,-exports,-this-escape,-path,-try,-deprecation</lint>
                     <checks>-Xplugin:ErrorProne ${errorprone.args} ${errorprone.tests}</checks>
                   </compilerArgs>
                 </configuration>

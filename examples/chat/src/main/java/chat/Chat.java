@@ -1,8 +1,8 @@
 package chat;
 
 import dev.starling.net.RealWorld;
-import dev.starling.peer.Cluster;
 import dev.starling.peer.Peer;
+import dev.starling.peer.PeerGroup;
 import dev.starling.peer.PublishOptions;
 import dev.starling.peer.World;
 import java.io.BufferedReader;
@@ -32,10 +32,10 @@ public final class Chat {
         try (World world = RealWorld.open()) {
             if (arguments[0].equals("begin")) {
                 // This peer is the bootstrap node, even while its user is idle.
-                world.peer(options -> options.indexed(true).listen(room));
+                world.peer(options -> options.srpBootstrapNode(true).listen(room));
             }
             Peer self = world.peer(options -> options.listen("0.0.0.0:0").bootstrap(room));
-            Cluster chat = self.cluster("chat", "a secret that only your friends know");
+            PeerGroup chat = self.joinGroup("chat", "a secret that only your friends know");
             chat.subscribe(message -> System.out.println(message.text()));
             BufferedReader typed = new BufferedReader(new InputStreamReader(System.in, StandardCharsets.UTF_8));
             for (String line = typed.readLine(); line != null; line = typed.readLine()) {

@@ -1,16 +1,16 @@
 package flock;
 
-import dev.starling.peer.Cluster;
+import dev.starling.peer.PeerGroup;
 import java.util.Map;
 import java.util.concurrent.ConcurrentSkipListMap;
 
 /** A vote in which every member counts all ballots. It works in whichever world the group belongs to. */
 public final class Votes {
-    private final Cluster group;
+    private final PeerGroup group;
     private final Map<String, String> byVoter = new ConcurrentSkipListMap<>();
 
     /** Counts the ballots that are published in a group. */
-    public Votes(Cluster group) {
+    public Votes(PeerGroup group) {
         this.group = group;
         group.subscribe(message -> {
             String[] vote = message.text().split(" ", 2);

@@ -15,13 +15,14 @@ import org.junit.jupiter.api.Test;
 class VotesTest {
     @Test
     void everybody_comes_to_the_same_count() {
-        try (SimulatedWorld world = SimulatedWorld.seeded(1).loss(0.05).nat(NatProfile.hardShare(0.3))) {
-            List<Peer> seeds = world.peers(2, options -> options.indexed(true).listen("0.0.0.0:9001"));
+        try (SimulatedWorld world = SimulatedWorld.seeded(1).loss(0.05).nat(NatProfile.withSymmetricFraction(0.3))) {
+            List<Peer> seeds =
+                    world.peers(2, options -> options.srpBootstrapNode(true).listen("0.0.0.0:9001"));
             List<Votes> all = new ArrayList<>();
             for (int i = 0; i < 50; i++) {
-                Peer peer = world.peer(options ->
-                        seeds.forEach(seed -> options.bootstrap(seed.localEndpoint().toString())));
-                all.add(new Votes(peer.cluster("votes", "a secret")));
+                Peer peer = world.peer(options -> seeds.forEach(
+                        seed -> options.bootstrap(seed.srpEndpoint().toString())));
+                all.add(new Votes(peer.joinGroup("votes", "a secret")));
             }
             world.run(Duration.ofSeconds(30));
             for (int i = 0; i < 50; i++) {

@@ -42,7 +42,7 @@ public record JoinAddresses(List<Multiaddr> addresses, Scope scope) {
         }
 
         public static Scope of(IpAddress ip) {
-            return ip.isLoopback() || ip.isAny() ? THIS_MACHINE : ip.isPrivate() ? LOCAL_NETWORK : INTERNET;
+            return ip.isLoopback() || ip.isWildcard() ? THIS_MACHINE : ip.isPrivate() ? LOCAL_NETWORK : INTERNET;
         }
     }
 

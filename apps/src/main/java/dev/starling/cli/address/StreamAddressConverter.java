@@ -13,7 +13,7 @@ public final class StreamAddressConverter implements ITypeConverter<Multiaddr> {
     @Override
     public Multiaddr convert(String text) {
         try {
-            return Addresses.stream(text);
+            return Addresses.parseLibp2p(text);
         } catch (PeerException e) {
             throw new TypeConversionException(String.valueOf(e.getMessage()));
         }

@@ -14,7 +14,7 @@ import picocli.CommandLine.ITypeConverter;
 import picocli.CommandLine.TypeConversionException;
 
 /**
- * A UDP address from the command line: any form that {@link Addresses#udp} accepts, or a host name as {@code HOST:PORT}
+ * A UDP address from the command line: any form that {@link Addresses#parseUdp} accepts, or a host name as {@code HOST:PORT}
  * or {@code /dns4/HOST/udp/PORT}. Names are resolved when the address is used.
  *
  * @param text the address as written
@@ -70,7 +70,7 @@ public record UdpAddress(String text, @Nullable Endpoint known, String host, int
                 return new UdpAddress(text, null, host, port);
             }
         }
-        return new UdpAddress(text, Addresses.udp(text), "", 0);
+        return new UdpAddress(text, Addresses.parseUdp(text), "", 0);
     }
 
     /**

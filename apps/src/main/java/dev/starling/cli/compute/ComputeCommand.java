@@ -270,7 +270,7 @@ public final class ComputeCommand extends CliCommand {
                     company.warnIfUnconnected(session, console);
                     do {
                         if (options.cores() == 0) {
-                            session.await("progress", () -> job.picture(1)).ifPresent(units::warnIfStalled);
+                            session.await("progress", () -> job.snapshot(1)).ifPresent(units::warnIfStalled);
                         }
                     } while (!session.await("results", () -> job.await(POLL_INTERVAL)));
                 }

@@ -42,16 +42,16 @@ final class DistributedUnits implements JobUnits {
         for (int unit = 0; unit < names.size(); unit++) {
             Journal.Entry entry = units.known().get(names.get(unit));
             if (entry != null) {
-                job.recall(unit, entry.answer(), entry.workers());
+                job.restoreSettled(unit, entry.answer(), entry.workers());
                 restsOn(unit, entry.workers());
                 report.done(names.get(unit));
             } else {
                 for (String note : units.notes(names.get(unit))) {
-                    job.recallUnsettled(unit, note);
+                    job.restoreUnsettled(unit, note);
                 }
             }
         }
-        units.caught().forEach(job::distrust);
+        units.caught().forEach(job::restoreBan);
     }
 
     private void restsOn(int unit, List<String> workers) {
@@ -135,7 +135,7 @@ final class DistributedUnits implements JobUnits {
 
     /** Reports once, until the job moves again, that answers wait for confirmation or that no volunteer is computing. */
     void warnIfStalled(JobPicture picture) {
-        boolean now = picture.lacksOpinions();
+        boolean now = picture.needsConfirmingWorkers();
         if (now && !stalled) {
             report.note(
                     "results need confirmation, but no other volunteer is available: add one (on the internet, from another network),"

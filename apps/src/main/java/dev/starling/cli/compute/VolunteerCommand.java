@@ -126,7 +126,7 @@ public final class VolunteerCommand extends CliCommand {
                 }
                 pauseWhileInUse(session, volunteer, parallelism, console);
             } finally {
-                printer.summary(volunteer.employments());
+                printer.summary(volunteer.jobs());
             }
         }
         return 0;

@@ -56,7 +56,7 @@ public final class DhtJoinOptions {
     }
 
     public DhtOptions network() {
-        return privateAddresses ? DhtOptions.nearby() : DhtOptions.open();
+        return privateAddresses ? DhtOptions.anyLocalDht() : DhtOptions.publicIpfs();
     }
 
     /**

@@ -8,7 +8,7 @@ import dev.starling.cli.session.HostSession;
 import dev.starling.cli.session.HostSettings;
 import dev.starling.dht.Dht;
 import dev.starling.dht.DhtOptions;
-import dev.starling.dht.Quest;
+import dev.starling.dht.DhtQuery;
 import dev.starling.kad.wire.KadPeer;
 import dev.starling.peer.PeerException;
 import dev.starling.peer.PeerOptions;
@@ -64,7 +64,7 @@ final class DhtSession implements AutoCloseable {
     }
 
     private void join(DhtJoinOptions network) {
-        if (!session.await("join", () -> dht.awaitMembers(1, settings.joinTimeout()))) {
+        if (!session.await("join", () -> dht.awaitRoutingTableSize(1, settings.joinTimeout()))) {
             throw new CommandFailed(BootstrapStatus.problemOf(session.peer()).orElseGet(() -> whyNotJoined(network)));
         }
     }
@@ -74,8 +74,9 @@ final class DhtSession implements AutoCloseable {
             return "none of the stored DHT nodes responds; specify --bootstrap MULTIADDR with the address of a running DHT node";
         }
         boolean mayServe = ProtocolHost.of(session.peer()).connections().stream()
-                .anyMatch(one ->
-                        !one.identified().isDone() || one.speaks(DhtOptions.PUBLIC) || one.speaks(DhtOptions.LAN));
+                .anyMatch(one -> !one.identified().isDone()
+                        || one.supportsProtocol(DhtOptions.PUBLIC)
+                        || one.supportsProtocol(DhtOptions.LAN));
         return mayServe
                 ? "the bootstrap peer is connected, but has not answered a DHT request within "
                         + Durations.text(settings.joinTimeout())
@@ -97,7 +98,7 @@ final class DhtSession implements AutoCloseable {
      *
      * @throws CommandFailed if the query times out
      */
-    <T> T await(Quest<T> quest) {
+    <T> T await(DhtQuery<T> quest) {
         return inTime(quest).orElseThrow(this::tooLate);
     }
 
@@ -106,7 +107,7 @@ final class DhtSession implements AutoCloseable {
     }
 
     /** Waits for the query's result, and returns empty on a timeout. */
-    <T> Optional<T> inTime(Quest<T> quest) {
+    <T> Optional<T> inTime(DhtQuery<T> quest) {
         try {
             return Optional.of(session.await("search", () -> quest.await(within)));
         } catch (PeerException e) {

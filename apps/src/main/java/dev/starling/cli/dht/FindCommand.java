@@ -10,7 +10,7 @@ import dev.starling.cli.frame.TerminalText;
 import dev.starling.cli.session.HostSettings;
 import dev.starling.cli.session.IdentityUse;
 import dev.starling.dht.DhtOptions.Mode;
-import dev.starling.dht.Quest;
+import dev.starling.dht.DhtQuery;
 import dev.starling.encoding.Cid;
 import dev.starling.encoding.PeerId;
 import dev.starling.kad.KadNews;
@@ -97,7 +97,7 @@ public final class FindCommand extends CliCommand {
             throw new CommandFailed("cannot look up this peer id: it belongs to the key"
                     + " that this command uses; leave out --key or --state");
         }
-        KadPeer found = session.await(session.dht().findPeer(peer));
+        KadPeer found = session.await(session.dht().findAddresses(peer));
         boolean reached = session.reaches(found);
         List<String> addresses = addresses(found);
         console.result(
@@ -107,11 +107,11 @@ public final class FindCommand extends CliCommand {
     }
 
     private void content(DhtSession session, Cid cid, Console console) {
-        Quest<List<KadPeer>> search = count == null
-                ? session.dht().providers(cid.hash())
-                : session.dht().providers(cid.hash(), count);
+        DhtQuery<List<KadPeer>> search = count == null
+                ? session.dht().findProviders(cid.hash())
+                : session.dht().findProviders(cid.hash(), count);
         AtomicBoolean any = new AtomicBoolean();
-        search.onNews(event -> {
+        search.onEvent(event -> {
             if (event instanceof KadNews.Provider(KadPeer provider)) {
                 any.set(true);
                 print("provider", provider, console);

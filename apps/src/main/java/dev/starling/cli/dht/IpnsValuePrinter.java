@@ -10,7 +10,7 @@ final class IpnsValuePrinter {
     private IpnsValuePrinter() {}
 
     static void value(DhtSession session, PeerId name, Console console) {
-        String value = session.await(session.dht().resolve(name));
+        String value = session.await(session.dht().resolveName(name));
         console.result(() -> JsonLine.event("value").with("value", value), () -> TerminalText.inline(value));
     }
 }

@@ -113,11 +113,13 @@ public final class ProvideCommand extends CliCommand {
                     .await(
                             "reach",
                             () -> session.dht()
-                                    .awaitReached(settings.explicitTimeout().orElse(REACHED_WITHIN)))) {
+                                    .awaitAdvertisableAddress(
+                                            settings.explicitTimeout().orElse(REACHED_WITHIN)))) {
                 throw new CommandFailed("this peer is not publicly reachable, and no bootstrap peer relays for it;"
                         + " use --listen with a port that the router forwards");
             }
-            int holders = session.await(session.dht().provide(content.hash())).size();
+            int holders =
+                    session.await(session.dht().startProviding(content.hash())).size();
             console.result(
                     () -> JsonLine.event("provided").with("holders", holders),
                     () -> "provider record stored on " + holders + (holders == 1 ? " node: " : " nodes: ")

@@ -56,7 +56,7 @@ public final class PublishNameCommand extends CliCommand {
         }
         try (DhtSession session = DhtSession.open(this, console, settings, network, Mode.CLIENT, options -> {})) {
             String name = IpnsName.text(session.host().peer().peerId());
-            int holders = session.await(session.dht().publish(path)).size();
+            int holders = session.await(session.dht().publishName(path)).size();
             console.result(
                     () -> JsonLine.event("provided").with("holders", holders).with("name", name),
                     () -> console.paint().strong(name) + " points to " + path + "; record stored on " + holders

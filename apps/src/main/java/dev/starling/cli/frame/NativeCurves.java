@@ -12,7 +12,8 @@ public final class NativeCurves {
 
     /** Loads the library only under load, because most commands end before it would pay off. */
     public static void loadWhenBusy() {
-        CurveProvider.whenBusy(() -> Thread.ofPlatform().daemon().name("curves").start(NativeCurves::load));
+        CurveProvider.onHeavyUse(
+                () -> Thread.ofPlatform().daemon().name("curves").start(NativeCurves::load));
     }
 
     /** Loads the library, which takes a few tenths of a second. */

@@ -23,7 +23,7 @@ final class NetworkPreloader {
 
     private void run(Supplier<World> worlds, Runnable loadQuic) {
         try (World world = worlds.get()) {
-            world.links();
+            world.newLinkDriver();
         } catch (PeerException sameForTheCommand) {
             // The command's own world will fail in the same way and report it.
         } finally {

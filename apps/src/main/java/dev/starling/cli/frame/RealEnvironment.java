@@ -14,13 +14,13 @@ import dev.starling.net.StateFolder;
 import dev.starling.net.disk.HomeFolder;
 import dev.starling.net.files.DownloadFolder;
 import dev.starling.net.files.FolderContents;
-import dev.starling.net.files.GivenPart;
+import dev.starling.net.files.SeededFiles;
 import dev.starling.net.page.ExportedRoomPage;
 import dev.starling.net.page.FilePage;
 import dev.starling.net.page.MonitoringServer;
-import dev.starling.net.web.MailboxDoor;
+import dev.starling.net.web.MailboxWebServer;
 import dev.starling.net.web.RoomPage;
-import dev.starling.net.web.WebDoor;
+import dev.starling.net.web.RoomServer;
 import dev.starling.peer.PeerException;
 import dev.starling.peer.PeerStore;
 import dev.starling.peer.World;
@@ -77,11 +77,11 @@ public final class RealEnvironment implements CommandEnvironment {
         }
         RealWorld world = RealWorld.open((text, cause) -> problems.accept(
                         text + " (" + (cause instanceof PeerException ? cause.getMessage() : cause) + ")"))
-                .whenBroken(peer -> broken.run());
+                .onInvariantViolation(peer -> broken.run());
         if (files.certificate() != null) {
             world.certificate(files.certificate(), files.key());
         }
-        return files.trusted() == null ? world : world.trust(files.trusted());
+        return files.trusted() == null ? world : world.trustCertificates(files.trusted());
     }
 
     /**
@@ -107,12 +107,12 @@ public final class RealEnvironment implements CommandEnvironment {
 
     @Override
     public List<IpAddress> ownAddresses() {
-        return HostAddresses.own();
+        return HostAddresses.localAddresses();
     }
 
     @Override
     public String ownName() {
-        return HostAddresses.ownName();
+        return HostAddresses.localHostName();
     }
 
     @Override
@@ -161,9 +161,9 @@ public final class RealEnvironment implements CommandEnvironment {
     @Override
     public StatusRegistration serveStatus(
             Map<String, String> environment, @Nullable Path state, Supplier<String> status) {
-        Optional<RunningPeers.Answering> ofUser = peersOfUser(environment).answer(status);
+        Optional<RunningPeers.Answering> ofUser = peersOfUser(environment).serveStatus(status);
         Optional<RunningPeers.Answering> ofState = Optional.ofNullable(state)
-                .flatMap(folder -> RunningPeers.inStateFolder(folder).answer(status));
+                .flatMap(folder -> RunningPeers.inStateFolder(folder).serveStatus(status));
         return () -> {
             ofUser.ifPresent(RunningPeers.Answering::close);
             ofState.ifPresent(RunningPeers.Answering::close);
@@ -184,23 +184,23 @@ public final class RealEnvironment implements CommandEnvironment {
             @Override
             public Offer offer(List<Path> paths) {
                 FolderContents contents = FolderContents.of(paths);
-                return new Offer(contents, contents.leftOut());
+                return new Offer(contents, contents.skippedEntries());
             }
 
             @Override
             public Offer share(Path path) {
-                FolderContents contents = FolderContents.readable(path);
-                return new Offer(contents, contents.leftOut());
+                FolderContents contents = FolderContents.skippingUnreadable(path);
+                return new Offer(contents, contents.skippedEntries());
             }
 
             @Override
             public Store.Part openExisting(Path path, Listing listing, int pieces) {
-                return GivenPart.of(path, listing, pieces);
+                return SeededFiles.of(path, listing, pieces);
             }
 
             @Override
             public List<Path> locate(Path path, Listing listing) {
-                return GivenPart.locate(path, listing);
+                return SeededFiles.locate(path, listing);
             }
 
             @Override
@@ -228,17 +228,17 @@ public final class RealEnvironment implements CommandEnvironment {
 
         @Override
         public boolean hasPartialDownload() {
-            return store.begun();
+            return store.hasPartialDownload();
         }
 
         @Override
         public boolean wouldOverwrite(Listing listing) {
-            return store.inTheWay(listing);
+            return store.hasConflictingFiles(listing);
         }
 
         @Override
         public FileAccess.DownloadTarget withUnusedName() {
-            return new RealDownloadTarget(store.beside());
+            return new RealDownloadTarget(store.withUnusedName());
         }
 
         @Override
@@ -250,14 +250,14 @@ public final class RealEnvironment implements CommandEnvironment {
     @Override
     public Statuses running(Map<String, String> environment, @Nullable Path state, Duration timeout) {
         RunningPeers peers = state == null ? peersOfUser(environment) : RunningPeers.inStateFolder(state);
-        RunningPeers.Survey survey = peers.ask(timeout);
+        RunningPeers.Survey survey = peers.queryStatus(timeout);
         return new Statuses(survey.answers(), survey.problems());
     }
 
     @Override
     public WebServer startServer(Mailboxes mailboxes, String host, int port) {
         try {
-            MailboxDoor server = MailboxDoor.open(mailboxes, host, port);
+            MailboxWebServer server = MailboxWebServer.open(mailboxes, host, port);
             return new WebServer() {
                 @Override
                 public int port() {
@@ -285,9 +285,9 @@ public final class RealEnvironment implements CommandEnvironment {
         AtomicInteger port = new AtomicInteger();
         Supplier<String> address = () -> plan.address().apply(String.valueOf(port.get()));
         try {
-            WebDoor server = WebDoor.open(
+            RoomServer server = RoomServer.open(
                     rooms,
-                    new WebDoor.Settings(plan.host(), plan.port(), plan.origins(), plan.refused()),
+                    new RoomServer.Settings(plan.host(), plan.port(), plan.origins(), plan.refused()),
                     new RoomPage(address, room -> plan.picture().apply(address.get() + "/" + room), plan.ice()));
             port.set(server.port());
             return new OpenRoomServer(server);
@@ -297,7 +297,7 @@ public final class RealEnvironment implements CommandEnvironment {
         }
     }
 
-    private record OpenRoomServer(WebDoor server) implements WebServer {
+    private record OpenRoomServer(RoomServer server) implements WebServer {
         @Override
         public int port() {
             return server.port();

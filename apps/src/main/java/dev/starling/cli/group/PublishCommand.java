@@ -159,8 +159,8 @@ public final class PublishCommand extends CliCommand {
     private void publish(
             PeerSession session, Console console, ClusterKeys keys, PublishOptions options, byte[] message) {
         Duration until = session.world().elapsed().plus(timeout);
-        var cluster = session.peer().cluster(keys);
-        if (session.await(session.peer().ready(), until).isEmpty()) {
+        var cluster = session.peer().joinGroup(keys);
+        if (session.await(session.peer().natDetection(), until).isEmpty()) {
             throw new CommandFailed(network.noAnswer(timeout));
         }
         Publication publication = cluster.publish(options, message);

@@ -12,9 +12,9 @@ import dev.starling.cli.frame.StopSignal;
 import dev.starling.cli.session.PeerSession;
 import dev.starling.cli.session.SrpNetworkOptions;
 import dev.starling.core.Endpoint;
-import dev.starling.peer.Cluster;
 import dev.starling.peer.Message;
 import dev.starling.peer.Peer;
+import dev.starling.peer.PeerGroup;
 import dev.starling.peer.Pending;
 import dev.starling.peer.Subscription;
 import dev.starling.srp.ClusterKeys;
@@ -104,7 +104,7 @@ public final class SubscribeCommand extends CliCommand {
                 PeerSession.open(shell(), console, network, listen, o -> o.clusterId(keys.clusterId()))) {
             // Subscribe before the peer is ready so that no message is missed, but print only once it is ready.
             Pending<Subscription> open = session.world().pending();
-            Cluster cluster = session.peer().cluster(keys);
+            PeerGroup cluster = session.peer().joinGroup(keys);
             Consumer<Message> printer = printer(session, console, open);
             Subscription subscription = event == null ? cluster.subscribe(printer) : cluster.subscribe(event, printer);
             Duration until = timeout == null ? LONG : session.world().elapsed().plus(timeout);
@@ -122,7 +122,7 @@ public final class SubscribeCommand extends CliCommand {
 
     private Peer.Reachability awaitReady(PeerSession session, Console console, Duration until) {
         Duration warningTime = session.world().elapsed().plus(SLOW);
-        Pending<Peer.Reachability> ready = session.peer().ready();
+        Pending<Peer.Reachability> ready = session.peer().natDetection();
         Optional<Peer.Reachability> value =
                 session.await(ready, warningTime.compareTo(until) < 0 ? warningTime : until);
         if (value.isEmpty() && warningTime.compareTo(until) < 0) {

@@ -5,7 +5,7 @@ import dev.starling.cli.session.HostSession;
 import dev.starling.encoding.PeerId;
 import dev.starling.peer.Connection;
 import dev.starling.peer.ConnectionEvent;
-import dev.starling.reach.Paths;
+import dev.starling.reach.Connectivity;
 import java.time.Duration;
 import java.util.Comparator;
 import java.util.Locale;
@@ -63,8 +63,8 @@ final class PathWatch {
     JsonLine fields(JsonLine line, Connection first) {
         Connection now = best(first);
         line.with("path", now.relayed() ? "relayed" : "direct");
-        line.with("method", Paths.of(session.peer(), now).code());
-        Paths.whyRelayed(session.peer(), now).ifPresent(why -> line.with("whyRelayed", why));
+        line.with("method", Connectivity.pathKind(session.peer(), now).code());
+        Connectivity.whyRelayed(session.peer(), now).ifPresent(why -> line.with("whyRelayed", why));
         time(line, "relayedMs", Optional.ofNullable(relayed.get(first.remote())));
         time(line, "directMs", Optional.ofNullable(direct.get(first.remote())));
         return line;
@@ -85,13 +85,13 @@ final class PathWatch {
         }
         return since == null
                 ? " through a relay"
-                        + Paths.whyRelayed(session.peer(), first)
+                        + Connectivity.whyRelayed(session.peer(), first)
                                 .map(why -> "\nno direct path: " + why)
                                 .orElse("")
                 : String.format(
                         Locale.ROOT,
                         " through a relay, directly after %.1f ms (%s)",
                         since.toNanos() / NS_PER_MS,
-                        Paths.of(session.peer(), best(first)).code());
+                        Connectivity.pathKind(session.peer(), best(first)).code());
     }
 }

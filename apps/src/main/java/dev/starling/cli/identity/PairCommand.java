@@ -173,7 +173,7 @@ public final class PairCommand extends CliCommand {
     private static void apply(TransferOptions options, Optional<Code> given, Optional<URI> mailbox, Console console) {
         given.ifPresent(options::code);
         mailbox.ifPresent(options::server);
-        options.notes(note -> console.note(note.replace("the sender", "the other side")));
+        options.onStatus(note -> console.note(note.replace("the sender", "the other side")));
     }
 
     private static void print(Code named, Optional<URI> mailbox, boolean entered, Console console) {

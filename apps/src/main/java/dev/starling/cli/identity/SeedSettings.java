@@ -46,7 +46,7 @@ final class SeedSettings {
 
     private static boolean isSame(String entry, Multiaddr seed) {
         try {
-            return Addresses.stream(entry)
+            return Addresses.parseLibp2p(entry)
                     .withoutPeerId()
                     .toString()
                     .equalsIgnoreCase(seed.withoutPeerId().toString());
@@ -154,7 +154,7 @@ final class SeedSettings {
     private Stream<String> bootstrapHosts() {
         return values(SharedKey.BOOTSTRAP).stream().flatMap(entry -> {
             try {
-                return Stream.of(hostOf(Addresses.stream(entry)));
+                return Stream.of(hostOf(Addresses.parseLibp2p(entry)));
             } catch (PeerException contactOrInvalid) {
                 return Stream.empty();
             }

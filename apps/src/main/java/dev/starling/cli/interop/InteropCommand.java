@@ -123,7 +123,7 @@ public final class InteropCommand extends CliCommand {
 
     static Multiaddr address(String found) {
         try {
-            return Addresses.stream(found);
+            return Addresses.parseLibp2p(found);
         } catch (PeerException e) {
             throw new CommandFailed("the listener's address in Redis is invalid: " + e.getMessage()
                     + "; check what the listener stores under this TEST_KEY");

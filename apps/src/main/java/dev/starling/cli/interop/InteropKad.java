@@ -65,7 +65,7 @@ final class InteropKad {
         InteropRedis done = new InteropRedis(settings, settings.testKey() + "_provider_done");
         Dht dht = Dht.on(
                 session.peer(),
-                DhtOptions.nearby()
+                DhtOptions.anyLocalDht()
                         .mode(role == Role.QUERIER ? Mode.CLIENT : Mode.SERVER)
                         .validator("example", new AcceptAllValidator()));
         if (role == Role.BOOTSTRAP) {
@@ -80,14 +80,15 @@ final class InteropKad {
             session.await("redis", done::get);
         }
         session.connect(first, host);
-        session.await("join", () -> dht.awaitMembers(1, settings.timeout()));
+        session.await("join", () -> dht.awaitRoutingTableSize(1, settings.timeout()));
         if (role == Role.QUERIER) {
             return query(dht);
         }
-        int holders = session.await("provide", () -> dht.provide(provided()).await(settings.timeout()))
+        int holders = session.await(
+                        "provide", () -> dht.startProviding(provided()).await(settings.timeout()))
                 .size();
         Bytes greeting = Bytes.utf8(GREETING + "starling");
-        session.await("put", () -> dht.put(value(), greeting).await(settings.timeout()));
+        session.await("put", () -> dht.putValue(value(), greeting).await(settings.timeout()));
         console.note("nodes that store the provider record: " + holders);
         publish(done, "done");
         session.stop().await();
@@ -112,9 +113,9 @@ final class InteropKad {
     private int query(Dht dht) {
         try {
             int providers = session.await(
-                            "find", () -> dht.providers(provided(), 1).await(settings.timeout()))
+                            "find", () -> dht.findProviders(provided(), 1).await(settings.timeout()))
                     .size();
-            String value = session.await("get", () -> dht.get(value()).await(settings.timeout()))
+            String value = session.await("get", () -> dht.getValue(value()).await(settings.timeout()))
                     .text();
             console.note(providers + " provides it; the value is \"" + value + '"');
             return value.contains(GREETING)

@@ -116,7 +116,7 @@ public final class AddContentCommand extends IpfsAction {
                 ? IpfsSession.forServing(this, console, network, LimitOptions.OWN_FILES)
                 : IpfsSession.offline(this, console, LimitOptions.OWN_FILES)) {
             Cid root = session.await(() -> onlyHash
-                    ? session.ipfs().hash(source, chosen)
+                    ? session.ipfs().computeCid(source, chosen)
                     : session.ipfs().add(source, chosen));
             if (leftOut.get() > 0) {
                 console.note((leftOut.get() == 1 ? "1 hidden entry is" : leftOut + " hidden entries are")

@@ -50,7 +50,7 @@ public final class CatCommand extends FetchAction {
         try (IpfsSession session = openSession(console)) {
             session.await(() -> {
                 OutputStream out = shell().outForRemoteBytes();
-                long bytes = session.ipfs().copy(path, offset, length, out);
+                long bytes = session.ipfs().copyRange(path, offset, length, out);
                 if (out instanceof TerminalSafeOutputStream terminal) {
                     terminal.end();
                 }

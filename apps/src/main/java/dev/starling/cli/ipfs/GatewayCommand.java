@@ -71,7 +71,7 @@ public final class GatewayCommand extends IpfsAction {
         fetch.check(this);
         try (IpfsSession session = IpfsSession.forFetching(this, console, fetch, /* lasting= */ true);
                 IpfsGateway gateway = IpfsGateway.open(session.ipfs(), bind, port, console::note)) {
-            boolean local = address.equals(IpAddress.LOOPBACK) || address.isAny();
+            boolean local = address.equals(IpAddress.LOOPBACK) || address.isWildcard();
             String url = "http://" + (local ? "localhost" : address.v4() ? address : "[" + address + "]") + ":"
                     + gateway.port();
             if (!address.isLoopback()) {

@@ -92,7 +92,7 @@ final class IpfsSession implements AutoCloseable {
                     .timeout(searches ? SEARCH_TIMEOUT : network.settings.timeout());
             return fetch.routers.isEmpty() && fetch.gateways.isEmpty()
                     ? chosen
-                    : chosen.http(session.host.world().links(), fetch.routers, fetch.gateways);
+                    : chosen.http(session.host.world().newLinkDriver(), fetch.routers, fetch.gateways);
         };
         return session.start(options, !lasting && !fetch.findsProviders() && network.settings.state() == null);
     }
@@ -274,7 +274,7 @@ final class IpfsSession implements AutoCloseable {
     }
 
     private void reportAnnouncement(Cid root) {
-        Pending<Integer> announced = ipfs().announced(root);
+        Pending<Integer> announced = ipfs().providerRecordCount(root);
         Optional<Integer> holders = Optional.empty();
         while (holders.isEmpty()) {
             holders = host.await("announce", () -> announced.await(Duration.ofHours(1)));

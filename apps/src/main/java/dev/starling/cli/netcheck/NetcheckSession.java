@@ -20,7 +20,7 @@ import dev.starling.peer.link.Link;
 import dev.starling.peer.link.LinkDriver;
 import dev.starling.peer.link.LinkHandler;
 import dev.starling.peer.link.LinkLoop;
-import dev.starling.reach.Reach;
+import dev.starling.reach.Connectivity;
 import dev.starling.stun.NatCheckMachine;
 import dev.starling.stun.StunCodec;
 import dev.starling.stun.StunMessage;
@@ -65,7 +65,7 @@ final class NetcheckSession implements AutoCloseable {
         Pending<E> result = world.pending();
         boolean v4 = reflectors.getFirst().ip().v4();
         Endpoint any = Endpoint.parse(v4 ? "0.0.0.0:0" : "[::]:0");
-        try (DatagramDriver datagrams = world.datagrams()) {
+        try (DatagramDriver datagrams = world.newDatagramDriver()) {
             DatagramRun<Void> run = datagrams.open(new DatagramJob<>(
                     "netcheck",
                     machine,
@@ -91,7 +91,7 @@ final class NetcheckSession implements AutoCloseable {
      */
     boolean reachesByTcp(List<Multiaddr> servers, boolean stun) {
         List<TcpProbe> probes = new ArrayList<>();
-        try (LinkDriver links = world.links()) {
+        try (LinkDriver links = world.newLinkDriver()) {
             for (Multiaddr server : servers) {
                 TcpProbe probe = new TcpProbe(stun);
                 probes.add(probe);
@@ -118,11 +118,11 @@ final class NetcheckSession implements AutoCloseable {
             seeds.forEach(seed -> options.bootstrap(seed.toString()));
         })) {
             Duration until = world.elapsed().plus(SEED_TIMEOUT);
-            while (Reach.reflectors(peer).isEmpty() && world.elapsed().compareTo(until) < 0) {
+            while (Connectivity.stunServers(peer).isEmpty() && world.elapsed().compareTo(until) < 0) {
                 stop.check();
                 world.sleep(SLICE);
             }
-            return Reach.reflectors(peer).stream()
+            return Connectivity.stunServers(peer).stream()
                     .limit(NatCheckMachine.REFLECTORS_MAX)
                     .toList();
         }

@@ -66,7 +66,7 @@ final class TurnServerCheck {
         Duration begun = world.elapsed();
         Pending<Endpoint> allocated = world.pending();
         Pending<String> problem = world.pending();
-        try (DatagramDriver datagrams = world.datagrams()) {
+        try (DatagramDriver datagrams = world.newDatagramDriver()) {
             DatagramRun<Command> run = datagrams.open(new DatagramJob<Command, Event>(
                     "turn",
                     new TurnClientMachine(server, user, password),

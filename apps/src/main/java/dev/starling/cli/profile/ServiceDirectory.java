@@ -30,9 +30,9 @@ public record ServiceDirectory(int mailboxPort, int transitPort, int stunPort, S
 
     private byte[] encode() {
         return new ProtoWriter()
-                .number(1, mailboxPort)
-                .number(2, transitPort)
-                .number(3, stunPort)
+                .varint(1, mailboxPort)
+                .varint(2, transitPort)
+                .varint(3, stunPort)
                 .text(4, turnUser)
                 .text(5, turnPassword)
                 .toArray();
@@ -71,7 +71,7 @@ public record ServiceDirectory(int mailboxPort, int transitPort, int stunPort, S
     }
 
     private static int port(ProtoReader in) {
-        long port = in.number();
+        long port = in.varint();
         if (port < 0 || port > PORT_MAX) {
             throw new IllegalArgumentException("its list of services has the invalid port " + port);
         }

@@ -49,7 +49,7 @@ final class AnnounceOption {
             throw command.usage(
                     "--announce takes an IP address or a name without a port, such as 192.0.2.7, not \"" + host + "\"");
         }
-        if (ip.isAny() || ip.isMulticastOrReserved()) {
+        if (ip.isWildcard() || ip.isMulticastOrReserved()) {
             throw command.usage(
                     "--announce cannot advertise \"" + host + "\", which is a wildcard, multicast or reserved address;"
                             + " give the public address that others use");
@@ -59,7 +59,7 @@ final class AnnounceOption {
 
     /** The libp2p listeners of a peer at the announced address, without the peer id. They have the family of {@code --listen}. */
     static List<Multiaddr> listeners(Peer peer, IpAddress announced) {
-        boolean v4 = peer.localEndpoint().ip().v4();
+        boolean v4 = peer.srpEndpoint().ip().v4();
         return peer.addresses().stream()
                 .filter(address -> !BrowserListener.isDirect(address))
                 .filter(address -> !address.has(MultiaddrProtocol.P2P_CIRCUIT))

@@ -74,12 +74,12 @@ final class BrowserListener {
         try {
             List<Multiaddr> bound = host.listen(Multiaddr.parse(Multiaddr.of(local, "udp") + "/webrtc-direct"))
                     .addresses();
-            host.reachedAt(
+            host.setExternalAddresses(
                     SOURCE,
                     announced.map(ip -> List.of(at(ip, bound.getFirst()))).orElse(bound));
             // The banner reads the addresses, which change on the host's event loop.
             Pending<Boolean> advertised = host.pending();
-            host.home().execute(() -> advertised.complete(true));
+            host.eventLoop().execute(() -> advertised.complete(true));
             advertised.await(Duration.ofSeconds(5));
         } catch (PeerException e) {
             if (port != null) {

@@ -40,7 +40,7 @@ record RunningServices(
 
     /** Returns the host's event loop. Call it only if a service uses the libp2p host, because it would start the host. */
     LinkLoop hostLoop() {
-        return ProtocolHost.of(peer).home();
+        return ProtocolHost.of(peer).eventLoop();
     }
 
     /** Returns the names of the event loops that do not answer in time. */

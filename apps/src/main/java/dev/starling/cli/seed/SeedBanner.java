@@ -35,11 +35,11 @@ record SeedBanner(
         List<Endpoint> reachable,
         Optional<Endpoint> monitoring) {
     JsonLine json() {
-        Endpoint bound = peer.localEndpoint();
+        Endpoint bound = peer.srpEndpoint();
         JsonLine line = JsonLine.event("listening")
                 .with("address", bound.ip().toString())
                 .with("port", bound.port())
-                .with("peerId", peer.id().hex())
+                .with("peerId", peer.srpId().hex())
                 .with("libp2pPeerId", peer.peerId().toString())
                 .with(
                         "addrs",
@@ -103,7 +103,7 @@ record SeedBanner(
 
     String text(TextStyle paint) {
         StringBuilder text = new StringBuilder()
-                .append(paint.strong("seed " + peer.peerId() + " listens on " + peer.localEndpoint()))
+                .append(paint.strong("seed " + peer.peerId() + " listens on " + peer.srpEndpoint()))
                 .append('\n')
                 .append(paint.faint(
                         "others join with  --bootstrap " + reachable.getFirst() + "  (press Ctrl-C to stop)"));
@@ -153,11 +153,11 @@ record SeedBanner(
 
     /** The announced address, the bound one, or for a wildcard this machine's addresses of the same family, public ones first. */
     static List<Endpoint> reachable(Peer peer, Optional<IpAddress> announced, CommandEnvironment worlds) {
-        Endpoint bound = peer.localEndpoint();
+        Endpoint bound = peer.srpEndpoint();
         if (announced.isPresent()) {
             return List.of(new Endpoint(announced.get(), bound.port()));
         }
-        if (!bound.ip().isAny()) {
+        if (!bound.ip().isWildcard()) {
             return List.of(bound);
         }
         List<Endpoint> found = worlds.ownAddresses().stream()

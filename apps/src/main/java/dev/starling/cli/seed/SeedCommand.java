@@ -270,7 +270,7 @@ public final class SeedCommand extends CliCommand {
             service.onCircuitClosed(supervisor.metrics.circuitDurations::add);
         });
         try (PeerSession session = open(console, plan.listen, options -> {
-            options.indexed(true);
+            options.srpBootstrapNode(true);
             browsers.enable(options, all);
             if (log.isEnabled()) {
                 options.onConnection(supervisor.metrics.connections);
@@ -298,7 +298,8 @@ public final class SeedCommand extends CliCommand {
             PeerSession session, Plan plan, Optional<RelayService> relayService, SeedSupervisor supervisor) {
         Peer peer = session.peer();
         if (plan.announced.isPresent() && relayService.isPresent()) {
-            ProtocolHost.of(peer).reachedAt("announced", AnnounceOption.listeners(peer, plan.announced.get()));
+            ProtocolHost.of(peer)
+                    .setExternalAddresses("announced", AnnounceOption.listeners(peer, plan.announced.get()));
         }
         Optional<Dht> dht = all ? Optional.of(joinDht(peer, plan)) : Optional.empty();
         Optional<TurnOptions.PreparedServer> turnServer = plan.settings
@@ -335,7 +336,7 @@ public final class SeedCommand extends CliCommand {
 
     private static Dht joinDht(Peer peer, Plan plan) {
         IpAddress ip = plan.announced.orElse(plan.listen.ip());
-        DhtOptions options = ip.isLoopback() || ip.isPrivate() ? DhtOptions.nearby() : DhtOptions.open();
+        DhtOptions options = ip.isLoopback() || ip.isPrivate() ? DhtOptions.anyLocalDht() : DhtOptions.publicIpfs();
         return Dht.on(peer, options.mode(DhtOptions.Mode.SERVER));
     }
 

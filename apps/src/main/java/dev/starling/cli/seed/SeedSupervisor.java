@@ -54,8 +54,8 @@ final class SeedSupervisor implements AutoCloseable {
         server = address.map(at -> shell.worlds().startMonitoring(at.ip().toString(), at.port(), endpoints));
         monitoring = server.map(open -> new Endpoint(address.orElseThrow().ip(), open.port()));
         monitoring
-                .filter(at ->
-                        !at.ip().isLoopback() && (at.ip().isAny() || !at.ip().isPrivate()))
+                .filter(at -> !at.ip().isLoopback()
+                        && (at.ip().isWildcard() || !at.ip().isPrivate()))
                 .ifPresent(at -> log.log(
                         LogLevel.WARN,
                         LOGGER,

@@ -74,7 +74,7 @@ public final class StunOptions {
                 && one.port() != 0
                 && one.ip().v4() == other.ip().v4()
                 && !one.ip().equals(other.ip())
-                && !one.ip().isAny()
-                && !other.ip().isAny();
+                && !one.ip().isWildcard()
+                && !other.ip().isWildcard();
     }
 }

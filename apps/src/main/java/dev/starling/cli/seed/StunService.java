@@ -52,7 +52,7 @@ final class StunService {
                         + "), which is a bug in Starling; please restart the seed and report it"));
         try {
             DatagramRun<Void> run = session.world()
-                    .datagrams()
+                    .newDatagramDriver()
                     .open(new DatagramJob<>("stun", server, sockets, DATAGRAM_BYTES_MAX, nothing -> {}, broken));
             run.begin();
             return run;

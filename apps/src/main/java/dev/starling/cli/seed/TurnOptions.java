@@ -196,7 +196,7 @@ final class TurnOptions {
         if (address != null) {
             return parse(command, address);
         }
-        if (!listen.ip().isAny()) {
+        if (!listen.ip().isWildcard()) {
             return listen.ip();
         }
         CommandEnvironment worlds = command.shell().worlds();

@@ -21,7 +21,7 @@ public enum DhtMode {
 
     public void join(Peer peer, boolean privateNetwork) {
         if (this != OFF) {
-            Dht.on(peer, (privateNetwork ? DhtOptions.nearby() : DhtOptions.open()).mode(mode));
+            Dht.on(peer, (privateNetwork ? DhtOptions.anyLocalDht() : DhtOptions.publicIpfs()).mode(mode));
         }
     }
 

@@ -71,14 +71,14 @@ public final class DiscoveryOptions {
     /** Prepares the peer's topics. After {@code starling init}, their members are also found through the DHT. */
     public void joinTopics(HostSession session, Shell shell) {
         Gossip gossip = Gossip.on(session.peer());
-        gossip.nearby(privateAddresses);
+        gossip.dialPrivateAddresses(privateAddresses);
         if (hasBootstrap()
                 && UserFolders.of(shell.environment())
                         .filter(UserFolders::hasIdentity)
                         .isPresent()) {
             boolean nearby = privateAddresses || bootstrap.stream().allMatch(DiscoveryOptions::isLoopback);
             DhtMode.CLIENT.join(session.peer(), nearby);
-            gossip.discovery(Dht.on(session.peer()).discovery());
+            gossip.discovery(Dht.on(session.peer()).topicDiscovery());
         }
     }
 

@@ -76,7 +76,7 @@ public final class PeerLookupOptions {
      * one.
      */
     public static Connection preferUnlimited(HostSession session, Console console, Connection first) {
-        Optional<RelayLimit> limit = first.limit();
+        Optional<RelayLimit> limit = first.relayLimit();
         if (limit.isEmpty()) {
             return first;
         }

@@ -8,8 +8,7 @@ import dev.starling.peer.Connection;
 import dev.starling.peer.Peer;
 import dev.starling.peer.PeerStatus;
 import dev.starling.peer.World;
-import dev.starling.reach.Paths;
-import dev.starling.reach.Reach;
+import dev.starling.reach.Connectivity;
 import java.time.Duration;
 import java.util.List;
 import java.util.stream.Stream;
@@ -31,7 +30,8 @@ public final class PeerStatusLine {
     public String text() {
         List<Multiaddr> addresses = Stream.concat(
                         peer.addresses().stream(),
-                        Reach.reached(peer).stream().map(address -> address.withPeerId(peer.peerId())))
+                        Connectivity.confirmedAddresses(peer).stream()
+                                .map(address -> address.withPeerId(peer.peerId())))
                 .distinct()
                 .toList();
         PeerStatus status = peer.status();
@@ -43,7 +43,7 @@ public final class PeerStatusLine {
                 .with("libp2pPeerId", peer.peerId().toString())
                 .with("addrs", addresses.stream().map(Multiaddr::toString).toList())
                 .with("reached", reached(withoutDoubtful(addresses)))
-                .with("nat", Reach.nat(peer).orElse(""))
+                .with("nat", Connectivity.describeNat(peer).orElse(""))
                 .with("natType", status.natType())
                 .with("links", status.links().size())
                 .with("connections", peer.connections(), this::connection)
@@ -52,7 +52,7 @@ public final class PeerStatusLine {
     }
 
     private List<Multiaddr> withoutDoubtful(List<Multiaddr> addresses) {
-        List<Multiaddr> doubtful = Reach.doubtful(peer);
+        List<Multiaddr> doubtful = Connectivity.unconfirmedAddresses(peer);
         return addresses.stream()
                 .filter(address ->
                         address.withoutPeerId().filter(doubtful::contains).isEmpty())
@@ -74,7 +74,7 @@ public final class PeerStatusLine {
             return false;
         }
         IpAddress ip = address.endpoint().get().ip();
-        return !ip.isAny() && !ip.isLoopback() && !ip.isPrivate();
+        return !ip.isWildcard() && !ip.isLoopback() && !ip.isPrivate();
     }
 
     private void connection(JsonLine line, Connection connection) {
@@ -82,7 +82,7 @@ public final class PeerStatusLine {
                 .with("address", connection.remoteAddress().toString())
                 .with("direction", connection.outbound() ? "outbound" : "inbound")
                 .with("path", connection.relayed() ? "relayed" : "direct")
-                .with("method", Paths.of(peer, connection).code())
-                .with("streams", connection.streams());
+                .with("method", Connectivity.pathKind(peer, connection).code())
+                .with("streams", connection.streamCount());
     }
 }

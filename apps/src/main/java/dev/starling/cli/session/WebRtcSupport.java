@@ -75,7 +75,7 @@ public final class WebRtcSupport {
 
     /** Adds the transports if the peer listens on, or is about to dial, a WebRTC address and does not have them yet. */
     static void enableIfAddressed(PeerOptions options, List<Multiaddr> dialed) {
-        for (List<Multiaddr> addresses : List.of(options.streamAddresses(), options.streamBootstrap(), dialed)) {
+        for (List<Multiaddr> addresses : List.of(options.libp2pListenAddresses(), options.libp2pBootstrap(), dialed)) {
             for (Multiaddr address : addresses) {
                 if ((address.has(MultiaddrProtocol.WEBRTC_DIRECT) || address.has(MultiaddrProtocol.WEBRTC))
                         && !isEnabled(options)) {

@@ -349,7 +349,7 @@ public final class LabCommand extends CliCommand {
             throw usage("'lab member' takes no argument, but was given \"" + name + "\"");
         }
         Endpoint at = listen == null ? new Endpoint(IpAddress.LOOPBACK, PORT) : listen.endpoint(shell().worlds());
-        if (at.ip().isAny()) {
+        if (at.ip().isWildcard()) {
             throw usage("--listen must be the specific address at which other members reach this machine, not " + at);
         }
         List<Endpoint> others = cluster.stream()

@@ -59,16 +59,16 @@ final class ChannelBrowser implements Browser {
             for (Optional<ChannelMessage> next = channel.receive(); next.isPresent(); next = channel.receive()) {
                 Bytes data = next.get().data();
                 if (next.get().isText()) {
-                    visit.said(data.text());
+                    visit.onMessage(data.text());
                 } else if (!ownPage || data.isEmpty()) {
-                    visit.said(data);
+                    visit.onMessage(data);
                 } else if (joined.size() + data.length() > MESSAGE_BYTES_MAX) {
                     refused("a message from a browser exceeds the limit of 16 MiB");
                     break;
                 } else {
                     joined.write(data.shared(), 1, data.length() - 1);
                     if (data.at(0) == 0) {
-                        visit.said(Bytes.wrap(joined.toByteArray()));
+                        visit.onMessage(Bytes.wrap(joined.toByteArray()));
                         joined = new ByteArrayOutputStream();
                     }
                     // The buffer doubles as it grows.
@@ -82,9 +82,9 @@ final class ChannelBrowser implements Browser {
             backlog.close();
             outbox.add(END);
             if (tooSlow) {
-                visit.tooSlow();
+                visit.onSlowReader();
             }
-            visit.left();
+            visit.onClose();
         }
     }
 

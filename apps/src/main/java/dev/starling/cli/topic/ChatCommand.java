@@ -152,7 +152,7 @@ public final class ChatCommand extends CliCommand {
                 conversation.print();
                 document.onChange(byOthers -> {
                     heap.check();
-                    if (document.peers() > 0) {
+                    if (document.peerCount() > 0) {
                         metOthers = true;
                     }
                     print(session, conversation);
@@ -174,7 +174,7 @@ public final class ChatCommand extends CliCommand {
         } catch (StopSignal.Stopped stopped) {
             if (!confirmations.confirm(LinePublisher.STOP_WAIT)) {
                 console.note(confirmations.warning()
-                        + (document.keep(DISK)
+                        + (document.awaitStored(DISK)
                                 ? "; sending continues when this peer runs again with the same --state"
                                 : ", which may be lost; --state stores lines until another peer joins"));
             }
@@ -229,8 +229,8 @@ public final class ChatCommand extends CliCommand {
 
     private void join(HostSession session, OpenDocument document, String from, boolean hasSecret, Console console) {
         boolean there = session.await(
-                "peers", () -> document.share(company.hasBootstrap() ? INITIAL_SYNC_WAIT : Duration.ZERO));
-        if (there || document.peers() > 0) {
+                "peers", () -> document.awaitSynced(company.hasBootstrap() ? INITIAL_SYNC_WAIT : Duration.ZERO));
+        if (there || document.peerCount() > 0) {
             metOthers = true;
         }
         String state = there
@@ -251,7 +251,7 @@ public final class ChatCommand extends CliCommand {
             console.out()
                     .lineNow(JsonLine.event("joined")
                             .with("room", room())
-                            .with("peers", document.peers())
+                            .with("peers", document.peerCount())
                             .end());
         }
     }
@@ -332,9 +332,10 @@ public final class ChatCommand extends CliCommand {
 
     /** Reports that no peer confirmed the lines in time. That is a failure unless they are stored on disk. */
     private void reportUnconfirmed(HostSession session, OpenDocument document, Console console) {
-        boolean mayHaveArrived = metOthers || document.peers() > 0;
+        boolean mayHaveArrived = metOthers || document.peerCount() > 0;
         String within = room() + " within " + Durations.text(settings.timeout());
-        if (session.await("the disk", () -> document.keep(settings.timeout().plus(DISK)))) {
+        if (session.await(
+                "the disk", () -> document.awaitStored(settings.timeout().plus(DISK)))) {
             console.note((mayHaveArrived ? "delivery is not confirmed" : "nobody else is there")
                     + "; others get it when this peer runs again with the same --state");
             return;

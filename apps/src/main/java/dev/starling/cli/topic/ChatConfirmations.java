@@ -26,7 +26,7 @@ final class ChatConfirmations implements AutoCloseable {
     /** Blocks until a peer has all lines so far, and returns false after the timeout. */
     boolean confirm(Duration timeout) {
         long lines = sent.getAsLong();
-        if (confirmed.get() < lines && document.share(timeout)) {
+        if (confirmed.get() < lines && document.awaitSynced(timeout)) {
             confirmed.accumulateAndGet(lines, Math::max);
         }
         return confirmed.get() >= lines;

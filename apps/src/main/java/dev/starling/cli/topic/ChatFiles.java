@@ -19,11 +19,11 @@ import dev.starling.peer.PeerException;
 import dev.starling.peer.Pending;
 import dev.starling.peer.protocol.ProtocolHost;
 import dev.starling.peer.protocol.TextStreams;
-import dev.starling.transfer.Getting;
+import dev.starling.transfer.IncomingTransfer;
 import dev.starling.transfer.Listing;
 import dev.starling.transfer.Mailboxes;
 import dev.starling.transfer.Offered;
-import dev.starling.transfer.Sending;
+import dev.starling.transfer.OutgoingTransfer;
 import dev.starling.transfer.TransferOptions;
 import dev.starling.transfer.Transfers;
 import dev.starling.wormhole.Code;
@@ -67,7 +67,7 @@ final class ChatFiles implements AutoCloseable {
     private final ProtocolHost host;
     private final Settings settings;
     private final List<Offer> offers = new CopyOnWriteArrayList<>();
-    private final List<Sending> uploads = new ArrayList<>();
+    private final List<OutgoingTransfer> uploads = new ArrayList<>();
     private final List<Pending<Boolean>> downloads = new ArrayList<>();
     private final Set<Offer> inProgress = new CopyOnWriteArraySet<>();
     private @Nullable WebServer mailboxServer;
@@ -110,8 +110,8 @@ final class ChatFiles implements AutoCloseable {
         given.notes().forEach(console::note);
         Listing listing = given.contents().listing();
         URI server = settings.server.orElseGet(this::ownServer);
-        Sending sending = Transfers.on(session.peer()).send(given.contents(), options -> {
-            useServer(server, options.words(WORDS).receivers(RECEIVERS_MAX));
+        OutgoingTransfer sending = Transfers.on(session.peer()).sendFiles(given.contents(), options -> {
+            useServer(server, options.codeWords(WORDS).receivers(RECEIVERS_MAX));
         });
         String code = session.await("the code", sending::code).text();
         uploads.add(sending);
@@ -125,7 +125,7 @@ final class ChatFiles implements AutoCloseable {
                         server.toString(),
                         settings.server.isEmpty() ? Optional.of(session.peer().peerId()) : Optional.empty())));
         console.note("others can get " + what + " as long as you are here");
-        host.apart("giving", () -> {
+        host.spawn("giving", () -> {
             try {
                 sending.await();
             } catch (PeerException over) {
@@ -193,7 +193,7 @@ final class ChatFiles implements AutoCloseable {
         }
         Pending<Boolean> done = host.pending();
         downloads.add(done);
-        host.apart("getting", () -> {
+        host.spawn("getting", () -> {
             boolean saved = false;
             try {
                 fetch(offer, server);
@@ -217,8 +217,8 @@ final class ChatFiles implements AutoCloseable {
         if (sender.isEmpty()) {
             refuseForeignLoopback(offer, webSocket);
         }
-        try (Getting getting =
-                Transfers.on(session.peer()).get(new Code(offer.code()), options -> useServer(server, options))) {
+        try (IncomingTransfer getting =
+                Transfers.on(session.peer()).receive(new Code(offer.code()), options -> useServer(server, options))) {
             save(getting, offer, offered(getting, server));
         }
     }
@@ -256,7 +256,7 @@ final class ChatFiles implements AutoCloseable {
     private boolean isLoopback(URI server) {
         return shell.worlds()
                 .lookUp(MailboxUrl.host(server))
-                .filter(ip -> ip.leadsTo().isLoopback() || ip.isAny())
+                .filter(ip -> ip.unwrapIpv4().isLoopback() || ip.isWildcard())
                 .isPresent();
     }
 
@@ -272,10 +272,10 @@ final class ChatFiles implements AutoCloseable {
                         .noneMatch(at -> at.ip().isLoopback());
     }
 
-    private Offered.Files offered(Getting getting, URI server) {
+    private Offered.Files offered(IncomingTransfer getting, URI server) {
         Offered answer;
         try {
-            answer = getting.offered(settings.timeout);
+            answer = getting.awaitOffer(settings.timeout);
         } catch (PeerException e) {
             if (e.code() != PeerException.Code.TIMEOUT) {
                 throw e;
@@ -289,7 +289,7 @@ final class ChatFiles implements AutoCloseable {
         throw new CommandFailed("the sender offers a text, not a file; ask the sender to send it again");
     }
 
-    private void save(Getting getting, Offer agreed, Offered.Files files) {
+    private void save(IncomingTransfer getting, Offer agreed, Offered.Files files) {
         String what = described(files.name(), files.folder(), files.bytes());
         if (!what.equals(agreed.name())) {
             getting.refuse("not what was said");
@@ -305,7 +305,7 @@ final class ChatFiles implements AutoCloseable {
                     + "; free some space, or choose another folder with --into");
         }
         console.note("getting " + TerminalText.inline(files.name()) + ", " + size);
-        String where = getting.take(to.store());
+        String where = getting.accept(to.store());
         console.result(
                 () -> JsonLine.event("received").with("path", where).with("bytes", files.bytes()),
                 () -> "saved: " + TerminalText.inline(where));
@@ -331,7 +331,7 @@ final class ChatFiles implements AutoCloseable {
     @Override
     public void close() {
         closed = true;
-        uploads.forEach(Sending::close);
+        uploads.forEach(OutgoingTransfer::close);
         if (mailboxServer != null) {
             mailboxServer.close();
         }

@@ -48,15 +48,15 @@ final class ChatRoom {
      */
     ChatRoom(OpenDocument document, String name, PeerId self) {
         this.name = name;
-        history = document.history("chat");
+        history = document.messageLog("chat");
         presence = document.presence();
-        presence.show(Map.of("user", Map.of("name", name), "terminal", true, "peer", self.toString()));
+        presence.setLocalState(Map.of("user", Map.of("name", name), "terminal", true, "peer", self.toString()));
         presence.onChange(this::updateMembers);
         updateMembers();
     }
 
     private synchronized void updateMembers() {
-        members = presence.everybody().values().stream()
+        members = presence.states().values().stream()
                 .flatMap(state -> peerId(state.get("peer")).stream())
                 .collect(Collectors.toUnmodifiableSet());
     }
@@ -68,7 +68,7 @@ final class ChatRoom {
 
     /** Returns the other members' messages since the last call, skipping entries that are not messages. */
     List<Line> read() {
-        return history.read().stream()
+        return history.readNew().stream()
                 .filter(entry -> !entry.own() && entry.fields().get("text") instanceof String)
                 .map(History.Entry::fields)
                 .map(fields -> new Line(
@@ -107,7 +107,7 @@ final class ChatRoom {
 
     /** Returns the names of all members in terminals and browsers, including this one. */
     List<String> people() {
-        return presence.everybody().values().stream()
+        return presence.states().values().stream()
                 .map(state -> name(state.get("user") instanceof Map<?, ?> user ? user.get("name") : null))
                 .sorted()
                 .toList();

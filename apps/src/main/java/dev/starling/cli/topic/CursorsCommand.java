@@ -155,9 +155,9 @@ public final class CursorsCommand extends CliCommand {
             Documents documents = Documents.on(session.peer()).onProblem(problem -> noteOnce(problem, console));
             try (BrowserRooms rooms = BrowserRooms.on(
                             session.peer(),
-                            options -> options.opening((name, given) -> open(documents, name, given, password))
-                                    .signalling(given -> isAuthorized(given, password))
-                                    .weightMax(HeapBudgets.PROCESS.limitBytes(HeapBudgets.Use.CONTENT)));
+                            options -> options.secretResolver((name, given) -> open(documents, name, given, password))
+                                    .signallingPasswords(given -> isAuthorized(given, password))
+                                    .memoryBytesMax(HeapBudgets.PROCESS.limitBytes(HeapBudgets.Use.CONTENT)));
                     WebServer server = shell().worlds()
                             .startServer(
                                     rooms,
@@ -261,8 +261,8 @@ public final class CursorsCommand extends CliCommand {
 
     private void serve(HostSession session, BrowserRooms rooms, WebServer server, String password, Console console) {
         List<String> urls = reachedAt(String.valueOf(server.port()));
-        rooms.doors(urls);
-        OpenDocument document = rooms.keep(room, password).orElseThrow();
+        rooms.publicUrls(urls);
+        OpenDocument document = rooms.keepOpen(room, password).orElseThrow();
         String url = urls.getFirst() + "/" + encoded(room) + (password.isEmpty() ? "" : "#" + encoded(password));
         console.result(
                 () -> JsonLine.event("page")
@@ -294,8 +294,8 @@ public final class CursorsCommand extends CliCommand {
 
     /** Prints the numbers of people and browsers if they have changed, ignoring other presence updates. */
     private void people(Presence presence, AtomicLong last, Console console) {
-        int people = presence.everybody().size();
-        int browsers = presence.browsers();
+        int people = presence.states().size();
+        int browsers = presence.browserCount();
         if (last.getAndSet((long) people << Integer.SIZE | browsers) != ((long) people << Integer.SIZE | browsers)) {
             console.out()
                     .lineNow(JsonLine.event("people")

@@ -38,7 +38,7 @@ final class MemberDialer {
         try {
             peer.connect(member, dialing);
         } catch (PeerException unreachable) {
-            host.count("chat-member-not-dialed");
+            host.incrementCounter("chat-member-not-dialed");
         }
         while (isLimited(member) && tunnels.hasHopsTo(member) && nowNs() < headStartEndNs) {
             host.pending().await(POLL_INTERVAL);
@@ -57,16 +57,16 @@ final class MemberDialer {
     }
 
     private boolean isLimited(PeerId member) {
-        return best(member).flatMap(Connection::limit).isPresent();
+        return best(member).flatMap(Connection::relayLimit).isPresent();
     }
 
     private Optional<Connection> best(PeerId member) {
         return peer.connections().stream()
                 .filter(one -> one.remote().equals(member) && one.isOpen())
-                .min(Comparator.comparing(one -> one.limit().isPresent()));
+                .min(Comparator.comparing(one -> one.relayLimit().isPresent()));
     }
 
     private long nowNs() {
-        return host.home().nowNs();
+        return host.eventLoop().nowNs();
     }
 }

@@ -98,7 +98,7 @@ final class RoomTunnels implements HostProtocol, Transport {
         this.peer = peer;
         this.isMember = isMember;
         host = ProtocolHost.of(peer);
-        numbers = new AtomicLong(host.home().epochMs());
+        numbers = new AtomicLong(host.eventLoop().epochMs());
     }
 
     /**
@@ -122,13 +122,13 @@ final class RoomTunnels implements HostProtocol, Transport {
 
     /** Blocks until there is a connection with the target, and returns false if no route is found in time. */
     boolean connect(PeerId target, Duration timeout) {
-        long deadlineNs = host.home().nowNs() + timeout.toNanos();
+        long deadlineNs = host.eventLoop().nowNs() + timeout.toNanos();
         for (int hops = 1; hops <= HOPS_MAX && isMember.test(target); hops *= 2) {
             Request request =
                     new Request(((long) peer.peerId().hashCode() << 32) ^ numbers.incrementAndGet(), hops, target);
             isNew(request);
             for (HostConnection firstHop : hops()) {
-                long leftNs = Math.min(deadlineNs - host.home().nowNs(), 2 * ANSWER_TIMEOUT.toNanos());
+                long leftNs = Math.min(deadlineNs - host.eventLoop().nowNs(), 2 * ANSWER_TIMEOUT.toNanos());
                 if (leftNs > 0 && connects(new Attempt(firstHop, request), Duration.ofNanos(leftNs))) {
                     return true;
                 }
@@ -152,7 +152,7 @@ final class RoomTunnels implements HostProtocol, Transport {
 
                         @Override
                         public void failed(PeerException why) {
-                            host.count("tunnel-no-route");
+                            host.incrementCounter("tunnel-no-route");
                             connected.complete(false);
                         }
                     });
@@ -168,7 +168,7 @@ final class RoomTunnels implements HostProtocol, Transport {
      */
     private List<HostConnection> hops() {
         return host.connections().stream()
-                .filter(one -> one.isOpen() && one.limit().isEmpty() && !dials(one.remoteAddress()))
+                .filter(one -> one.isOpen() && one.relayLimit().isEmpty() && !dials(one.remoteAddress()))
                 .filter(one -> isMember.test(one.remote()))
                 .toList();
     }
@@ -187,7 +187,8 @@ final class RoomTunnels implements HostProtocol, Transport {
     public Dialing dial(Multiaddr address, LinkAcceptor connected, Dialing.Failure failure) {
         Attempt attempt = address.withoutPeerId().map(attempts::get).orElse(null);
         if (attempt == null) {
-            host.home().execute(() -> failure.failed("bad-address", address + " is not a tunnel that is being opened"));
+            host.eventLoop()
+                    .execute(() -> failure.failed("bad-address", address + " is not a tunnel that is being opened"));
             return () -> {};
         }
         HostConnection hop = attempt.firstHop;
@@ -257,14 +258,14 @@ final class RoomTunnels implements HostProtocol, Transport {
             next = isNew(request) ? nextHop(request, from) : Optional.empty();
         }
         if (next.isEmpty()) {
-            host.count("tunnel-not-forwarded");
+            host.incrementCounter("tunnel-not-forwarded");
             previous.reset();
             return;
         }
-        host.count("tunnel-forwarded");
+        host.incrementCounter("tunnel-forwarded");
         Stream onward = next.get();
         Pending<Boolean> returned = host.pending();
-        host.apart("room tunnel", () -> {
+        host.spawn("room tunnel", () -> {
             copy(CONNECTED, onward, previous);
             returned.complete(true);
         });
@@ -305,7 +306,7 @@ final class RoomTunnels implements HostProtocol, Transport {
             handshake.accept(stream);
             return Optional.of(stream);
         } catch (PeerException noRoute) {
-            host.count("tunnel-no-route");
+            host.incrementCounter("tunnel-no-route");
             if (stream != null) {
                 stream.reset();
             }

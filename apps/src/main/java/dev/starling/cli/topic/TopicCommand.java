@@ -116,9 +116,9 @@ public final class TopicCommand extends CliCommand {
         String topicName = name();
         try (HostSession session = HostSession.open(shell(), console, settings, this::apply)) {
             Gossip gossip = Gossip.on(session.peer());
-            gossip.nearby(privateAddresses);
+            gossip.dialPrivateAddresses(privateAddresses);
             if (!bootstrap.isEmpty()) {
-                gossip.discovery(network(session).discovery());
+                gossip.discovery(network(session).topicDiscovery());
             }
             Topic topic = gossip.topic(topicName, options -> options.messageBytesMax(MESSAGE_BYTES_MAX));
             bootstrap.forEach(address -> warnIfUnreachable(session, address, console));
@@ -154,7 +154,9 @@ public final class TopicCommand extends CliCommand {
     private Dht network(HostSession session) {
         boolean nearby = privateAddresses || bootstrap.stream().allMatch(TopicCommand::isLoopback);
         // A short-lived peer should not be a DHT server.
-        return Dht.on(session.peer(), (nearby ? DhtOptions.nearby() : DhtOptions.open()).mode(DhtOptions.Mode.CLIENT));
+        return Dht.on(
+                session.peer(),
+                (nearby ? DhtOptions.anyLocalDht() : DhtOptions.publicIpfs()).mode(DhtOptions.Mode.CLIENT));
     }
 
     private String name() {

@@ -109,8 +109,8 @@ final class WebRtcRoom implements AutoCloseable {
                 browser.serve(
                         world,
                         ownPage && channel.label().equals(SIGNALLING_LABEL)
-                                ? rooms.signal(password, browser).orElseThrow()
-                                : rooms.enter(name, password, browser));
+                                ? rooms.joinSignalling(password, browser).orElseThrow()
+                                : rooms.joinRoom(name, password, browser));
             } finally {
                 channels.decrementAndGet();
             }

@@ -54,8 +54,8 @@ final class YWebRtcMember {
     YWebRtcMember(WebRtcRoom room, WebRtc rtc, Peer peer, Optional<URI> server) {
         this.room = room;
         this.rtc = rtc;
-        signalling = handler ->
-                server.map(url -> ProtocolHost.of(peer).converse(url, handler)).orElseGet(() -> local(room, handler));
+        signalling = handler -> server.map(url -> ProtocolHost.of(peer).openWebSocket(url, handler))
+                .orElseGet(() -> local(room, handler));
         seal = room.password.isEmpty() ? null : new RoomSeal(room.password, room.name);
     }
 
@@ -76,17 +76,17 @@ final class YWebRtcMember {
                 // The server dismisses this member only when the command ends.
             }
         };
-        Visit visit = room.rooms.signal(room.password, self).orElseThrow();
+        Visit visit = room.rooms.joinSignalling(room.password, self).orElseThrow();
         handler.opened();
         return new TextLink() {
             @Override
             public void send(String text) {
-                visit.said(text);
+                visit.onMessage(text);
             }
 
             @Override
             public void close() {
-                visit.left();
+                visit.onClose();
             }
         };
     }

@@ -99,16 +99,16 @@ public final class GetTorrentCommand extends CliCommand {
                         .sum());
                 return part;
             });
-            fetched.found(options.peers(this), true);
+            fetched.addPeers(options.peers(this), true);
             try (TransferProgressLine _ = TransferProgressLine.begin(
                             shell(), console.json(), () -> TorrentFormatter.progress(fetched, skippedBytes.get()));
                     DownloadDiagnostics diagnostics = DownloadDiagnostics.begin(shell(), console, client, fetched)) {
                 if (wanted instanceof TorrentArgument.Link link) {
                     session.resolvePeers(shell(), link.peers(), fetched, diagnostics::note);
                 }
-                Metainfo known = session.await("the torrent", fetched.described());
+                Metainfo known = session.await("the torrent", fetched.whenMetadataKnown());
                 long bytes = describe(known, selection, console);
-                int kept = session.await("what is there", fetched.checked());
+                int kept = session.await("what is there", fetched.whenInitialCheckDone());
                 Path taken = there.get();
                 if (taken != null && kept < known.pieces()) {
                     throw new CommandFailed(taken + " exists, and "
@@ -128,7 +128,7 @@ public final class GetTorrentCommand extends CliCommand {
             }
             if (seeds) {
                 console.note("seeding; press Ctrl-C to stop");
-                session.await("others", fetched.over());
+                session.await("others", fetched.whenFailed());
             }
             return ExitCode.DONE;
         } catch (PeerException e) {
@@ -171,7 +171,7 @@ public final class GetTorrentCommand extends CliCommand {
                                 .with("path", where)
                                 .with("bytes", bytes)
                                 .with("kept", kept)
-                                .with("keptBytes", fetched.keptBytes())
+                                .with("keptBytes", fetched.resumedBytes())
                                 .with("sent", end.state().sent())
                                 .with("wasted", end.state().wasted()),
                         client.sources(fetched)),

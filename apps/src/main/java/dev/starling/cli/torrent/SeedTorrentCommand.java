@@ -88,24 +88,24 @@ public final class SeedTorrentCommand extends CliCommand {
             Torrent seeded = session.client()
                     .add(torrent, known -> shell().worlds().files().openExisting(given, listing, known.pieces()));
             verify(session, seeded, torrent, given);
-            seeded.found(options.peers(this), true);
+            seeded.addPeers(options.peers(this), true);
             // Wait for the trackers, so that a peer that starts right after the next line finds this one.
-            session.await("trackers", () -> seeded.known().await(ANNOUNCE_WAIT));
+            session.await("trackers", () -> seeded.whenFirstAnnounced().await(ANNOUNCE_WAIT));
             console.result(
                     () -> JsonLine.event("seeding")
                             .with("name", torrent.name())
                             .with("bytes", torrent.bytes())
                             .with("infoHash", torrent.infoHash().hex())
-                            .with("port", session.client().listening().port())
+                            .with("port", session.client().listenAddress().port())
                             .with("magnet", torrent.magnet().toString()),
                     () -> "seeding " + TorrentFormatter.text(torrent) + ", at port "
-                            + session.client().listening().port() + "\n" + torrent.magnet());
+                            + session.client().listenAddress().port() + "\n" + torrent.magnet());
             session.client()
                     .trackerProblems()
                     .forEach((tracker, why) ->
                             console.note("tracker " + TerminalText.inline(tracker) + ": " + TerminalText.inline(why)));
             try {
-                session.await("others", seeded.over());
+                session.await("others", seeded.whenFailed());
             } finally {
                 long sent = seeded.progress().state().sent();
                 console.result(
@@ -121,7 +121,7 @@ public final class SeedTorrentCommand extends CliCommand {
     private static void verify(TorrentSession session, Torrent seeded, Metainfo torrent, Path data) {
         int valid;
         try {
-            valid = session.await("the files", seeded.checked());
+            valid = session.await("the files", seeded.whenInitialCheckDone());
         } catch (PeerException e) {
             throw new CommandFailed(e.getMessage() + FILES_HINT);
         }

@@ -36,7 +36,7 @@ final class TorrentFormatter {
 
     static Progress progress(Torrent torrent, long skippedBytes) {
         Torrent.Progress now = torrent.progress();
-        long total = torrent.torrent().map(Metainfo::bytes).orElse(0L) - skippedBytes;
+        long total = torrent.metainfo().map(Metainfo::bytes).orElse(0L) - skippedBytes;
         int peers = now.state().peers();
         String peersText = peers == 0
                 ? "looking for peers"

@@ -50,7 +50,7 @@ final class TorrentSession implements AutoCloseable {
         try {
             TorrentClient client = listen(world, options, command);
             if (options.onlyReads()) {
-                client.onlyReadDht();
+                client.makeDhtReadOnly();
             }
             for (String node : options.nodes()) {
                 world.spawn("looks up " + node, () -> addDhtNode(shell, world, client, node));
@@ -72,7 +72,7 @@ final class TorrentSession implements AutoCloseable {
         while (!Thread.currentThread().isInterrupted() && client.dhtNodes() == 0) {
             Optional<IpAddress> ip = shell.worlds().lookUp(node.substring(0, colon));
             if (ip.isPresent()) {
-                client.meet(List.of(new Endpoint(ip.get(), port)));
+                client.addDhtBootstrap(List.of(new Endpoint(ip.get(), port)));
                 return;
             }
             world.<Boolean>pending().await(DNS_RETRY_DELAY);
@@ -90,7 +90,7 @@ final class TorrentSession implements AutoCloseable {
         world.spawn("resolves the peers of a magnet link", () -> {
             for (String peer : peers) {
                 try {
-                    torrent.found(List.of(UdpAddress.parseSeed(peer).endpoint(shell.worlds())), false);
+                    torrent.addPeers(List.of(UdpAddress.parseSeed(peer).endpoint(shell.worlds())), false);
                 } catch (PeerException | CommandFailed e) {
                     if (Thread.currentThread().isInterrupted()) {
                         return;
@@ -120,7 +120,7 @@ final class TorrentSession implements AutoCloseable {
      */
     Metainfo download(Shell shell, URI url, boolean allowPrivate) {
         String name = UrlText.redact(url.toString());
-        try (LinkDriver links = world.links()) {
+        try (LinkDriver links = world.newLinkDriver()) {
             return Metainfo.read(await(name, () -> {
                 String host = String.valueOf(url.getAuthority()).replaceAll("^.*@|:[0-9]*$|[\\[\\]]", "");
                 boolean publicOnly = !allowPrivate
@@ -140,8 +140,8 @@ final class TorrentSession implements AutoCloseable {
     }
 
     private static boolean isPublic(IpAddress address) {
-        IpAddress ip = address.leadsTo();
-        return !(ip.isPrivate() || ip.isLoopback() || ip.isAny() || ip.isMulticastOrReserved());
+        IpAddress ip = address.unwrapIpv4();
+        return !(ip.isPrivate() || ip.isLoopback() || ip.isWildcard() || ip.isMulticastOrReserved());
     }
 
     TorrentClient client() {

@@ -56,7 +56,7 @@ public final class TrackerCommand extends CliCommand {
         shell().worlds().signalsTo(stop);
         try (World world = shell().worlds().open(console::note);
                 TrackerServer server = TrackerServer.open(world, wanted)) {
-            String at = server.listening().toString();
+            String at = server.listenAddress().toString();
             console.result(
                     () -> JsonLine.event("listening")
                             .with("http", "http://" + at + "/announce")

@@ -15,7 +15,7 @@ import dev.starling.cli.frame.TerminalText;
 import dev.starling.cli.session.HostSession;
 import dev.starling.cli.session.HostSettings;
 import dev.starling.peer.PeerException;
-import dev.starling.transfer.Getting;
+import dev.starling.transfer.IncomingTransfer;
 import dev.starling.transfer.Offered;
 import dev.starling.transfer.Progress;
 import dev.starling.transfer.Transfers;
@@ -122,9 +122,9 @@ public final class GetCommand extends CliCommand {
     private Offered get(Code wanted, Destination destination, Console console) {
         try (HostSession session =
                         HostSession.open(shell(), console, settings, host -> place.applyToHost(host, console));
-                Getting getting = Transfers.on(session.peer())
-                        .get(wanted, options -> place.apply(options, this, settings, console))) {
-            Offered offered = session.await("the sender", getting::offered);
+                IncomingTransfer getting = Transfers.on(session.peer())
+                        .receive(wanted, options -> place.apply(options, this, settings, console))) {
+            Offered offered = session.await("the sender", getting::awaitOffer);
             switch (offered) {
                 case Offered.Text(String text) -> print(text, console);
                 case Offered.Files files -> download(session, getting, files, destination, console);
@@ -184,7 +184,11 @@ public final class GetCommand extends CliCommand {
     }
 
     private void download(
-            HostSession session, Getting getting, Offered.Files files, Destination destination, Console console) {
+            HostSession session,
+            IncomingTransfer getting,
+            Offered.Files files,
+            Destination destination,
+            Console console) {
         if (console.json()) {
             console.out()
                     .lineNow(JsonLine.event("offer")
@@ -228,7 +232,7 @@ public final class GetCommand extends CliCommand {
         String where;
         try (TransferProgressLine _ =
                 TransferProgressLine.begin(shell(), place.quiet() || console.json(), getting::progress)) {
-            where = session.await("the transfer", () -> getting.take(chosen.store()));
+            where = session.await("the transfer", () -> getting.accept(chosen.store()));
         } catch (PeerException broken) {
             throw new CommandFailed(broken.getMessage() + (canResume(getting, files) ? "; " + RESUME_HINT : ""));
         } catch (StopSignal.Stopped stopped) {
@@ -257,7 +261,7 @@ public final class GetCommand extends CliCommand {
         return path.replaceFirst("^through ", "by way of ");
     }
 
-    private boolean canResume(Getting getting, Offered.Files files) {
+    private boolean canResume(IncomingTransfer getting, Offered.Files files) {
         return !toStdout() && files.resumable() && getting.progress().done() > 0;
     }
 
@@ -266,7 +270,7 @@ public final class GetCommand extends CliCommand {
      *
      * @param remoteReason the reason that the sender receives
      */
-    private static CommandFailed postponed(Getting getting, String remoteReason, String why) {
+    private static CommandFailed postponed(IncomingTransfer getting, String remoteReason, String why) {
         return new CommandFailed((why.endsWith(".") ? why : why + ".")
                 + (getting.postpone(remoteReason)
                         ? " The code is still valid."
@@ -284,7 +288,7 @@ public final class GetCommand extends CliCommand {
         return to.hasPartialDownload() ? "Resume the download here?" : "Save here?";
     }
 
-    private static void requireFreeSpace(Getting getting, Offered.Files files, FileAccess.DownloadTarget to) {
+    private static void requireFreeSpace(IncomingTransfer getting, Offered.Files files, FileAccess.DownloadTarget to) {
         OptionalLong free = to.store().free();
         if (free.isPresent() && free.getAsLong() < files.bytes()) {
             throw postponed(

@@ -13,7 +13,7 @@ import dev.starling.cli.session.HostSession;
 import dev.starling.cli.session.HostSettings;
 import dev.starling.peer.PeerException;
 import dev.starling.transfer.Listing;
-import dev.starling.transfer.Sending;
+import dev.starling.transfer.OutgoingTransfer;
 import dev.starling.transfer.TransferOptions;
 import dev.starling.transfer.Transfers;
 import dev.starling.wormhole.Code;
@@ -162,9 +162,9 @@ public final class SendCommand extends CliCommand {
         try (HostSession session =
                 HostSession.open(shell(), console, settings, host -> place.applyToHost(host, console))) {
             Transfers transfers = Transfers.on(session.peer());
-            try (Sending sending = given == null
-                    ? transfers.send(message, options -> set(options, console))
-                    : transfers.send(given.contents(), options -> set(options, console))) {
+            try (OutgoingTransfer sending = given == null
+                    ? transfers.sendText(message, options -> set(options, console))
+                    : transfers.sendFiles(given.contents(), options -> set(options, console))) {
                 return follow(session, sending, given, console);
             }
         } catch (PeerException e) {
@@ -218,13 +218,14 @@ public final class SendCommand extends CliCommand {
 
     private void set(TransferOptions options, Console console) {
         place.apply(options, this, settings, console);
-        options.from(shell().worlds().ownName()).words(words).receivers(receivers);
+        options.senderName(shell().worlds().ownName()).codeWords(words).receivers(receivers);
         if (code != null) {
             options.code(new Code(code));
         }
     }
 
-    private int follow(HostSession session, Sending sending, FileAccess.@Nullable Offer given, Console console) {
+    private int follow(
+            HostSession session, OutgoingTransfer sending, FileAccess.@Nullable Offer given, Console console) {
         String name = "a text";
         if (given != null) {
             Listing listing = given.contents().listing();

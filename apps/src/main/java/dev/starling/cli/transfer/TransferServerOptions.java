@@ -125,7 +125,7 @@ final class TransferServerOptions {
         Shell shell = command.shell();
         set(options, command);
         settings.explicitTimeout().filter(Duration::isPositive).ifPresent(options::connectTimeout);
-        options.listens(!noListen).notes(note -> {
+        options.acceptDirectConnections(!noListen).onStatus(note -> {
             if (shell.errIsTerminal()) {
                 // Erase the progress line first.
                 Console.write(shell, Progress.CLEAR);
@@ -133,7 +133,7 @@ final class TransferServerOptions {
             console.note(note);
         });
         if (verify) {
-            options.verified(verifier ->
+            options.verificationPrompt(verifier ->
                     Prompts.confirm(shell, "verifier: " + verifier + "\nDoes the other side show the same?", false));
         }
     }

@@ -1,8 +1,8 @@
 package dev.starling.bench;
 
 import dev.starling.core.Tracing;
-import dev.starling.peer.Cluster;
 import dev.starling.peer.Peer;
+import dev.starling.peer.PeerGroup;
 import dev.starling.sim.SimulatedWorld;
 import java.time.Duration;
 import java.util.Objects;
@@ -30,7 +30,7 @@ public abstract class Relay {
     private static final int PEERS = 32;
 
     private SimulatedWorld world = SimulatedWorld.seeded(1);
-    private @Nullable Cluster publisher;
+    private @Nullable PeerGroup publisher;
     private byte[] message = new byte[500];
     private long received;
     private int count;
@@ -50,14 +50,14 @@ public abstract class Relay {
         world = SimulatedWorld.seeded(1);
         Tracing tracing = tracing(world);
         Peer seed = world.peer(
-                options -> options.indexed(true).listen("0.0.0.0:9000").tracing(tracing));
+                options -> options.srpBootstrapNode(true).listen("0.0.0.0:9000").tracing(tracing));
         for (int i = 0; i < PEERS; i++) {
-            Peer peer = world.peer(options ->
-                    options.bootstrap(seed.localEndpoint().toString()).tracing(tracing));
+            Peer peer = world.peer(
+                    options -> options.bootstrap(seed.srpEndpoint().toString()).tracing(tracing));
             if (i == 0) {
-                publisher = peer.cluster("bench");
+                publisher = peer.joinGroup("bench");
             } else if (i <= members()) {
-                peer.cluster("bench").subscribe(m -> received++);
+                peer.joinGroup("bench").subscribe(m -> received++);
             }
         }
         world.run(Duration.ofSeconds(20));

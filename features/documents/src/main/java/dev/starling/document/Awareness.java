@@ -55,7 +55,7 @@ public final class Awareness {
     /** Creates an instance whose local client has an empty state. */
     public Awareness(long client, long nowMs) {
         this.client = client;
-        show(Map.of(), nowMs);
+        setLocalState(Map.of(), nowMs);
     }
 
     /**
@@ -83,7 +83,7 @@ public final class Awareness {
      *
      * @throws IllegalArgumentException if JSON cannot carry a value exactly
      */
-    public void show(@Nullable Map<String, @Nullable Object> state, long nowMs) {
+    public void setLocalState(@Nullable Map<String, @Nullable Object> state, long nowMs) {
         showConverted(state == null ? null : LocalValues.formats(state), nowMs);
     }
 
@@ -113,12 +113,12 @@ public final class Awareness {
     }
 
     /** Sets one field of the local client's state. It has no effect after the client has left. */
-    public void show(String field, @Nullable Object value, long nowMs) {
+    public void setLocalStateField(String field, @Nullable Object value, long nowMs) {
         Map<String, @Nullable Object> state = states.get(client);
         if (state != null) {
             Map<String, @Nullable Object> changed = new LinkedHashMap<>(state);
             changed.put(field, value);
-            show(changed, nowMs);
+            setLocalState(changed, nowMs);
         }
     }
 
@@ -145,7 +145,7 @@ public final class Awareness {
     public void tick(long nowMs) {
         Map<String, @Nullable Object> own = states.get(client);
         if (own != null && nowMs - Objects.requireNonNull(lastUpdates.get(client)).atMs >= TIMEOUT_MS / 2) {
-            show(own, nowMs);
+            setLocalState(own, nowMs);
         }
         List<Long> silent = new ArrayList<>();
         lastUpdates.forEach((clientId, last) -> {
@@ -230,5 +230,17 @@ public final class Awareness {
                 List.copyOf(listeners).forEach(listener -> listener.changed(event));
             }
         }
+    }
+
+    /** @deprecated Use {@link #setLocalState}. */
+    @Deprecated
+    public void show(@Nullable Map<String, @Nullable Object> state, long nowMs) {
+        setLocalState(state, nowMs);
+    }
+
+    /** @deprecated Use {@link #setLocalStateField}. */
+    @Deprecated
+    public void show(String field, @Nullable Object value, long nowMs) {
+        setLocalStateField(field, value, nowMs);
     }
 }

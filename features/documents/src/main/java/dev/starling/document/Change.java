@@ -141,7 +141,7 @@ public final class Change {
     }
 
     /** Returns the delta that transforms the previous content into the current content. */
-    public List<Delta> steps() {
+    public List<Delta> delta() {
         return node.kind().isText() ? new TextDeltaBuilder(transaction, node).all() : listSteps();
     }
 
@@ -179,5 +179,11 @@ public final class Change {
             steps.removeLast();
         }
         steps.add(step);
+    }
+
+    /** @deprecated Use {@link #delta}. */
+    @Deprecated
+    public List<Delta> steps() {
+        return delta();
     }
 }

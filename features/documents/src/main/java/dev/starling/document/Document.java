@@ -96,25 +96,25 @@ public final class Document {
     }
 
     /** Returns the client id of this replica. */
-    public long client() {
+    public long clientId() {
         return own.id;
     }
 
     /** Returns the approximate memory use in bytes, including pending updates. */
-    public long weight() {
+    public long memoryBytes() {
         return store.weight() + pending.weight();
     }
 
     /**
-     * Returns the limit in bytes to which remote updates may raise {@link #weight}. The default is 256 MiB. Local edits
+     * Returns the limit in bytes to which remote updates may raise {@link #memoryBytes}. The default is 256 MiB. Local edits
      * are never refused.
      */
-    public long weightMax() {
+    public long memoryBytesMax() {
         return store.weightMax;
     }
 
-    /** Sets the limit in bytes to which remote updates may raise {@link #weight}. */
-    public void weightMax(long bytes) {
+    /** Sets the limit in bytes to which remote updates may raise {@link #memoryBytes}. */
+    public void memoryBytesMax(long bytes) {
         store.weightMax = bytes;
     }
 
@@ -122,7 +122,7 @@ public final class Document {
      * Returns how often pending updates were discarded to save memory. Other replicas send them again in response to
      * the state vector.
      */
-    public long dropped() {
+    public long droppedUpdates() {
         return dropped;
     }
 
@@ -202,7 +202,7 @@ public final class Document {
     }
 
     /** Adds a listener for every local or remote change, in update format 2. */
-    public void onUpdate2(UpdateListener listener) {
+    public void onUpdateV2(UpdateListener listener) {
         listeners2.add(listener);
     }
 
@@ -409,7 +409,7 @@ public final class Document {
      *
      * @throws dev.starling.document.wire.MalformedUpdate if the update is invalid; the part before the error may have
      *     been applied
-     * @throws DocumentFull if the document would exceed {@link #weightMax()}
+     * @throws DocumentFull if the document would exceed {@link #memoryBytesMax()}
      */
     public void apply(byte[] update) {
         apply(update, null);
@@ -421,7 +421,7 @@ public final class Document {
     }
 
     /** Like {@link #apply(byte[], Object)}, for update format 2. */
-    public void apply2(byte[] update, @Nullable Object origin) {
+    public void applyV2(byte[] update, @Nullable Object origin) {
         apply(() -> StructReader.format2(update), origin);
     }
 
@@ -466,7 +466,7 @@ public final class Document {
     }
 
     private void dropIfBeyond(long most) {
-        if (!pending.isEmpty() && weight() > most) {
+        if (!pending.isEmpty() && memoryBytes() > most) {
             pending.take();
             pending.takeDeletions();
             dropped++;
@@ -518,12 +518,12 @@ public final class Document {
     }
 
     /** Returns the whole document as an update in format 1, including pending updates. */
-    public byte[] state() {
+    public byte[] encodeState() {
         return difference(StructWriter.format1(), Map.of());
     }
 
-    /** Like {@link #state}, in the more compact format 2. */
-    public byte[] state2() {
+    /** Like {@link #encodeState}, in the more compact format 2. */
+    public byte[] encodeStateV2() {
         return difference(StructWriter.format2(), Map.of());
     }
 
@@ -533,12 +533,12 @@ public final class Document {
      *
      * @throws dev.starling.document.wire.MalformedUpdate if the state vector is invalid
      */
-    public byte[] difference(byte[] stateVector) {
+    public byte[] encodeDiff(byte[] stateVector) {
         return difference(StructWriter.format1(), readVector(new ByteReader(stateVector)));
     }
 
-    /** Like {@link #difference(byte[])}, in format 2. */
-    public byte[] difference2(byte[] stateVector) {
+    /** Like {@link #encodeDiff(byte[])}, in format 2. */
+    public byte[] encodeDiffV2(byte[] stateVector) {
         return difference(StructWriter.format2(), readVector(new ByteReader(stateVector)));
     }
 
@@ -579,7 +579,79 @@ public final class Document {
     }
 
     /** Returns whether updates are pending because their dependencies have not arrived. */
-    public boolean isWaiting() {
+    public boolean hasPendingUpdates() {
         return !pending.isEmpty();
+    }
+
+    /** @deprecated Use {@link #clientId}. */
+    @Deprecated
+    public long client() {
+        return clientId();
+    }
+
+    /** @deprecated Use {@link #memoryBytes}. */
+    @Deprecated
+    public long weight() {
+        return memoryBytes();
+    }
+
+    /** @deprecated Use {@link #memoryBytesMax()}. */
+    @Deprecated
+    public long weightMax() {
+        return memoryBytesMax();
+    }
+
+    /** @deprecated Use {@link #memoryBytesMax(long)}. */
+    @Deprecated
+    public void weightMax(long bytes) {
+        memoryBytesMax(bytes);
+    }
+
+    /** @deprecated Use {@link #droppedUpdates}. */
+    @Deprecated
+    public long dropped() {
+        return droppedUpdates();
+    }
+
+    /** @deprecated Use {@link #onUpdateV2}. */
+    @Deprecated
+    public void onUpdate2(UpdateListener listener) {
+        onUpdateV2(listener);
+    }
+
+    /** @deprecated Use {@link #applyV2}. */
+    @Deprecated
+    public void apply2(byte[] update, @Nullable Object origin) {
+        applyV2(update, origin);
+    }
+
+    /** @deprecated Use {@link #encodeState}. */
+    @Deprecated
+    public byte[] state() {
+        return encodeState();
+    }
+
+    /** @deprecated Use {@link #encodeStateV2}. */
+    @Deprecated
+    public byte[] state2() {
+        return encodeStateV2();
+    }
+
+    /** @deprecated Use {@link #encodeDiff}. */
+    @Deprecated
+    public byte[] difference(byte[] stateVector) {
+        return encodeDiff(stateVector);
+    }
+
+    /** @deprecated Use {@link #encodeDiffV2}. */
+    @Deprecated
+    public byte[] difference2(byte[] stateVector) {
+        return encodeDiffV2(stateVector);
+    }
+
+    /** @deprecated Use {@link #hasPendingUpdates}. */
+    @Deprecated
+    public boolean isWaiting() {
+        return hasPendingUpdates();
     }
 }

@@ -95,7 +95,7 @@ public final class Position {
      * Resolves the position in a document. The result is empty if its content has not arrived yet or was
      * garbage-collected.
      */
-    public Optional<Place> in(Document document) {
+    public Optional<Place> resolve(Document document) {
         if (root != null) {
             return Optional.of(end(document.root(root)));
         }
@@ -126,7 +126,19 @@ public final class Position {
     }
 
     /** Returns whether the position sticks to the unit on its left. */
-    public boolean isLeft() {
+    public boolean sticksToLeft() {
         return side < 0;
+    }
+
+    /** @deprecated Use {@link #resolve}. */
+    @Deprecated
+    public Optional<Place> in(Document document) {
+        return resolve(document);
+    }
+
+    /** @deprecated Use {@link #sticksToLeft}. */
+    @Deprecated
+    public boolean isLeft() {
+        return sticksToLeft();
     }
 }

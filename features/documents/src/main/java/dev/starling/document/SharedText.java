@@ -141,7 +141,7 @@ public final class SharedText extends SharedType {
     }
 
     /** Returns the content as insertions: runs of text with equal attributes, embedded values and nested types. */
-    public List<Delta> content() {
+    public List<Delta> toDelta() {
         List<Delta> all = new ArrayList<>();
         Map<String, @Nullable Object> inForce = new LinkedHashMap<>();
         StringBuilder run = new StringBuilder();
@@ -205,5 +205,11 @@ public final class SharedText extends SharedType {
     @Override
     public String toPlain() {
         return isXml() ? XmlFragment.markup(this) : toString();
+    }
+
+    /** @deprecated Use {@link #toDelta}. */
+    @Deprecated
+    public List<Delta> content() {
+        return toDelta();
     }
 }

@@ -18,7 +18,7 @@ public final class SyncMessages {
     private SyncMessages() {}
 
     /** Returns the first message of a replica (SyncStep1), which contains its state vector. */
-    public static byte[] hello(Document document) {
+    public static byte[] syncStep1(Document document) {
         return message(VECTOR, document.stateVector());
     }
 
@@ -43,16 +43,28 @@ public final class SyncMessages {
      * @return the response, if one is needed
      * @throws MalformedUpdate if the message is invalid
      */
-    public static Optional<byte[]> received(byte[] message, Document document, @Nullable Object origin) {
+    public static Optional<byte[]> handle(byte[] message, Document document, @Nullable Object origin) {
         ByteReader in = new ByteReader(message);
         long type = in.varUint();
         if (type == VECTOR) {
-            return Optional.of(message(DIFFERENCE, document.difference(in.block())));
+            return Optional.of(message(DIFFERENCE, document.encodeDiff(in.block())));
         }
         if (type != DIFFERENCE && type != UPDATE) {
             throw new MalformedUpdate("received a Yjs sync message of the unknown kind " + type);
         }
         document.apply(in.block(), origin);
         return Optional.empty();
+    }
+
+    /** @deprecated Use {@link #syncStep1}. */
+    @Deprecated
+    public static byte[] hello(Document document) {
+        return syncStep1(document);
+    }
+
+    /** @deprecated Use {@link #handle}. */
+    @Deprecated
+    public static Optional<byte[]> received(byte[] message, Document document, @Nullable Object origin) {
+        return handle(message, document, origin);
     }
 }

@@ -94,7 +94,7 @@ public final class UndoHistory {
     }
 
     /** Makes the next edit start a new step. */
-    public void separate() {
+    public void startNewStep() {
         lastMs = Long.MIN_VALUE;
     }
 
@@ -180,7 +180,7 @@ public final class UndoHistory {
             });
         } finally {
             if (undoing) {
-                separate();
+                startNewStep();
             }
             targetStack = null;
         }
@@ -295,5 +295,11 @@ public final class UndoHistory {
             }
         }
         return null;
+    }
+
+    /** @deprecated Use {@link #startNewStep}. */
+    @Deprecated
+    public void separate() {
+        startNewStep();
     }
 }

@@ -46,7 +46,7 @@ public final class Updates {
     }
 
     /** Merges updates in format 2 into one update. */
-    public static byte[] merge2(List<byte[]> updates) {
+    public static byte[] mergeV2(List<byte[]> updates) {
         return updates.size() == 1 ? updates.getFirst() : merge(updates, StructReader::format2, StructWriter.format2());
     }
 
@@ -73,9 +73,9 @@ public final class Updates {
      * Returns the encoded size in bytes of the structs in an update, in format 1, that the document lacks. Deletions do
      * not count.
      */
-    public static int newBytes(byte[] update, Document document) {
+    public static int unappliedBytes(byte[] update, Document document) {
         StructReader in = StructReader.format1(update);
-        in.in().allow(document.weightMax());
+        in.in().allow(document.memoryBytesMax());
         Map<Long, Long> known = Document.readVector(new ByteReader(document.stateVector()));
         Map<ClientStructs, List<Struct>> missing = UpdateMerger.after(StructCodec.read(in, new StructStore(0)), known);
         return missing.isEmpty() ? 0 : new Parts(missing, new DeleteSet()).write(StructWriter.format1()).length;
@@ -91,7 +91,7 @@ public final class Updates {
      * Returns whether the other updates together contain all insertions and deletions of an update. All are in format
      * 1.
      */
-    public static boolean isWithin(byte[] update, List<byte[]> others) {
+    public static boolean isContainedIn(byte[] update, List<byte[]> others) {
         StructStore store = new StructStore(0);
         DeleteSet written = new DeleteSet();
         DeleteSet deleted = new DeleteSet();
@@ -136,5 +136,23 @@ public final class Updates {
             out.varUint(known.getOrDefault(client, 0L));
         });
         return out.toBytes();
+    }
+
+    /** @deprecated Use {@link #mergeV2}. */
+    @Deprecated
+    public static byte[] merge2(List<byte[]> updates) {
+        return mergeV2(updates);
+    }
+
+    /** @deprecated Use {@link #unappliedBytes}. */
+    @Deprecated
+    public static int newBytes(byte[] update, Document document) {
+        return unappliedBytes(update, document);
+    }
+
+    /** @deprecated Use {@link #isContainedIn}. */
+    @Deprecated
+    public static boolean isWithin(byte[] update, List<byte[]> others) {
+        return isContainedIn(update, others);
     }
 }

@@ -90,7 +90,7 @@ public sealed class XmlFragment extends SharedType permits XmlElement {
     /** Returns a text with its attributes as tags, sorted by name within each run. */
     static String markup(SharedText text) {
         StringBuilder all = new StringBuilder();
-        for (Delta run : text.content()) {
+        for (Delta run : text.toDelta()) {
             if (run instanceof Delta.Insert(Object value, Map<String, @Nullable Object> formats)) {
                 Map<String, @Nullable Object> sorted = new TreeMap<>(formats);
                 List<String> ends = new ArrayList<>();

@@ -12,7 +12,7 @@
  * Document ann = new Document(1);
  * Document ben = new Document(2);
  * ann.text("plan").insert(0, "Hello");
- * ben.apply(ann.difference(ben.stateVector()));
+ * ben.apply(ann.encodeDiff(ben.stateVector()));
  * System.out.println(ben.text("plan"));
  * }</pre>
  *

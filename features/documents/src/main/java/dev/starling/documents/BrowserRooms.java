@@ -24,7 +24,7 @@ import org.jspecify.annotations.Nullable;
 /**
  * Serves a peer's documents to Yjs clients as rooms, by {@code y-websocket} and the signalling of {@code y-webrtc}.
  * Browsers that are connected to different peers share the same room. A web server, such as
- * {@code dev.starling.net.web.WebDoor}, owns the connections and passes their messages in. This class is thread-safe.
+ * {@code dev.starling.net.web.RoomServer}, owns the connections and passes their messages in. This class is thread-safe.
  */
 public final class BrowserRooms implements AutoCloseable {
     /** The maximum length of a password, in characters. */
@@ -73,7 +73,7 @@ public final class BrowserRooms implements AutoCloseable {
     /** The memory that browsers have added to the rooms that they opened. */
     private final AtomicLong written = new AtomicLong();
     /**
-     * The same for rooms that {@link #keep} opened. It is separate, so that rooms of untrusted clients cannot use up
+     * The same for rooms that {@link #keepOpen} opened. It is separate, so that rooms of untrusted clients cannot use up
      * their quota.
      */
     private final AtomicLong writtenInKept = new AtomicLong();
@@ -90,8 +90,8 @@ public final class BrowserRooms implements AutoCloseable {
                 : (room, password) -> Optional.of(documents.open(room, password.isEmpty() ? room : password));
         signals = new SignallingServer(host, peer.peerId(), Gossip.on(peer), options.roomsMax());
         idleChecks = host.inbox("rooms", this::closeIdleRooms, now -> 0, ended -> {});
-        timer = host.home().timer(this::scheduleIdleCheck);
-        host.home().execute(this::scheduleIdleCheck);
+        timer = host.eventLoop().timer(this::scheduleIdleCheck);
+        host.eventLoop().execute(this::scheduleIdleCheck);
     }
 
     /** Creates the rooms with default options, which let every client open any room. */
@@ -115,7 +115,7 @@ public final class BrowserRooms implements AutoCloseable {
      * @param browser the client's connection
      * @return the object to which the server passes the client's messages
      */
-    public Visit enter(String room, String password, Browser browser) {
+    public Visit joinRoom(String room, String password, Browser browser) {
         OpenRoom openRoom = null;
         String fault = validate(room, password);
         if (fault.isEmpty()) {
@@ -144,9 +144,9 @@ public final class BrowserRooms implements AutoCloseable {
      * Adds a {@code y-webrtc} client to the signalling server. The result is empty if the password, which may be empty,
      * is not accepted.
      */
-    public Optional<Visit> signal(String password, Browser browser) {
+    public Optional<Visit> joinSignalling(String password, Browser browser) {
         if (!options.maySignal(password)) {
-            host.count("rooms-" + RoomRefusal.FORBIDDEN.code());
+            host.incrementCounter("rooms-" + RoomRefusal.FORBIDDEN.code());
             return Optional.empty();
         }
         return Optional.of(signals.enter(browser));
@@ -156,7 +156,7 @@ public final class BrowserRooms implements AutoCloseable {
      * Sets this peer's public URLs, such as {@code https://HOST}, in place of the servers' listening addresses.
      * Browsers learn them, so that they can fail over between peers.
      */
-    public void doors(List<String> own) {
+    public void publicUrls(List<String> own) {
         synchronized (lock) {
             publicUrls = List.copyOf(own);
             rooms.values().forEach(this::announceUrls);
@@ -164,7 +164,7 @@ public final class BrowserRooms implements AutoCloseable {
     }
 
     /** Adds or removes the URLs, such as {@code http://HOST:PORT}, on which a web server listens. */
-    public void listening(List<String> at, boolean listens) {
+    public void updateListenUrls(List<String> at, boolean listens) {
         synchronized (lock) {
             listening.removeAll(at);
             if (listens) {
@@ -200,7 +200,7 @@ public final class BrowserRooms implements AutoCloseable {
      * Returns whether an origin is or was the URL of another peer in an open room. Pages from there may connect to this
      * peer.
      */
-    public boolean isDoor(String origin) {
+    public boolean isPeerOrigin(String origin) {
         List<OpenDocument> open;
         synchronized (lock) {
             open = rooms.values().stream().map(openRoom -> openRoom.document).toList();
@@ -216,7 +216,7 @@ public final class BrowserRooms implements AutoCloseable {
      * @return the room's document, or empty if the room is refused or this object is closed
      * @throws IllegalArgumentException if the name or the password has an invalid length
      */
-    public Optional<OpenDocument> keep(String room, String password) {
+    public Optional<OpenDocument> keepOpen(String room, String password) {
         String fault = validate(room, password);
         if (!fault.isEmpty()) {
             throw new IllegalArgumentException(fault);
@@ -228,7 +228,7 @@ public final class BrowserRooms implements AutoCloseable {
     }
 
     /** Returns the number of browsers in this peer's rooms. */
-    public int browsers() {
+    public int browserCount() {
         synchronized (lock) {
             return rooms.values().stream()
                     .mapToInt(openRoom -> openRoom.browsers)
@@ -237,7 +237,7 @@ public final class BrowserRooms implements AutoCloseable {
     }
 
     private void refuse(@Nullable Browser browser, int code, String why, RoomRefusal counted) {
-        host.count("rooms-" + counted.code());
+        host.incrementCounter("rooms-" + counted.code());
         if (browser != null) {
             browser.dismiss(code, why);
         }
@@ -310,7 +310,7 @@ public final class BrowserRooms implements AutoCloseable {
 
     private void closeRoom(@Nullable OpenRoom room) {
         if (room != null) {
-            host.count("rooms-left");
+            host.incrementCounter("rooms-left");
             room.document.close();
             room.account.addAndGet(-room.document.locked(closed -> room.written));
         }
@@ -321,7 +321,7 @@ public final class BrowserRooms implements AutoCloseable {
      * being opened.
      */
     private void scheduleIdleCheck() {
-        long now = host.home().nowNs();
+        long now = host.eventLoop().nowNs();
         idleChecks.put(now);
         timer.at(closed ? Env.NEVER : now + IDLE_CHECK_NS);
     }
@@ -359,7 +359,7 @@ public final class BrowserRooms implements AutoCloseable {
         left.forEach(this::closeRoom);
         signals.close();
         idleChecks.close();
-        host.home().execute(() -> timer.at(Env.NEVER));
+        host.eventLoop().execute(() -> timer.at(Env.NEVER));
     }
 
     /** The session of a browser in a room. */
@@ -377,6 +377,7 @@ public final class BrowserRooms implements AutoCloseable {
             visitor = presence.enter(browser);
         }
 
+        @Deprecated
         @Override
         public void said(Bytes message) {
             if (message.isEmpty() || message.at(0) != SYNC) {
@@ -384,14 +385,14 @@ public final class BrowserRooms implements AutoCloseable {
                 return;
             }
             room.document.locked(document -> {
-                long before = document.weight();
-                long most = document.weightMax();
-                document.weightMax(Math.min(most, before + Math.max(0, options.weightMax() - room.account.get())));
+                long before = document.memoryBytes();
+                long most = document.memoryBytesMax();
+                document.memoryBytesMax(Math.min(most, before + Math.max(0, options.weightMax() - room.account.get())));
                 try {
                     presence.handle(new RoomInput.Said(visitor, message));
                 } finally {
-                    document.weightMax(most);
-                    long more = Math.max(-room.written, document.weight() - before);
+                    document.memoryBytesMax(most);
+                    long more = Math.max(-room.written, document.memoryBytes() - before);
                     room.written += more;
                     room.account.addAndGet(more);
                 }
@@ -400,6 +401,7 @@ public final class BrowserRooms implements AutoCloseable {
         }
 
         /** Refuses a text message, because the room protocol is binary. */
+        @Deprecated
         @Override
         public void said(String text) {
             refuse(
@@ -409,11 +411,13 @@ public final class BrowserRooms implements AutoCloseable {
                     RoomRefusal.MALFORMED);
         }
 
+        @Deprecated
         @Override
         public void tooSlow() {
-            host.count("rooms-" + RoomRefusal.TOO_SLOW.code());
+            host.incrementCounter("rooms-" + RoomRefusal.TOO_SLOW.code());
         }
 
+        @Deprecated
         @Override
         public void left() {
             synchronized (lock) {
@@ -432,16 +436,62 @@ public final class BrowserRooms implements AutoCloseable {
     private enum RefusedSession implements Visit {
         HERE;
 
+        @Deprecated
         @Override
         public void said(Bytes message) {}
 
+        @Deprecated
         @Override
         public void said(String text) {}
 
+        @Deprecated
         @Override
         public void tooSlow() {}
 
+        @Deprecated
         @Override
         public void left() {}
+    }
+
+    /** @deprecated Use {@link #joinRoom}. */
+    @Deprecated
+    public Visit enter(String room, String password, Browser browser) {
+        return joinRoom(room, password, browser);
+    }
+
+    /** @deprecated Use {@link #joinSignalling}. */
+    @Deprecated
+    public Optional<Visit> signal(String password, Browser browser) {
+        return joinSignalling(password, browser);
+    }
+
+    /** @deprecated Use {@link #publicUrls(List)}. */
+    @Deprecated
+    public void doors(List<String> own) {
+        publicUrls(own);
+    }
+
+    /** @deprecated Use {@link #updateListenUrls}. */
+    @Deprecated
+    public void listening(List<String> at, boolean listens) {
+        updateListenUrls(at, listens);
+    }
+
+    /** @deprecated Use {@link #isPeerOrigin}. */
+    @Deprecated
+    public boolean isDoor(String origin) {
+        return isPeerOrigin(origin);
+    }
+
+    /** @deprecated Use {@link #keepOpen}. */
+    @Deprecated
+    public Optional<OpenDocument> keep(String room, String password) {
+        return keepOpen(room, password);
+    }
+
+    /** @deprecated Use {@link #browserCount}. */
+    @Deprecated
+    public int browsers() {
+        return browserCount();
     }
 }

@@ -34,16 +34,16 @@ public final class BrowserRoomsOptions {
      * <p>By default, a room is the document of that name, and its secret is the password, or the name if there is no
      * password. A client with a different password therefore enters a different room.
      */
-    public BrowserRoomsOptions opening(BiFunction<String, String, Optional<OpenDocument>> value) {
+    public BrowserRoomsOptions secretResolver(BiFunction<String, String, Optional<OpenDocument>> value) {
         opening = value;
         return this;
     }
 
     /**
      * Sets the passwords, possibly empty, that may use the {@code y-webrtc} signalling. By default all clients may,
-     * unless {@link #opening(BiFunction)} is set, in which case none may.
+     * unless {@link #secretResolver(BiFunction)} is set, in which case none may.
      */
-    public BrowserRoomsOptions signalling(Predicate<String> value) {
+    public BrowserRoomsOptions signallingPasswords(Predicate<String> value) {
         signalling = value;
         return this;
     }
@@ -76,13 +76,13 @@ public final class BrowserRoomsOptions {
      * Sets how long a room without browsers stays open. The default is one day. Afterwards, content that no other peer
      * has is lost, unless this peer has a store.
      */
-    public BrowserRoomsOptions idle(Duration value) {
+    public BrowserRoomsOptions idleTimeout(Duration value) {
         idle = value;
         return this;
     }
 
     /** Sets the memory in bytes that browsers may add to all rooms together. The default is 512 MiB. */
-    public BrowserRoomsOptions weightMax(long value) {
+    public BrowserRoomsOptions memoryBytesMax(long value) {
         weightMax = value;
         return this;
     }
@@ -94,7 +94,7 @@ public final class BrowserRoomsOptions {
      *
      * @throws IllegalArgumentException if the value is negative
      */
-    public BrowserRoomsOptions keptBytesMax(long value) {
+    public BrowserRoomsOptions storedBytesMax(long value) {
         if (value < 0) {
             throw new IllegalArgumentException("the storage quota must be at least 0 bytes, not " + value);
         }
@@ -125,5 +125,35 @@ public final class BrowserRoomsOptions {
 
     Duration idle() {
         return idle;
+    }
+
+    /** @deprecated Use {@link #secretResolver}. */
+    @Deprecated
+    public BrowserRoomsOptions opening(BiFunction<String, String, Optional<OpenDocument>> value) {
+        return secretResolver(value);
+    }
+
+    /** @deprecated Use {@link #signallingPasswords}. */
+    @Deprecated
+    public BrowserRoomsOptions signalling(Predicate<String> value) {
+        return signallingPasswords(value);
+    }
+
+    /** @deprecated Use {@link #idleTimeout}. */
+    @Deprecated
+    public BrowserRoomsOptions idle(Duration value) {
+        return idleTimeout(value);
+    }
+
+    /** @deprecated Use {@link #memoryBytesMax}. */
+    @Deprecated
+    public BrowserRoomsOptions weightMax(long value) {
+        return memoryBytesMax(value);
+    }
+
+    /** @deprecated Use {@link #storedBytesMax}. */
+    @Deprecated
+    public BrowserRoomsOptions keptBytesMax(long value) {
+        return storedBytesMax(value);
     }
 }

@@ -2,7 +2,7 @@ package dev.starling.documents;
 
 import dev.starling.core.Bytes;
 import dev.starling.peer.PeerStore;
-import dev.starling.peer.Shelf;
+import dev.starling.peer.ProtocolStore;
 import dev.starling.peer.journal.Journal;
 import java.nio.ByteBuffer;
 import java.time.Duration;
@@ -27,7 +27,7 @@ final class DocumentJournals {
     private static final String PREFIX = "doc-";
     private static final int NAME_CHARS = 32;
     private static final int ENTRY_BYTES = NAME_CHARS + 2 * Long.BYTES;
-    private static final int GUESTS_MAX = Shelf.WHOLE_BYTES_MAX / ENTRY_BYTES;
+    private static final int GUESTS_MAX = ProtocolStore.BLOB_BYTES_MAX / ENTRY_BYTES;
     /** Quota is allocated in steps of this size, so that the list is rarely written. */
     private static final long STEP_BYTES = 128 << 10;
     /** An estimate of the overhead per document: a folder, partly used blocks and record headers. */
@@ -51,7 +51,7 @@ final class DocumentJournals {
     private final Runnable onEvicted;
     private final Map<String, Use> used = new HashMap<>();
     private final Map<String, Guest> guests = new TreeMap<>();
-    private final Shelf list;
+    private final ProtocolStore list;
     private long guestBytes;
 
     /**
@@ -64,8 +64,8 @@ final class DocumentJournals {
         this.epochMs = epochMs;
         this.onEvicted = onEvicted;
         // This shelf is opened before any guest's, so the store also writes it first.
-        list = store.shelf(LIST);
-        ByteBuffer in = ByteBuffer.wrap(list.whole().shared());
+        list = store.protocolStore(LIST);
+        ByteBuffer in = ByteBuffer.wrap(list.readBlob().shared());
         while (in.remaining() >= ENTRY_BYTES) {
             byte[] name = new byte[NAME_CHARS];
             in.get(name);
@@ -104,7 +104,7 @@ final class DocumentJournals {
     }
 
     private Journal journal(String name) {
-        Shelf shelf = store.shelf(name);
+        ProtocolStore shelf = store.protocolStore(name);
         return shelf instanceof Journal.Source ? new ShelfJournal(shelf) : new OverflowJournal(store, name);
     }
 
@@ -165,7 +165,7 @@ final class DocumentJournals {
         for (int i = 0; guestBytes + more > bytesMax; i++) {
             String name = old.get(i).getKey();
             journal(name).replace(Bytes.EMPTY);
-            store.putAway(name);
+            store.releaseProtocolStore(name);
             guests.remove(name);
             guestBytes -= old.get(i).getValue().bytes;
             onEvicted.run();
@@ -188,13 +188,13 @@ final class DocumentJournals {
             overflow.close();
         }
         visited(name);
-        store.putAway(name);
+        store.releaseProtocolStore(name);
     }
 
     private void write() {
         ByteBuffer out = ByteBuffer.allocate(guests.size() * ENTRY_BYTES);
         guests.forEach((name, guest) ->
                 out.put(Bytes.utf8(name).shared()).putLong(guest.bytes).putLong(guest.visitedMs));
-        list.whole(Bytes.wrap(out.array()));
+        list.writeBlob(Bytes.wrap(out.array()));
     }
 }

@@ -54,11 +54,11 @@ final class DocumentStore {
         this.problems = problems;
         name = DocumentJournals.nameOf(keys);
         journal = journals.open(name, guestBytesMax);
-        long weightMax = document.weightMax();
+        long weightMax = document.memoryBytesMax();
         // Local edits may have grown the document beyond the limit for remote updates.
-        document.weightMax(Long.MAX_VALUE);
+        document.memoryBytesMax(Long.MAX_VALUE);
         journal.entries().forEach(this::load);
-        document.weightMax(weightMax);
+        document.memoryBytesMax(weightMax);
         scheduleCheck();
     }
 
@@ -91,8 +91,8 @@ final class DocumentStore {
             }
         } else {
             incomplete = true;
-            if (document.weight() < refusedWeight) {
-                write(document.state());
+            if (document.memoryBytes() < refusedWeight) {
+                write(document.encodeState());
             } else {
                 problems.report(refusal);
             }
@@ -110,7 +110,7 @@ final class DocumentStore {
             return false;
         }
         incomplete = true;
-        write(document.state());
+        write(document.encodeState());
         return true;
     }
 
@@ -118,12 +118,12 @@ final class DocumentStore {
     void adopt() {
         journals.adopt(name);
         if (incomplete && refusal == ProblemReporter.Kind.NO_ROOM_TO_KEEP) {
-            write(document.state());
+            write(document.encodeState());
         }
     }
 
     private void compact(int gain, int alwaysUpToBytes) {
-        byte[] snapshot = document.state();
+        byte[] snapshot = document.encodeState();
         if (snapshot.length <= alwaysUpToBytes || (long) snapshot.length * gain <= storedBytes) {
             write(snapshot);
         }
@@ -140,7 +140,7 @@ final class DocumentStore {
             refusedWeight = Long.MAX_VALUE;
             problems.reportRecovery();
         } else if (incomplete) {
-            refusedWeight = document.weight();
+            refusedWeight = document.memoryBytes();
             refusal = withinQuota ? ProblemReporter.Kind.TOO_LONG_TO_KEEP : ProblemReporter.Kind.NO_ROOM_TO_KEEP;
             problems.report(refusal);
         }
@@ -152,7 +152,7 @@ final class DocumentStore {
         }
         if (!isComplete()) {
             incomplete = true;
-            write(document.state());
+            write(document.encodeState());
         } else if (changed) {
             compact(COMPACTION_GAIN_AT_CLOSE, SMALL_SNAPSHOT_BYTES);
         }

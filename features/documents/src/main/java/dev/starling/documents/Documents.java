@@ -39,8 +39,8 @@ public final class Documents {
 
         PeerState(ProtocolHost host, HashRandom random, Optional<PeerStore> peerStore) {
             this.random = random;
-            shelves = peerStore.map(store -> new DocumentJournals(store, host.home()::epochMs, () -> {
-                host.count("documents-forsaken");
+            shelves = peerStore.map(store -> new DocumentJournals(store, host.eventLoop()::epochMs, () -> {
+                host.incrementCounter("documents-forsaken");
                 report("a room that no browser has opened for " + DocumentJournals.GUEST_EXPIRY.toDays()
                         + " days was removed from the store to free space");
             }));
@@ -77,14 +77,14 @@ public final class Documents {
         ProtocolHost host = ProtocolHost.of(peer);
         // The random seed and the store are awaited outside the monitor, because a wait inside it would block a
         // simulation.
-        return host.joined(PeerState.class)
+        return host.findProtocol(PeerState.class)
                 .map(present -> new Documents(peer, host, present))
                 .orElseGet(() -> register(peer, host, HashRandom.of(host), host.store()));
     }
 
     private static synchronized Documents register(
             Peer peer, ProtocolHost host, HashRandom random, Optional<PeerStore> peerStore) {
-        Optional<PeerState> present = host.joined(PeerState.class);
+        Optional<PeerState> present = host.findProtocol(PeerState.class);
         if (present.isPresent()) {
             return new Documents(peer, host, present.get());
         }
@@ -140,7 +140,7 @@ public final class Documents {
     }
 
     private OpenDocument create(DocumentKeys keys, Gossip gossip, OptionalLong guest) {
-        ProblemReporter problems = new ProblemReporter(keys.name(), host::count, open::report);
+        ProblemReporter problems = new ProblemReporter(keys.name(), host::incrementCounter, open::report);
         return new OpenDocument(
                 peer,
                 gossip,
@@ -182,7 +182,7 @@ public final class Documents {
             document.answer(stream);
         } catch (PeerException | MalformedUpdate gone) {
             // The initiator retries, or queries another peer.
-            host.count("documents-not-compared");
+            host.incrementCounter("documents-not-compared");
         }
     }
 

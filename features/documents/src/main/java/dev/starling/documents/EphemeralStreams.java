@@ -114,7 +114,7 @@ final class EphemeralStreams {
             long asked = askedNs.getOrDefault(neighbour, nowNs - RETRY_NS);
             if (nowNs - asked >= RETRY_NS && senders.add(neighbour)) {
                 askedNs.put(neighbour, nowNs);
-                host.apart("glimpses of " + neighbour, () -> receiveFrom(neighbour));
+                host.spawn("glimpses of " + neighbour, () -> receiveFrom(neighbour));
             }
         }
     }

@@ -8,8 +8,8 @@ import dev.starling.document.wire.ByteReader;
 import dev.starling.document.wire.ByteWriter;
 import dev.starling.document.wire.MalformedUpdate;
 import dev.starling.identity.Hashes;
-import dev.starling.peer.Cluster;
 import dev.starling.peer.PeerException;
+import dev.starling.peer.PeerGroup;
 import dev.starling.peer.PublishOptions;
 import dev.starling.peer.StreamMessage;
 import dev.starling.peer.Subscription;
@@ -59,7 +59,7 @@ final class GroupReplicator {
     private static final int EVENT_CHARS = 16;
 
     private final OpenDocument document;
-    private final Cluster group;
+    private final PeerGroup group;
     private final ProtocolHost host;
     private final DocumentKeys keys;
     private final RandomGenerator random;
@@ -85,7 +85,7 @@ final class GroupReplicator {
 
     GroupReplicator(
             OpenDocument document,
-            Cluster group,
+            PeerGroup group,
             ProtocolHost host,
             DocumentKeys keys,
             RandomGenerator random,
@@ -101,7 +101,7 @@ final class GroupReplicator {
         tasks = host.inbox("group of " + keys.name(), this::run, task -> 0, ended -> {});
         subscriptions = List.of(
                 group.subscribe(event, message -> tasks.put(() -> received(message.payload(), Optional.empty()))),
-                group.onStream(this::streamed));
+                group.onUnicast(this::streamed));
     }
 
     private void streamed(StreamMessage message) {
@@ -114,12 +114,12 @@ final class GroupReplicator {
         try {
             task.run();
         } catch (MalformedUpdate wrong) {
-            host.count("documents-malformed");
+            host.incrementCounter("documents-malformed");
         } catch (PeerException notNow) {
             if (notNow.code() == PeerException.Code.TOO_LARGE) {
                 problems.report(ProblemReporter.Kind.TOO_LONG_FOR_GROUP);
             } else {
-                host.count("documents-not-compared");
+                host.incrementCounter("documents-not-compared");
             }
         }
     }
@@ -136,9 +136,10 @@ final class GroupReplicator {
     }
 
     private void after(long delayNs, Runnable task) {
-        host.home()
-                .execute(() ->
-                        host.home().timer(() -> tasks.put(task)).at(host.home().nowNs() + delayNs));
+        host.eventLoop()
+                .execute(() -> host.eventLoop()
+                        .timer(() -> tasks.put(task))
+                        .at(host.eventLoop().nowNs() + delayNs));
     }
 
     private void publishBatch() {
@@ -159,7 +160,7 @@ final class GroupReplicator {
             publishBatch();
             List<Bytes> members = group.peers();
             boolean again = unanswered.isDue(!answered && !members.isEmpty(), now);
-            boolean due = gap.isDue(document.locked(Document::isWaiting), now) || again;
+            boolean due = gap.isDue(document.locked(Document::hasPendingUpdates), now) || again;
             if (!members.isEmpty() && (due || now >= askNs)) {
                 askNs = now + ASK_NS;
                 ask(members.get(random.nextInt(members.size())), REQUEST);
@@ -180,13 +181,13 @@ final class GroupReplicator {
             return true;
         });
         answered = false;
-        group.stream(member, event, sealed(kind, question.toBytes()));
+        group.sendUnicast(member, event, sealed(kind, question.toBytes()));
     }
 
     private void received(Bytes sealed, Optional<Bytes> from) {
         byte[] opened = keys.decrypt(sealed.shared()).orElse(null);
         if (opened == null) {
-            host.count("documents-unreadable");
+            host.incrementCounter("documents-unreadable");
             return;
         }
         ByteReader in = new ByteReader(opened);
@@ -205,25 +206,25 @@ final class GroupReplicator {
         } else if (from.isPresent() && (kind == REQUEST || kind == COUNTER_REQUEST)) {
             answer(from.get(), in.block(), in.block(), kind == REQUEST);
         } else {
-            host.count("documents-unreadable");
+            host.incrementCounter("documents-unreadable");
         }
     }
 
     private void answer(Bytes member, byte[] mark, byte[] vector, boolean asksBack) {
         byte[] lacking =
-                document.locked(open -> Arrays.equals(digest(open), mark) ? new byte[0] : open.difference(vector));
+                document.locked(open -> Arrays.equals(digest(open), mark) ? new byte[0] : open.encodeDiff(vector));
         if (lacking.length > 0 && asksBack) {
             ask(member, COUNTER_REQUEST);
         }
         if (lacking.length <= DIRECT_BYTES_MAX) {
-            group.stream(member, event, sealed(RESPONSE, lacking));
+            group.sendUnicast(member, event, sealed(RESPONSE, lacking));
             return;
         }
         // The deletions are the same for all requesters and mostly known to them, so try a response without them.
         byte[] written = Updates.withoutDeletions(lacking);
         boolean brief = written.length <= DIRECT_BYTES_MAX;
         if (brief) {
-            group.stream(member, event, sealed(RESPONSE, written));
+            group.sendUnicast(member, event, sealed(RESPONSE, written));
         }
         if (scheduledVector == null && nowNs - publishedNs >= (brief ? ASK_NS : PUBLISHED_ANSWER_NS)) {
             scheduledVector = vector;
@@ -242,9 +243,9 @@ final class GroupReplicator {
         scheduledVector = null;
         if (vector != null) {
             publishedNs = nowNs;
-            byte[] lacking = document.locked(open -> open.difference(vector));
+            byte[] lacking = document.locked(open -> open.encodeDiff(vector));
             group.publish(PublishOptions.DEFAULT.event(event).ttl(ANSWER_LIVES), sealed(RESPONSE, lacking));
-            host.count("documents-answers-published");
+            host.incrementCounter("documents-answers-published");
         }
     }
 

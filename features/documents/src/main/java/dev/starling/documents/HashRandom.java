@@ -24,8 +24,9 @@ final class HashRandom implements RandomGenerator {
 
     static HashRandom of(ProtocolHost host) {
         Pending<long[]> drawn = host.pending();
-        host.home()
-                .execute(() -> drawn.complete(host.home().random().longs(WORDS).toArray()));
+        host.eventLoop()
+                .execute(() ->
+                        drawn.complete(host.eventLoop().random().longs(WORDS).toArray()));
         return new HashRandom(drawn.await(SEED_TIMEOUT).orElseThrow());
     }
 

@@ -57,7 +57,7 @@ public final class History {
         this.counts = counts;
         this.nowNs = nowNs;
         take(list.toList(), false);
-        list.observe(change -> change.steps().forEach(step -> {
+        list.observe(change -> change.delta().forEach(step -> {
             if (step instanceof Delta.Insert insert && insert.value() instanceof List<?> values) {
                 take(values, change.isLocal());
             }
@@ -89,7 +89,7 @@ public final class History {
      * Returns the unread messages, which at first are all messages. {@link OpenDocument#onChange} signals that there
      * may be more. A message whose predecessor has not arrived within five seconds is returned without it.
      */
-    public List<Entry> read() {
+    public List<Entry> readNew() {
         return document.locked((Document open) -> {
             List<Entry> all = List.copyOf(unread);
             unread.clear();
@@ -146,5 +146,11 @@ public final class History {
         List<Entry> due = order.due(now);
         queue(due);
         return !due.isEmpty();
+    }
+
+    /** @deprecated Use {@link #readNew}. */
+    @Deprecated
+    public List<Entry> read() {
+        return readNew();
     }
 }

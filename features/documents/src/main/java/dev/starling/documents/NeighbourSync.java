@@ -102,14 +102,14 @@ final class NeighbourSync {
     }
 
     void inviteAll(List<PeerId> neighbours) {
-        neighbours.forEach(neighbour -> host.apart("inviting", () -> invite(neighbour)));
+        neighbours.forEach(neighbour -> host.spawn("inviting", () -> invite(neighbour)));
     }
 
     private void runExchange(PeerId neighbour, Consumer<Boolean> outcome) {
         inProgress.add(neighbour);
         Pending<Boolean> answering = host.pending();
         Pending<Boolean> over = host.pending();
-        host.apart("asking", () -> {
+        host.spawn("asking", () -> {
             try {
                 outcome.accept(exchange(neighbour, () -> answering.complete(true)));
             } finally {
@@ -138,13 +138,13 @@ final class NeighbourSync {
             answering.run();
             byte[] lacking = content(stream, length);
             byte[] theirs = read(stream, VECTOR_BYTES_MAX);
-            write(stream, document.locked(mine -> mine.difference(theirs)));
+            write(stream, document.locked(mine -> mine.encodeDiff(theirs)));
             stream.closeWrite();
             boolean taken = document.applyDifference(lacking);
             // The end of the stream without a further byte confirms that the responder has applied the difference.
             return stream.read().length == 0 && taken;
         } catch (PeerException | MalformedUpdate notNow) {
-            host.count("documents-not-compared");
+            host.incrementCounter("documents-not-compared");
             synchronizedPeers.remove(neighbour);
             return false;
         }
@@ -159,7 +159,7 @@ final class NeighbourSync {
             stream.write(keys.id().toArray());
             write(stream, new byte[0]);
         } catch (PeerException gone) {
-            host.count("documents-not-compared");
+            host.incrementCounter("documents-not-compared");
         }
     }
 
@@ -170,7 +170,7 @@ final class NeighbourSync {
             synchronizedPeers.remove(stream.connection().remote());
             return;
         }
-        write(stream, document.locked(mine -> mine.difference(theirs)));
+        write(stream, document.locked(mine -> mine.encodeDiff(theirs)));
         write(stream, document.locked(Document::stateVector));
         if (!document.applyDifference(read(stream, FRAME_BYTES_MAX))) {
             // A reset would make the initiator send everything again at once.

@@ -8,6 +8,7 @@ import dev.starling.document.wire.MalformedUpdate.DocumentFull;
 import dev.starling.encoding.PeerId;
 import dev.starling.peer.Cluster;
 import dev.starling.peer.Peer;
+import dev.starling.peer.PeerGroup;
 import dev.starling.peer.Pending;
 import dev.starling.peer.Stream;
 import dev.starling.peer.Subscription;
@@ -126,9 +127,9 @@ public final class OpenDocument implements AutoCloseable {
         gate = new EditGate(lock);
         document.guardEdits(gate::edit);
         ephemeral = new EphemeralStreams(peer, host, keys, random, this::toPresence);
-        long empty = document.weight();
+        long empty = document.memoryBytes();
         store = storeFactory.apply(document);
-        loaded = document.weight() - empty;
+        loaded = document.memoryBytes() - empty;
         document.onUpdate(this::changed);
         changes = host.inbox(
                 "changes of " + keys.name(),
@@ -138,8 +139,8 @@ public final class OpenDocument implements AutoCloseable {
         sync = new NeighbourSync(this, peer, keys, random, problems);
         topic = gossip.topic(keys.topic());
         messages = topic.subscribe(this::received);
-        timer = host.home().timer(this::tick);
-        host.home().execute(this::tick);
+        timer = host.eventLoop().timer(this::tick);
+        host.eventLoop().execute(this::tick);
     }
 
     /** Returns the name with which the document was opened. */
@@ -154,7 +155,7 @@ public final class OpenDocument implements AutoCloseable {
      *
      * <p>Return plain values. A shared type that leaves the function takes the lock for each edit, but not for reads.
      */
-    public <T> T with(Function<? super Document, T> use) {
+    public <T> T withLock(Function<? super Document, T> use) {
         List<T> result = new ArrayList<>(1);
         edit(open -> result.add(use.apply(open)));
         return result.getFirst();
@@ -170,7 +171,7 @@ public final class OpenDocument implements AutoCloseable {
         }
     }
 
-    /** Like {@link #with}, without a result. */
+    /** Like {@link #withLock}, without a result. */
     public void edit(Consumer<? super Document> edit) {
         edit(null, edit);
     }
@@ -193,7 +194,7 @@ public final class OpenDocument implements AutoCloseable {
     }
 
     /** Returns the number of directly connected peers that have the document open. */
-    public int peers() {
+    public int peerCount() {
         return topic.peers().size();
     }
 
@@ -208,7 +209,7 @@ public final class OpenDocument implements AutoCloseable {
      *
      * @return false if the time runs out, or if either side has reached its memory limit
      */
-    public boolean share(Duration timeout) {
+    public boolean awaitSynced(Duration timeout) {
         if (!topic.awaitPeers(1, timeout)) {
             return false;
         }
@@ -221,7 +222,7 @@ public final class OpenDocument implements AutoCloseable {
      * @return false if the peer has no store, the document does not fit into it (see {@link Documents#onProblem}), or
      *     the time runs out
      */
-    public boolean keep(Duration timeout) {
+    public boolean awaitStored(Duration timeout) {
         if (store == null) {
             return false;
         }
@@ -240,7 +241,7 @@ public final class OpenDocument implements AutoCloseable {
                 return true;
             }
         }
-        return keep(timeout);
+        return awaitStored(timeout);
     }
 
     private boolean awaitDurable(Duration timeout) {
@@ -252,10 +253,10 @@ public final class OpenDocument implements AutoCloseable {
     /**
      * Returns the root list with this name as a log of messages in causal order. The same name returns the same object.
      */
-    public History history(String name) {
+    public History messageLog(String name) {
         synchronized (lock) {
             return histories.computeIfAbsent(
-                    name, any -> new History(this, document.array(name), random, host::count, nowNs));
+                    name, any -> new History(this, document.array(name), random, host::incrementCounter, nowNs));
         }
     }
 
@@ -263,7 +264,7 @@ public final class OpenDocument implements AutoCloseable {
      * Also replicates the document through a group of the Stream Relay Protocol, for members that no libp2p stream
      * reaches. They must call this method too, and they need the secrets of both the group and the document.
      */
-    public OpenDocument over(Cluster group) {
+    public OpenDocument replicateThrough(PeerGroup group) {
         GroupReplicator carrier = new GroupReplicator(this, group, host, keys, random, problems);
         synchronized (lock) {
             groups.add(carrier);
@@ -337,7 +338,7 @@ public final class OpenDocument implements AutoCloseable {
     private void received(TopicMessage message) {
         byte[] opened = keys.decrypt(message.content().shared()).orElse(null);
         if (opened == null || opened.length == 0) {
-            host.count("documents-unreadable");
+            host.incrementCounter("documents-unreadable");
             return;
         }
         byte[] content = Arrays.copyOfRange(opened, 1, opened.length);
@@ -359,7 +360,7 @@ public final class OpenDocument implements AutoCloseable {
                 sync.schedule(message.via());
             }
             case PRESENCE -> toPresence(new RoomInput.Heard(message.from().orElse(message.via()), Bytes.wrap(content)));
-            default -> host.count("documents-unreadable");
+            default -> host.incrementCounter("documents-unreadable");
         }
     }
 
@@ -377,7 +378,7 @@ public final class OpenDocument implements AutoCloseable {
     /** Applies a remote update, and returns whether it was valid and fitted into memory. The caller holds the lock. */
     private boolean apply(byte[] update) {
         lastRemoteUpdate = null;
-        long dropped = document.dropped();
+        long dropped = document.droppedUpdates();
         try {
             document.apply(update, Origin.OTHERS);
             return true;
@@ -385,11 +386,11 @@ public final class OpenDocument implements AutoCloseable {
             problems.report(ProblemReporter.Kind.FULL);
             return false;
         } catch (MalformedUpdate wrong) {
-            host.count("documents-malformed");
+            host.incrementCounter("documents-malformed");
             return false;
         } finally {
-            if (document.dropped() > dropped) {
-                host.count("documents-waiting-dropped");
+            if (document.droppedUpdates() > dropped) {
+                host.incrementCounter("documents-waiting-dropped");
             }
         }
     }
@@ -399,14 +400,14 @@ public final class OpenDocument implements AutoCloseable {
     /** Runs every second on the host's event loop, which serves other protocols too and must not wait for a long edit. */
     private void tick() {
         if (!gate.runUnlessEditing(this::maintain)) {
-            timer.at(host.home().nowNs() + TICK_NS);
+            timer.at(host.eventLoop().nowNs() + TICK_NS);
         }
     }
 
     /** Synchronizes with new neighbours, and periodically with a random one. Schedules the next tick. */
     private void maintain() {
         List<PeerId> neighbours = topic.peers();
-        long now = host.home().nowNs();
+        long now = host.eventLoop().nowNs();
         synchronized (lock) {
             if (stopped) {
                 return;
@@ -433,7 +434,7 @@ public final class OpenDocument implements AutoCloseable {
             if (fetching.isDue(now < fetchUntilNs, now) && announcer != null) {
                 sync.schedule(announcer);
             }
-            boolean lacking = gap.isDue(document.isWaiting(), now);
+            boolean lacking = gap.isDue(document.hasPendingUpdates(), now);
             if (!neighbours.isEmpty() && (lacking || now >= compareNs)) {
                 compareNs = now + SYNC_INTERVAL_NS;
                 PeerId any = neighbours.get(random.nextInt(neighbours.size()));
@@ -517,7 +518,7 @@ public final class OpenDocument implements AutoCloseable {
         if (closed.test(this) && stop()) {
             messages.close();
             topic.close();
-            host.home().execute(() -> timer.at(Env.NEVER));
+            host.eventLoop().execute(() -> timer.at(Env.NEVER));
         }
     }
 
@@ -542,5 +543,41 @@ public final class OpenDocument implements AutoCloseable {
         sync.close();
         ephemeral.close();
         return true;
+    }
+
+    /** @deprecated Use {@link #withLock}. */
+    @Deprecated
+    public <T> T with(Function<? super Document, T> use) {
+        return withLock(use);
+    }
+
+    /** @deprecated Use {@link #peerCount}. */
+    @Deprecated
+    public int peers() {
+        return peerCount();
+    }
+
+    /** @deprecated Use {@link #awaitSynced}. */
+    @Deprecated
+    public boolean share(Duration timeout) {
+        return awaitSynced(timeout);
+    }
+
+    /** @deprecated Use {@link #awaitStored}. */
+    @Deprecated
+    public boolean keep(Duration timeout) {
+        return awaitStored(timeout);
+    }
+
+    /** @deprecated Use {@link #messageLog}. */
+    @Deprecated
+    public History history(String name) {
+        return messageLog(name);
+    }
+
+    /** @deprecated Use {@link #replicateThrough}. */
+    @Deprecated
+    public OpenDocument over(Cluster group) {
+        return replicateThrough(group);
     }
 }

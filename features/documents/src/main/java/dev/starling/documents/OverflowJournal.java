@@ -3,7 +3,7 @@ package dev.starling.documents;
 import dev.starling.core.Bytes;
 import dev.starling.identity.Hashes;
 import dev.starling.peer.PeerStore;
-import dev.starling.peer.Shelf;
+import dev.starling.peer.ProtocolStore;
 import dev.starling.peer.journal.Journal;
 import java.util.ArrayList;
 import java.util.List;
@@ -19,18 +19,18 @@ import org.jspecify.annotations.Nullable;
  */
 final class OverflowJournal implements Journal {
     /** A snapshot can be larger than the updates that it replaces, so this leaves a wide margin. */
-    private static final int SNAPSHOT_BYTES_MAX = Shelf.WHOLE_BYTES_MAX / 2;
+    private static final int SNAPSHOT_BYTES_MAX = ProtocolStore.BLOB_BYTES_MAX / 2;
 
     private static final String PREFIX = "ovf-";
     private static final int HASH_CHARS = 28;
 
     private static final class Overflow {
         final String name;
-        final Shelf shelf;
+        final ProtocolStore shelf;
         final List<Bytes> records;
         long bytes;
 
-        Overflow(String name, Shelf shelf) {
+        Overflow(String name, ProtocolStore shelf) {
             this.name = name;
             this.shelf = shelf;
             records = new ArrayList<>(shelf.records());
@@ -48,18 +48,18 @@ final class OverflowJournal implements Journal {
     OverflowJournal(PeerStore store, String name) {
         this.store = store;
         this.name = name;
-        first = new ShelfJournal(store.shelf(name));
+        first = new ShelfJournal(store.protocolStore(name));
         Overflow next = openNext();
         for (; !next.records.isEmpty(); next = openNext()) {
             overflows.add(next);
         }
-        store.putAway(next.name);
+        store.releaseProtocolStore(next.name);
     }
 
     private Overflow openNext() {
         byte[] hash = Hashes.sha256(Bytes.utf8(name + "/" + overflows.size()).shared());
         String next = PREFIX + Bytes.wrap(hash).hex().substring(0, HASH_CHARS);
-        return new Overflow(next, store.shelf(next));
+        return new Overflow(next, store.protocolStore(next));
     }
 
     @Override
@@ -124,13 +124,13 @@ final class OverflowJournal implements Journal {
         while (!overflows.isEmpty()) {
             Overflow last = overflows.removeLast();
             last.records.forEach(last.shelf::remove);
-            store.putAway(last.name);
+            store.releaseProtocolStore(last.name);
         }
     }
 
     /** Releases the overflow shelves. The caller releases the document's own. */
     void close() {
         removeObsolete();
-        overflows.forEach(one -> store.putAway(one.name));
+        overflows.forEach(one -> store.releaseProtocolStore(one.name));
     }
 }

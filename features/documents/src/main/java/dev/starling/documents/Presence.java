@@ -81,7 +81,7 @@ public final class Presence {
         this.sendEphemeral = sendEphemeral;
         env = new GuardedEnv<>(() -> nowNs, random, this::perform);
         soon = host.inbox("room " + name, this::handle, input -> 0, ended -> {});
-        resting = host.home().timer(() -> soon.put(new RoomInput.Rested()));
+        resting = host.eventLoop().timer(() -> soon.put(new RoomInput.Rested()));
         changes =
                 host.inbox("presence in " + name, change -> observers.forEach(Runnable::run), change -> 0, ended -> {});
         scheduleTick();
@@ -93,7 +93,7 @@ public final class Presence {
      *
      * @throws IllegalArgumentException if a value is not supported
      */
-    public void show(Map<String, ?> state) {
+    public void setLocalState(Map<String, ?> state) {
         Object converted = Values.of(state);
         Json.requireExact(converted);
         handle(new RoomInput.Shown(Optional.of(Json.write(converted))));
@@ -105,7 +105,7 @@ public final class Presence {
     }
 
     /** Returns the state of every user, including the local one, by Yjs client id. */
-    public SortedMap<Long, Map<String, @Nullable Object>> everybody() {
+    public SortedMap<Long, Map<String, @Nullable Object>> states() {
         SortedMap<Long, String> shown;
         synchronized (lock) {
             shown = room.shown();
@@ -127,7 +127,7 @@ public final class Presence {
     }
 
     /** Returns the number of browsers that are connected to this room on this peer. */
-    public int browsers() {
+    public int browserCount() {
         synchronized (lock) {
             return room.visitors();
         }
@@ -217,7 +217,7 @@ public final class Presence {
                 publish.accept(payload, () -> soon.put(new RoomInput.Published()));
             case RoomOutput.Glimpse(PeerId neighbour, Bytes glimpses) -> sendEphemeral.accept(neighbour, glimpses);
             case RoomOutput.Rest rest ->
-                host.home().execute(() -> resting.at(host.home().nowNs() + BATCH_NS));
+                host.eventLoop().execute(() -> resting.at(host.eventLoop().nowNs() + BATCH_NS));
             case RoomOutput.Changed changed -> changes.put(true);
             case RoomOutput.Refused refused ->
                 RejectionReporter.report(refused.why(), browsers.get(currentVisitor), host);
@@ -230,5 +230,23 @@ public final class Presence {
         closed = true;
         soon.close();
         changes.close();
+    }
+
+    /** @deprecated Use {@link #setLocalState}. */
+    @Deprecated
+    public void show(Map<String, ?> state) {
+        setLocalState(state);
+    }
+
+    /** @deprecated Use {@link #states}. */
+    @Deprecated
+    public SortedMap<Long, Map<String, @Nullable Object>> everybody() {
+        return states();
+    }
+
+    /** @deprecated Use {@link #browserCount}. */
+    @Deprecated
+    public int browsers() {
+        return browserCount();
     }
 }

@@ -10,7 +10,7 @@ final class RejectionReporter {
 
     /** Counts a rejection, and reports it to the browser's connection if a browser caused it. */
     static void report(RoomRefusal why, @Nullable Browser cause, ProtocolHost host) {
-        host.count("rooms-" + why.code());
+        host.incrementCounter("rooms-" + why.code());
         if (cause == null) {
             return;
         }

@@ -1,7 +1,7 @@
 package dev.starling.documents;
 
 import dev.starling.core.Bytes;
-import dev.starling.peer.Shelf;
+import dev.starling.peer.ProtocolStore;
 import dev.starling.peer.journal.Journal;
 import java.util.ArrayList;
 import java.util.List;
@@ -10,8 +10,8 @@ import java.util.List;
  * The journal of a document's shelf. Not thread-safe.
  *
  * <p>Format 1 stored a snapshot as the shelf's whole piece and later updates as its records. Those are always read. New updates go to the
- * shelf's own journal, and the next snapshot removes the format 1 data. A {@link Shelf} without a journal, such as an
- * application's own, keeps using its records and its whole piece, which holds at most {@link Shelf#WHOLE_BYTES_MAX} bytes;
+ * shelf's own journal, and the next snapshot removes the format 1 data. A {@link ProtocolStore} without a journal, such as an
+ * application's own, keeps using its records and its whole piece, which holds at most {@link ProtocolStore.BLOB_BYTES_MAX} bytes;
  * {@link OverflowJournal} continues on further shelves.
  */
 final class ShelfJournal implements Journal {
@@ -20,11 +20,11 @@ final class ShelfJournal implements Journal {
     /** An estimate of what a shelf needs for each record beside its content. */
     private static final int RECORD_OVERHEAD_BYTES = 64;
 
-    private final Shelf shelf;
+    private final ProtocolStore shelf;
     private final List<Bytes> records;
     private long recordBytes;
 
-    ShelfJournal(Shelf shelf) {
+    ShelfJournal(ProtocolStore shelf) {
         this.shelf = shelf;
         records = new ArrayList<>(shelf.records());
         recordBytes = size(records);
@@ -38,14 +38,14 @@ final class ShelfJournal implements Journal {
 
     /** Returns the size of the shelf's whole piece and records. */
     long shelfBytes() {
-        return shelf.whole().length() + recordBytes;
+        return shelf.readBlob().length() + recordBytes;
     }
 
     @Override
     public List<Bytes> entries() {
         List<Bytes> all = new ArrayList<>();
-        if (!shelf.whole().isEmpty()) {
-            all.add(shelf.whole());
+        if (!shelf.readBlob().isEmpty()) {
+            all.add(shelf.readBlob());
         }
         all.addAll(UpdateRecords.join(records));
         if (shelf instanceof Source source) {
@@ -56,7 +56,7 @@ final class ShelfJournal implements Journal {
 
     @Override
     public boolean isEmpty() {
-        return shelf.whole().isEmpty()
+        return shelf.readBlob().isEmpty()
                 && records.isEmpty()
                 && (!(shelf instanceof Source source) || source.journal().isEmpty());
     }
@@ -82,11 +82,11 @@ final class ShelfJournal implements Journal {
         if (shelf instanceof Source source) {
             // The store makes the journal durable before the changes that follow it.
             source.journal().replace(entry);
-            if (entry.isEmpty() || !shelf.whole().isEmpty() || !records.isEmpty()) {
-                shelf.whole(Bytes.EMPTY);
+            if (entry.isEmpty() || !shelf.readBlob().isEmpty() || !records.isEmpty()) {
+                shelf.writeBlob(Bytes.EMPTY);
             }
-        } else if (entry.length() <= Shelf.WHOLE_BYTES_MAX) {
-            shelf.whole(entry);
+        } else if (entry.length() <= ProtocolStore.BLOB_BYTES_MAX) {
+            shelf.writeBlob(entry);
         } else {
             return false;
         }

@@ -66,7 +66,7 @@ final class SignallingServer implements AutoCloseable {
         machine = new SignalMachine(roomsMax);
         // The machine uses neither time nor randomness.
         env = new GuardedEnv<>(() -> 0, new SplittableRandom(0), this::perform);
-        timer = host.home().timer(this::tick);
+        timer = host.eventLoop().timer(this::tick);
     }
 
     Visit enter(Browser browser) {
@@ -76,24 +76,28 @@ final class SignallingServer implements AutoCloseable {
             browsers.put(visitor, browser);
         }
         return new Visit() {
+            @Deprecated
             @Override
             public void said(Bytes message) {
-                host.count("rooms-" + RoomRefusal.MALFORMED.code());
+                host.incrementCounter("rooms-" + RoomRefusal.MALFORMED.code());
                 browser.dismiss(
                         UNSUPPORTED,
                         "signalling accepts only text messages; for a document, add the room name to the URL");
             }
 
+            @Deprecated
             @Override
             public void said(String text) {
                 handle(new SignalInput.Said(visitor, text));
             }
 
+            @Deprecated
             @Override
             public void tooSlow() {
-                host.count("rooms-" + RoomRefusal.TOO_SLOW.code());
+                host.incrementCounter("rooms-" + RoomRefusal.TOO_SLOW.code());
             }
 
+            @Deprecated
             @Override
             public void left() {
                 handle(new SignalInput.Left(visitor));
@@ -149,7 +153,7 @@ final class SignallingServer implements AutoCloseable {
             Topic topic = gossip.topic("/starling/signalling/" + name.hex());
             topic.subscribe(message -> onRemoteMessage(room, message.text()));
             if (topics.isEmpty()) {
-                host.home().execute(this::tick);
+                host.eventLoop().execute(this::tick);
             }
             topics.put(room, new RoomTopic(topic, new HashSet<>()));
         } else {
@@ -174,14 +178,15 @@ final class SignallingServer implements AutoCloseable {
                 boolean met = now.stream().anyMatch(peer -> !shared.present.contains(peer) && self.compareTo(peer) < 0);
                 shared.present.addAll(now);
                 if (met) {
-                    announceAtNs.putIfAbsent(room, host.home().nowNs() + ANNOUNCE_DELAY_NS);
+                    announceAtNs.putIfAbsent(room, host.eventLoop().nowNs() + ANNOUNCE_DELAY_NS);
                 }
-                if (announceAtNs.getOrDefault(room, Env.NEVER) <= host.home().nowNs()) {
+                if (announceAtNs.getOrDefault(room, Env.NEVER)
+                        <= host.eventLoop().nowNs()) {
                     announceAtNs.remove(room);
                     handle(new SignalInput.Joined(room));
                 }
             }
-            timer.at(topics.isEmpty() ? Env.NEVER : host.home().nowNs() + TICK_NS);
+            timer.at(topics.isEmpty() ? Env.NEVER : host.eventLoop().nowNs() + TICK_NS);
         }
     }
 

@@ -42,7 +42,7 @@ final class UnannouncedUpdates {
             return false;
         }
         try {
-            return !Updates.isWithin(Updates.merge(List.copyOf(fetched)), seenInTopic);
+            return !Updates.isContainedIn(Updates.merge(List.copyOf(fetched)), seenInTopic);
         } catch (MalformedUpdate tooLong) {
             return true;
         } finally {

@@ -2,7 +2,7 @@ package dev.starling.documents;
 
 import dev.starling.core.Bytes;
 import dev.starling.identity.Hashes;
-import dev.starling.peer.Shelf;
+import dev.starling.peer.ProtocolStore;
 import java.io.ByteArrayOutputStream;
 import java.nio.ByteBuffer;
 import java.util.ArrayList;
@@ -25,12 +25,12 @@ final class UpdateRecords {
     private static final int ID_BYTES = 16;
     private static final int ID_END = MARKER.length() + ID_BYTES;
     private static final int HEADER_BYTES = ID_END + 2 * Integer.BYTES;
-    private static final int PART_BYTES = Shelf.RECORD_BYTES_MAX - HEADER_BYTES;
+    private static final int PART_BYTES = ProtocolStore.RECORD_BYTES_MAX - HEADER_BYTES;
 
     private UpdateRecords() {}
 
     static List<Bytes> split(Bytes update) {
-        if (update.length() <= Shelf.RECORD_BYTES_MAX) {
+        if (update.length() <= ProtocolStore.RECORD_BYTES_MAX) {
             return List.of(update);
         }
         byte[] hash = Hashes.sha256(update.shared());

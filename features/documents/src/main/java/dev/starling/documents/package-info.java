@@ -10,7 +10,7 @@
  * <pre>{@code
  * try (OpenDocument plan = Documents.on(peer).open("plan", "secret")) {
  *     plan.edit(document -> document.text("notes").insert(0, "Bread"));
- *     boolean replicated = plan.share(Duration.ofSeconds(10));
+ *     boolean replicated = plan.awaitSynced(Duration.ofSeconds(10));
  * }
  * }</pre>
  *

@@ -35,12 +35,12 @@ final class DocumentSizeLimit {
         }
         ByteReader in = new ByteReader(message.shared());
         in.varUint();
-        int more = Updates.newBytes(in.block(), document);
+        int more = Updates.unappliedBytes(in.block(), document);
         if (more == 0 || (measured + more <= bytesMax && bytes - measured < bytesMax / SLACK_PARTS)) {
             return true;
         }
         if (bytes + more > bytesMax && (bytes != measured || measured == UNKNOWN)) {
-            bytes = document.state().length;
+            bytes = document.encodeState().length;
             measured = bytes;
         }
         return bytes + more <= bytesMax;

@@ -202,7 +202,7 @@ public final class RoomMachine implements Machine<RoomInput, RoomOutput> {
         }
         flush(env);
         visitors.put(visitor.number, visitor);
-        send(visitor, RoomMessages.message(SYNC, SyncMessages.hello(document)), env);
+        send(visitor, RoomMessages.message(SYNC, SyncMessages.syncStep1(document)), env);
         List<Long> present = presences.present();
         if (!present.isEmpty()) {
             send(visitor, RoomMessages.awareness(presences.states(present)), env);
@@ -256,9 +256,9 @@ public final class RoomMachine implements Machine<RoomInput, RoomOutput> {
                     env);
             return;
         }
-        releasing = document.isWaiting();
+        releasing = document.hasPendingUpdates();
         try {
-            SyncMessages.received(message.toArray(), document, from)
+            SyncMessages.handle(message.toArray(), document, from)
                     .ifPresent(answer -> send(from, RoomMessages.message(SYNC, answer), env));
         } finally {
             releasing = false;
@@ -336,7 +336,7 @@ public final class RoomMachine implements Machine<RoomInput, RoomOutput> {
     // ---- the local application
 
     private void show(@Nullable String json, Env<? super RoomOutput> env) {
-        long client = document.client();
+        long client = document.clientId();
         presences.apply(new ClientState(client, presences.clock(client) + 1, json), Own.APPLICATION, env.nowNs());
         renewalNs = json == null ? Env.NEVER : env.nowNs() + RENEWAL_NS;
     }
@@ -452,7 +452,7 @@ public final class RoomMachine implements Machine<RoomInput, RoomOutput> {
         });
         if (now >= renewalNs) {
             // Browsers remove a client that is silent for 30 seconds.
-            show(presences.state(document.client()).json(), env);
+            show(presences.state(document.clientId()).json(), env);
         }
         flush(env);
         if (now >= reportNs) {

@@ -44,7 +44,7 @@ public final class BitswapCodec {
         List<Payload> blocks = new ArrayList<>();
         List<Presence> presences = new ArrayList<>();
         boolean full = false;
-        ProtoReader in = ProtoReader.over(message);
+        ProtoReader in = ProtoReader.wrap(message);
         while (in.next()) {
             if (in.field() == WANTLIST) {
                 full |= decodeWantlist(in.message(), entries);
@@ -81,7 +81,7 @@ public final class BitswapCodec {
         while (in.next()) {
             switch (in.field()) {
                 case 1 -> cid = in.bytes(CID_BYTES_MAX);
-                case 2 -> priority = (int) in.number();
+                case 2 -> priority = (int) in.varint();
                 case 3 -> cancel = in.bool();
                 case 4 -> have = in.bool();
                 case 5 -> sendDontHave = in.bool();
@@ -112,7 +112,7 @@ public final class BitswapCodec {
     }
 
     private static ByteBuffer block(ProtoReader in) {
-        ByteBuffer data = in.view();
+        ByteBuffer data = in.bytesView();
         if (data.remaining() > Blocks.BYTES_MAX) {
             throw new IllegalArgumentException("a block of " + data.remaining() + " bytes exceeds the limit of 2 MiB");
         }
@@ -158,7 +158,7 @@ public final class BitswapCodec {
         for (Presence one : presence ? message.presences() : List.<Presence>of()) {
             ProtoWriter out = new ProtoWriter().bytes(1, one.cid().bytes());
             small.writeBytes(new ProtoWriter()
-                    .message(PRESENCES, one.have() ? out : out.number(2, 1))
+                    .message(PRESENCES, one.have() ? out : out.varint(2, 1))
                     .toArray());
         }
         if (small.size() > 0) {
@@ -183,13 +183,13 @@ public final class BitswapCodec {
         for (Entry entry : message.entries()) {
             ProtoWriter out = new ProtoWriter().bytes(1, entry.cid().bytes());
             if (entry.priority() > 0) {
-                out.number(2, entry.priority());
+                out.varint(2, entry.priority());
             }
             if (entry.kind() == Kind.CANCEL) {
                 out.bool(3, true);
             }
             if (presence && entry.kind() == Kind.WANT_HAVE) {
-                out.number(4, 1);
+                out.varint(4, 1);
             }
             if (presence && entry.sendDontHave()) {
                 out.bool(5, true);

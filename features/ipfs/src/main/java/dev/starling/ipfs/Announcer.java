@@ -1,7 +1,7 @@
 package dev.starling.ipfs;
 
 import dev.starling.dht.Dht;
-import dev.starling.dht.Quest;
+import dev.starling.dht.DhtQuery;
 import dev.starling.encoding.Cid;
 import dev.starling.encoding.Multihash;
 import dev.starling.ipld.Blocks;
@@ -107,7 +107,7 @@ final class Announcer {
             for (Multihash key : announcement.keys) {
                 if (users.merge(key, -1, Integer::sum) == 0) {
                     users.remove(key);
-                    dht.withdraw(key);
+                    dht.stopProviding(key);
                 }
             }
         }
@@ -130,7 +130,7 @@ final class Announcer {
         queue.add(task);
         if (workers < WORKERS_MAX) {
             workers++;
-            host.apart("ipfs announcements", this::work);
+            host.spawn("ipfs announcements", this::work);
         }
     }
 
@@ -147,7 +147,7 @@ final class Announcer {
     }
 
     /** Starts the lookup for a key, or returns null if the root has been withdrawn. */
-    private synchronized @Nullable Quest<List<KadPeer>> provide(
+    private synchronized @Nullable DhtQuery<List<KadPeer>> provide(
             Dht table, Cid root, Announcement announcement, Multihash key) {
         if (!announcement.equals(announcements.get(root))) {
             return null;
@@ -156,7 +156,7 @@ final class Announcer {
             announcement.keys.add(key);
             users.merge(key, 1, Integer::sum);
         }
-        return table.provide(key);
+        return table.startProviding(key);
     }
 
     private void announceRoot(Dht table, Cid root, Announcement announcement) {
@@ -164,8 +164,9 @@ final class Announcer {
         for (boolean warned = false; !announcement.withdrawn.isDone(); ) {
             String problem = "this peer has no public address or relay";
             try {
-                Quest<List<KadPeer>> lookup =
-                        table.awaitReached(REACH_TIMEOUT) ? provide(table, root, announcement, root.hash()) : null;
+                DhtQuery<List<KadPeer>> lookup = table.awaitAdvertisableAddress(REACH_TIMEOUT)
+                        ? provide(table, root, announcement, root.hash())
+                        : null;
                 if (lookup != null) {
                     announcement.result.complete(lookup.await(LOOKUP_TIMEOUT).size());
                     submit(entryTasks, () -> announceEntries(table, root, announcement));
@@ -180,7 +181,7 @@ final class Announcer {
             if (announcement.withdrawn.isDone()) {
                 return;
             }
-            host.count("ipfs-announcement-failed");
+            host.incrementCounter("ipfs-announcement-failed");
             if (!warned) {
                 warned = true;
                 warnings.accept(root + " is not announced in the DHT yet, and this peer keeps trying: " + problem);
@@ -202,20 +203,20 @@ final class Announcer {
                         .forEach(found::add);
             }
         } catch (PeerException e) {
-            host.count("ipfs-announcement-failed");
+            host.incrementCounter("ipfs-announcement-failed");
         }
         for (Cid entry : found.subList(1, found.size())) {
             submit(entryTasks, () -> announceEntry(provide(table, root, announcement, entry.hash())));
         }
     }
 
-    private void announceEntry(@Nullable Quest<List<KadPeer>> lookup) {
+    private void announceEntry(@Nullable DhtQuery<List<KadPeer>> lookup) {
         try {
             if (lookup != null) {
                 lookup.await(LOOKUP_TIMEOUT);
             }
         } catch (PeerException e) {
-            host.count("ipfs-announcement-failed");
+            host.incrementCounter("ipfs-announcement-failed");
         }
     }
 }

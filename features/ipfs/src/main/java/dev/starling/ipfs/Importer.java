@@ -126,7 +126,7 @@ final class Importer {
         int threads = totalBytes < PARALLEL_BYTES_MIN && files.size() < PARALLEL_FILES_MIN ? 0 : THREADS - 1;
         List<Pending<Optional<RuntimeException>>> started = new CopyOnWriteArrayList<>();
         for (int thread = 0; thread < threads; thread++) {
-            host.apart("ipfs hashing", () -> {
+            host.spawn("ipfs hashing", () -> {
                 Pending<Optional<RuntimeException>> result = host.pending();
                 started.add(result);
                 result.complete(hashChunks());

@@ -104,7 +104,7 @@ public final class Ipfs {
         ProtocolHost host = ProtocolHost.of(peer);
         START_LOCK.lock();
         try {
-            Optional<Registration> running = host.joined(Registration.class);
+            Optional<Registration> running = host.findProtocol(Registration.class);
             if (running.isPresent() && given.isPresent()) {
                 throw new PeerException(
                         PeerException.Code.UNSUPPORTED,
@@ -133,7 +133,7 @@ public final class Ipfs {
 
     /**
      * Hashes content and serves it in place, until it is {@linkplain #remove removed} or the peer is closed. Nothing is copied into the
-     * store. A block whose file has changed is no longer served. This method blocks while it hashes; see {@link #announced} for the DHT.
+     * store. A block whose file has changed is no longer served. This method blocks while it hashes; see {@link #providerRecordCount} for the DHT.
      *
      * @throws PeerException with {@code STORAGE} if a file cannot be read or changes meanwhile
      * @throws IllegalArgumentException if the name of an entry is empty, {@code .} or {@code ..}, or contains a slash
@@ -161,7 +161,7 @@ public final class Ipfs {
     }
 
     /** Returns the CID that {@link #add(Source, ImportProfile)} would return, and blocks and fails like it, but serves nothing. */
-    public Cid hash(Source source, ImportProfile profile) {
+    public Cid computeCid(Source source, ImportProfile profile) {
         return new Importer(host, profile.layout()).run(source);
     }
 
@@ -234,7 +234,7 @@ public final class Ipfs {
      * Returns, without blocking, the number of DHT nodes that store the provider record of added content. The peer keeps trying until there is
      * one. The result fails with {@code UNSUPPORTED} without a DHT, {@code NOT_FOUND} for other content, and {@code CLOSED} on removal.
      */
-    public Pending<Integer> announced(Cid root) {
+    public Pending<Integer> providerRecordCount(Cid root) {
         return announcer.result(root);
     }
 
@@ -270,7 +270,7 @@ public final class Ipfs {
                 throw UnixFs.tooLarge(path + " leads through more than " + IPNS_STEPS_MAX
                         + " IPNS names, which is the limit; the names may point to each other in a loop");
             }
-            String value = dht.resolve(current.ipnsName().get()).await(timeout);
+            String value = dht.resolveName(current.ipnsName().get()).await(timeout);
             try {
                 current = IpfsPath.parse(value).resolve(String.join("/", current.segments()));
             } catch (IllegalArgumentException e) {
@@ -329,7 +329,7 @@ public final class Ipfs {
      * @return the number of bytes written, which is 0 if the offset is at or beyond the end
      * @throws IllegalArgumentException if the offset or the length is negative
      */
-    public long copy(IpfsPath path, long offset, long length, OutputStream out) throws IOException {
+    public long copyRange(IpfsPath path, long offset, long length, OutputStream out) throws IOException {
         if (offset < 0 || length < 0) {
             throw new IllegalArgumentException(
                     "the offset and the length must not be negative: " + offset + " and " + length);
@@ -430,5 +430,23 @@ public final class Ipfs {
                     ? fs.entries(IpfsPath.of(cid), link).stream().map(Link::cid).toList()
                     : List.of();
         }
+    }
+
+    /** @deprecated Use {@link #computeCid}. */
+    @Deprecated
+    public Cid hash(Source source, ImportProfile profile) {
+        return computeCid(source, profile);
+    }
+
+    /** @deprecated Use {@link #providerRecordCount}. */
+    @Deprecated
+    public Pending<Integer> announced(Cid root) {
+        return providerRecordCount(root);
+    }
+
+    /** @deprecated Use {@link #copyRange}. */
+    @Deprecated
+    public long copy(IpfsPath path, long offset, long length, OutputStream out) throws IOException {
+        return copyRange(path, offset, length, out);
     }
 }

@@ -139,7 +139,7 @@ final class OwnBlocks implements LocalBlocks {
             }
             problem = e.getMessage();
         }
-        host.count("ipfs-file-changed");
+        host.incrementCounter("ipfs-file-changed");
         failing.add(range);
         if (reported.add(range.file())) {
             warnings.accept(problem + "; the affected blocks are no longer served, so add it again");
@@ -168,7 +168,7 @@ final class OwnBlocks implements LocalBlocks {
     }
 
     private void storeFailed(String problem) {
-        host.count("ipfs-store-failed");
+        host.incrementCounter("ipfs-store-failed");
         if (!storeFailureReported.getAndSet(true)) {
             warnings.accept(problem + "; further failures of the block store are only counted");
         }

@@ -25,7 +25,7 @@ public final class Blocks {
     public static Multihash sha256(ByteBuffer block) {
         Hashes.Running hasher = new Hashes.Running();
         hasher.update(block.array(), block.arrayOffset() + block.position(), block.remaining());
-        return Multihash.sha2_256(hasher.end());
+        return Multihash.sha2_256(hasher.digest());
     }
 
     /** Returns whether blocks can be verified with this hash function and digest length. */

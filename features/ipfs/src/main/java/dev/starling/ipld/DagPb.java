@@ -26,10 +26,10 @@ public record DagPb(List<Link> links, ByteBuffer data) {
         List<Link> links = new ArrayList<>();
         ByteBuffer data = null;
         boolean linksClosed = false;
-        ProtoReader in = ProtoReader.over(block);
+        ProtoReader in = ProtoReader.wrap(block);
         while (in.next()) {
             if (in.field() == DATA && data == null) {
-                data = in.view();
+                data = in.bytesView();
                 linksClosed = !links.isEmpty();
             } else if (in.field() == LINKS && !linksClosed) {
                 links.add(decodeLink(in.message()));
@@ -51,7 +51,7 @@ public record DagPb(List<Link> links, ByteBuffer data) {
             switch (in.field()) {
                 case HASH -> cid = Cid.of(in.bytes(CID_BYTES_MAX));
                 case NAME -> name = in.bytes(Blocks.BYTES_MAX);
-                case TSIZE -> dagBytes = in.number();
+                case TSIZE -> dagBytes = in.varint();
                 default -> throw new IllegalArgumentException("a dag-pb link has the unknown field " + in.field());
             }
         }
@@ -70,7 +70,7 @@ public record DagPb(List<Link> links, ByteBuffer data) {
                     new ProtoWriter()
                             .bytes(HASH, link.cid().bytes())
                             .bytes(NAME, link.name())
-                            .number(TSIZE, link.dagBytes()));
+                            .varint(TSIZE, link.dagBytes()));
         }
         return ByteBuffer.wrap(out.bytes(DATA, data).toArray());
     }

@@ -54,15 +54,15 @@ public final class UnixFsCodec {
         LongStream.Builder childBytes = LongStream.builder();
         long hashType = 0;
         long fanout = 0;
-        ProtoReader in = ProtoReader.over(node.data());
+        ProtoReader in = ProtoReader.wrap(node.data());
         while (in.next()) {
             switch (in.field()) {
-                case TYPE -> type = in.number();
-                case DATA -> data = in.view();
-                case FILESIZE -> fileBytes = OptionalLong.of(in.number());
-                case BLOCKSIZES -> in.numbers(childBytes);
-                case HASH_TYPE -> hashType = in.number();
-                case FANOUT -> fanout = in.number();
+                case TYPE -> type = in.varint();
+                case DATA -> data = in.bytesView();
+                case FILESIZE -> fileBytes = OptionalLong.of(in.varint());
+                case BLOCKSIZES -> in.repeatedVarints(childBytes);
+                case HASH_TYPE -> hashType = in.varint();
+                case FANOUT -> fanout = in.varint();
                 default -> in.skip();
             }
         }
@@ -142,27 +142,27 @@ public final class UnixFsCodec {
     }
 
     static byte[] file(long bytes, long[] childBytes) {
-        ProtoWriter out = new ProtoWriter().number(TYPE, FILE).number(FILESIZE, bytes);
+        ProtoWriter out = new ProtoWriter().varint(TYPE, FILE).varint(FILESIZE, bytes);
         for (long child : childBytes) {
-            out.number(BLOCKSIZES, child);
+            out.varint(BLOCKSIZES, child);
         }
         return out.toArray();
     }
 
     static byte[] directory() {
-        return new ProtoWriter().number(TYPE, DIRECTORY).toArray();
+        return new ProtoWriter().varint(TYPE, DIRECTORY).toArray();
     }
 
     static byte[] symlink(Bytes target) {
-        return new ProtoWriter().number(TYPE, SYMLINK).bytes(DATA, target).toArray();
+        return new ProtoWriter().varint(TYPE, SYMLINK).bytes(DATA, target).toArray();
     }
 
     static byte[] shard(byte[] bitfield, int fanout) {
         return new ProtoWriter()
-                .number(TYPE, SHARD)
+                .varint(TYPE, SHARD)
                 .bytes(DATA, bitfield)
-                .number(HASH_TYPE, MURMUR3_X64_64)
-                .number(FANOUT, fanout)
+                .varint(HASH_TYPE, MURMUR3_X64_64)
+                .varint(FANOUT, fanout)
                 .toArray();
     }
 }

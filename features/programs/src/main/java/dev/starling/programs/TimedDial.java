@@ -35,7 +35,7 @@ public final class TimedDial {
     /** Dials from a given local address, or from any if it is the wildcard. */
     public static void begin(
             LinkDriver links, IpAddress from, Endpoint to, LinkAcceptor connected, Dialing.Failure failure) {
-        if (from.isAny()) {
+        if (from.isWildcard()) {
             begin(links, to, connected, failure);
             return;
         }
@@ -48,7 +48,8 @@ public final class TimedDial {
             dialing.cancel();
             failed("timeout", to + " does not answer within " + TIMEOUT.toSeconds() + " s");
         };
-        links.home().execute(() -> links.home().timer(late).at(links.home().nowNs() + TIMEOUT.toNanos()));
+        links.hostLoop()
+                .execute(() -> links.hostLoop().timer(late).at(links.hostLoop().nowNs() + TIMEOUT.toNanos()));
     }
 
     private LinkHandler linked(Link link) {

@@ -80,7 +80,7 @@ final class ClientExchange {
             // The routes of @libp2p/http 2.0.6 lose body bytes that share a frame with the head. The connection's event
             // loop
             // runs this task after it has framed the head.
-            loopOfStream().execute(() -> host.apart("HTTP request body", () -> upload(body)));
+            loopOfStream().execute(() -> host.spawn("HTTP request body", () -> upload(body)));
         }
     }
 
@@ -94,7 +94,7 @@ final class ClientExchange {
                 .filter(candidate -> candidate.number() == connection.number())
                 .findFirst()
                 .map(HostConnection::loop)
-                .orElseGet(host::home);
+                .orElseGet(host::eventLoop);
     }
 
     private void upload(PeerHttpRequest.Body body) {

@@ -93,22 +93,22 @@ public final class PeerHttpClient {
                 .method("POST")
                 .header("Content-Type", HttpPing.CONTENT_TYPE)
                 .body(payload);
-        long startNs = host.home().nowNs();
+        long startNs = host.eventLoop().nowNs();
         if (!Arrays.equals(fetch(request, WellKnownProtocols.BYTES_MAX, PeerException.Code.PROTOCOL), payload)) {
             throw new PeerException(
                     PeerException.Code.PROTOCOL,
                     server
                             + " responded to an HTTP ping with other bytes than were sent, which violates the ping protocol");
         }
-        return Duration.ofNanos(host.home().nowNs() - startNs);
+        return Duration.ofNanos(host.eventLoop().nowNs() - startNs);
     }
 
     /** The world's randomness may be used only on the event loop. */
     private byte[] randomPayload() {
         Pending<byte[]> result = host.pending();
-        host.home().execute(() -> {
+        host.eventLoop().execute(() -> {
             byte[] payload = new byte[HttpPing.BYTES];
-            host.home().random().nextBytes(payload);
+            host.eventLoop().random().nextBytes(payload);
             result.complete(payload);
         });
         return result.await(limits.idleTimeout())

@@ -170,7 +170,7 @@ public final class PeerHttpExchange {
         continueExpected = false;
         response = out;
         stream.write(ResponseHead.encode(
-                status, responseHeaders, framing, host.home().epochMs()));
+                status, responseHeaders, framing, host.eventLoop().epochMs()));
         return out;
     }
 

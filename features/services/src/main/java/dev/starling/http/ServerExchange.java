@@ -27,11 +27,14 @@ final class ServerExchange {
 
     /** Responds with an error before there is a valid request. */
     void refuse(int status, String reason) {
-        host.count("http-" + status);
+        host.incrementCounter("http-" + status);
         byte[] text = (VisibleText.inline(reason) + "\n").getBytes(StandardCharsets.UTF_8);
         Framing framing = Framing.ofLength(text.length);
         stream.write(ResponseHead.encode(
-                status, List.of(ResponseHead.PLAIN_TEXT), framing, host.home().epochMs()));
+                status,
+                List.of(ResponseHead.PLAIN_TEXT),
+                framing,
+                host.eventLoop().epochMs()));
         stream.write(text);
     }
 
@@ -85,7 +88,7 @@ final class ServerExchange {
         }
         if (response.isEmpty()) {
             int status = ofRequest.map(ServerExchange::statusFor).orElse(500);
-            host.count("http-" + status);
+            host.incrementCounter("http-" + status);
             try {
                 exchange.respondWithError(
                         status,
@@ -102,7 +105,7 @@ final class ServerExchange {
     }
 
     private void abort() {
-        host.count("http-aborted");
+        host.incrementCounter("http-aborted");
         stream.reset();
     }
 

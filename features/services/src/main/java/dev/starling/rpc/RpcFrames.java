@@ -24,7 +24,7 @@ final class RpcFrames {
     /** Sends a request. The timeout is rounded up, so that the server's deadline is never before the caller's. */
     static void writeRequest(Stream stream, Duration timeout, byte[] payload) {
         long timeoutMs = Math.max(1, timeout.plusNanos(999_999).toMillis());
-        write(stream, new ProtoWriter().number(TIMEOUT_MS, timeoutMs), payload);
+        write(stream, new ProtoWriter().varint(TIMEOUT_MS, timeoutMs), payload);
     }
 
     static void writeResponse(Stream stream, byte[] payload) {
@@ -59,7 +59,7 @@ final class RpcFrames {
         try {
             while (header.next()) {
                 if (header.field() == TIMEOUT_MS) {
-                    timeoutMs = header.number();
+                    timeoutMs = header.varint();
                 }
             }
         } catch (IllegalArgumentException e) {

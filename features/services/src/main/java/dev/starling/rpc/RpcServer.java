@@ -75,7 +75,7 @@ final class RpcServer<Q, R> implements StreamHandler {
                 response = respond(readRequest(stream, memory), new RpcCall(stream.connection(), deadline));
             }
             if (deadline.isExpired()) {
-                host.count("rpc-expired");
+                host.incrementCounter("rpc-expired");
                 stream.reset();
             } else {
                 writeResponse(stream, response);
@@ -95,7 +95,8 @@ final class RpcServer<Q, R> implements StreamHandler {
 
     /** The response stays in memory until the caller has read it. */
     private void writeResponse(Stream stream, byte[] response) {
-        try (ByteBudget.Backlog backlog = responses.backlog(() -> host.home().execute(() -> evict(stream)))) {
+        try (ByteBudget.Backlog backlog =
+                responses.backlog(() -> host.eventLoop().execute(() -> evict(stream)))) {
             // A single message of the size that the application allows always fits.
             backlog.update(Math.min(response.length, responses.limitBytes() / 2));
             OutgoingMessage.of(stream).onProgress(backlog::progressed);
@@ -104,7 +105,7 @@ final class RpcServer<Q, R> implements StreamHandler {
     }
 
     private void evict(Stream stream) {
-        host.count("stream-evicted");
+        host.incrementCounter("stream-evicted");
         stream.reset();
     }
 
@@ -167,7 +168,7 @@ final class RpcServer<Q, R> implements StreamHandler {
 
     /** Counts and returns one of the built-in errors. */
     private RpcException error(String code, String message) {
-        host.count("rpc-" + code);
+        host.incrementCounter("rpc-" + code);
         return new RpcException(code, message);
     }
 }

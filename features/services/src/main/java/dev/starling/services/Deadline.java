@@ -23,7 +23,7 @@ public final class Deadline {
 
     /** Creates the deadline that is {@code timeout} from now. A negative timeout counts as zero. */
     public Deadline(ProtocolHost host, Duration timeout) {
-        this.loop = host.home();
+        this.loop = host.eventLoop();
         this.timeout = timeout.isNegative() ? Duration.ZERO : shorter(timeout, FOREVER);
         this.atNs = loop.nowNs() + this.timeout.toNanos();
     }

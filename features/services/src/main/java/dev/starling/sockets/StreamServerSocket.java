@@ -108,7 +108,7 @@ final class StreamServerSocket extends ServerSocket {
     private void serve(Stream stream, PeerSocketAddress bound) throws SocketException {
         PeerId caller = stream.connection().remote();
         if (!allowed.test(caller)) {
-            host.count("socket-denied");
+            host.incrementCounter("socket-denied");
             stream.reset();
             return;
         }
@@ -117,7 +117,7 @@ final class StreamServerSocket extends ServerSocket {
             acceptable.signal();
             transport.receive();
         } else {
-            host.count("socket-not-accepted");
+            host.incrementCounter("socket-not-accepted");
             stream.reset();
         }
     }
@@ -175,7 +175,7 @@ final class StreamServerSocket extends ServerSocket {
         }
         registered.forEach(Subscription::close);
         for (StreamSocket socket : waiting) {
-            host.count("socket-not-accepted");
+            host.incrementCounter("socket-not-accepted");
             socket.close(true);
         }
         acceptable.signal();

@@ -102,7 +102,7 @@ final class StreamSocket extends ConfigurableSocket {
             }
         }
         Deadline deadline = new Deadline(host, timeout);
-        host.apart("socket " + to.protocol(), () -> {
+        host.spawn("socket " + to.protocol(), () -> {
             try {
                 Stream stream = deadline.openConfirmed(peer, to.server(), to.protocol());
                 run(

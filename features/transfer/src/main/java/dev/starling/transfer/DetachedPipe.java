@@ -44,7 +44,7 @@ final class DetachedPipe implements SocketPipe {
 
     @Override
     public void keepAlive(byte[] message, Duration interval) {
-        host.apart("keep-alive", () -> {
+        host.spawn("keep-alive", () -> {
             try {
                 while (closed.await(interval).isEmpty()) {
                     if (writing.tryLock()) {

@@ -104,17 +104,17 @@ public record Listing(String name, boolean folder, List<Entry> entries) {
     byte[] encode(int folderMode) {
         ProtoWriter all = new ProtoWriter().text(1, name).bool(2, folder);
         if (folderMode != 0) {
-            all.number(4, folderMode);
+            all.varint(4, folderMode);
         }
         for (Entry entry : entries) {
             ProtoWriter fields = new ProtoWriter()
                     .text(1, entry.path)
                     .bool(2, entry.folder)
-                    .number(3, entry.bytes)
-                    .number(4, entry.mode)
-                    .number(5, Math.max(0, entry.modifiedMs));
+                    .varint(3, entry.bytes)
+                    .varint(4, entry.mode)
+                    .varint(5, Math.max(0, entry.modifiedMs));
             if (entry.modifiedMs < 0) {
-                fields.number(6, -entry.modifiedMs);
+                fields.varint(6, -entry.modifiedMs);
             }
             all.message(3, fields);
         }
@@ -163,7 +163,7 @@ public record Listing(String name, boolean folder, List<Entry> entries) {
         ProtoReader reader = ProtoReader.of(message);
         while (reader.next()) {
             if (reader.field() == 4) {
-                return (int) reader.number() & 0777;
+                return (int) reader.varint() & 0777;
             }
             reader.skip();
         }
@@ -180,10 +180,10 @@ public record Listing(String name, boolean folder, List<Entry> entries) {
             switch (reader.field()) {
                 case 1 -> path = reader.text(PATH_BYTES_MAX);
                 case 2 -> folder = reader.bool();
-                case 3 -> bytes = reader.number();
-                case 4 -> mode = (int) reader.number() & 0777;
-                case 5 -> modifiedMs = reader.number();
-                case 6 -> modifiedMs = -reader.number();
+                case 3 -> bytes = reader.varint();
+                case 4 -> mode = (int) reader.varint() & 0777;
+                case 5 -> modifiedMs = reader.varint();
+                case 6 -> modifiedMs = -reader.varint();
                 default -> reader.skip();
             }
         }

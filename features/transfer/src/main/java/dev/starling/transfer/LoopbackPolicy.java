@@ -91,6 +91,6 @@ record LoopbackPolicy(boolean loopbackAllowed) {
     }
 
     private static boolean isLoopback(IpAddress ip) {
-        return ip.leadsTo().isLoopback() || ip.leadsTo().isAny();
+        return ip.unwrapIpv4().isLoopback() || ip.unwrapIpv4().isWildcard();
     }
 }

@@ -61,11 +61,11 @@ final class MailboxSession implements AutoCloseable {
         machine = new WormholeMachine(plan);
         events = new MessageQueue<>(host);
         ended = host.pending();
-        env = new LoopEnv<>(host.home(), this::perform);
-        timer = host.home().timer(() -> handle(new WormholeInput.Tick()));
-        retryTimer = host.home().timer(this::connect);
-        deadlineTimer = host.home().timer(this::onDeadline);
-        host.home().execute(() -> {
+        env = new LoopEnv<>(host.eventLoop(), this::perform);
+        timer = host.eventLoop().timer(() -> handle(new WormholeInput.Tick()));
+        retryTimer = host.eventLoop().timer(this::connect);
+        deadlineTimer = host.eventLoop().timer(this::onDeadline);
+        host.eventLoop().execute(() -> {
             options.serverTimeout().ifPresent(this::retryFor);
             connect();
         });
@@ -76,7 +76,7 @@ final class MailboxSession implements AutoCloseable {
     private void retryFor(Duration timeout) {
         failureAtDeadline = "the mailbox server " + addresses.getLast().getHost() + " could not be reached within "
                 + Timeouts.text(timeout);
-        deadlineTimer.at(host.home().nowNs() + timeout.toNanos());
+        deadlineTimer.at(host.eventLoop().nowNs() + timeout.toNanos());
     }
 
     private void stopRetrying() {
@@ -94,7 +94,7 @@ final class MailboxSession implements AutoCloseable {
     }
 
     private void handle(WormholeInput input) {
-        machine.handle(input, env.now());
+        machine.handle(input, env.refreshTime());
         timer.at(machine.deadlineNs());
     }
 
@@ -137,9 +137,9 @@ final class MailboxSession implements AutoCloseable {
         ServerConnection made = new ServerConnection();
         connection = made;
         try {
-            made.begin(host.converse(addresses.get(current), made));
+            made.begin(host.openWebSocket(addresses.get(current), made));
         } catch (PeerException refused) {
-            host.home().execute(() -> made.onClosed(String.valueOf(refused.getMessage())));
+            host.eventLoop().execute(() -> made.onClosed(String.valueOf(refused.getMessage())));
         }
     }
 
@@ -171,7 +171,7 @@ final class MailboxSession implements AutoCloseable {
         }
 
         private void deliver(WormholeInput input) {
-            host.home().execute(() -> {
+            host.eventLoop().execute(() -> {
                 if (connection == this) {
                     if (input instanceof WormholeInput.Received) {
                         stopRetrying();
@@ -194,7 +194,7 @@ final class MailboxSession implements AutoCloseable {
 
         @Override
         public void closed(String reason) {
-            host.home().execute(() -> onClosed(reason));
+            host.eventLoop().execute(() -> onClosed(reason));
         }
 
         private void onClosed(String reason) {
@@ -212,7 +212,7 @@ final class MailboxSession implements AutoCloseable {
                 dial();
             } else if (failureAtDeadline != null) {
                 lastFailure = String.join("; ", failures);
-                retryTimer.at(host.home().nowNs() + RETRY_DELAY_NS);
+                retryTimer.at(host.eventLoop().nowNs() + RETRY_DELAY_NS);
             } else {
                 handle(new WormholeInput.Disconnected(String.join("; ", failures)));
             }
@@ -226,13 +226,13 @@ final class MailboxSession implements AutoCloseable {
     }
 
     void send(Map<String, @Nullable Object> message) {
-        host.home().execute(() -> handle(new WormholeInput.Say(message)));
+        host.eventLoop().execute(() -> handle(new WormholeInput.Say(message)));
     }
 
     /** Closes the mailbox, and waits a few seconds for earlier messages to reach the server. */
     @Override
     public void close() {
-        host.home().execute(() -> handle(new WormholeInput.Close()));
+        host.eventLoop().execute(() -> handle(new WormholeInput.Close()));
         if (ended.await(CLOSE_TIMEOUT).isEmpty()) {
             // Otherwise the reading thread would wait until the server is back.
             events.put(new WormholeOutput.Closed());

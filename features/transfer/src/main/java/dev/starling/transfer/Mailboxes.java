@@ -6,7 +6,7 @@ import dev.starling.admission.ServicePolicy;
 import dev.starling.core.Env;
 import dev.starling.core.IpAddress;
 import dev.starling.peer.Peer;
-import dev.starling.peer.Shelf;
+import dev.starling.peer.ProtocolStore;
 import dev.starling.peer.link.LinkLoop;
 import dev.starling.peer.link.LoopEnv;
 import dev.starling.peer.link.TextServer;
@@ -26,7 +26,7 @@ import java.util.concurrent.ConcurrentHashMap;
 import java.util.function.Consumer;
 
 /**
- * A magic-wormhole mailbox server that runs on a peer. A server such as {@code dev.starling.net.web.MailboxDoor} owns
+ * A magic-wormhole mailbox server that runs on a peer. A server such as {@code dev.starling.net.web.MailboxWebServer} owns
  * the connections and passes their messages in. Waiting messages are persisted in the peer's store. This class is
  * thread-safe, and its methods do not block. Refusals are logged to the {@link System.Logger}
  * {@code dev.starling.mailbox} at the level DEBUG.
@@ -42,7 +42,7 @@ public final class Mailboxes implements TextServer {
 
     private final ProtocolHost host;
     private final MailboxServer server;
-    private final Shelf shelf;
+    private final ProtocolStore shelf;
     private final LoopEnv<MailboxOutput> env;
     private final LinkLoop.Timer tickTimer;
     private final LinkLoop.Timer persistTimer;
@@ -57,13 +57,13 @@ public final class Mailboxes implements TextServer {
     private Mailboxes(ProtocolHost host, MailboxLimits limits, String notice) {
         this.host = host;
         server = new MailboxServer(limits, notice);
-        shelf = host.shelf(SHELF);
-        env = new LoopEnv<>(host.home(), this::perform);
-        tickTimer = host.home().timer(() -> handle(new MailboxInput.Tick()));
-        persistTimer = host.home().timer(this::persist);
-        host.home().execute(() -> {
-            if (!server.restore(shelf.whole(), host.home().nowNs())) {
-                host.count("mailboxes-unreadable");
+        shelf = host.protocolStore(SHELF);
+        env = new LoopEnv<>(host.eventLoop(), this::perform);
+        tickTimer = host.eventLoop().timer(() -> handle(new MailboxInput.Tick()));
+        persistTimer = host.eventLoop().timer(this::persist);
+        host.eventLoop().execute(() -> {
+            if (!server.restore(shelf.readBlob(), host.eventLoop().nowNs())) {
+                host.incrementCounter("mailboxes-unreadable");
             }
         });
     }
@@ -89,7 +89,7 @@ public final class Mailboxes implements TextServer {
     public void configure(MailboxLimits limits, int connections, ServicePolicy policy) {
         this.policy = policy;
         connectionsMax = connections;
-        host.home().execute(() -> {
+        host.eventLoop().execute(() -> {
             server.limits(limits);
             sessions.values().stream()
                     .filter(session -> !isAllowed(session.address))
@@ -121,7 +121,7 @@ public final class Mailboxes implements TextServer {
      *
      * @return {@link Refusal#NOT_ALLOWED}, {@link Refusal#FULL}, or empty if the client may enter
      */
-    public Optional<String> screen(IpAddress address) {
+    public Optional<String> checkAdmission(IpAddress address) {
         return screen(Optional.of(address));
     }
 
@@ -145,9 +145,9 @@ public final class Mailboxes implements TextServer {
     }
 
     /** Accounts for a received message, and returns how long the transport must wait before it reads the next one. */
-    public Duration charge(int bytes) {
+    public Duration throttleDelay(int bytes) {
         monitor.add("bytes", bytes);
-        long nowNs = host.home().nowNs();
+        long nowNs = host.eventLoop().nowNs();
         return Duration.ofNanos(Math.max(0, totalRate.charge(bytes, nowNs) - nowNs));
     }
 
@@ -164,7 +164,7 @@ public final class Mailboxes implements TextServer {
 
     private Visit enter(Visitor visitor, Optional<IpAddress> address) {
         ClientSession entered = new ClientSession(visitor, address);
-        host.home().execute(entered::begin);
+        host.eventLoop().execute(entered::begin);
         return entered;
     }
 
@@ -203,7 +203,7 @@ public final class Mailboxes implements TextServer {
 
         @Override
         public void said(String text) {
-            host.home().execute(() -> {
+            host.eventLoop().execute(() -> {
                 long before = server.refusals();
                 handle(new MailboxInput.Said(number, text));
                 if (server.refusals() > before) {
@@ -214,14 +214,14 @@ public final class Mailboxes implements TextServer {
 
         @Override
         public void left() {
-            host.home().execute(this::end);
+            host.eventLoop().execute(this::end);
         }
     }
 
     // ---- on the host's event loop
 
     private void handle(MailboxInput input) {
-        server.handle(input, env.now());
+        server.handle(input, env.refreshTime());
         tickTimer.at(server.deadlineNs());
     }
 
@@ -242,7 +242,7 @@ public final class Mailboxes implements TextServer {
             case MailboxOutput.Changed change -> {
                 if (!changed) {
                     changed = true;
-                    persistTimer.at(host.home().nowNs() + PERSIST_DELAY_NS);
+                    persistTimer.at(host.eventLoop().nowNs() + PERSIST_DELAY_NS);
                 }
             }
         }
@@ -251,6 +251,18 @@ public final class Mailboxes implements TextServer {
     private void persist() {
         changed = false;
         persistTimer.at(Env.NEVER);
-        shelf.whole(server.snapshot());
+        shelf.writeBlob(server.snapshot());
+    }
+
+    /** @deprecated Use {@link #checkAdmission}. */
+    @Deprecated
+    public Optional<String> screen(IpAddress address) {
+        return checkAdmission(address);
+    }
+
+    /** @deprecated Use {@link #throttleDelay}. */
+    @Deprecated
+    public Duration charge(int bytes) {
+        return throttleDelay(bytes);
     }
 }

@@ -37,6 +37,6 @@ final class PieceHashes {
                 hash.update(buffer, from, Math.min(STEP_BYTES, count - from));
             }
         }
-        return hash.end().shared();
+        return hash.digest().shared();
     }
 }

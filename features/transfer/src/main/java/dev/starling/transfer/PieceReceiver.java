@@ -230,7 +230,7 @@ final class PieceReceiver {
         ProtoReader reader = ProtoReader.of(referral);
         while (reader.next()) {
             switch (reader.field()) {
-                case 1 -> piece = (int) reader.number();
+                case 1 -> piece = (int) reader.varint();
                 case 2 -> hash = reader.bytes(TransferFraming.HASH_BYTES);
                 case 3 -> peer = reader.bytes(64);
                 case 4 -> addresses.add(Multiaddr.of(reader.bytes(1024)));
@@ -245,7 +245,7 @@ final class PieceReceiver {
         int wanted = piece;
         Bytes expected = hash;
         PeerId from = PeerId.of(peer);
-        host.apart("piece from another receiver", () -> {
+        host.spawn("piece from another receiver", () -> {
             try {
                 byte[] content =
                         exchange.fetch(addressPolicy, from, addresses, held.id(), wanted, listing.bytesOf(wanted));
@@ -254,9 +254,9 @@ final class PieceReceiver {
                     arrived(wire, listing, part, held, wanted);
                     return;
                 }
-                host.count("transfer-wrong-piece");
+                host.incrementCounter("transfer-wrong-piece");
             } catch (PeerException gone) {
-                host.count("transfer-piece-missed");
+                host.incrementCounter("transfer-piece-missed");
             }
             try {
                 wire.write(TransferFraming.MISSED, wanted, from.bytes().shared());

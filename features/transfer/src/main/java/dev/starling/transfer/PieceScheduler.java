@@ -120,7 +120,7 @@ final class PieceScheduler {
         Receiver member = new Receiver(peer, addresses);
         member.has.or(has);
         members.add(member);
-        joinedNs = host.home().nowNs();
+        joinedNs = host.eventLoop().nowNs();
         return member;
     }
 
@@ -261,7 +261,7 @@ final class PieceScheduler {
         if (!member.fromSender.isEmpty()) {
             return null;
         }
-        long nowNs = host.home().nowNs();
+        long nowNs = host.eventLoop().nowNs();
         member.starvedSinceNs = Math.min(member.starvedSinceNs, nowNs);
         if (nowNs - member.starvedSinceNs >= STARVATION_TIMEOUT.toNanos()) {
             if (member.fetching.isEmpty()) {
@@ -282,7 +282,7 @@ final class PieceScheduler {
      * receiver has.
      */
     private boolean isNeeded(Receiver member) {
-        long nowNs = host.home().nowNs();
+        long nowNs = host.eventLoop().nowNs();
         member.completeNs = Math.min(member.completeNs, nowNs);
         if (member.peer.isEmpty() || nowNs - member.completeNs >= LINGER_MAX.toNanos()) {
             return false;

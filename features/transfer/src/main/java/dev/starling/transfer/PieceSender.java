@@ -71,7 +71,7 @@ final class PieceSender {
         PieceScheduler.Receiver receiver = scheduler.join(peer, addresses, kept);
         watch.has(kept.cardinality(), kept.cardinality());
         MessageQueue<Optional<PeerException>> end = new MessageQueue<>(host);
-        host.apart(
+        host.spawn(
                 "receiver messages",
                 () -> end.put(listen(wire, receiver, () -> watch.has(scheduler.has(receiver), kept.cardinality()))));
         try {
@@ -157,7 +157,7 @@ final class PieceSender {
                 }
                 case PieceScheduler.Step.Fetch(int piece, PieceScheduler.Receiver from) -> {
                     ProtoWriter referral = new ProtoWriter()
-                            .number(1, piece)
+                            .varint(1, piece)
                             .bytes(2, pieceHashCache.computeIfAbsent(piece, this::hash))
                             .bytes(3, from.peer.orElseThrow().bytes());
                     from.addresses.forEach(address -> referral.bytes(4, address.bytes()));

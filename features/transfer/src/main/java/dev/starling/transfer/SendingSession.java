@@ -32,7 +32,7 @@ final class SendingSession implements AutoCloseable {
     private final @Nullable PieceSender pieceSender;
     private final TransferOptions options;
     private final WormholePlan plan;
-    private final MessageQueue<Sending.SessionEvent> events;
+    private final MessageQueue<OutgoingTransfer.SessionEvent> events;
     private final Pending<Code> code;
     private volatile @Nullable MailboxSession mailbox;
     private volatile boolean active;
@@ -56,7 +56,7 @@ final class SendingSession implements AutoCloseable {
             @Nullable PieceSender pieceSender,
             TransferOptions options,
             WormholePlan plan,
-            MessageQueue<Sending.SessionEvent> events,
+            MessageQueue<OutgoingTransfer.SessionEvent> events,
             Pending<Code> code) {
         this.transfers = transfers;
         this.payload = payload;
@@ -127,40 +127,41 @@ final class SendingSession implements AutoCloseable {
         try {
             MailboxChannel.Agreed agreed = channel.agree();
             met = true;
-            events.put(new Sending.SessionEvent.Joined());
-            Sending.SessionEvent end = serve(made, channel, agreed);
+            events.put(new OutgoingTransfer.SessionEvent.Joined());
+            OutgoingTransfer.SessionEvent end = serve(made, channel, agreed);
             over = true;
             events.put(end);
         } catch (PeerException failed) {
-            events.put(new Sending.SessionEvent.Failed(failed));
+            events.put(new OutgoingTransfer.SessionEvent.Failed(failed));
         } finally {
             over = true;
             made.close();
         }
     }
 
-    private Sending.SessionEvent serve(MailboxSession made, MailboxChannel channel, MailboxChannel.Agreed agreed) {
+    private OutgoingTransfer.SessionEvent serve(
+            MailboxSession made, MailboxChannel channel, MailboxChannel.Agreed agreed) {
         try {
             channel.verify(agreed.keys(), reason -> made.send(Offer.refused(reason)));
             return switch (payload) {
                 case Payload.Text(String text) -> {
                     made.send(new Offer.Text(text).message());
                     awaitAnswer(channel);
-                    events.put(new Sending.SessionEvent.Accepted());
-                    yield new Sending.SessionEvent.Finished();
+                    events.put(new OutgoingTransfer.SessionEvent.Accepted());
+                    yield new OutgoingTransfer.SessionEvent.Finished();
                 }
                 case Payload.Files(Contents contents) -> files(made, channel, agreed, contents);
             };
         } catch (PeerException failed) {
             return active
-                    ? new Sending.SessionEvent.Broken(true, failed)
+                    ? new OutgoingTransfer.SessionEvent.Broken(true, failed)
                     : failed.code() == PeerException.Code.RESET
-                            ? new Sending.SessionEvent.Refused(failed)
-                            : new Sending.SessionEvent.Broken(false, failed);
+                            ? new OutgoingTransfer.SessionEvent.Refused(failed)
+                            : new OutgoingTransfer.SessionEvent.Broken(false, failed);
         }
     }
 
-    private Sending.SessionEvent files(
+    private OutgoingTransfer.SessionEvent files(
             MailboxSession made, MailboxChannel channel, MailboxChannel.Agreed agreed, Contents contents) {
         try (TransitConnector transit = new TransitConnector(host, true, options)) {
             made.send(transit.hints().message());
@@ -198,7 +199,7 @@ final class SendingSession implements AutoCloseable {
                     throw failed;
                 }
             }
-            return new Sending.SessionEvent.Finished();
+            return new OutgoingTransfer.SessionEvent.Finished();
         }
     }
 
@@ -219,7 +220,7 @@ final class SendingSession implements AutoCloseable {
     private void awaitAcceptance(MailboxChannel channel) {
         awaitAnswer(channel);
         active = true;
-        events.put(new Sending.SessionEvent.Accepted());
+        events.put(new OutgoingTransfer.SessionEvent.Accepted());
     }
 
     private static Offer offer(Listing listing, @Nullable FolderZipStream zip) {
@@ -272,7 +273,7 @@ final class SendingSession implements AutoCloseable {
                     "the receiver did not confirm the transfer; check whether it has arrived, or send it again");
         }
         if (fields.get("sha256") instanceof String theirs
-                && !theirs.equals(hash.end().hex())) {
+                && !theirs.equals(hash.digest().hex())) {
             throw new PeerException(
                     PeerException.Code.RESET,
                     "the receiver's checksum does not match the data that was sent; send it again");
@@ -355,7 +356,7 @@ final class SendingSession implements AutoCloseable {
 
         /** Blocks until the receiver has everything, or has failed to return. */
         void await(Bytes ticket, Supplier<Pipe> plain) {
-            host.apart("sending over TCP", () -> serveOverTcp(ticket, plain));
+            host.spawn("sending over TCP", () -> serveOverTcp(ticket, plain));
             Optional<ConnectionEvent> next = Optional.of(connectionEvents.next());
             boolean here = false;
             Optional<PeerException> gone = Optional.empty();
@@ -375,7 +376,7 @@ final class SendingSession implements AutoCloseable {
                         here = false;
                         gone = Optional.of(why);
                         cutOff = true;
-                        events.put(new Sending.SessionEvent.CutOff());
+                        events.put(new OutgoingTransfer.SessionEvent.CutOff());
                     }
                     case ConnectionEvent.Declined(PeerException why) -> gone = gone.or(() -> Optional.of(why));
                     case ConnectionEvent.Unreachable(PeerException why) -> {
@@ -441,7 +442,7 @@ final class SendingSession implements AutoCloseable {
     public void close() {
         MailboxSession present = mailbox;
         if (present != null && !over) {
-            host.apart("closing the mailbox", present::close);
+            host.spawn("closing the mailbox", present::close);
         }
     }
 }

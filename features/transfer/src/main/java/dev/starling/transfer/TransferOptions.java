@@ -60,7 +60,7 @@ public final class TransferOptions {
     }
 
     /** Sets the sender's name that the receiving user sees, such as the host name. Only Starling shows it. */
-    public TransferOptions from(String value) {
+    public TransferOptions senderName(String value) {
         from = value;
         return this;
     }
@@ -69,7 +69,7 @@ public final class TransferOptions {
      * Sets the number of words in a generated code, from 1 to 16. The default is 2. Each word makes the code 256 times
      * harder to guess.
      */
-    public TransferOptions words(int value) {
+    public TransferOptions codeWords(int value) {
         words = value;
         return this;
     }
@@ -83,7 +83,7 @@ public final class TransferOptions {
     }
 
     /** Sets whether to listen on a TCP port for a direct connection from the other side. The default is true. */
-    public TransferOptions listens(boolean value) {
+    public TransferOptions acceptDirectConnections(boolean value) {
         listens = value;
         return this;
     }
@@ -92,13 +92,13 @@ public final class TransferOptions {
      * Sets a callback that asks the user whether both sides show the same verification text. It runs before any data is
      * transferred, and it may block. False cancels the transfer.
      */
-    public TransferOptions verified(Predicate<String> value) {
+    public TransferOptions verificationPrompt(Predicate<String> value) {
         verified = value;
         return this;
     }
 
     /** Sets a callback for human-readable status messages. It is called on any thread. */
-    public TransferOptions notes(Consumer<String> value) {
+    public TransferOptions onStatus(Consumer<String> value) {
         notes = value;
         return this;
     }
@@ -166,5 +166,35 @@ public final class TransferOptions {
 
     Consumer<String> notes() {
         return notes;
+    }
+
+    /** @deprecated Use {@link #senderName}. */
+    @Deprecated
+    public TransferOptions from(String value) {
+        return senderName(value);
+    }
+
+    /** @deprecated Use {@link #codeWords}. */
+    @Deprecated
+    public TransferOptions words(int value) {
+        return codeWords(value);
+    }
+
+    /** @deprecated Use {@link #acceptDirectConnections}. */
+    @Deprecated
+    public TransferOptions listens(boolean value) {
+        return acceptDirectConnections(value);
+    }
+
+    /** @deprecated Use {@link #verificationPrompt}. */
+    @Deprecated
+    public TransferOptions verified(Predicate<String> value) {
+        return verificationPrompt(value);
+    }
+
+    /** @deprecated Use {@link #onStatus}. */
+    @Deprecated
+    public TransferOptions notes(Consumer<String> value) {
+        return onStatus(value);
     }
 }

@@ -20,7 +20,7 @@ import java.util.function.Consumer;
  * thread-safe.
  *
  * <pre>{@code
- * Sending sending = Transfers.on(peer).send(FolderContents.of(Path.of("holiday")), options -> {});
+ * OutgoingTransfer sending = Transfers.on(peer).send(FolderContents.of(Path.of("holiday")), options -> {});
  * System.out.println(sending.code());
  * sending.await();
  * }</pre>
@@ -57,25 +57,28 @@ public final class Transfers {
     }
 
     private static synchronized Transfers register(Peer peer, ProtocolHost host) {
-        return host.joined(Registration.class).map(Registration::transfers).orElseGet(() -> {
-            Transfers made = new Transfers(peer, host);
-            host.add(new Registration(made));
-            return made;
-        });
+        return host.findProtocol(Registration.class)
+                .map(Registration::transfers)
+                .orElseGet(() -> {
+                    Transfers made = new Transfers(peer, host);
+                    host.add(new Registration(made));
+                    return made;
+                });
     }
 
     /** Starts sending a file or a folder in the background. The contents are closed when the transfer ends. */
-    public Sending send(Contents contents, Consumer<? super TransferOptions> options) {
-        return Sending.begin(this, new Payload.Files(contents), set(options));
+    public OutgoingTransfer sendFiles(Contents contents, Consumer<? super TransferOptions> options) {
+        return OutgoingTransfer.begin(this, new Payload.Files(contents), set(options));
     }
 
     /** Starts sending a text in the background. The receiver gets it with the offer. */
-    public Sending send(String text, Consumer<? super TransferOptions> options) {
-        return Sending.begin(this, new Payload.Text(text), set(options));
+    public OutgoingTransfer sendText(String text, Consumer<? super TransferOptions> options) {
+        return OutgoingTransfer.begin(this, new Payload.Text(text), set(options));
     }
 
-    /** Starts receiving by a code. This call does not block; continue with {@link Getting#offered()}. */
-    public Getting get(Code code, Consumer<? super TransferOptions> options) {
+    /** Starts receiving by a code. This call does not block; continue with {@link IncomingTransfer#awaitOffer()}. */
+    @SuppressWarnings("deprecation") // The deprecated methods of this class return the subclass.
+    public IncomingTransfer receive(Code code, Consumer<? super TransferOptions> options) {
         return new Getting(this, code, set(options));
     }
 
@@ -140,7 +143,7 @@ public final class Transfers {
         Map<Bytes, Consumer<Pipe>> sessions = expected.get(stream.connection().remote());
         Consumer<Pipe> session = sessions == null ? null : sessions.get(ticketOf(stream));
         if (session == null) {
-            host.count("transfer-unexpected");
+            host.incrementCounter("transfer-unexpected");
             stream.reset();
             throw new PeerException(
                     PeerException.Code.RESET,
@@ -155,5 +158,23 @@ public final class Transfers {
         Bytes ticket = Bytes.wrap(stream.readExactly(TICKET_BYTES));
         stream.timeout(Duration.ZERO);
         return ticket;
+    }
+
+    /** @deprecated Use {@link #sendFiles}. */
+    @Deprecated
+    public Sending send(Contents contents, Consumer<? super TransferOptions> options) {
+        return (Sending) sendFiles(contents, options);
+    }
+
+    /** @deprecated Use {@link #sendText}. */
+    @Deprecated
+    public Sending send(String text, Consumer<? super TransferOptions> options) {
+        return (Sending) sendText(text, options);
+    }
+
+    /** @deprecated Use {@link #receive}. */
+    @Deprecated
+    public Getting get(Code code, Consumer<? super TransferOptions> options) {
+        return (Getting) receive(code, options);
     }
 }

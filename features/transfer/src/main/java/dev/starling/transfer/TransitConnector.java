@@ -70,8 +70,7 @@ final class TransitConnector implements AutoCloseable {
         if (options.listens()) {
             for (String any : List.of("/ip4/0.0.0.0/tcp/0", "/ip6/::/tcp/0")) {
                 try {
-                    listenings.add(
-                            host.listenPlainly(Multiaddr.parse(any), link -> accepted(link, Pipe.DIRECTLY, false)));
+                    listenings.add(host.listenRaw(Multiaddr.parse(any), link -> accepted(link, Pipe.DIRECTLY, false)));
                 } catch (PeerException without) {
                     // The machine may lack IPv6, for example. The other listener and dialing still work.
                 }
@@ -82,9 +81,9 @@ final class TransitConnector implements AutoCloseable {
     /** Returns random bytes from the host's event loop, which owns the random source. */
     static Bytes randomBytes(ProtocolHost host, int length) {
         Pending<Bytes> drawn = host.pending();
-        host.home().execute(() -> {
+        host.eventLoop().execute(() -> {
             byte[] bytes = new byte[length];
-            host.home().random().nextBytes(bytes);
+            host.eventLoop().random().nextBytes(bytes);
             drawn.complete(Bytes.wrap(bytes));
         });
         return drawn.await(MessageQueue.FOREVER).orElseThrow();
@@ -180,7 +179,9 @@ final class TransitConnector implements AutoCloseable {
         Dialing.Failure failure = (code, reason) -> {
             reasons.addIfAbsent(reason);
             if (relayed) {
-                host.home().timer(() -> dialAgain(hint)).at(host.home().nowNs() + RELAYS_AFTER.toNanos());
+                host.eventLoop()
+                        .timer(() -> dialAgain(hint))
+                        .at(host.eventLoop().nowNs() + RELAYS_AFTER.toNanos());
             }
         };
         // Through a proxy, the link's remote address is the proxy's, so the dialer must check the addresses of the
@@ -192,7 +193,7 @@ final class TransitConnector implements AutoCloseable {
                         ip -> isOwnRelay(hint) || !addressPolicy.refuses(ip.toString()),
                         link -> connected(link, hint, relayed),
                         failure)
-                .orElseGet(() -> host.dialPlainly(address, link -> reached(link, hint, relayed), failure)));
+                .orElseGet(() -> host.dialRaw(address, link -> reached(link, hint, relayed), failure)));
     }
 
     private boolean isOwnRelay(Hints.Place hint) {
@@ -200,7 +201,7 @@ final class TransitConnector implements AutoCloseable {
     }
 
     private void refused(Hints.Place hint) {
-        host.count("transit-place-refused");
+        host.incrementCounter("transit-place-refused");
         reasons.addIfAbsent(hint + " is this machine");
     }
 
@@ -249,11 +250,11 @@ final class TransitConnector implements AutoCloseable {
         pipe.readTimeout(HANDSHAKE_TIMEOUT);
         handshaking.add(pipe);
         if (closed || handshaking.size() > HANDSHAKES_MAX) {
-            host.count("transit-refused");
+            host.incrementCounter("transit-refused");
             handshaking.remove(pipe);
             pipe.abort();
         } else {
-            host.apart("transit", () -> handshake(pipe, relayed));
+            host.spawn("transit", () -> handshake(pipe, relayed));
         }
         return pipe;
     }

@@ -75,7 +75,7 @@ public final class TransitRelay implements AutoCloseable {
         settings = initial;
         memory = HeapBudgets.of(host).get(HeapBudgets.Use.BACKLOGS);
         totalRate = new BandwidthLimiter(() -> settings.policy().totalBytesPerSecond());
-        listening = host.listenPlainly(address, this::accepted);
+        listening = host.listenRaw(address, this::accepted);
     }
 
     /**
@@ -135,7 +135,7 @@ public final class TransitRelay implements AutoCloseable {
         if (!isAllowed(end)) {
             refuse(end, Refusal.NOT_ALLOWED);
         } else if (ends.size() > settings.connections()) {
-            host.count("transit-relay-full");
+            host.incrementCounter("transit-relay-full");
             refuse(end, Refusal.FULL);
         } else {
             end.begin();
@@ -163,7 +163,7 @@ public final class TransitRelay implements AutoCloseable {
     private void perform(RelayDesk.Answer answer) {
         switch (answer) {
             case RelayDesk.Answer.Refuse(long connection, String line) -> {
-                host.count("transit-relay-refused");
+                host.incrementCounter("transit-relay-refused");
                 Optional<IpAddress> address =
                         Optional.ofNullable(ends.get(connection)).flatMap(end -> end.address);
                 monitor.refused("handshake", Refusal.MALFORMED, address, Optional.empty());
@@ -174,7 +174,7 @@ public final class TransitRelay implements AutoCloseable {
                 Client one = ends.get(first);
                 Client other = ends.get(second);
                 if (one != null && other != null) {
-                    host.count("transit-relay-pairs");
+                    host.incrementCounter("transit-relay-pairs");
                     monitor.add("pairs", 1);
                     monitor.debug(() -> "joined " + one.link.remoteAddress() + " and " + other.link.remoteAddress());
                     one.other = other;

@@ -1,16 +1,16 @@
 /**
  * Sends files, folders and texts to receivers that know a short code. The other side may be Starling or magic-wormhole.
  *
- * <p>Start with {@link dev.starling.transfer.Transfers}, which creates a {@link dev.starling.transfer.Sending} or a
- * {@link dev.starling.transfer.Getting}. The two sides exchange keys through a mailbox server, and then send the data
+ * <p>Start with {@link dev.starling.transfer.Transfers}, which creates a {@link dev.starling.transfer.OutgoingTransfer} or a
+ * {@link dev.starling.transfer.IncomingTransfer}. The two sides exchange keys through a mailbox server, and then send the data
  * over a libp2p stream or a TCP connection. Several receivers also exchange pieces with each other.
  * {@link dev.starling.transfer.Contents} and {@link dev.starling.transfer.Store} abstract the disk;
  * {@code dev.starling.net.files} implements them. The protocol is described in docs/protocol/transfer.md.
  *
  * <pre>{@code
- * try (Sending sending = Transfers.on(peer).send(FolderContents.of(Path.of("holiday")), options -> {})) {
- *     System.out.println("code: " + sending.code());
- *     sending.await();
+ * try (OutgoingTransfer transfer = Transfers.on(peer).sendFiles(FolderContents.of(Path.of("holiday")), options -> {})) {
+ *     System.out.println("code: " + transfer.code());
+ *     transfer.await();
  * }
  * }</pre>
  *

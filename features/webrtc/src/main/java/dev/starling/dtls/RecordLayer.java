@@ -62,8 +62,8 @@ final class RecordLayer {
     /** Releases the JDK's ciphers until the next record. */
     void rest() {
         if (sealer != null && opener != null) {
-            sealer.rest();
-            opener.rest();
+            sealer.releaseCipher();
+            opener.releaseCipher();
         }
     }
 

@@ -139,7 +139,7 @@ public final class IceAgent {
 
         @Override
         public boolean canReach(Endpoint remote) {
-            return bound.v4() == remote.ip().v4() || (!bound.v4() && bound.isAny());
+            return bound.v4() == remote.ip().v4() || (!bound.v4() && bound.isWildcard());
         }
     }
 

@@ -25,14 +25,14 @@ final class Condition {
         if (test.getAsBoolean()) {
             return true;
         }
-        long endNs = host.home().nowNs() + (timeout.compareTo(FOREVER) < 0 ? timeout : FOREVER).toNanos();
+        long endNs = host.eventLoop().nowNs() + (timeout.compareTo(FOREVER) < 0 ? timeout : FOREVER).toNanos();
         while (true) {
             Pending<Boolean> change =
                     Objects.requireNonNull(next.updateAndGet(current -> current == null ? host.pending() : current));
             if (test.getAsBoolean()) {
                 return true;
             }
-            long leftNs = endNs - host.home().nowNs();
+            long leftNs = endNs - host.eventLoop().nowNs();
             if (leftNs <= 0) {
                 return false;
             }

@@ -52,11 +52,11 @@ public final class WebRtcOptions {
     private static Multiaddr server(String scheme, String address) {
         String bare = address.startsWith(scheme) ? address.substring(scheme.length()) : address;
         if (NAME_AND_PORT.matcher(bare).matches()) {
-            var parts = Addresses.stream(bare).components();
+            var parts = Addresses.parseLibp2p(bare).components();
             return Multiaddr.parse("/dns/" + parts.getFirst().text() + "/udp/"
                     + parts.getLast().text());
         }
-        return Multiaddr.of(Addresses.udp(bare), "udp");
+        return Multiaddr.of(Addresses.parseUdp(bare), "udp");
     }
 
     /** Sets whether only TURN is used, which hides this host's addresses from the remote peer. The default is false. */

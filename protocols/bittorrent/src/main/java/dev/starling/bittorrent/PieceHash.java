@@ -63,14 +63,14 @@ public final class PieceHash {
     }
 
     private void block() {
-        blocks.add(hash.end());
+        blocks.add(hash.digest());
         filled = 0;
     }
 
     /** Returns the hash. It may be called once. */
     public Bytes end() {
         if (width == 0) {
-            return hash.end();
+            return hash.digest();
         }
         if (filled > 0) {
             block();

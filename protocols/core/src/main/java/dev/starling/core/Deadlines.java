@@ -5,7 +5,7 @@ import java.util.Arrays;
 /**
  * The named timers of one state machine, with at most one deadline for each name. The timers are polled and have no
  * callbacks: the machine returns {@link #nextNs()} from {@link Machine#deadlineNs()}, and on each tick it calls
- * {@link #due} to find the timers that have expired. This class is not thread-safe.
+ * {@link #pollExpired} to find the timers that have expired. This class is not thread-safe.
  *
  * @param <T> the enum that names the timers
  */
@@ -42,7 +42,7 @@ public final class Deadlines<T extends Enum<T>> {
     }
 
     /** Returns whether the timer {@code name} has expired, and clears it if so. */
-    public boolean due(T name, long nowNs) {
+    public boolean pollExpired(T name, long nowNs) {
         if (atNs[name.ordinal()] > nowNs) {
             return false;
         }
@@ -71,5 +71,11 @@ public final class Deadlines<T extends Enum<T>> {
             }
         }
         return text.append('}').toString();
+    }
+
+    /** @deprecated Use {@link #pollExpired}. */
+    @Deprecated
+    public boolean due(T name, long nowNs) {
+        return pollExpired(name, nowNs);
     }
 }

@@ -183,7 +183,7 @@ public record IpAddress(long high, long low, boolean v4) implements Comparable<I
     }
 
     /** Returns whether this is a wildcard address (0.0.0.0 or ::). */
-    public boolean isAny() {
+    public boolean isWildcard() {
         return high == 0 && low == 0;
     }
 
@@ -216,7 +216,7 @@ public record IpAddress(long high, long low, boolean v4) implements Comparable<I
      * Returns the IPv4 address embedded in a NAT64 (RFC 6052) or 6to4 (RFC 3056) address, or this address otherwise.
      * Address filters should check the result, because packets end up there.
      */
-    public IpAddress leadsTo() {
+    public IpAddress unwrapIpv4() {
         if (high == 0x0064ff9b_00000000L && (low >>> 32) == 0) {
             return ofIpv4((int) low);
         }
@@ -276,5 +276,17 @@ public record IpAddress(long high, long low, boolean v4) implements Comparable<I
             text.append(Integer.toHexString(g[i]).toLowerCase(Locale.ROOT));
         }
         return text.toString();
+    }
+
+    /** @deprecated Use {@link #isWildcard}. */
+    @Deprecated
+    public boolean isAny() {
+        return isWildcard();
+    }
+
+    /** @deprecated Use {@link #unwrapIpv4}. */
+    @Deprecated
+    public IpAddress leadsTo() {
+        return unwrapIpv4();
     }
 }

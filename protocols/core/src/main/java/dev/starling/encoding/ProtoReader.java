@@ -64,7 +64,7 @@ public final class ProtoReader {
      * position does not change.
      */
     @SuppressWarnings("ByteBufferBackingArray") // The array's offset is taken into account.
-    public static ProtoReader over(ByteBuffer message) {
+    public static ProtoReader wrap(ByteBuffer message) {
         int from = message.arrayOffset() + message.position();
         return new ProtoReader(message.array(), from, from + message.remaining());
     }
@@ -82,7 +82,7 @@ public final class ProtoReader {
         if (at == end) {
             return false;
         }
-        long key = varint();
+        long key = decodeVarint();
         wireType = (int) (key & 7);
         long number = key >>> 3;
         if (number < 1 || number > FIELD_MAX) {
@@ -114,14 +114,14 @@ public final class ProtoReader {
     }
 
     /** Reads the current field as an unsigned varint. */
-    public long number() {
+    public long varint() {
         beginValue(VARINT);
-        return varint();
+        return decodeVarint();
     }
 
     /** Reads the current field as a boolean. */
     public boolean bool() {
-        return number() != 0;
+        return varint() != 0;
     }
 
     /** Reads the current field as a fixed64. */
@@ -170,7 +170,7 @@ public final class ProtoReader {
     }
 
     /** Returns the current field's bytes as a buffer that shares the message's array and whose position is 0. */
-    public ByteBuffer view() {
+    public ByteBuffer bytesView() {
         beginValue(BYTES);
         int length = length(end - at);
         ByteBuffer value = ByteBuffer.wrap(data).slice(at, length);
@@ -179,14 +179,14 @@ public final class ProtoReader {
     }
 
     /** Reads one occurrence of a repeated varint field, which holds one number or, if it is packed, any count of them. */
-    public void numbers(LongConsumer each) {
+    public void repeatedVarints(LongConsumer each) {
         if (wireType != BYTES) {
-            each.accept(number());
+            each.accept(varint());
             return;
         }
         ProtoReader packed = message();
         while (packed.at < packed.end) {
-            each.accept(packed.varint());
+            each.accept(packed.decodeVarint());
         }
     }
 
@@ -194,7 +194,7 @@ public final class ProtoReader {
     public void skip() {
         beginValue(wireType);
         switch (wireType) {
-            case VARINT -> varint();
+            case VARINT -> decodeVarint();
             case FIXED64 -> {
                 requireBytes(8);
                 at += 8;
@@ -211,7 +211,7 @@ public final class ProtoReader {
     }
 
     private int length(int lengthMax) {
-        long length = varint();
+        long length = decodeVarint();
         if (length < 0 || length > end - at) {
             throw new IllegalArgumentException("protobuf field " + field + " declares " + Long.toUnsignedString(length)
                     + " bytes but " + (end - at) + " follow");
@@ -229,7 +229,7 @@ public final class ProtoReader {
         }
     }
 
-    private long varint() {
+    private long decodeVarint() {
         long value = 0;
         for (int shift = 0; shift < 70; shift += 7) {
             if (at == end) {
@@ -245,5 +245,29 @@ public final class ProtoReader {
             }
         }
         throw new IllegalArgumentException("a number in a protobuf message has more than ten bytes");
+    }
+
+    /** @deprecated Use {@link #wrap}. */
+    @Deprecated
+    public static ProtoReader over(ByteBuffer message) {
+        return wrap(message);
+    }
+
+    /** @deprecated Use {@link #varint()}. */
+    @Deprecated
+    public long number() {
+        return varint();
+    }
+
+    /** @deprecated Use {@link #bytesView}. */
+    @Deprecated
+    public ByteBuffer view() {
+        return bytesView();
+    }
+
+    /** @deprecated Use {@link #repeatedVarints}. */
+    @Deprecated
+    public void numbers(LongConsumer each) {
+        repeatedVarints(each);
     }
 }

@@ -31,7 +31,7 @@ public final class ProtoWriter {
      * @param value the value, from 0 to 2^63 − 1
      * @throws IllegalArgumentException if {@code value} is negative
      */
-    public ProtoWriter number(int field, long value) {
+    public ProtoWriter varint(int field, long value) {
         key(field, ProtoReader.VARINT);
         out.writeBytes(Varint.encode(value));
         return this;
@@ -39,7 +39,7 @@ public final class ProtoWriter {
 
     /** Writes a boolean. */
     public ProtoWriter bool(int field, boolean value) {
-        return number(field, value ? 1 : 0);
+        return varint(field, value ? 1 : 0);
     }
 
     /** Writes a fixed64, which is eight bytes in little-endian order. */
@@ -87,5 +87,11 @@ public final class ProtoWriter {
     /** Returns the encoded message. */
     public Bytes toBytes() {
         return Bytes.wrap(out.toByteArray());
+    }
+
+    /** @deprecated Use {@link #varint}. */
+    @Deprecated
+    public ProtoWriter number(int field, long value) {
+        return varint(field, value);
     }
 }

@@ -11,7 +11,7 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * AES-128-GCM with a fixed key and TLS 1.3 nonces (RFC 8446 §5.3): the big-endian sequence number XORed with a secret
- * IV. The JDK cipher is created on first use and reinitialised with a new nonce for each message. {@link #rest()}
+ * IV. The JDK cipher is created on first use and reinitialised with a new nonce for each message. {@link #releaseCipher()}
  * releases its tables while a connection is idle. This class is not thread-safe.
  */
 public final class AesGcm {
@@ -91,7 +91,7 @@ public final class AesGcm {
     }
 
     /** Releases the JDK cipher to save memory. The next message creates it again from the key. */
-    public void rest() {
+    public void releaseCipher() {
         cipher = null;
         secret = null;
     }
@@ -112,5 +112,11 @@ public final class AesGcm {
         }
         ready.init(mode, keySpec, new GCMParameterSpec(8 * TAG_BYTES, nonce));
         return ready;
+    }
+
+    /** @deprecated Use {@link #releaseCipher}. */
+    @Deprecated
+    public void rest() {
+        releaseCipher();
     }
 }

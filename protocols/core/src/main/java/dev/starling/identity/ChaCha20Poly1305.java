@@ -16,7 +16,7 @@ import javax.crypto.spec.SecretKeySpec;
  *
  * <p>This class is thread-safe. It uses thread-local JDK ciphers, so a message allocates little more than its nonce.
  * The JDK's Poly1305 is fast only with vector instructions that many processors lack. On those processors, this class
- * combines the JDK's ChaCha20 with its own {@link Poly1305} (see {@link #processor}).
+ * combines the JDK's ChaCha20 with its own {@link Poly1305} (see {@link #useJdkPoly1305}).
  */
 public final class ChaCha20Poly1305 {
     /** The length of a key, in bytes. */
@@ -68,7 +68,7 @@ public final class ChaCha20Poly1305 {
      *
      * @param multiplies whether the processor has the vector instructions that make the JDK's Poly1305 fast
      */
-    public static void processor(boolean multiplies) {
+    public static void useJdkPoly1305(boolean multiplies) {
         jdkMacIsFast = multiplies;
     }
 
@@ -219,5 +219,11 @@ public final class ChaCha20Poly1305 {
         if (ad.length > 0) {
             cipher.updateAAD(ad);
         }
+    }
+
+    /** @deprecated Use {@link #useJdkPoly1305}. */
+    @Deprecated
+    public static void processor(boolean multiplies) {
+        useJdkPoly1305(multiplies);
     }
 }

@@ -76,7 +76,7 @@ public final class CurveProvider {
      * one is worthwhile. The callback runs on the thread that performs that operation, which may be an event loop, so
      * it must not block.
      */
-    public static void whenBusy(Runnable callback) {
+    public static void onHeavyUse(Runnable callback) {
         whenBusy = callback;
         OPERATIONS.set(0);
     }
@@ -125,5 +125,11 @@ public final class CurveProvider {
         } catch (GeneralSecurityException | RuntimeException refused) {
             return false;
         }
+    }
+
+    /** @deprecated Use {@link #onHeavyUse}. */
+    @Deprecated
+    public static void whenBusy(Runnable callback) {
+        onHeavyUse(callback);
     }
 }

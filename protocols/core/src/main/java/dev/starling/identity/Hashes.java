@@ -46,7 +46,7 @@ public final class Hashes {
         private final MessageDigest digest;
 
         private Running(String name) {
-            digest = digest(name);
+            digest = Hashes.digest(name);
         }
 
         /** Creates a SHA-256 hasher. */
@@ -70,8 +70,14 @@ public final class Hashes {
         }
 
         /** Returns the hash of all input so far and resets the hasher. */
-        public Bytes end() {
+        public Bytes digest() {
             return Bytes.wrap(digest.digest());
+        }
+
+        /** @deprecated Use {@link #digest()}. */
+        @Deprecated
+        public Bytes end() {
+            return digest();
         }
     }
 

@@ -95,10 +95,16 @@ public record PublicKey(KeyType type, Bytes data) {
      *
      * @param what a description of the data that was verified, such as "the static key"
      */
-    public String unsigned(String what) {
+    public String explainVerifyFailure(String what) {
         String refusal = type == KeyType.RSA ? Rsa.rejectionReason(data) : "";
         return refusal.isEmpty()
                 ? what + " is not signed by " + peerId()
                 : "the RSA key of " + peerId() + " is not accepted: " + refusal;
+    }
+
+    /** @deprecated Use {@link #explainVerifyFailure}. */
+    @Deprecated
+    public String unsigned(String what) {
+        return explainVerifyFailure(what);
     }
 }

@@ -243,7 +243,7 @@ public final class RemoteCertificate {
         byte[] signed =
                 Bytes.concat(HostCertificate.SIGNATURE_PREFIX, parts.spki()).shared();
         if (!hostKey.verify(signed, signature)) {
-            throw new CertificateRefused("bad-signature", hostKey.unsigned("the certificate's key"));
+            throw new CertificateRefused("bad-signature", hostKey.explainVerifyFailure("the certificate's key"));
         }
         return hostKey;
     }

@@ -28,11 +28,17 @@ public final class Sha256 {
     }
 
     /** Returns the hash of all input so far. More input may be added afterwards. */
-    public byte[] soFar() {
+    public byte[] currentDigest() {
         try {
             return ((MessageDigest) digest.clone()).digest();
         } catch (CloneNotSupportedException everyJdkCopiesIt) {
             throw new IllegalStateException(everyJdkCopiesIt);
         }
+    }
+
+    /** @deprecated Use {@link #currentDigest}. */
+    @Deprecated
+    public byte[] soFar() {
+        return currentDigest();
     }
 }

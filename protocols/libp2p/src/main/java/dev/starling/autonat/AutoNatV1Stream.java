@@ -52,7 +52,7 @@ public final class AutoNatV1Stream<R> implements Machine<LayerInput, LayerOutput
         ProtoWriter peer = new ProtoWriter().bytes(1, self.bytes());
         addresses.stream().limit(ADDRESSES_MAX).forEach(address -> peer.bytes(2, address.bytes()));
         Bytes request = new ProtoWriter()
-                .number(1, 0)
+                .varint(1, 0)
                 .message(2, new ProtoWriter().message(1, peer))
                 .toBytes();
         return new AutoNatV1Stream<>(Optional.of(request), encoded -> restrictTo(addresses, verdict(encoded)));
@@ -84,7 +84,7 @@ public final class AutoNatV1Stream<R> implements Machine<LayerInput, LayerOutput
     /** Encodes a response for the wire. It contains an address only if the result has one. */
     public static ByteBuffer response(DialBackResult verdict) {
         ProtoWriter response = new ProtoWriter()
-                .number(
+                .varint(
                         1,
                         switch (verdict.outcome()) {
                             case REACHED -> OK;
@@ -93,7 +93,7 @@ public final class AutoNatV1Stream<R> implements Machine<LayerInput, LayerOutput
                         });
         verdict.address().ifPresent(address -> response.bytes(3, address.bytes()));
         return LengthPrefixed.framed(
-                new ProtoWriter().number(1, 1).message(3, response).toBytes());
+                new ProtoWriter().varint(1, 1).message(3, response).toBytes());
     }
 
     private static DialBackResult verdict(Bytes encoded) {
@@ -106,7 +106,7 @@ public final class AutoNatV1Stream<R> implements Machine<LayerInput, LayerOutput
                 while (response.next()) {
                     switch (response.field()) {
                         // OK is the Protobuf default value, so some implementations omit the status.
-                        case 1 -> status = response.number();
+                        case 1 -> status = response.varint();
                         case 3 -> address = tryDecode(response.bytes(BYTES_MAX));
                         default -> response.skip();
                     }
@@ -124,7 +124,7 @@ public final class AutoNatV1Stream<R> implements Machine<LayerInput, LayerOutput
         List<Multiaddr> addresses = new ArrayList<>();
         ProtoReader in = ProtoReader.of(encoded);
         while (in.next()) {
-            if (in.field() == 1 && in.number() != 0) {
+            if (in.field() == 1 && in.varint() != 0) {
                 throw new IllegalArgumentException("expected an AutoNAT request but received a response");
             }
             if (in.field() == 2) {

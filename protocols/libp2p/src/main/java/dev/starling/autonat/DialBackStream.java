@@ -94,7 +94,7 @@ public final class DialBackStream implements Machine<LayerInput, LayerOutput<Lon
         }
         if (nonceToSend.isEmpty()) {
             // Status 0 means OK.
-            send(new ProtoWriter().number(1, 0), env);
+            send(new ProtoWriter().varint(1, 0), env);
         }
         env.out(new LayerOutput.Ready<>(nonceToSend.orElse(nonce)));
         env.out(new LayerOutput.End<>());

@@ -56,11 +56,11 @@ sealed interface DialMessage {
                 yield 1;
             }
             case Response(int status, int index, int dialed) -> {
-                inner.number(1, status).number(2, index).number(3, dialed);
+                inner.varint(1, status).varint(2, index).varint(3, dialed);
                 yield 2;
             }
             case DataRequest(int index, long bytes) -> {
-                inner.number(1, index).number(2, bytes);
+                inner.varint(1, index).varint(2, bytes);
                 yield 3;
             }
             case Data(int bytes) -> {
@@ -133,7 +133,7 @@ sealed interface DialMessage {
         long[] numbers = new long[4];
         while (in.next()) {
             if (in.field() < numbers.length) {
-                long number = in.number();
+                long number = in.varint();
                 numbers[in.field()] = number < 0 || number > Integer.MAX_VALUE ? 0 : number;
             }
         }

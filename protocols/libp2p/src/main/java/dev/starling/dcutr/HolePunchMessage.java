@@ -26,7 +26,7 @@ record HolePunchMessage(boolean sync, List<Multiaddr> addresses) {
     }
 
     Bytes encoded() {
-        ProtoWriter out = new ProtoWriter().number(1, sync ? SYNC : CONNECT);
+        ProtoWriter out = new ProtoWriter().varint(1, sync ? SYNC : CONNECT);
         addresses.stream().limit(ADDRESSES_MAX).forEach(address -> out.bytes(2, address.bytes()));
         return out.toBytes();
     }
@@ -42,7 +42,7 @@ record HolePunchMessage(boolean sync, List<Multiaddr> addresses) {
         ProtoReader in = ProtoReader.of(encoded);
         while (in.next()) {
             switch (in.field()) {
-                case 1 -> type = in.number();
+                case 1 -> type = in.varint();
                 case 2 -> add(in.bytes(BYTES_MAX), addresses);
                 default -> in.skip();
             }

@@ -61,7 +61,7 @@ final class MdnsAddresses {
             return false;
         }
         IpAddress host = IpAddress.of(first.value().toArray());
-        if (host.isAny() || host.isMulticastOrReserved() || isLinkLocal6(host)) {
+        if (host.isWildcard() || host.isMulticastOrReserved() || isLinkLocal6(host)) {
             return false;
         }
         if (host.isLoopback()) {

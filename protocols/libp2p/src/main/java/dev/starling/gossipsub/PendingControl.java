@@ -57,7 +57,7 @@ final class PendingControl {
             out.message(2, one);
         }
         if (backOffSeconds > 0) {
-            out.number(3, backOffSeconds);
+            out.varint(3, backOffSeconds);
         }
         essential.add(control(PRUNE, out));
     }

@@ -167,7 +167,7 @@ final class RpcReader {
             switch (in.field()) {
                 case 1 -> topic = topic(in);
                 case 2 -> peerInfo(in.message(), peers);
-                case 3 -> backOff = in.number();
+                case 3 -> backOff = in.varint();
                 default -> in.skip();
             }
         }

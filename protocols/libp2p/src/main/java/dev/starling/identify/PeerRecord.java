@@ -35,7 +35,7 @@ public record PeerRecord(PeerId peerId, long sequence, List<Multiaddr> addresses
 
     /** Creates a record for {@code identity} and returns it in an envelope signed with that identity. */
     public static SignedEnvelope seal(Identity identity, long sequence, List<Multiaddr> addresses) {
-        ProtoWriter out = new ProtoWriter().bytes(1, identity.peerId().bytes()).number(2, sequence);
+        ProtoWriter out = new ProtoWriter().bytes(1, identity.peerId().bytes()).varint(2, sequence);
         addresses.forEach(address -> out.message(3, new ProtoWriter().bytes(1, address.bytes())));
         return SignedEnvelope.seal(identity, DOMAIN, PAYLOAD_TYPE, out.toBytes());
     }
@@ -61,7 +61,7 @@ public record PeerRecord(PeerId peerId, long sequence, List<Multiaddr> addresses
         while (in.next()) {
             switch (in.field()) {
                 case 1 -> id = in.bytes(PEER_ID_BYTES_MAX);
-                case 2 -> sequence = in.number();
+                case 2 -> sequence = in.varint();
                 case 3 -> address(in.message(), addresses);
                 default -> in.skip();
             }

@@ -387,13 +387,13 @@ public final class KadMachine implements Machine<KadInput, KadOutput> {
         if (maintenance != null && maintenance.deadlineNs() <= nowNs) {
             maintenance.expire();
         }
-        if (timers.due(Timer.REFRESH, nowNs)) {
+        if (timers.pollExpired(Timer.REFRESH, nowNs)) {
             refresh(nowNs);
         }
-        if (timers.due(Timer.REPUBLISH, nowNs)) {
+        if (timers.pollExpired(Timer.REPUBLISH, nowNs)) {
             republish(nowNs);
         }
-        if (timers.due(Timer.MEET_AGAIN, nowNs)) {
+        if (timers.pollExpired(Timer.MEET_AGAIN, nowNs)) {
             reconnect(nowNs);
         }
     }

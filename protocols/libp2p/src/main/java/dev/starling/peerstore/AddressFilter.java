@@ -34,9 +34,9 @@ final class AddressFilter {
                 default -> true;
             };
         }
-        IpAddress ip = endpoint.get().ip().leadsTo();
+        IpAddress ip = endpoint.get().ip().unwrapIpv4();
         int port = endpoint.get().port();
-        if (ip.isAny() || ip.isMulticastOrReserved() || port == 0) {
+        if (ip.isWildcard() || ip.isMulticastOrReserved() || port == 0) {
             return false;
         }
         if (reporter.isEmpty()) {
@@ -45,7 +45,7 @@ final class AddressFilter {
         if (port < FIRST_FREE_PORT && port != 80 && port != 443) {
             return false;
         }
-        IpAddress from = reporter.get().leadsTo();
+        IpAddress from = reporter.get().unwrapIpv4();
         if (ip.isLoopback()) {
             return from.isLoopback();
         }

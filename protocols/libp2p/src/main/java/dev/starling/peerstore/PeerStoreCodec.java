@@ -37,7 +37,7 @@ final class PeerStoreCodec {
     private PeerStoreCodec() {}
 
     static Bytes encode(PeerBook book, long nowNs, long epochMs, int bytesMax) {
-        ProtoWriter out = new ProtoWriter().number(1, VERSION).number(2, Math.max(0, epochMs));
+        ProtoWriter out = new ProtoWriter().varint(1, VERSION).varint(2, Math.max(0, epochMs));
         for (PeerEntry entry : book.byPriority()) {
             ProtoWriter peer = encode(entry, nowNs);
             if (out.length() + peer.length() + 8 > bytesMax) {
@@ -52,16 +52,16 @@ final class PeerStoreCodec {
         ProtoWriter out = new ProtoWriter()
                 .bytes(1, entry.peer.bytes())
                 .bool(2, entry.reached)
-                .number(3, entry.connected ? 0 : Math.max(0, (nowNs - entry.seenNs) / MS));
+                .varint(3, entry.connected ? 0 : Math.max(0, (nowNs - entry.seenNs) / MS));
         for (Map.Entry<Bytes, PeerEntry.AddressState> address : entry.ranked(nowNs)) {
             PeerEntry.AddressState known = address.getValue();
             out.message(
                     4,
                     new ProtoWriter()
                             .bytes(1, address.getKey())
-                            .number(2, known.kind.ordinal())
-                            .number(3, Math.max(0, (known.untilNs - nowNs) / MS))
-                            .number(4, known.failures));
+                            .varint(2, known.kind.ordinal())
+                            .varint(3, Math.max(0, (known.untilNs - nowNs) / MS))
+                            .varint(4, known.failures));
         }
         if (!entry.key.isEmpty()) {
             out.bytes(5, entry.key);
@@ -77,7 +77,7 @@ final class PeerStoreCodec {
         }
         entry.protocols.forEach(protocol -> out.text(9, protocol));
         if (entry.latencyNs > 0) {
-            out.number(10, entry.latencyNs);
+            out.varint(10, entry.latencyNs);
         }
         entry.source.ifPresent(source -> out.bytes(11, source.toArray()));
         return out;
@@ -90,9 +90,9 @@ final class PeerStoreCodec {
         long downtimeMs = 0;
         while (in.next()) {
             switch (in.field()) {
-                case 1 -> version = in.number();
+                case 1 -> version = in.varint();
                 case 2 -> {
-                    long writtenMs = in.number();
+                    long writtenMs = in.varint();
                     require(writtenMs >= 0, "the peer store snapshot has an invalid timestamp");
                     downtimeMs = Math.clamp(epochMs - writtenMs, 0, MS_MAX);
                 }
@@ -135,7 +135,7 @@ final class PeerStoreCodec {
             while (in.next()) {
                 switch (in.field()) {
                     case 2 -> entry.reached = in.bool();
-                    case 3 -> entry.seenNs = nowNs - ns(downtimeMs + bounded(in.number()));
+                    case 3 -> entry.seenNs = nowNs - ns(downtimeMs + bounded(in.varint()));
                     case 4 -> address(in.message(), entry);
                     case 5 -> entry.key = PublicKey.of(in.bytes(KEY_BYTES_MAX)).encoded();
                     case 6 ->
@@ -152,7 +152,7 @@ final class PeerStoreCodec {
                                 "a peer in the peer store snapshot has too many protocols");
                         protocols.add(in.text(4 * PeerBook.PROTOCOL_CHARS_MAX));
                     }
-                    case 10 -> entry.latencyNs = bounded(in.number());
+                    case 10 -> entry.latencyNs = bounded(in.varint());
                     case 11 ->
                         entry.source = Optional.of(IpAddress.of(in.bytes(16).toArray()));
                     default ->
@@ -173,9 +173,9 @@ final class PeerStoreCodec {
                 switch (in.field()) {
                     case 1 ->
                         address = Multiaddr.of(in.bytes(Multiaddr.BYTES_MAX)).bytes();
-                    case 2 -> kind = in.number();
-                    case 3 -> leftMs = bounded(in.number());
-                    case 4 -> failures = in.number();
+                    case 2 -> kind = in.varint();
+                    case 3 -> leftMs = bounded(in.varint());
+                    case 4 -> failures = in.varint();
                     default ->
                         throw new IllegalArgumentException(
                                 "an address entry in the peer store snapshot has the unknown field " + in.field());

@@ -60,7 +60,7 @@ public enum RelayCodec {
 
     /** Encodes a message, without a length prefix. */
     public Bytes encode(RelayMessage message) {
-        ProtoWriter out = new ProtoWriter().number(1, kinds.indexOf(message.kind()));
+        ProtoWriter out = new ProtoWriter().varint(1, kinds.indexOf(message.kind()));
         message.peer().ifPresent(peer -> {
             ProtoWriter about = new ProtoWriter().bytes(1, peer.bytes());
             message.addresses().forEach(address -> about.bytes(2, address.bytes()));
@@ -71,16 +71,16 @@ public enum RelayCodec {
         }
         CircuitLimit limit = message.limit();
         if (limit.limited()) {
-            out.message(limitField, new ProtoWriter().number(1, limit.seconds()).number(2, limit.bytes()));
+            out.message(limitField, new ProtoWriter().varint(1, limit.seconds()).varint(2, limit.bytes()));
         }
         if (message.kind() == STATUS) {
-            out.number(statusField, message.status().number());
+            out.varint(statusField, message.status().number());
         }
         return out.toBytes();
     }
 
     private static ProtoWriter reservation(Reservation reservation) {
-        ProtoWriter out = new ProtoWriter().number(1, reservation.expiresAtS());
+        ProtoWriter out = new ProtoWriter().varint(1, reservation.expiresAtS());
         reservation.addresses().forEach(address -> out.bytes(2, address.bytes()));
         reservation.voucher().ifPresent(voucher -> out.bytes(3, voucher.encoded()));
         return out;
@@ -102,7 +102,7 @@ public enum RelayCodec {
         while (in.next()) {
             int field = in.field();
             if (field == 1) {
-                kind = kind(in.number());
+                kind = kind(in.varint());
             } else if (field == 2) {
                 peer = peer(in.message(), addresses);
             } else if (field == reservationField) {
@@ -110,7 +110,7 @@ public enum RelayCodec {
             } else if (field == limitField) {
                 limit = limit(in.message());
             } else if (field == statusField) {
-                status = RelayStatus.of(in.number());
+                status = RelayStatus.of(in.varint());
             }
         }
         if (kind == null) {
@@ -147,7 +147,7 @@ public enum RelayCodec {
         Optional<SignedEnvelope> voucher = Optional.empty();
         while (in.next()) {
             switch (in.field()) {
-                case 1 -> expires = Math.max(0, in.number());
+                case 1 -> expires = Math.max(0, in.varint());
                 case 2 -> address(in.bytes(MESSAGE_BYTES_MAX), addresses);
                 case 3 -> voucher = voucher(in.bytes(MESSAGE_BYTES_MAX));
                 default -> in.skip();
@@ -181,8 +181,8 @@ public enum RelayCodec {
         long bytes = 0;
         while (in.next()) {
             switch (in.field()) {
-                case 1 -> seconds = in.number();
-                case 2 -> bytes = in.number();
+                case 1 -> seconds = in.varint();
+                case 2 -> bytes = in.varint();
                 default -> in.skip();
             }
         }

@@ -32,7 +32,7 @@ public record Reservation(long expiresAtS, List<Multiaddr> addresses, Optional<S
         Bytes payload = new ProtoWriter()
                 .bytes(1, relay.peerId().bytes())
                 .bytes(2, peer.bytes())
-                .number(3, expiresAtS)
+                .varint(3, expiresAtS)
                 .toBytes();
         return new Reservation(
                 expiresAtS, addresses, Optional.of(SignedEnvelope.seal(relay, VOUCHER_DOMAIN, VOUCHER_TYPE, payload)));

@@ -32,32 +32,32 @@ public final class RendezvousCodec {
         return switch (message) {
             case RendezvousMessage.Register register ->
                 new ProtoWriter()
-                        .number(1, REGISTER)
+                        .varint(1, REGISTER)
                         .message(2, write(register))
                         .toBytes();
             case RendezvousMessage.Registered(RendezvousStatus status, long seconds) ->
                 new ProtoWriter()
-                        .number(1, REGISTERED)
+                        .varint(1, REGISTERED)
                         .message(
                                 3,
                                 new ProtoWriter()
-                                        .number(1, status.number())
+                                        .varint(1, status.number())
                                         .text(2, status == RendezvousStatus.OK ? "" : status.code())
-                                        .number(3, seconds))
+                                        .varint(3, seconds))
                         .toBytes();
             case RendezvousMessage.Unregister(String namespace) ->
                 new ProtoWriter()
-                        .number(1, UNREGISTER)
+                        .varint(1, UNREGISTER)
                         .message(4, new ProtoWriter().text(1, namespace))
                         .toBytes();
             case RendezvousMessage.Discover discover ->
                 new ProtoWriter()
-                        .number(1, DISCOVER)
+                        .varint(1, DISCOVER)
                         .message(5, write(discover))
                         .toBytes();
             case RendezvousMessage.Discovered discovered ->
                 new ProtoWriter()
-                        .number(1, DISCOVERED)
+                        .varint(1, DISCOVERED)
                         .message(6, write(discovered))
                         .toBytes();
         };
@@ -65,7 +65,7 @@ public final class RendezvousCodec {
 
     private static ProtoWriter write(RendezvousMessage.Register register) {
         ProtoWriter out = new ProtoWriter().text(1, register.namespace()).bytes(2, register.record());
-        return register.seconds() > 0 ? out.number(3, register.seconds()) : out;
+        return register.seconds() > 0 ? out.varint(3, register.seconds()) : out;
     }
 
     private static ProtoWriter write(RendezvousMessage.Discover discover) {
@@ -74,7 +74,7 @@ public final class RendezvousCodec {
             out.text(1, discover.namespace());
         }
         if (discover.most() > 0) {
-            out.number(2, discover.most());
+            out.varint(2, discover.most());
         }
         return discover.cookie().isEmpty() ? out : out.bytes(3, discover.cookie());
     }
@@ -82,7 +82,7 @@ public final class RendezvousCodec {
     private static ProtoWriter write(RendezvousMessage.Discovered discovered) {
         ProtoWriter out = new ProtoWriter();
         discovered.peers().forEach(peer -> out.message(1, write(peer)));
-        return out.bytes(2, discovered.cookie()).number(3, discovered.status().number());
+        return out.bytes(2, discovered.cookie()).varint(3, discovered.status().number());
     }
 
     /**
@@ -96,7 +96,7 @@ public final class RendezvousCodec {
         RendezvousMessage body = null;
         while (in.next()) {
             switch (in.field()) {
-                case 1 -> type = in.number();
+                case 1 -> type = in.varint();
                 case 2 -> body = register(in.message());
                 case 3 -> body = registered(in.message());
                 case 4 ->
@@ -131,7 +131,7 @@ public final class RendezvousCodec {
             switch (in.field()) {
                 case 1 -> namespace = in.text(NAME_BYTES_MAX);
                 case 2 -> record = in.bytes(RECORD_BYTES_MAX);
-                case 3 -> seconds = in.number();
+                case 3 -> seconds = in.varint();
                 default -> in.skip();
             }
         }
@@ -143,8 +143,8 @@ public final class RendezvousCodec {
         long seconds = 0;
         while (in.next()) {
             switch (in.field()) {
-                case 1 -> status = in.number();
-                case 3 -> seconds = in.number();
+                case 1 -> status = in.varint();
+                case 3 -> seconds = in.varint();
                 default -> in.skip();
             }
         }
@@ -158,7 +158,7 @@ public final class RendezvousCodec {
         while (in.next()) {
             switch (in.field()) {
                 case 1 -> namespace = in.text(NAME_BYTES_MAX);
-                case 2 -> most = in.number();
+                case 2 -> most = in.varint();
                 case 3 -> cookie = in.bytes(COOKIE_BYTES_MAX);
                 default -> in.skip();
             }
@@ -178,7 +178,7 @@ public final class RendezvousCodec {
                     }
                 }
                 case 2 -> cookie = in.bytes(COOKIE_BYTES_MAX);
-                case 3 -> status = in.number();
+                case 3 -> status = in.varint();
                 default -> in.skip();
             }
         }

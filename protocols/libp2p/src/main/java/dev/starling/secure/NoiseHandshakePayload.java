@@ -99,7 +99,7 @@ record NoiseHandshakePayload(Bytes identityKey, Bytes identitySig, List<String> 
             throw new NoiseException("bad-payload", String.valueOf(malformed.getMessage()));
         }
         if (!verifier.signature(key, Bytes.wrap(signed(staticKey)), identitySig)) {
-            throw new NoiseException("bad-signature", key.unsigned("the static key"));
+            throw new NoiseException("bad-signature", key.explainVerifyFailure("the static key"));
         }
         return key;
     }

@@ -110,14 +110,14 @@ final class TlsHandshake {
      * §4.4.1).
      */
     void replaceFirstHello() {
-        byte[] hash = transcript.soFar();
+        byte[] hash = transcript.currentDigest();
         transcript = new Sha256();
         transcript.update(TlsStructWriter.message(TlsHandshakeMessages.MESSAGE_HASH, body -> body.bytes(hash)));
     }
 
     /** Derives the handshake secrets. Both hello messages must be in the transcript. */
     void deriveHandshakeSecrets(byte[] shared) {
-        secrets = new TlsKeySchedule(shared, transcript.soFar());
+        secrets = new TlsKeySchedule(shared, transcript.currentDigest());
     }
 
     TlsKeySchedule secrets() {
@@ -128,7 +128,7 @@ final class TlsHandshake {
     }
 
     byte[] transcriptHash() {
-        return transcript.soFar();
+        return transcript.currentDigest();
     }
 
     /** Sends our Certificate, CertificateVerify and Finished. */
@@ -141,11 +141,11 @@ final class TlsHandshake {
                 TlsHandshakeMessages.CERTIFICATE,
                 body -> body.opaque(1, TlsKeySchedule.NO_CONTEXT)
                         .vector(3, list -> list.opaque(3, ours.der().shared()).opaque(2, TlsKeySchedule.NO_CONTEXT))));
-        byte[] content = concat(setup.initiator() ? CLIENT_SIGNS : SERVER_SIGNS, transcript.soFar());
+        byte[] content = concat(setup.initiator() ? CLIENT_SIGNS : SERVER_SIGNS, transcript.currentDigest());
         send(TlsStructWriter.message(
                 TlsHandshakeMessages.CERTIFICATE_VERIFY,
                 body -> body.number(2, ours.scheme().number()).opaque(2, ours.sign(content))));
-        byte[] verifyData = TlsKeySchedule.verifyData(handshakeSecret, transcript.soFar());
+        byte[] verifyData = TlsKeySchedule.verifyData(handshakeSecret, transcript.currentDigest());
         send(TlsStructWriter.message(TlsHandshakeMessages.FINISHED, body -> body.bytes(verifyData)));
     }
 
@@ -216,7 +216,7 @@ final class TlsHandshake {
             throw TlsException.illegal(
                     "the CertificateVerify uses the unsupported signature scheme 0x" + Integer.toHexString(number));
         }
-        byte[] content = concat(setup.initiator() ? SERVER_SIGNS : CLIENT_SIGNS, transcript.soFar());
+        byte[] content = concat(setup.initiator() ? SERVER_SIGNS : CLIENT_SIGNS, transcript.currentDigest());
         if (remote == null || !remote.verify(scheme, content, signature)) {
             throw new TlsException(
                     TlsAlert.DECRYPT_ERROR,
@@ -231,7 +231,7 @@ final class TlsHandshake {
         require(message, TlsHandshakeMessages.FINISHED);
         byte[] expected = TlsStructWriter.message(
                 TlsHandshakeMessages.FINISHED,
-                body -> body.bytes(TlsKeySchedule.verifyData(handshakeSecret, transcript.soFar())));
+                body -> body.bytes(TlsKeySchedule.verifyData(handshakeSecret, transcript.currentDigest())));
         if (!MessageDigest.isEqual(expected, message)) {
             throw new TlsException(
                     TlsAlert.DECRYPT_ERROR,

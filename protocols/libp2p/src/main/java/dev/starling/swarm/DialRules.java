@@ -58,7 +58,7 @@ final class DialRules {
         Optional<Endpoint> endpoint = address.endpoint();
         if (endpoint.isPresent()) {
             IpAddress ip = endpoint.get().ip();
-            if (ip.isAny() || ip.isMulticastOrReserved()) {
+            if (ip.isWildcard() || ip.isMulticastOrReserved()) {
                 return refused("bad-address", ip + " is not a unicast address");
             }
             if (endpoint.get().port() == 0) {

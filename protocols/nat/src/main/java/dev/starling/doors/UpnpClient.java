@@ -178,7 +178,7 @@ final class UpnpClient implements MappingProtocol {
 
     private static Optional<IpAddress> ip(String text) {
         try {
-            return Optional.of(IpAddress.parse(text)).filter(ip -> ip.v4() && !ip.isAny());
+            return Optional.of(IpAddress.parse(text)).filter(ip -> ip.v4() && !ip.isWildcard());
         } catch (IllegalArgumentException invalid) {
             return Optional.empty();
         }

@@ -57,7 +57,7 @@ public record ObservedAddressReply(List<Integer> ports, Optional<IpAddress> obse
     /** Encodes the response, without a length prefix. */
     public Bytes encoded() {
         ProtoWriter out = new ProtoWriter();
-        ports.forEach(port -> out.number(1, port));
+        ports.forEach(port -> out.varint(1, port));
         observedIp.ifPresent(address -> out.bytes(2, address.toArray()));
         addresses.forEach(multiaddr -> out.bytes(3, multiaddr.bytes()));
         return out.toBytes();
@@ -76,7 +76,7 @@ public record ObservedAddressReply(List<Integer> ports, Optional<IpAddress> obse
         while (in.next()) {
             switch (in.field()) {
                 case 1 -> {
-                    long port = in.number();
+                    long port = in.varint();
                     if (ports.size() < PORTS_MAX && port >= 1024 && port <= 65_535) {
                         ports.add((int) port);
                     }

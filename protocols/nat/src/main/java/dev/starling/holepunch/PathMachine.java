@@ -215,8 +215,12 @@ public final class PathMachine implements Machine<DatagramInput<PathCommand>, Da
      * excluded.
      */
     private static boolean isPublic(Endpoint at) {
-        IpAddress ip = at.ip().leadsTo();
-        return at.port() >= 1024 && !ip.isAny() && !ip.isLoopback() && !ip.isPrivate() && !ip.isMulticastOrReserved();
+        IpAddress ip = at.ip().unwrapIpv4();
+        return at.port() >= 1024
+                && !ip.isWildcard()
+                && !ip.isLoopback()
+                && !ip.isPrivate()
+                && !ip.isMulticastOrReserved();
     }
 
     // ---- progress

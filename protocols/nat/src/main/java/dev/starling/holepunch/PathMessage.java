@@ -63,33 +63,33 @@ sealed interface PathMessage {
             case NatInfo facts -> encoded(facts);
             case Selection(int socket, int senderSocket) ->
                 new ProtoWriter()
-                        .number(1, 2)
-                        .number(11, socket)
-                        .number(13, senderSocket)
+                        .varint(1, 2)
+                        .varint(11, socket)
+                        .varint(13, senderSocket)
                         .toBytes();
-            case NoUdp() -> new ProtoWriter().number(1, 3).toBytes();
+            case NoUdp() -> new ProtoWriter().varint(1, 3).toBytes();
             case Padding(int bytes) ->
-                new ProtoWriter().number(1, 4).bytes(14, new byte[bytes]).toBytes();
+                new ProtoWriter().varint(1, 4).bytes(14, new byte[bytes]).toBytes();
         };
     }
 
     private static Bytes encoded(NatInfo facts) {
         NatProfile profile = facts.profile();
         ProtoWriter out = new ProtoWriter()
-                .number(1, 1)
+                .varint(1, 1)
                 .fixed64(2, facts.tag())
                 .bytes(3, facts.observed().ip().toArray())
-                .number(4, facts.observed().port())
-                .number(5, profile.nat().mapping().ordinal());
+                .varint(4, facts.observed().port())
+                .varint(5, profile.nat().mapping().ordinal());
         switch (profile.allocation().orElse(null)) {
             case null -> {}
-            case Allocation.Preserved() -> out.number(6, 1);
-            case Allocation.Sequential(int step) -> out.number(6, 2).number(9, step + STEP_MAX);
+            case Allocation.Preserved() -> out.varint(6, 1);
+            case Allocation.Sequential(int step) -> out.varint(6, 2).varint(9, step + STEP_MAX);
             case Allocation.Block(int low, int high) ->
-                out.number(6, 3).number(7, low).number(8, high);
-            case Allocation.Random() -> out.number(6, 4);
+                out.varint(6, 3).varint(7, low).varint(8, high);
+            case Allocation.Random() -> out.varint(6, 4);
         }
-        return out.number(10, profile.lastPort())
+        return out.varint(10, profile.lastPort())
                 .bool(12, facts.ambiguous())
                 .bytes(14, new byte[INITIAL_PADDING_BYTES])
                 .toBytes();
@@ -115,7 +115,7 @@ sealed interface PathMessage {
             } else if (field == 14) {
                 padding = in.bytes(BYTES_MAX).length();
             } else if (field < numbers.length) {
-                numbers[field] = small(in.number());
+                numbers[field] = small(in.varint());
             } else {
                 in.skip();
             }

@@ -61,7 +61,7 @@ final class Reflector {
      * private network, and no server may direct us to a multicast or broadcast address.
      */
     boolean isInSameScope(Endpoint named) {
-        IpAddress ip = named.ip().leadsTo();
+        IpAddress ip = named.ip().unwrapIpv4();
         return isUnicast(named)
                 && named.ip().v4() == endpoint.ip().v4()
                 && ip.isLoopback() == endpoint.ip().isLoopback()
@@ -70,7 +70,7 @@ final class Reflector {
 
     /** Returns whether the endpoint is a valid unicast endpoint. */
     static boolean isUnicast(Endpoint named) {
-        return named.port() != 0 && !named.ip().isAny() && !named.ip().isMulticastOrReserved();
+        return named.port() != 0 && !named.ip().isWildcard() && !named.ip().isMulticastOrReserved();
     }
 
     /** Discards a FILTERED result if the alternate endpoint did not respond to a direct request either. */

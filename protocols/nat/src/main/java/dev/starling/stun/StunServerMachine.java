@@ -125,7 +125,7 @@ public final class StunServerMachine implements Machine<DatagramInput<Void>, Dat
         if (!StunCodec.isMessage(data)) {
             return StunRejection.MALFORMED;
         }
-        if (from.port() == 0 || from.ip().isAny() || from.ip().isMulticastOrReserved()) {
+        if (from.port() == 0 || from.ip().isWildcard() || from.ip().isMulticastOrReserved()) {
             return StunRejection.BAD_SOURCE;
         }
         boolean withinRate = networks.take(from.ip().prefix(), 1, nowNs) && all.take(1, nowNs);
@@ -193,7 +193,7 @@ public final class StunServerMachine implements Machine<DatagramInput<Void>, Dat
      * is unknown.
      */
     private static void add(List<StunAttribute> all, int type, @Nullable Endpoint own) {
-        if (own != null && !own.ip().isAny()) {
+        if (own != null && !own.ip().isWildcard()) {
             all.add(StunAttribute.address(type, own));
         }
     }

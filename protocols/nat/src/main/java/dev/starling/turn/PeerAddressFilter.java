@@ -32,7 +32,7 @@ final class PeerAddressFilter {
 
     void addListenAddress(IpAddress address) {
         listening.add(address);
-        if (relayAddress.isAny()) {
+        if (relayAddress.isWildcard()) {
             relayAddress = address;
         }
     }
@@ -55,9 +55,9 @@ final class PeerAddressFilter {
      * server itself has one, because cloud providers run their metadata services there.
      */
     boolean allows(IpAddress named) {
-        IpAddress peer = named.leadsTo();
+        IpAddress peer = named.unwrapIpv4();
         return named.v4() == relayAddress.v4()
-                && !peer.isAny()
+                && !peer.isWildcard()
                 && !peer.isMulticastOrReserved()
                 && (!isLinkLocal(peer) || isLinkLocal(relayAddress))
                 && (peer.equals(relayAddress) || relayAddress.isLoopback() || !listening.contains(peer))

@@ -161,13 +161,13 @@ final class NatTypeDetector {
 
     void tick() {
         long now = context.now();
-        if (timers.due(Timer.START, now)) {
+        if (timers.pollExpired(Timer.START, now)) {
             begin();
         }
-        if (timers.due(Timer.RESEND, now)) {
+        if (timers.pollExpired(Timer.RESEND, now)) {
             resend();
         }
-        if (timers.due(Timer.END, now)) {
+        if (timers.pollExpired(Timer.END, now)) {
             if (stage == Stage.PROBING) {
                 reflect();
             } else if (stage == Stage.REFLECTING) {

@@ -27,8 +27,8 @@ import java.util.function.LongFunction;
  *
  * <pre>{@code
  * Dht dht = Dht.on(peer);
- * dht.provide(cid.hash()).await(Duration.ofMinutes(1));
- * List<KadPeer> providers = dht.providers(cid.hash()).await(Duration.ofMinutes(1));
+ * dht.startProviding(cid.hash()).await(Duration.ofMinutes(1));
+ * List<KadPeer> providers = dht.findProviders(cid.hash()).await(Duration.ofMinutes(1));
  * }</pre>
  *
  * <p>The routing table is filled from the peer's connections, so open the peer with
@@ -36,7 +36,7 @@ import java.util.function.LongFunction;
  * {@link Peer#open(PeerId, String...)} and {@link Peer#connect(PeerId, Duration)} look up unknown peers in the DHT
  * automatically. The peer remains in the DHT until it is closed.
  *
- * <p>Methods that return a {@link Quest} start a query and do not block. If the routing table is empty, a query waits
+ * <p>Methods that return a {@link DhtQuery} start a query and do not block. If the routing table is empty, a query waits
  * up to 10 seconds for a first node. A query can fail with a {@link PeerException} that has one of these codes:
  *
  * <ul>
@@ -50,7 +50,7 @@ import java.util.function.LongFunction;
  * <p>This class is thread-safe.
  */
 public final class Dht {
-    /** The validity period of an IPNS record that {@link #publish(String)} creates (ipns-record.md). */
+    /** The validity period of an IPNS record that {@link #publishName(String)} creates (ipns-record.md). */
     public static final Duration NAME_HOLDS = Duration.ofDays(2);
 
     private static final long NAME_TTL_NS = Duration.ofMinutes(5).toNanos();
@@ -70,7 +70,7 @@ public final class Dht {
 
     /**
      * Returns the first DHT that the peer has joined, or joins the public IPFS DHT if it has not joined any. This
-     * method does not wait for other nodes; see {@link #awaitMembers}.
+     * method does not wait for other nodes; see {@link #awaitRoutingTableSize}.
      */
     public static Dht on(Peer peer) {
         return on(peer, Optional.empty());
@@ -91,7 +91,7 @@ public final class Dht {
         ProtocolHost host = ProtocolHost.of(peer);
         JOIN_LOCK.lock();
         try {
-            Optional<DhtRegistry> known = host.joined(DhtRegistry.class);
+            Optional<DhtRegistry> known = host.findProtocol(DhtRegistry.class);
             DhtRegistry all = known.orElseGet(DhtRegistry::new);
             if (known.isEmpty()) {
                 host.add(all);
@@ -105,7 +105,7 @@ public final class Dht {
     // ---- peers
 
     /** Starts a lookup of a peer's addresses. The query fails with {@code NOT_FOUND} if no node knows the peer. */
-    public Quest<KadPeer> findPeer(PeerId peer) {
+    public DhtQuery<KadPeer> findAddresses(PeerId peer) {
         return service.begin(new KadWish.FindPeer(peer), done -> done.peers().getFirst());
     }
 
@@ -121,7 +121,7 @@ public final class Dht {
     }
 
     /** Starts a lookup of the DHT nodes closest to a key. The result lists the nearest node first. */
-    public Quest<List<KadPeer>> closest(Bytes key) {
+    public DhtQuery<List<KadPeer>> findClosestPeers(Bytes key) {
         return service.begin(new KadWish.Closest(key), KadNews.Done::peers);
     }
 
@@ -129,16 +129,16 @@ public final class Dht {
 
     /**
      * Announces that this peer provides the content with the given hash. The provider record is republished every 22
-     * hours by default, until {@link #withdraw} is called. The DHT does not store or serve the content itself.
+     * hours by default, until {@link #stopProviding} is called. The DHT does not store or serve the content itself.
      *
      * @return a query whose result lists the nodes that store the record
      */
-    public Quest<List<KadPeer>> provide(Multihash content) {
-        return provide(content.bytes());
+    public DhtQuery<List<KadPeer>> startProviding(Multihash content) {
+        return startProviding(content.bytes());
     }
 
-    /** Announces this peer as a provider like {@link #provide(Multihash)}, for DHTs whose keys are not multihashes. */
-    public Quest<List<KadPeer>> provide(Bytes key) {
+    /** Announces this peer as a provider like {@link #startProviding(Multihash)}, for DHTs whose keys are not multihashes. */
+    public DhtQuery<List<KadPeer>> startProviding(Bytes key) {
         return service.begin(new KadWish.Provide(key), KadNews.Done::peers);
     }
 
@@ -146,17 +146,17 @@ public final class Dht {
      * Stops republishing the provider record for some content, without blocking. Records on other nodes remain until
      * they expire.
      */
-    public void withdraw(Multihash content) {
+    public void stopProviding(Multihash content) {
         service.withdraw(new KadWish.Provide(content.bytes()));
     }
 
     /**
      * Starts a lookup of all providers of some content. It queries all nodes near the key, so false provider records
-     * cannot hide a real one. {@link Quest#onNews} reports each provider immediately as a {@link KadNews.Provider}, and
+     * cannot hide a real one. {@link DhtQuery#onEvent} reports each provider immediately as a {@link KadNews.Provider}, and
      * again if other addresses are found for it. Cancel the query once a provider has served you. The query fails with
      * {@code NOT_FOUND} if it finds no provider.
      */
-    public Quest<List<KadPeer>> providers(Multihash content) {
+    public DhtQuery<List<KadPeer>> findProviders(Multihash content) {
         return service.begin(new KadWish.FindProviders(content.bytes()), KadNews.Done::peers);
     }
 
@@ -166,25 +166,25 @@ public final class Dht {
      *
      * @param limit the maximum number of providers to return
      */
-    public Quest<List<KadPeer>> providers(Multihash content, int limit) {
-        return providers(content.bytes(), limit);
+    public DhtQuery<List<KadPeer>> findProviders(Multihash content, int limit) {
+        return findProviders(content.bytes(), limit);
     }
 
     /**
-     * Looks up providers like {@link #providers(Multihash, int)}, for DHTs whose keys are not multihashes.
+     * Looks up providers like {@link #findProviders(Multihash, int)}, for DHTs whose keys are not multihashes.
      *
      * @param limit the maximum number of providers to return
      */
-    public Quest<List<KadPeer>> providers(Bytes key, int limit) {
+    public DhtQuery<List<KadPeer>> findProviders(Bytes key, int limit) {
         return service.begin(new KadWish.FindProviders(key, limit), KadNews.Done::peers);
     }
 
     /**
-     * Returns a source of topic peers that uses this DHT: {@code Gossip.on(peer).discovery(dht.discovery())}. Each peer
+     * Returns a source of topic peers that uses this DHT: {@code Gossip.on(peer).discovery(dht.topicDiscovery())}. Each peer
      * in a topic announces itself as a provider of the hash of the topic's discovery name, and looks up the other
      * providers.
      */
-    public Discovery discovery() {
+    public Discovery topicDiscovery() {
         return new DhtDiscovery(service);
     }
 
@@ -197,7 +197,7 @@ public final class Dht {
      *     {@linkplain DhtOptions#validator validator}
      * @return a query whose result lists the nodes that store the value
      */
-    public Quest<List<KadPeer>> put(Bytes key, Bytes value) {
+    public DhtQuery<List<KadPeer>> putValue(Bytes key, Bytes value) {
         return service.begin(new KadWish.Put(key, value), KadNews.Done::peers);
     }
 
@@ -205,7 +205,7 @@ public final class Dht {
      * Starts a lookup of the value for a key. If nodes have different values, the namespace's validator selects the
      * best. The query fails with {@code NOT_FOUND} if no node has a valid value.
      */
-    public Quest<Bytes> get(Bytes key) {
+    public DhtQuery<Bytes> getValue(Bytes key) {
         List<Bytes> found = new ArrayList<>(1);
         return service.begin(
                 new KadWish.Get(key, QUORUM),
@@ -226,15 +226,15 @@ public final class Dht {
      *
      * @return a query whose result lists the nodes that store the record
      */
-    public Quest<List<KadPeer>> publish(String path) {
-        return publish(service.host().identity(), path);
+    public DhtQuery<List<KadPeer>> publishName(String path) {
+        return publishName(service.host().identity(), path);
     }
 
     /**
-     * Publishes an IPNS record like {@link #publish(String)}, but signs it with another key. The IPNS name is
+     * Publishes an IPNS record like {@link #publishName(String)}, but signs it with another key. The IPNS name is
      * {@code name.peerId()}.
      */
-    public Quest<List<KadPeer>> publish(Identity name, String path) {
+    public DhtQuery<List<KadPeer>> publishName(Identity name, String path) {
         return service.begin(
                 epochMs -> {
                     // Renewals reuse the first publication time as their sequence number, so a later publication from
@@ -256,7 +256,7 @@ public final class Dht {
      * Starts a lookup of the path to which an IPNS name points. The query fails with {@code NOT_FOUND} if no node has a
      * valid record.
      */
-    public Quest<String> resolve(PeerId name) {
+    public DhtQuery<String> resolveName(PeerId name) {
         List<String> found = new ArrayList<>(1);
         return service.begin(
                 new KadWish.Get(IpnsName.key(name), QUORUM),
@@ -301,11 +301,11 @@ public final class Dht {
 
     /**
      * Blocks until this peer has at least one address that it can advertise in the DHT. Call this before
-     * {@link #provide(Multihash)} so that the record contains an address.
+     * {@link #startProviding(Multihash)} so that the record contains an address.
      *
      * @return false if the timeout elapses first
      */
-    public boolean awaitReached(Duration timeout) {
+    public boolean awaitAdvertisableAddress(Duration timeout) {
         return service.awaitAddresses(timeout);
     }
 
@@ -314,7 +314,103 @@ public final class Dht {
      *
      * @return false if the timeout elapses first
      */
-    public boolean awaitMembers(int count, Duration timeout) {
+    public boolean awaitRoutingTableSize(int count, Duration timeout) {
         return service.awaitNodes(count, timeout);
+    }
+
+    /** @deprecated Use {@link #findAddresses}. */
+    @Deprecated
+    public Quest<KadPeer> findPeer(PeerId peer) {
+        return (Quest<KadPeer>) findAddresses(peer);
+    }
+
+    /** @deprecated Use {@link #findClosestPeers}. */
+    @Deprecated
+    public Quest<List<KadPeer>> closest(Bytes key) {
+        return (Quest<List<KadPeer>>) findClosestPeers(key);
+    }
+
+    /** @deprecated Use {@link #startProviding(Multihash)}. */
+    @Deprecated
+    public Quest<List<KadPeer>> provide(Multihash content) {
+        return (Quest<List<KadPeer>>) startProviding(content);
+    }
+
+    /** @deprecated Use {@link #startProviding(Bytes)}. */
+    @Deprecated
+    public Quest<List<KadPeer>> provide(Bytes key) {
+        return (Quest<List<KadPeer>>) startProviding(key);
+    }
+
+    /** @deprecated Use {@link #stopProviding}. */
+    @Deprecated
+    public void withdraw(Multihash content) {
+        stopProviding(content);
+    }
+
+    /** @deprecated Use {@link #findProviders(Multihash)}. */
+    @Deprecated
+    public Quest<List<KadPeer>> providers(Multihash content) {
+        return (Quest<List<KadPeer>>) findProviders(content);
+    }
+
+    /** @deprecated Use {@link #findProviders(Multihash, int)}. */
+    @Deprecated
+    public Quest<List<KadPeer>> providers(Multihash content, int limit) {
+        return (Quest<List<KadPeer>>) findProviders(content, limit);
+    }
+
+    /** @deprecated Use {@link #findProviders(Bytes, int)}. */
+    @Deprecated
+    public Quest<List<KadPeer>> providers(Bytes key, int limit) {
+        return (Quest<List<KadPeer>>) findProviders(key, limit);
+    }
+
+    /** @deprecated Use {@link #topicDiscovery}. */
+    @Deprecated
+    public Discovery discovery() {
+        return topicDiscovery();
+    }
+
+    /** @deprecated Use {@link #putValue}. */
+    @Deprecated
+    public Quest<List<KadPeer>> put(Bytes key, Bytes value) {
+        return (Quest<List<KadPeer>>) putValue(key, value);
+    }
+
+    /** @deprecated Use {@link #getValue}. */
+    @Deprecated
+    public Quest<Bytes> get(Bytes key) {
+        return (Quest<Bytes>) getValue(key);
+    }
+
+    /** @deprecated Use {@link #publishName(String)}. */
+    @Deprecated
+    public Quest<List<KadPeer>> publish(String path) {
+        return (Quest<List<KadPeer>>) publishName(path);
+    }
+
+    /** @deprecated Use {@link #publishName(Identity, String)}. */
+    @Deprecated
+    public Quest<List<KadPeer>> publish(Identity name, String path) {
+        return (Quest<List<KadPeer>>) publishName(name, path);
+    }
+
+    /** @deprecated Use {@link #resolveName}. */
+    @Deprecated
+    public Quest<String> resolve(PeerId name) {
+        return (Quest<String>) resolveName(name);
+    }
+
+    /** @deprecated Use {@link #awaitAdvertisableAddress}. */
+    @Deprecated
+    public boolean awaitReached(Duration timeout) {
+        return awaitAdvertisableAddress(timeout);
+    }
+
+    /** @deprecated Use {@link #awaitRoutingTableSize}. */
+    @Deprecated
+    public boolean awaitMembers(int count, Duration timeout) {
+        return awaitRoutingTableSize(count, timeout);
     }
 }

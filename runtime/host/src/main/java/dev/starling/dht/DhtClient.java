@@ -56,7 +56,7 @@ final class DhtClient {
 
                     @Override
                     public void failed(PeerException why) {
-                        host.count("kad-unreachable");
+                        host.incrementCounter("kad-unreachable");
                         machine.accept(new KadInput.Unanswered(number));
                     }
                 });
@@ -78,7 +78,7 @@ final class DhtClient {
         private void report(KadInput input) {
             if (!reported) {
                 reported = true;
-                host.home().execute(() -> machine.accept(input));
+                host.eventLoop().execute(() -> machine.accept(input));
             }
         }
 
@@ -95,7 +95,7 @@ final class DhtClient {
                 return;
             }
             if (!reported) {
-                host.count(code.equals("kad-malformed") ? code : "kad-unanswered");
+                host.incrementCounter(code.equals("kad-malformed") ? code : "kad-unanswered");
             }
             report(new KadInput.Unanswered(number));
         }

@@ -63,7 +63,7 @@ final class DhtDiscovery implements Discovery {
     @Override
     public void look(String name, Consumer<? super PeerId> found) {
         NameState state = names.computeIfAbsent(name, NameState::new);
-        long nowNs = service.host().home().nowNs();
+        long nowNs = service.host().eventLoop().nowNs();
         announce(state, nowNs);
         if (nowNs >= state.nextLookupNs) {
             state.nextLookupNs = nowNs + BACKOFF.delayNs(++state.lookups);

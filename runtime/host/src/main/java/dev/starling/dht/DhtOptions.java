@@ -45,7 +45,7 @@ public final class DhtOptions {
     private DhtOptions() {}
 
     /** Returns the default options, which select the public IPFS DHT. */
-    public static DhtOptions open() {
+    public static DhtOptions publicIpfs() {
         return new DhtOptions();
     }
 
@@ -58,7 +58,7 @@ public final class DhtOptions {
      * Returns options for a DHT on this machine or in the local network that uses either the public or the LAN protocol
      * id, with private addresses allowed. Use this for experiments and for local nodes of other implementations.
      */
-    public static DhtOptions nearby() {
+    public static DhtOptions anyLocalDht() {
         return new DhtOptions().privateAddresses(true).protocols(PUBLIC, LAN);
     }
 
@@ -68,7 +68,7 @@ public final class DhtOptions {
      *
      * @param prefix a prefix such as {@code /chat}; the leading slash is optional
      */
-    public static DhtOptions of(String prefix) {
+    public static DhtOptions forProtocolPrefix(String prefix) {
         return new DhtOptions().protocols((prefix.startsWith("/") ? "" : "/") + prefix + SUFFIX);
     }
 
@@ -133,5 +133,23 @@ public final class DhtOptions {
 
     KadConfig config() {
         return config;
+    }
+
+    /** @deprecated Use {@link #publicIpfs}. */
+    @Deprecated
+    public static DhtOptions open() {
+        return publicIpfs();
+    }
+
+    /** @deprecated Use {@link #anyLocalDht}. */
+    @Deprecated
+    public static DhtOptions nearby() {
+        return anyLocalDht();
+    }
+
+    /** @deprecated Use {@link #forProtocolPrefix}. */
+    @Deprecated
+    public static DhtOptions of(String prefix) {
+        return forProtocolPrefix(prefix);
     }
 }

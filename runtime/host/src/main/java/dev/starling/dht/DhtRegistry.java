@@ -16,7 +16,7 @@ final class DhtRegistry implements HostProtocol {
         if (wanted.isEmpty() && !all.isEmpty()) {
             return all.getFirst();
         }
-        DhtOptions options = wanted.orElseGet(DhtOptions::open);
+        DhtOptions options = wanted.orElseGet(DhtOptions::publicIpfs);
         for (DhtService joined : all) {
             if (joined.usesAnyOf(options.protocols())) {
                 throw new PeerException(

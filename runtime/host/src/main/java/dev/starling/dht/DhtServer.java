@@ -90,12 +90,12 @@ final class DhtServer implements HostProtocol {
             try {
                 request = KadCodec.decode(Bytes.wrap(bytes));
             } catch (IllegalArgumentException malformed) {
-                host.count("kad-malformed");
+                host.incrementCounter("kad-malformed");
                 refuse();
                 return;
             }
             pendingRequests++;
-            host.home().execute(() -> lookUpTarget(request, peer -> dispatch(request, peer)));
+            host.eventLoop().execute(() -> lookUpTarget(request, peer -> dispatch(request, peer)));
         }
 
         /**
@@ -109,13 +109,14 @@ final class DhtServer implements HostProtocol {
                 then.accept(Optional.empty());
                 return;
             }
-            host.book(book -> then.accept(book.peer(wanted.get(), host.home().nowNs())
-                    .filter(known -> known.connected())
-                    .map(known -> new KadPeer(
-                            wanted.get(),
-                            known.addresses().stream()
-                                    .map(address -> address.address())
-                                    .toList()))));
+            host.withPeerBook(book ->
+                    then.accept(book.peer(wanted.get(), host.eventLoop().nowNs())
+                            .filter(known -> known.connected())
+                            .map(known -> new KadPeer(
+                                    wanted.get(),
+                                    known.addresses().stream()
+                                            .map(address -> address.address())
+                                            .toList()))));
         }
 
         private void dispatch(KadMessage request, Optional<KadPeer> named) {

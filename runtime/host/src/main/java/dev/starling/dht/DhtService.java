@@ -19,7 +19,7 @@ import dev.starling.peer.Connection;
 import dev.starling.peer.Connection.Identified;
 import dev.starling.peer.PeerException;
 import dev.starling.peer.Pending;
-import dev.starling.peer.Shelf;
+import dev.starling.peer.ProtocolStore;
 import dev.starling.peer.Subscription;
 import dev.starling.peer.bootstrap.BootstrapStatus;
 import dev.starling.peer.link.LinkLoop;
@@ -28,7 +28,7 @@ import dev.starling.peer.protocol.HostConnection;
 import dev.starling.peer.protocol.HostProtocol;
 import dev.starling.peer.protocol.PeerSearch;
 import dev.starling.peer.protocol.ProtocolHost;
-import dev.starling.reach.Reach;
+import dev.starling.reach.Connectivity;
 import java.nio.charset.StandardCharsets;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -75,7 +75,7 @@ final class DhtService implements HostProtocol {
     private final LoopEnv<KadOutput> env;
     private final LinkLoop.Timer timer;
     private final LinkLoop.Timer maintenanceTimer;
-    private final Shelf store;
+    private final ProtocolStore store;
     private final RunningQueries queries;
     private final Map<PeerId, Renewal> renewals = new LinkedHashMap<>();
 
@@ -105,13 +105,13 @@ final class DhtService implements HostProtocol {
                 addressPolicy::isSubnetLimited);
         client = new DhtClient(host, addressPolicy, options.protocols(), this::feed, traffic);
         server = new DhtServer(host, options.protocols(), this::feed, traffic);
-        LinkLoop home = host.home();
+        LinkLoop home = host.eventLoop();
         env = new LoopEnv<>(home, this::out);
         timer = home.timer(() -> feed(new KadInput.Tick()));
         maintenanceTimer = home.timer(this::runMaintenance);
 
         queries = new RunningQueries(home, this::feed, () -> machine.members() > 0);
-        store = host.shelf(storeName(options.protocols().getFirst()));
+        store = host.protocolStore(storeName(options.protocols().getFirst()));
     }
 
     private static String storeName(String protocol) {
@@ -134,7 +134,7 @@ final class DhtService implements HostProtocol {
         if (ended) {
             return;
         }
-        machine.handle(input, env.now());
+        machine.handle(input, env.refreshTime());
         timer.at(machine.deadlineNs());
         int known = machine.members();
         if (known != status.known()) {
@@ -152,7 +152,7 @@ final class DhtService implements HostProtocol {
             case KadOutput.NoAnswer(long token, boolean refused) -> server.completeWithoutResponse(token, refused);
             case KadOutput.Tell(long query, KadNews event) -> queries.onEvent(query, event);
             case KadOutput.Keep(Left left) -> StoredRecordCodec.write(left).forEach(store::add);
-            case KadOutput.Count(String name) -> host.count(name);
+            case KadOutput.Count(String name) -> host.incrementCounter(name);
         }
     }
 
@@ -182,11 +182,11 @@ final class DhtService implements HostProtocol {
 
     /** Adds the addresses of a peer that the DHT has returned to the peer store, so that it can be dialed. */
     void addToPeerStore(KadPeer peer) {
-        host.book(book -> book.learned(
+        host.withPeerBook(book -> book.learned(
                 peer.id(),
                 peer.addresses(),
                 addressPolicy.assumedSource(),
-                host.home().nowNs()));
+                host.eventLoop().nowNs()));
     }
 
     Connection connect(KadPeer peer, Duration timeout) {
@@ -219,12 +219,12 @@ final class DhtService implements HostProtocol {
 
     private boolean await(BooleanSupplier condition, Duration timeout) {
         Pending<Boolean> fulfilled = host.pending();
-        host.home().execute(() -> {
+        host.eventLoop().execute(() -> {
             awaited.put(fulfilled, condition);
             updateStatus();
         });
         boolean inTime = fulfilled.await(timeout).orElse(false);
-        host.home().execute(() -> awaited.remove(fulfilled));
+        host.eventLoop().execute(() -> awaited.remove(fulfilled));
         return inTime;
     }
 
@@ -232,9 +232,9 @@ final class DhtService implements HostProtocol {
 
     @Override
     public void begin(ProtocolHost given) {
-        List<KadPeer> known = RoutingTableCodec.read(store.whole());
+        List<KadPeer> known = RoutingTableCodec.read(store.readBlob());
         List<Left> left = StoredRecordCodec.read(store.records());
-        unwatch = Reach.watch(host, this::hostChanged);
+        unwatch = Connectivity.onReachabilityChange(host, this::hostChanged);
         updateReachability();
         runMaintenance();
         if (!left.isEmpty()) {
@@ -250,7 +250,7 @@ final class DhtService implements HostProtocol {
     private void replayIdentify(HostConnection connection) {
         Pending<Identified> earlier = connection.identified();
         if (earlier.isDone()) {
-            earlier.onValue(known -> host.home().execute(() -> identified(connection, known)));
+            earlier.onValue(known -> host.eventLoop().execute(() -> identified(connection, known)));
         }
     }
 
@@ -269,7 +269,7 @@ final class DhtService implements HostProtocol {
                         .flatMap(address -> address.withoutPeerId().stream())
                         .toList());
         // A peer that is reachable only through a relay cannot serve many requests.
-        if (options.protocols().stream().noneMatch(connection::speaks) || connection.relayed()) {
+        if (options.protocols().stream().noneMatch(connection::supportsProtocol) || connection.relayed()) {
             feed(new KadInput.ServesNoMore(peer));
             return;
         }
@@ -302,7 +302,7 @@ final class DhtService implements HostProtocol {
 
     private void find(PeerSearch search) {
         PeerId wanted = search.peer();
-        Runnable done = search.looking();
+        Runnable done = search.beginLookup();
         queries.begin(
                 now -> new KadWish.FindPeer(wanted),
                 event -> {
@@ -329,7 +329,7 @@ final class DhtService implements HostProtocol {
     }
 
     private void runMaintenance() {
-        maintenanceTimer.at(host.home().nowNs() + MAINTENANCE_INTERVAL_NS);
+        maintenanceTimer.at(host.eventLoop().nowNs() + MAINTENANCE_INTERVAL_NS);
         persistRoutingTable();
         renewDue();
         updateStatus();
@@ -343,7 +343,7 @@ final class DhtService implements HostProtocol {
         feed(new KadInput.Reached(addresses));
         boolean direct = addresses.stream().anyMatch(address -> !address.has(MultiaddrProtocol.P2P_CIRCUIT));
         boolean serves = switch (options.mode()) {
-            case AUTO -> direct && (options.withPrivateAddresses() || Reach.isByStrangers(host));
+            case AUTO -> direct && (options.withPrivateAddresses() || Connectivity.acceptsUnsolicitedInbound(host));
             case CLIENT -> false;
             case SERVER -> true;
         };
@@ -360,7 +360,7 @@ final class DhtService implements HostProtocol {
     private void persistRoutingTable() {
         List<KadPeer> known = machine.known();
         if (!known.isEmpty()) {
-            store.whole(RoutingTableCodec.write(known));
+            store.writeBlob(RoutingTableCodec.write(known));
         }
     }
 
@@ -389,11 +389,11 @@ final class DhtService implements HostProtocol {
     void renew(PeerId name, LongFunction<KadWish> command) {
         renewals.put(
                 name,
-                new Renewal(command, host.home().nowNs() + options.config().republishNs()));
+                new Renewal(command, host.eventLoop().nowNs() + options.config().republishNs()));
     }
 
     private void renewDue() {
-        long nowNs = host.home().nowNs();
+        long nowNs = host.eventLoop().nowNs();
         for (Renewal one : List.copyOf(renewals.values())) {
             if (one.atNs <= nowNs) {
                 one.atNs = nowNs + options.config().republishNs();
@@ -401,7 +401,7 @@ final class DhtService implements HostProtocol {
                         one.command,
                         event -> {
                             if (event instanceof KadNews.Failed) {
-                                host.count("kad-not-republished");
+                                host.incrementCounter("kad-not-republished");
                                 one.atNs = Math.min(
                                         one.atNs, nowNs + options.config().refreshNs());
                             }
@@ -412,14 +412,14 @@ final class DhtService implements HostProtocol {
     }
 
     void withdraw(KadWish command) {
-        host.home().execute(() -> feed(new KadInput.Withdraw(command)));
+        host.eventLoop().execute(() -> feed(new KadInput.Withdraw(command)));
     }
 
-    <T> Quest<T> begin(KadWish command, Function<KadNews.Done, T> result) {
+    <T> DhtQuery<T> begin(KadWish command, Function<KadNews.Done, T> result) {
         return begin(command, event -> {}, result);
     }
 
-    <T> Quest<T> begin(KadWish command, Consumer<KadNews> listener, Function<KadNews.Done, T> result) {
+    <T> DhtQuery<T> begin(KadWish command, Consumer<KadNews> listener, Function<KadNews.Done, T> result) {
         return begin(now -> command, listener, result);
     }
 
@@ -429,17 +429,18 @@ final class DhtService implements HostProtocol {
      * @param command creates the command from the wall-clock time at which the query starts
      * @param listener receives each event before the application does
      */
-    <T> Quest<T> begin(LongFunction<KadWish> command, Consumer<KadNews> listener, Function<KadNews.Done, T> result) {
+    <T> DhtQuery<T> begin(LongFunction<KadWish> command, Consumer<KadNews> listener, Function<KadNews.Done, T> result) {
         Pending<T> pending = host.pending();
         long[] number = {-1};
-        Quest<T> query = new Quest<>(pending, () -> host.home().execute(() -> queries.cancel(number[0])));
+        @SuppressWarnings("deprecation") // The deprecated methods of Dht return the subclass.
+        DhtQuery<T> query = new Quest<>(pending, () -> host.eventLoop().execute(() -> queries.cancel(number[0])));
         if (leaving) {
             // The event loop of a closed peer runs no more tasks.
             pending.fail(new PeerException(
                     PeerException.Code.CLOSED, "the local peer was closed, so its DHT can no longer be used"));
             return query;
         }
-        host.home()
+        host.eventLoop()
                 .execute(() -> number[0] = queries.begin(
                         command,
                         event -> {

@@ -9,7 +9,7 @@ import dev.starling.identity.Hashes;
 import dev.starling.kad.Left;
 import dev.starling.kad.wire.KadCodec;
 import dev.starling.kad.wire.KadMessage;
-import dev.starling.peer.Shelf;
+import dev.starling.peer.ProtocolStore;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
@@ -26,7 +26,7 @@ final class StoredRecordCodec {
     private static final int IP_BYTES_MAX = 16;
     private static final int ENTRY_ID_BYTES = 8;
     /** The payload size of a piece, which leaves room for the piece's header fields. */
-    private static final int PIECE_BYTES = Shelf.RECORD_BYTES_MAX - 64;
+    private static final int PIECE_BYTES = ProtocolStore.RECORD_BYTES_MAX - 64;
 
     private static final int PIECES_MAX = 8;
 
@@ -39,10 +39,10 @@ final class StoredRecordCodec {
         ProtoWriter out = new ProtoWriter()
                 .bytes(1, KadCodec.encode(record.what()))
                 .bytes(2, record.from().bytes())
-                .number(3, record.epochMs());
+                .varint(3, record.epochMs());
         record.seenAt().ifPresent(ip -> out.bytes(4, ip.toArray()));
         Bytes whole = out.toBytes();
-        if (whole.length() <= Shelf.RECORD_BYTES_MAX) {
+        if (whole.length() <= ProtocolStore.RECORD_BYTES_MAX) {
             return List.of(whole);
         }
         int count = Math.ceilDiv(whole.length(), PIECE_BYTES);
@@ -55,8 +55,8 @@ final class StoredRecordCodec {
             int begin = i * PIECE_BYTES;
             pieces.add(new ProtoWriter()
                     .bytes(5, Bytes.of(name, 0, ENTRY_ID_BYTES))
-                    .number(6, i)
-                    .number(7, count)
+                    .varint(6, i)
+                    .varint(7, count)
                     .bytes(8, whole.slice(begin, Math.min(begin + PIECE_BYTES, whole.length())))
                     .toBytes());
         }
@@ -100,8 +100,8 @@ final class StoredRecordCodec {
         while (in.next()) {
             switch (in.field()) {
                 case 5 -> of = in.bytes(ENTRY_ID_BYTES);
-                case 6 -> number = in.number();
-                case 7 -> count = in.number();
+                case 6 -> number = in.varint();
+                case 7 -> count = in.varint();
                 case 8 -> bytes = in.bytes(PIECE_BYTES);
                 default -> in.skip();
             }
@@ -119,7 +119,7 @@ final class StoredRecordCodec {
             switch (in.field()) {
                 case 1 -> message = in.bytes(KadCodec.SENT_BYTES_MAX);
                 case 2 -> from = in.bytes(PEER_ID_BYTES_MAX);
-                case 3 -> epochMs = in.number();
+                case 3 -> epochMs = in.varint();
                 case 4 ->
                     seenAt = Optional.of(IpAddress.of(in.bytes(IP_BYTES_MAX).shared()));
                 default -> in.skip();

@@ -77,7 +77,7 @@ public final class Addresses {
      *
      * @throws PeerException with {@link PeerException.Code#BAD_ADDRESS} for any other form, including host names
      */
-    public static Endpoint udp(String address) {
+    public static Endpoint parseUdp(String address) {
         try {
             String bare = normalize(address);
             refusePortAlone(bare);
@@ -93,7 +93,7 @@ public final class Addresses {
      *
      * @throws PeerException with {@link PeerException.Code#BAD_ADDRESS} for any other form
      */
-    public static Multiaddr stream(String address) {
+    public static Multiaddr parseLibp2p(String address) {
         try {
             String bare = normalize(address);
             refusePortAlone(bare);
@@ -153,7 +153,7 @@ public final class Addresses {
      *
      * @throws PeerException with {@link PeerException.Code#BAD_ADDRESS} if they have different peer ids
      */
-    public static Optional<PeerId> common(List<Multiaddr> addresses) {
+    public static Optional<PeerId> commonPeerId(List<Multiaddr> addresses) {
         List<PeerId> named = addresses.stream()
                 .map(Multiaddr::peerId)
                 .flatMap(Optional::stream)
@@ -168,7 +168,7 @@ public final class Addresses {
     }
 
     /** Returns the addresses that contain a network location, omitting those that are only {@code /p2p/ID}. */
-    public static List<Multiaddr> places(List<Multiaddr> addresses) {
+    public static List<Multiaddr> filterDialable(List<Multiaddr> addresses) {
         return addresses.stream()
                 .filter(address -> address.withoutPeerId().isPresent())
                 .toList();
@@ -182,5 +182,29 @@ public final class Addresses {
         return address.endpoint()
                 .orElseThrow(
                         () -> new IllegalArgumentException("it has a host name, but an IP address is required here"));
+    }
+
+    /** @deprecated Use {@link #parseUdp}. */
+    @Deprecated
+    public static Endpoint udp(String address) {
+        return parseUdp(address);
+    }
+
+    /** @deprecated Use {@link #parseLibp2p}. */
+    @Deprecated
+    public static Multiaddr stream(String address) {
+        return parseLibp2p(address);
+    }
+
+    /** @deprecated Use {@link #commonPeerId}. */
+    @Deprecated
+    public static Optional<PeerId> common(List<Multiaddr> addresses) {
+        return commonPeerId(addresses);
+    }
+
+    /** @deprecated Use {@link #filterDialable}. */
+    @Deprecated
+    public static List<Multiaddr> places(List<Multiaddr> addresses) {
+        return filterDialable(addresses);
     }
 }

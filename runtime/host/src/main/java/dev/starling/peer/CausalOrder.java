@@ -19,11 +19,11 @@ import java.util.function.Consumer;
  *
  * <pre>{@code cluster.subscribe(CausalOrder.of(message -> show(message)));}</pre>
  *
- * <p>Most applications should use {@link Cluster#subscribeInOrder} instead. It adds a timeout, and with a
+ * <p>Most applications should use {@link PeerGroup#subscribeInOrder} instead. It adds a timeout, and with a
  * {@link PeerStore} it delivers buffered messages again after a restart. This class does neither.
  *
  * <p>If more than {@code waitingMax} messages are buffered, the oldest is delivered without its predecessor, which may
- * have expired or never existed. {@link #overtaken()} counts these deliveries. The ids of the last
+ * have expired or never existed. {@link #outOfOrderCount()} counts these deliveries. The ids of the last
  * {@code rememberedMax} delivered messages are remembered as predecessors.
  *
  * <p>This class is not thread-safe. It expects one message at a time, as a subscription delivers them, and calls the
@@ -88,7 +88,7 @@ public final class CausalOrder implements Consumer<Message> {
      * Marks a message as already delivered and delivers its buffered successors. Use this for messages that this peer
      * published itself or processed earlier.
      */
-    public void assume(Bytes packetId) {
+    public void markDelivered(Bytes packetId) {
         if (!waiting.containsKey(packetId)) {
             remember(packetId);
             List<Message> next = successors.remove(packetId);
@@ -109,7 +109,7 @@ public final class CausalOrder implements Consumer<Message> {
      * Stops waiting for the missing predecessor of a buffered message. Delivers the message now, after any of its
      * predecessors that are also buffered. Does nothing if the message is not buffered.
      */
-    public void release(Bytes packetId) {
+    public void skipPredecessor(Bytes packetId) {
         Message first = waiting.get(packetId);
         // An untrusted peer may link messages in a cycle.
         for (int steps = 0; first != null; steps++) {
@@ -155,17 +155,47 @@ public final class CausalOrder implements Consumer<Message> {
     }
 
     /** Returns whether the message with this id is buffered, waiting for its predecessor. */
-    public boolean waits(Bytes packetId) {
+    public boolean isBuffered(Bytes packetId) {
         return waiting.containsKey(packetId);
     }
 
     /** Returns the number of buffered messages. */
-    public int waiting() {
+    public int bufferedCount() {
         return waiting.size();
     }
 
     /** Returns the number of messages that were delivered without their predecessor. */
-    public long overtaken() {
+    public long outOfOrderCount() {
         return overtaken;
+    }
+
+    /** @deprecated Use {@link #markDelivered}. */
+    @Deprecated
+    public void assume(Bytes packetId) {
+        markDelivered(packetId);
+    }
+
+    /** @deprecated Use {@link #skipPredecessor}. */
+    @Deprecated
+    public void release(Bytes packetId) {
+        skipPredecessor(packetId);
+    }
+
+    /** @deprecated Use {@link #isBuffered}. */
+    @Deprecated
+    public boolean waits(Bytes packetId) {
+        return isBuffered(packetId);
+    }
+
+    /** @deprecated Use {@link #bufferedCount}. */
+    @Deprecated
+    public int waiting() {
+        return bufferedCount();
+    }
+
+    /** @deprecated Use {@link #outOfOrderCount}. */
+    @Deprecated
+    public long overtaken() {
+        return outOfOrderCount();
     }
 }

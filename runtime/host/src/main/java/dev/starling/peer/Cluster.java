@@ -1,161 +1,26 @@
 package dev.starling.peer;
 
 import dev.starling.core.Bytes;
-import dev.starling.srp.ClusterKeys;
-import java.time.Duration;
-import java.util.Collection;
-import java.util.List;
-import java.util.Optional;
 import java.util.function.Consumer;
-import java.util.function.Function;
 
-/**
- * A group of the Stream Relay Protocol (SRP) that this peer has joined with {@link Peer#cluster(String, String)}.
- * Members publish messages that are encrypted with the group's key. Other peers cache and forward them, so members that
- * are offline can receive them later.
- *
- * <p>Each subscription calls its handler on its own thread, one message at a time, so the handler may block. A
- * subscription queues up to 4,096 messages. Further messages are dropped and counted in {@link Subscription#dropped()}.
- * Subscribe immediately after joining: a message that no handler has received waits for a subscriber only during the
- * first second.
- *
- * <p>This type is thread-safe, and its methods do not block unless stated. Methods that send throw a
- * {@link PeerException} with {@code CLOSED} if the peer is closed, or with {@code BUSY} if its command queue is full.
- */
-public interface Cluster {
-    /** Returns the ids and keys of this group. */
-    ClusterKeys keys();
-
-    /** Publishes a signed message with the event name "message". See {@link #publish(PublishOptions, byte[])}. */
-    default Publication publish(byte[] message) {
-        return publish(PublishOptions.DEFAULT, message);
-    }
-
-    /**
-     * Publishes text in UTF-8 as a signed message with the event name "message". See
-     * {@link #publish(PublishOptions, byte[])}.
-     */
-    default Publication publish(String message) {
-        return publish(Bytes.utf8(message).shared());
-    }
-
-    /**
-     * Encrypts a message for the group and multicasts it. A message larger than 864 bytes is fragmented. This peer's
-     * own subscriptions do not receive it.
-     *
-     * @return a handle for tracking the storage and replication of the message
-     * @throws PeerException with {@code TOO_LARGE} if the message exceeds the fragment limit of
-     *     {@link dev.starling.srp.SrpConfig}, which is about 1 MB by default, or with {@code CLOSED} or {@code BUSY}
-     */
-    Publication publish(PublishOptions options, byte[] message);
-
-    /**
-     * Subscribes to all messages of the group, in order of arrival. If the peer has a {@link PeerStore}, the handler
-     * first receives the messages that no handler processed before the last restart.
-     */
-    Subscription subscribe(Consumer<Message> handler);
-
-    /**
-     * Subscribes like {@link #subscribe(Consumer)}, but only to messages with the given
-     * {@linkplain PublishOptions#event(String) event name}.
-     */
-    Subscription subscribe(String event, Consumer<Message> handler);
-
-    /**
-     * Subscribes to all messages of the group in causal order, so that each message is delivered after its
-     * {@linkplain PublishOptions#after(Bytes) predecessor}. The peer requests missing predecessors from its neighbours.
-     * If 4,096 messages or 32 MiB are waiting, the oldest is delivered early.
-     *
-     * @param timeout the time after which a message is delivered without its predecessor, which may have expired; the
-     *     actual delay can be one eighth longer
-     * @throws IllegalArgumentException if that time is less than 10 ms
-     */
-    default Subscription subscribeInOrder(Duration timeout, Consumer<Message> handler) {
-        throw new PeerException(
-                PeerException.Code.UNSUPPORTED,
-                "this Cluster does not support causal order; use a Cluster that a Starling peer has joined");
-    }
-
-    /**
-     * Retrieves a message of this group by its id. If it is not in the local cache, the peer requests it from its
-     * neighbours for a few seconds, and also delivers it to the subscriptions when it arrives.
-     *
-     * @return a result that remains pending if no peer has the message. It fails with {@code CLOSED} when the group is
-     *     left, or with {@code BUSY} when 4,096 later fetches are pending
-     * @throws IllegalArgumentException if the id is not 32 bytes long
-     */
-    default Pending<Message> fetch(Bytes packetId) {
-        throw new PeerException(
-                PeerException.Code.UNSUPPORTED,
-                "this Cluster does not support fetch of a message by its id; use a Cluster that a"
-                        + " Starling peer has joined");
-    }
-
-    /**
-     * Rotates the keys of a {@linkplain ClusterKeys#strict() strict} group by sending the keys of a successor group to
-     * selected members, which excludes all others. The members receive them through {@link #onRotation}, and the
-     * message lives for seven days. The caller must join the successor group itself and persist its
-     * {@link ClusterKeys#sharedKey()}.
-     *
-     * @param next the keys of the successor group, derived from an unguessable secret
-     * @param members the Ed25519 public keys of at most 10,000 members, as returned by {@link Message#signer()}
-     * @throws IllegalArgumentException if either group is not strict, both have the same key, or the member list is too
-     *     long or contains an invalid key
-     */
-    default Publication rotate(ClusterKeys next, Collection<Bytes> members) {
-        throw new PeerException(
-                PeerException.Code.UNSUPPORTED,
-                "this Cluster does not support key rotation; use a Cluster that a Starling peer has joined");
-    }
-
-    /**
-     * Subscribes to the key rotations that {@code owner} addresses to this peer. Rotations by other members are
-     * ignored. The handler also receives up to 16 earlier rotations that no handler has processed.
-     *
-     * @param owner the Ed25519 public key of the member that may rotate the keys
-     * @throws IllegalArgumentException if this group is not strict or {@code owner} is not a valid key
-     */
-    default Subscription onRotation(Bytes owner, Consumer<ClusterKeys> handler) {
-        throw new PeerException(
-                PeerException.Code.UNSUPPORTED,
-                "this Cluster does not support key rotation; use a Cluster that a Starling peer has joined");
-    }
-
-    /**
-     * Sends an unreliable unicast message to one known peer, directly or through its proxy. Despite the name, this is
-     * unrelated to libp2p {@link Stream}s. Nothing is retransmitted, and the loss of any packet of about 1 kB loses the
-     * whole message, so publish large messages instead.
-     *
-     * @param peerId the recipient's 32-byte SRP id, as returned by {@link Peer#id()}
-     * @param event the event name
-     * @return a result that becomes true when all packets have been sent at the pace of the path. It becomes false if
-     *     the peer is unknown, disconnects in the meantime, or already has 2 MB queued
-     */
+/** @deprecated Use {@link PeerGroup}. */
+@Deprecated
+public interface Cluster extends PeerGroup {
+    /** @deprecated Use {@link #sendUnicast}. */
+    @Deprecated
     Pending<Boolean> stream(Bytes peerId, String event, byte[] message);
 
-    /** Subscribes to the unicast messages that other members send to this peer with {@link #stream}. */
+    /** @deprecated Use {@link #onUnicast}. */
+    @Deprecated
     Subscription onStream(Consumer<StreamMessage> handler);
 
-    /**
-     * Sends a query to all peers and passes their responses to {@code handler} until the subscription is closed.
-     *
-     * @param json the query, a JSON object in ASCII
-     * @throws PeerException with {@code TOO_LARGE} if the query does not fit into one packet, or with {@code CLOSED} or
-     *     {@code BUSY}
-     */
-    Subscription query(String json, Consumer<Answer> handler);
+    @Override
+    default Pending<Boolean> sendUnicast(Bytes peerId, String event, byte[] message) {
+        return stream(peerId, event, message);
+    }
 
-    /**
-     * Registers a handler for the queries of other peers. The handler returns a response, or empty to send no response.
-     */
-    Subscription onQuery(Function<Question, Optional<byte[]>> handler);
-
-    /**
-     * Returns the sorted SRP ids of the currently known members of this group. Blocks briefly while it consults the
-     * event loop.
-     */
-    List<Bytes> peers();
-
-    /** Leaves the group and closes all its subscriptions. */
-    void leave();
+    @Override
+    default Subscription onUnicast(Consumer<StreamMessage> handler) {
+        return onStream(handler);
+    }
 }

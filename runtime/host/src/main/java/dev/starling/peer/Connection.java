@@ -28,7 +28,7 @@ public interface Connection {
     boolean outbound();
 
     /**
-     * Returns whether this connection goes through a relay, which may close it at its {@link #limit}. If the two peers
+     * Returns whether this connection goes through a relay, which may close it at its {@link #relayLimit}. If the two peers
      * can reach each other, they soon establish an additional direct connection. New streams then use the direct
      * connection, even if they are opened on this object.
      */
@@ -40,6 +40,12 @@ public interface Connection {
      * Returns the remaining allowance of a relayed connection. The result is empty for a direct connection and for a
      * relay without limits.
      */
+    default Optional<RelayLimit> relayLimit() {
+        return limit();
+    }
+
+    /** @deprecated Use {@link #relayLimit}. */
+    @Deprecated
     default Optional<RelayLimit> limit() {
         return Optional.empty();
     }
@@ -98,6 +104,12 @@ public interface Connection {
     Duration ping(Duration timeout);
 
     /** Returns the number of streams that are in use on this connection. */
+    default int streamCount() {
+        return streams();
+    }
+
+    /** @deprecated Use {@link #streamCount}. */
+    @Deprecated
     int streams();
 
     /** Returns true until either side starts to close this connection or it fails. */

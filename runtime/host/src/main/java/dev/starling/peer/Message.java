@@ -4,14 +4,14 @@ import dev.starling.core.Bytes;
 import java.util.Optional;
 
 /**
- * A message received in a {@link Cluster}. Instances are immutable and thread-safe.
+ * A message received in a {@link PeerGroup}. Instances are immutable and thread-safe.
  *
  * @param clusterId the id of the cluster, which identifies the group together with {@code subclusterId}
  * @param subclusterId the id of the subcluster
  * @param packetId the globally unique id of this message; pass it to {@link PublishOptions#after(Bytes)} to publish a
  *     reply in causal order
  * @param previousId the id of the message that this one follows, if any
- * @param eventHash the SHA-256 hash of the event name, or empty bytes for a {@linkplain PublishOptions#bare() bare}
+ * @param eventHash the SHA-256 hash of the event name, or empty bytes for a {@linkplain PublishOptions#withoutEventAndSignature() bare}
  *     packet
  * @param signer the Ed25519 public key that the sender claims, or empty bytes if the message is unsigned
  * @param verified whether the signature is valid. SRP version 6 leaves the first 64 bytes of a message unsigned, except

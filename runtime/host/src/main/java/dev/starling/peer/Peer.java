@@ -19,9 +19,9 @@ import java.util.function.Consumer;
  * <ul>
  *   <li><b>libp2p</b> provides connections and streams. The main methods are {@link #peerId()}, {@link #addresses()},
  *       {@link #handle}, {@link #connect(Multiaddr)} and {@link #open(PeerId, String...)}.
- *   <li>The <b>Stream Relay Protocol</b> (SRP) provides groups over UDP. Its methods are {@link #id()},
- *       {@link #cluster(String, String)}, {@link #ready()}, {@link #localEndpoint()}, {@link #introduce},
- *       {@link #onPacket}, {@link #publish}, {@link #link} and {@link #awaitLinks}. If the peer was opened with
+ *   <li>The <b>Stream Relay Protocol</b> (SRP) provides groups over UDP. Its methods are {@link #srpId()},
+ *       {@link #joinGroup(String, String)}, {@link #natDetection()}, {@link #srpEndpoint()}, {@link #addSrpBootstrap},
+ *       {@link #onGroupMessage}, {@link #publish}, {@link #srpLink} and {@link #awaitSrpLinks}. If the peer was opened with
  *       {@link PeerOptions#srp(boolean) srp(false)}, they fail with {@code UNSUPPORTED}, except for {@code id} and
  *       {@code link}.
  * </ul>
@@ -36,11 +36,17 @@ public interface Peer extends AutoCloseable {
      * Returns this peer's SRP id, which is the 32-byte SHA-256 hash of its public key. For libp2p, use
      * {@link #peerId()}.
      */
+    default Bytes srpId() {
+        return id();
+    }
+
+    /** @deprecated Use {@link #srpId}. */
+    @Deprecated
     Bytes id();
 
     /**
      * Returns the {@linkplain PeerOptions#label(String) label} from the options, or by default the first eight
-     * hexadecimal digits of {@link #id()}.
+     * hexadecimal digits of {@link #srpId()}.
      */
     String label();
 
@@ -49,6 +55,12 @@ public interface Peer extends AutoCloseable {
      *
      * @throws PeerException with {@code UNSUPPORTED} if the peer was opened without the Stream Relay Protocol
      */
+    default Endpoint srpEndpoint() {
+        return localEndpoint();
+    }
+
+    /** @deprecated Use {@link #srpEndpoint}. */
+    @Deprecated
     Endpoint localEndpoint();
 
     /**
@@ -63,22 +75,46 @@ public interface Peer extends AutoCloseable {
      * Returns a result that completes when SRP has detected the NAT type, after which the peer can join groups and
      * publish. It fails with {@code CLOSED} if the peer is closed first. For libp2p, use {@link #awaitReachable}.
      */
+    default Pending<Reachability> natDetection() {
+        return ready();
+    }
+
+    /** @deprecated Use {@link #natDetection}. */
+    @Deprecated
     Pending<Reachability> ready();
 
     /**
      * Adds an SRP bootstrap peer at run time, without blocking. This peer pings it and links with it if it responds.
      */
+    default void addSrpBootstrap(Endpoint endpoint) {
+        introduce(endpoint);
+    }
+
+    /** @deprecated Use {@link #addSrpBootstrap}. */
+    @Deprecated
     void introduce(Endpoint endpoint);
 
     /**
      * Joins the group whose name is also its secret, so anyone who knows the name can read its messages. See
-     * {@link #cluster(ClusterKeys)}.
+     * {@link #joinGroup(ClusterKeys)}.
      */
+    default PeerGroup joinGroup(String name) {
+        return cluster(name);
+    }
+
+    /** @deprecated Use {@link #joinGroup(String)}. */
+    @Deprecated
     default Cluster cluster(String name) {
         return cluster(ClusterKeys.derive(name, name));
     }
 
-    /** Joins the group with the given name and shared secret. See {@link #cluster(ClusterKeys)}. */
+    /** Joins the group with the given name and shared secret. See {@link #joinGroup(ClusterKeys)}. */
+    default PeerGroup joinGroup(String name, String secret) {
+        return cluster(name, secret);
+    }
+
+    /** @deprecated Use {@link #joinGroup(String, String)}. */
+    @Deprecated
     default Cluster cluster(String name, String secret) {
         return cluster(ClusterKeys.derive(name, secret));
     }
@@ -89,12 +125,24 @@ public interface Peer extends AutoCloseable {
      * @throws PeerException with {@code UNSUPPORTED} if the peer was opened without SRP, {@code CLOSED} if it is
      *     closed, or {@code BUSY} if its command queue is full
      */
+    default PeerGroup joinGroup(ClusterKeys keys) {
+        return cluster(keys);
+    }
+
+    /** @deprecated Use {@link #joinGroup(ClusterKeys)}. */
+    @Deprecated
     Cluster cluster(ClusterKeys keys);
 
     /**
      * Subscribes to the messages of all joined groups. The handler runs on its own thread, one message at a time, and
      * may block.
      */
+    default Subscription onGroupMessage(Consumer<Message> handler) {
+        return onPacket(handler);
+    }
+
+    /** @deprecated Use {@link #onGroupMessage}. */
+    @Deprecated
     Subscription onPacket(Consumer<Message> handler);
 
     /**
@@ -106,7 +154,7 @@ public interface Peer extends AutoCloseable {
     record Publish(Bytes clusterId, byte[] message) {}
 
     /**
-     * Publishes a message to a joined group, like {@link Cluster#publish(byte[])}, without blocking.
+     * Publishes a message to a joined group, like {@link PeerGroup#publish(byte[])}, without blocking.
      *
      * @throws PeerException with {@code UNSUPPORTED} if no group with this cluster id has been joined
      */
@@ -120,7 +168,7 @@ public interface Peer extends AutoCloseable {
     /**
      * Returns the libp2p addresses at which other peers can connect, each ending with this peer's id. The list can
      * include relay addresses and changes over time. It is empty if the peer has no libp2p listener. The SRP address is
-     * {@link #localEndpoint()}.
+     * {@link #srpEndpoint()}.
      */
     List<Multiaddr> addresses();
 
@@ -187,6 +235,12 @@ public interface Peer extends AutoCloseable {
      * Dials a new connection even if one to the same peer exists. Otherwise it blocks and fails like
      * {@link #connect(List, Duration)}.
      */
+    default Connection dialNewConnection(List<Multiaddr> addresses, Duration timeout) {
+        return connectAnew(addresses, timeout);
+    }
+
+    /** @deprecated Use {@link #dialNewConnection}. */
+    @Deprecated
     Connection connectAnew(List<Multiaddr> addresses, Duration timeout);
 
     /**
@@ -262,6 +316,12 @@ public interface Peer extends AutoCloseable {
      * @param peerId the remote peer's 32-byte SRP id
      * @throws PeerException with {@code TIMEOUT} if the event loop does not respond within 5 seconds
      */
+    default Optional<PeerStatus.Link> srpLink(Bytes peerId) {
+        return link(peerId);
+    }
+
+    /** @deprecated Use {@link #srpLink}. */
+    @Deprecated
     Optional<PeerStatus.Link> link(Bytes peerId);
 
     /**
@@ -270,6 +330,12 @@ public interface Peer extends AutoCloseable {
      *
      * @return false if the timeout elapses first
      */
+    default boolean awaitSrpLinks(int count, Duration timeout) {
+        return awaitLinks(count, timeout);
+    }
+
+    /** @deprecated Use {@link #awaitSrpLinks}. */
+    @Deprecated
     boolean awaitLinks(int count, Duration timeout);
 
     /**

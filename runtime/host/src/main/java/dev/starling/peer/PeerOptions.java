@@ -34,7 +34,7 @@ import org.jspecify.annotations.Nullable;
  * <p>Most applications need only {@link #listen}, {@link #bootstrap(String)} and perhaps {@link #store(PeerStore)},
  * {@link #mdns(boolean)} or {@link #mapPorts(boolean)}. Each setter modifies and returns this object. The methods
  * without parameters are getters for world implementations. "SRP" stands for the Stream Relay Protocol, on which
- * {@link Cluster}s run.
+ * {@link PeerGroup}s run.
  *
  * <p>No method blocks. This class is not thread-safe. Do not modify an instance after the callback has returned.
  */
@@ -93,7 +93,7 @@ public final class PeerOptions {
      */
     public PeerOptions listen(String address) {
         if (Addresses.isLibp2p(address)) {
-            streamListen.add(Addresses.stream(address));
+            streamListen.add(Addresses.parseLibp2p(address));
         } else {
             listen = address;
             listensForDatagrams = true;
@@ -133,13 +133,13 @@ public final class PeerOptions {
      * @throws PeerException with {@code BAD_ADDRESS} if the address is malformed or has a wildcard IP address or port 0
      */
     public PeerOptions announce(String address) {
-        Multiaddr parsed = Addresses.stream(address);
+        Multiaddr parsed = Addresses.parseLibp2p(address);
         boolean anyPort = parsed.first(MultiaddrProtocol.TCP)
                 .or(() -> parsed.first(MultiaddrProtocol.UDP))
                 .map(Component::text)
                 .filter("0"::equals)
                 .isPresent();
-        if (anyPort || parsed.endpoint().filter(at -> at.ip().isAny()).isPresent()) {
+        if (anyPort || parsed.endpoint().filter(at -> at.ip().isWildcard()).isPresent()) {
             throw new PeerException(
                     PeerException.Code.BAD_ADDRESS,
                     "cannot announce " + address
@@ -246,7 +246,7 @@ public final class PeerOptions {
      * Sets the factory for the built-in protocols of the libp2p host. Unlike {@link #protocol}, this does not cause
      * libp2p to start. It is meant for world implementations.
      */
-    public PeerOptions brings(Supplier<List<HostProtocol>> value) {
+    public PeerOptions builtInProtocols(Supplier<List<HostProtocol>> value) {
         builtInProtocols = value;
         return this;
     }
@@ -267,20 +267,20 @@ public final class PeerOptions {
      *   <li>{@code /ip4/…/udp/PORT} is for SRP only.
      *   <li>{@code /ip4/…/tcp/PORT}, {@code /dns4/NAME/tcp/PORT/…} and {@code /dnsaddr/NAME}, which resolves to a list,
      *       are for libp2p only. They are dialed at startup, and again while there are
-     *       {@linkplain #bootstrapBelow(int) too few connections}.
+     *       {@linkplain #bootstrapRedialThreshold(int) too few connections}.
      * </ul>
      *
      * @throws PeerException with {@code BAD_ADDRESS} if the address is malformed
      */
     public PeerOptions bootstrap(String address) {
         if (Addresses.isLibp2p(address)) {
-            streamBootstrap.add(Addresses.stream(address));
+            streamBootstrap.add(Addresses.parseLibp2p(address));
         } else if (Addresses.isHostAndPort(address)) {
-            Multiaddr seed = Addresses.stream(address);
+            Multiaddr seed = Addresses.parseLibp2p(address);
             seeds.add(seed);
             seed.endpoint().ifPresent(bootstrap::add);
         } else {
-            bootstrap.add(Addresses.udp(address));
+            bootstrap.add(Addresses.parseUdp(address));
         }
         return this;
     }
@@ -289,7 +289,7 @@ public final class PeerOptions {
      * Sets the number of libp2p connections below which the bootstrap peers are dialed again, with backoff. The default
      * is 4.
      */
-    public PeerOptions bootstrapBelow(int connections) {
+    public PeerOptions bootstrapRedialThreshold(int connections) {
         bootstrapBelow = connections;
         return this;
     }
@@ -323,7 +323,7 @@ public final class PeerOptions {
      * Sets whether this peer is an SRP bootstrap node, which the specification calls an indexed peer. Such a node must
      * be publicly reachable, has no cluster and skips NAT detection. The default is false.
      */
-    public PeerOptions indexed(boolean value) {
+    public PeerOptions srpBootstrapNode(boolean value) {
         indexed = value;
         return this;
     }
@@ -394,7 +394,7 @@ public final class PeerOptions {
      * @throws PeerException with {@code BAD_ADDRESS} if the configured address is not a UDP endpoint
      */
     public Endpoint listenEndpoint() {
-        return listensForDatagrams ? Addresses.udp(listen) : DefaultListeners.forSrp(bootstrap, seeds);
+        return listensForDatagrams ? Addresses.parseUdp(listen) : DefaultListeners.forSrp(bootstrap, seeds);
     }
 
     /** Returns the SRP bootstrap peers that were given by IP address. */
@@ -412,7 +412,7 @@ public final class PeerOptions {
     }
 
     /** Returns the libp2p bootstrap peers. */
-    public List<Multiaddr> streamBootstrap() {
+    public List<Multiaddr> libp2pBootstrap() {
         List<Multiaddr> all = new ArrayList<>(streamBootstrap);
         all.addAll(seeds);
         return List.copyOf(all);
@@ -423,7 +423,7 @@ public final class PeerOptions {
      * first uses it.
      */
     public boolean startsLibp2p() {
-        return !streamAddresses().isEmpty()
+        return !libp2pListenAddresses().isEmpty()
                 || !streamBootstrap.isEmpty()
                 || (!withSrp && !seeds.isEmpty())
                 || !protocols.isEmpty()
@@ -431,8 +431,10 @@ public final class PeerOptions {
     }
 
     /** Returns the listen addresses that {@link #listenByDefault} implies, or an empty list if it does not apply. */
-    public List<Multiaddr> defaultStreamAddresses() {
-        return listensByDefault && streamAddresses().isEmpty() ? DefaultListeners.of(streamBootstrap()) : List.of();
+    public List<Multiaddr> defaultLibp2pListenAddresses() {
+        return listensByDefault && libp2pListenAddresses().isEmpty()
+                ? DefaultListeners.of(libp2pBootstrap())
+                : List.of();
     }
 
     /** Returns whether multicast DNS is enabled. */
@@ -446,21 +448,21 @@ public final class PeerOptions {
     }
 
     /** Returns the number of libp2p connections below which the bootstrap peers are dialed again. */
-    public int bootstrapBelow() {
+    public int bootstrapRedialThreshold() {
         return bootstrapBelow;
     }
 
     /** Returns the configured libp2p listen addresses. */
-    public List<Multiaddr> streamAddresses() {
+    public List<Multiaddr> libp2pListenAddresses() {
         List<Multiaddr> all = new ArrayList<>(streamListen);
         if (!withSrp && listensForDatagrams && !isMultiaddr(listen)) {
-            all.add(Addresses.stream(listen));
+            all.add(Addresses.parseLibp2p(listen));
         }
         return List.copyOf(all);
     }
 
     /** Returns the configured SRP listen address if it is ignored because SRP is disabled. */
-    public Optional<String> unusedAddress() {
+    public Optional<String> ignoredSrpAddress() {
         return !withSrp && listensForDatagrams && isMultiaddr(listen) ? Optional.of(listen) : Optional.empty();
     }
 
@@ -479,12 +481,12 @@ public final class PeerOptions {
     }
 
     /** Returns the listener that was set with {@link #onWrongBootstrap}. */
-    public Consumer<? super String> bootstrapNews() {
+    public Consumer<? super String> wrongBootstrapListener() {
         return wrongBootstrapListener;
     }
 
     /** Returns the listener that was set with {@link #onPortMapping}. */
-    public Consumer<? super String> portNews() {
+    public Consumer<? super String> portMappingListener() {
         return portMappingListener;
     }
 
@@ -509,7 +511,7 @@ public final class PeerOptions {
     }
 
     /** Returns the listeners that were added with {@link #onConnection}. */
-    public List<Consumer<? super ConnectionEvent>> listeners() {
+    public List<Consumer<? super ConnectionEvent>> connectionListeners() {
         return List.copyOf(listeners);
     }
 
@@ -518,8 +520,8 @@ public final class PeerOptions {
         return List.copyOf(protocols);
     }
 
-    /** Creates the built-in protocols by calling the factory that was set with {@link #brings}. */
-    public List<HostProtocol> brought() {
+    /** Creates the built-in protocols by calling the factory that was set with {@link #builtInProtocols}. */
+    public List<HostProtocol> createBuiltInProtocols() {
         return builtInProtocols.get();
     }
 
@@ -529,7 +531,7 @@ public final class PeerOptions {
     }
 
     /** Returns whether this peer is an SRP bootstrap node. */
-    public boolean isIndexed() {
+    public boolean isSrpBootstrapNode() {
         return indexed;
     }
 
@@ -539,7 +541,7 @@ public final class PeerOptions {
     }
 
     /** Returns whether the peer runs SRP. */
-    public boolean withSrp() {
+    public boolean isSrpEnabled() {
         return withSrp;
     }
 
@@ -571,5 +573,89 @@ public final class PeerOptions {
     /** Returns the label, or an empty string if it is not set. */
     public String label() {
         return label;
+    }
+
+    /** @deprecated Use {@link #builtInProtocols(Supplier)}. */
+    @Deprecated
+    public PeerOptions brings(Supplier<List<HostProtocol>> value) {
+        return builtInProtocols(value);
+    }
+
+    /** @deprecated Use {@link #bootstrapRedialThreshold(int)}. */
+    @Deprecated
+    public PeerOptions bootstrapBelow(int connections) {
+        return bootstrapRedialThreshold(connections);
+    }
+
+    /** @deprecated Use {@link #srpBootstrapNode}. */
+    @Deprecated
+    public PeerOptions indexed(boolean value) {
+        return srpBootstrapNode(value);
+    }
+
+    /** @deprecated Use {@link #libp2pBootstrap}. */
+    @Deprecated
+    public List<Multiaddr> streamBootstrap() {
+        return libp2pBootstrap();
+    }
+
+    /** @deprecated Use {@link #defaultLibp2pListenAddresses}. */
+    @Deprecated
+    public List<Multiaddr> defaultStreamAddresses() {
+        return defaultLibp2pListenAddresses();
+    }
+
+    /** @deprecated Use {@link #bootstrapRedialThreshold()}. */
+    @Deprecated
+    public int bootstrapBelow() {
+        return bootstrapRedialThreshold();
+    }
+
+    /** @deprecated Use {@link #libp2pListenAddresses}. */
+    @Deprecated
+    public List<Multiaddr> streamAddresses() {
+        return libp2pListenAddresses();
+    }
+
+    /** @deprecated Use {@link #ignoredSrpAddress}. */
+    @Deprecated
+    public Optional<String> unusedAddress() {
+        return ignoredSrpAddress();
+    }
+
+    /** @deprecated Use {@link #wrongBootstrapListener()}. */
+    @Deprecated
+    public Consumer<? super String> bootstrapNews() {
+        return wrongBootstrapListener();
+    }
+
+    /** @deprecated Use {@link #portMappingListener()}. */
+    @Deprecated
+    public Consumer<? super String> portNews() {
+        return portMappingListener();
+    }
+
+    /** @deprecated Use {@link #connectionListeners}. */
+    @Deprecated
+    public List<Consumer<? super ConnectionEvent>> listeners() {
+        return connectionListeners();
+    }
+
+    /** @deprecated Use {@link #createBuiltInProtocols}. */
+    @Deprecated
+    public List<HostProtocol> brought() {
+        return createBuiltInProtocols();
+    }
+
+    /** @deprecated Use {@link #isSrpBootstrapNode}. */
+    @Deprecated
+    public boolean isIndexed() {
+        return isSrpBootstrapNode();
+    }
+
+    /** @deprecated Use {@link #isSrpEnabled}. */
+    @Deprecated
+    public boolean withSrp() {
+        return isSrpEnabled();
     }
 }

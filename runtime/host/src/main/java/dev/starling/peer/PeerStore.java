@@ -33,19 +33,37 @@ public interface PeerStore extends AutoCloseable {
      * Returns the stored {@code PeerBook} snapshot of known libp2p peers, or empty bytes if there is no snapshot. May
      * block.
      */
+    default Bytes loadPeerBook() {
+        return book();
+    }
+
+    /** @deprecated Use {@link #loadPeerBook}. */
+    @Deprecated
     default Bytes book() {
         return Bytes.EMPTY;
     }
 
     /**
-     * Reports that the snapshot returned by {@link #book()} is corrupt. The store should move it aside for inspection
+     * Reports that the snapshot returned by {@link #loadPeerBook()} is corrupt. The store should move it aside for inspection
      * and issue a warning.
      *
      * @param reason a human-readable description of the problem
      */
+    default void reportCorruptPeerBook(String reason) {
+        bookUnusable(reason);
+    }
+
+    /** @deprecated Use {@link #reportCorruptPeerBook}. */
+    @Deprecated
     default void bookUnusable(String reason) {}
 
     /** Replaces the stored snapshot of known libp2p peers. A store that does not support snapshots ignores the call. */
+    default void savePeerBook(Bytes snapshot) {
+        book(snapshot);
+    }
+
+    /** @deprecated Use {@link #savePeerBook}. */
+    @Deprecated
     default void book(Bytes snapshot) {}
 
     /**
@@ -55,14 +73,26 @@ public interface PeerStore extends AutoCloseable {
      * @param name 1 to 32 lower-case letters, digits and dashes, such as {@code kad}
      * @throws IllegalArgumentException if the name is invalid
      */
+    default ProtocolStore protocolStore(String name) {
+        return shelf(name);
+    }
+
+    /** @deprecated Use {@link #protocolStore}. */
+    @Deprecated
     default Shelf shelf(String name) {
         return Shelf.inMemory();
     }
 
     /**
-     * Releases the {@link Shelf} with the given name. Its pending writes are still completed, and an empty one leaves
-     * no trace in storage. A later call of {@link #shelf} may return a new object.
+     * Releases the {@link ProtocolStore} with the given name. Its pending writes are still completed, and an empty one leaves
+     * no trace in storage. A later call of {@link #protocolStore} may return a new object.
      */
+    default void releaseProtocolStore(String name) {
+        putAway(name);
+    }
+
+    /** @deprecated Use {@link #releaseProtocolStore}. */
+    @Deprecated
     default void putAway(String name) {}
 
     /**

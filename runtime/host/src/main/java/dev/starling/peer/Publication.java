@@ -4,7 +4,7 @@ import dev.starling.core.Bytes;
 import java.time.Duration;
 
 /**
- * A handle for tracking a message that was published with {@link Cluster#publish(byte[])}. This type is thread-safe.
+ * A handle for tracking a message that was published with {@link PeerGroup#publish(byte[])}. This type is thread-safe.
  */
 public interface Publication {
     /**

@@ -5,7 +5,7 @@ import java.time.Duration;
 import java.util.Optional;
 
 /**
- * The options for {@link Cluster#publish(PublishOptions, byte[])}. Start from {@link #DEFAULT}. Instances are immutable
+ * The options for {@link PeerGroup#publish(PublishOptions, byte[])}. Start from {@link #DEFAULT}. Instances are immutable
  * and thread-safe.
  *
  * @param event the event name, or empty to publish a bare packet without a signature
@@ -31,12 +31,12 @@ public record PublishOptions(Optional<String> event, Optional<Bytes> after, Dura
     }
 
     /** Returns a copy that publishes a bare packet, which has no event name and no signature. */
-    public PublishOptions bare() {
+    public PublishOptions withoutEventAndSignature() {
         return new PublishOptions(Optional.empty(), after, ttl, confirm);
     }
 
     /**
-     * Returns a copy that makes the message a causal successor of the given one. See {@link Cluster#subscribeInOrder}.
+     * Returns a copy that makes the message a causal successor of the given one. See {@link PeerGroup#subscribeInOrder}.
      */
     public PublishOptions after(Bytes packetId) {
         return new PublishOptions(event, Optional.of(packetId), ttl, confirm);
@@ -50,5 +50,11 @@ public record PublishOptions(Optional<String> event, Optional<Bytes> after, Dura
     /** Returns a copy that sets whether confirmations are requested from the holders immediately. */
     public PublishOptions confirm(boolean value) {
         return new PublishOptions(event, after, ttl, value);
+    }
+
+    /** @deprecated Use {@link #withoutEventAndSignature}. */
+    @Deprecated
+    public PublishOptions bare() {
+        return withoutEventAndSignature();
     }
 }

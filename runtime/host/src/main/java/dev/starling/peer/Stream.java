@@ -56,7 +56,7 @@ public interface Stream extends AutoCloseable {
      * Writes {@code length} bytes, blocking while there is no room for them. No flush is needed.
      *
      * @throws PeerException with {@code LIMITED}, before anything is written, if the data exceeds the relay's
-     *     {@link Connection#limit}
+     *     {@link Connection#relayLimit}
      */
     void write(byte[] from, int offset, int length);
 

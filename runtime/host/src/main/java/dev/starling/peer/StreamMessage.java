@@ -3,7 +3,7 @@ package dev.starling.peer;
 import dev.starling.core.Bytes;
 
 /**
- * An unreliable unicast message that a group member has sent with {@link Cluster#stream}. Instances are immutable and
+ * An unreliable unicast message that a group member has sent with {@link PeerGroup#sendUnicast}. Instances are immutable and
  * thread-safe.
  *
  * @param from the SRP id that the sender claims

@@ -177,7 +177,7 @@ public final class Traced implements Span {
     }
 
     /** Sets an attribute, replacing any earlier value for the key, and returns this span. */
-    public synchronized Traced with(String key, String value) {
+    public synchronized Traced attribute(String key, String value) {
         if (recording()) {
             attributes.put(key, value);
         }
@@ -187,7 +187,7 @@ public final class Traced implements Span {
     /** Marks this span as failed, and stores the reason in its {@code error} attribute. */
     public synchronized void fail(String reason) {
         failed = true;
-        with("error", reason);
+        attribute("error", reason);
     }
 
     /** Ends this span and records it if it is sampled. Later calls have no effect. */
@@ -206,5 +206,11 @@ public final class Traced implements Span {
                     failed));
         }
         ended = true;
+    }
+
+    /** @deprecated Use {@link #attribute}. */
+    @Deprecated
+    public Traced with(String key, String value) {
+        return attribute(key, value);
     }
 }

@@ -11,7 +11,7 @@
  * <ul>
  *   <li><b>libp2p</b> provides encrypted {@link dev.starling.peer.Connection}s and reliable
  *       {@link dev.starling.peer.Stream}s between two peers. The DHT and topics are built on it.
- *   <li>The <b>Stream Relay Protocol</b> (SRP) runs over UDP and provides {@link dev.starling.peer.Cluster}s, which are
+ *   <li>The <b>Stream Relay Protocol</b> (SRP) runs over UDP and provides {@link dev.starling.peer.PeerGroup}s, which are
  *       encrypted groups with store-and-forward messaging.
  * </ul>
  *

@@ -153,7 +153,7 @@ final class AutoNatClient implements HostProtocol {
     @Override
     public void begin(ProtocolHost given) {
         host = given;
-        next = given.home().timer(this::ask);
+        next = given.eventLoop().timer(this::ask);
     }
 
     /**
@@ -180,7 +180,8 @@ final class AutoNatClient implements HostProtocol {
 
     @Override
     public void identified(HostConnection connection, Identified identified) {
-        boolean serves = connection.speaks(DialRequestClient.PROTOCOL) || connection.speaks(AutoNatV1Stream.PROTOCOL);
+        boolean serves = connection.supportsProtocol(DialRequestClient.PROTOCOL)
+                || connection.supportsProtocol(AutoNatV1Stream.PROTOCOL);
         if (serves && !connection.relayed() && servers.size() < SERVERS_MAX) {
             servers.put(connection.remote(), connection);
         }
@@ -201,7 +202,7 @@ final class AutoNatClient implements HostProtocol {
 
     private void soon(long inNs) {
         if (!asking) {
-            plan(host().home().nowNs() + inNs);
+            plan(host().eventLoop().nowNs() + inNs);
         }
     }
 
@@ -271,9 +272,9 @@ final class AutoNatClient implements HostProtocol {
                 && isUnconfirmed(address)
                 && state.unsolicitedFailures.add(network)
                 && state.unsolicitedFailures.size() >= UNSOLICITED_FAILURES_MIN) {
-            state.decided(false, host().home().nowNs());
+            state.decided(false, host().eventLoop().nowNs());
             // Postpone the next round, because the contacted servers would report the address as reachable again.
-            state.nextNs = host().home().nowNs() + REFRESH_NS;
+            state.nextNs = host().eventLoop().nowNs() + REFRESH_NS;
             publishVerdicts();
             soon(0);
         }
@@ -318,7 +319,7 @@ final class AutoNatClient implements HostProtocol {
         if (states.keySet().retainAll(candidates)) {
             publishVerdicts();
         }
-        long nowNs = host().home().nowNs();
+        long nowNs = host().eventLoop().nowNs();
         long soonestNs = Env.NEVER;
         for (Multiaddr address : candidates) {
             AddressState state = states.computeIfAbsent(address, none -> new AddressState());
@@ -373,10 +374,10 @@ final class AutoNatClient implements HostProtocol {
 
     private void ask(HostConnection server, Multiaddr address, AddressState state) {
         asking = true;
-        boolean proves = server.speaks(DialRequestClient.PROTOCOL);
+        boolean proves = server.supportsProtocol(DialRequestClient.PROTOCOL);
         VerdictHandler answer = new VerdictHandler(network(server).orElseThrow(), address, state, proves);
         dialedBackByUdp = null;
-        nonce = host().home().random().nextLong();
+        nonce = host().eventLoop().random().nextLong();
         StreamUse<DialBackResult> use = proves
                 ? new StreamUse<>(new DialRequestClient(List.of(address), nonce), answer)
                 : new StreamUse<>(AutoNatV1Stream.client(host().identity().peerId(), List.of(address)), answer);
@@ -409,12 +410,13 @@ final class AutoNatClient implements HostProtocol {
 
         @Override
         public void ended(String code, String reason) {
-            host().home().execute(() -> {
+            host().eventLoop().execute(() -> {
                 asking = false;
-                host().count("reach-" + outcome.name().toLowerCase(Locale.ROOT).replace('_', '-'));
+                host().incrementCounter("reach-"
+                        + outcome.name().toLowerCase(Locale.ROOT).replace('_', '-'));
                 boolean reachable = state.reachable;
                 boolean unreachable = state.unreachable;
-                long nowNs = host().home().nowNs();
+                long nowNs = host().eventLoop().nowNs();
                 switch (outcome) {
                     case REACHED -> {
                         state.reachedFrom.add(network);
@@ -447,7 +449,7 @@ final class AutoNatClient implements HostProtocol {
                 .filter(address -> !mapped.get().contains(address))
                 .filter(address -> observed.observedByAtLeast(1).contains(address))
                 .toList();
-        host().reachedAt("seen", advertised);
+        host().setExternalAddresses("seen", advertised);
         unconfirmed = states.keySet().stream().filter(this::isUnconfirmed).toList();
         reached = states.keySet().stream().filter(this::isReachable).toList();
         changed.run();

@@ -91,7 +91,7 @@ final class AutoNatServer implements HostProtocol {
         if (admits) {
             inFlight.merge(peer, 1, Integer::sum);
         }
-        host().count(admits ? "autonat-asked" : "autonat-refused");
+        host().incrementCounter(admits ? "autonat-asked" : "autonat-refused");
         return admits;
     }
 
@@ -187,7 +187,7 @@ final class AutoNatServer implements HostProtocol {
     }
 
     private DialRequestServer.Decision decide(Multiaddr address, HostConnection client) {
-        if (!mayBeDialed(address, client) || !host().dials(address) || !hasFamily(address)) {
+        if (!mayBeDialed(address, client) || !host().canDial(address) || !hasFamily(address)) {
             return DialRequestServer.Decision.PASS;
         }
         if (ip(address).equals(ip(client.remoteAddress()))) {
@@ -201,7 +201,7 @@ final class AutoNatServer implements HostProtocol {
     private synchronized boolean mayDialOtherIp(long nowNs) {
         boolean may = otherIpRate.has("", 1, nowNs);
         if (!may) {
-            host().count("autonat-refused");
+            host().incrementCounter("autonat-refused");
         }
         return may;
     }
@@ -224,11 +224,11 @@ final class AutoNatServer implements HostProtocol {
             if (!ip(order.address()).equals(ip(connection.remoteAddress()))
                     && !takeOtherIpToken(connection.loop().nowNs())) {
                 // Other clients have used up the limit in the meantime.
-                host().count("autonat-refused");
+                host().incrementCounter("autonat-refused");
                 respond(order.rejection());
                 return;
             }
-            host().tryOut(connection.remote(), order.address(), V2_DIAL_TIMEOUT, new ProtocolHost.Answer() {
+            host().dialBack(connection.remote(), order.address(), V2_DIAL_TIMEOUT, new ProtocolHost.Answer() {
                 @Override
                 public void connected(HostConnection made) {
                     sendNonce(made, order);
@@ -261,7 +261,7 @@ final class AutoNatServer implements HostProtocol {
         }
 
         private void respond(DialBackOrder order, boolean dialed, boolean nonceDelivered) {
-            host().count(dialed ? "autonat-dialed" : "autonat-dialed-in-vain");
+            host().incrementCounter(dialed ? "autonat-dialed" : "autonat-dialed-in-vain");
             respond(order.response(dialed, nonceDelivered));
         }
     }
@@ -306,7 +306,7 @@ final class AutoNatServer implements HostProtocol {
         void dial(List<Multiaddr> addresses) {
             Deque<Multiaddr> left = new ArrayDeque<>(v1Candidates(connection.remoteAddress(), addresses).stream()
                     .filter(address -> !refused && mayBeDialed(address, connection))
-                    .filter(host()::dials)
+                    .filter(host()::canDial)
                     .limit(DIALS_MAX)
                     .toList());
             if (left.isEmpty()) {
@@ -322,7 +322,7 @@ final class AutoNatServer implements HostProtocol {
                 respond(new DialBackResult(DialBackResult.Outcome.UNREACHABLE, Optional.empty()));
                 return;
             }
-            host().tryOut(connection.remote(), address, V1_DIAL_TIMEOUT, new ProtocolHost.Answer() {
+            host().dialBack(connection.remote(), address, V1_DIAL_TIMEOUT, new ProtocolHost.Answer() {
                 @Override
                 public void connected(HostConnection made) {
                     made.close();

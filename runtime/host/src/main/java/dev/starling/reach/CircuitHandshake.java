@@ -4,7 +4,7 @@ import dev.starling.core.Env;
 import dev.starling.core.LayerInput;
 import dev.starling.core.LayerOutput;
 import dev.starling.core.Machine;
-import dev.starling.peer.protocol.Ration;
+import dev.starling.peer.protocol.CircuitQuota;
 import dev.starling.relay.RelayMessage;
 import dev.starling.relay.RelayTalk;
 import java.util.function.Consumer;
@@ -15,7 +15,7 @@ import java.util.function.Consumer;
  * @param quota receives the relay's limit
  * @param listener receives the relay message that completes the handshake
  */
-record CircuitHandshake(RelayTalk handshake, Ration quota, Consumer<RelayMessage> listener)
+record CircuitHandshake(RelayTalk handshake, CircuitQuota quota, Consumer<RelayMessage> listener)
         implements Machine<LayerInput, LayerOutput<RelayMessage>> {
     @Override
     public void handle(LayerInput input, Env<? super LayerOutput<RelayMessage>> env) {

@@ -49,7 +49,7 @@ final class HolePuncher implements HostProtocol {
 
     private final DialRateLimit dialRateLimit = new DialRateLimit();
     private final ObservedAddresses observed;
-    private final Paths paths;
+    private final PathTracker paths;
     private volatile @Nullable ProtocolHost host;
     /**
      * The peers with a hole punch in progress, each with the number of its newest relayed connection. An older one may
@@ -61,7 +61,7 @@ final class HolePuncher implements HostProtocol {
     /** The peers that this host is dialing at their request, with at most one dial each. Accessed from any thread. */
     private final Set<PeerId> responding = ConcurrentHashMap.newKeySet();
 
-    HolePuncher(ObservedAddresses observed, Paths paths) {
+    HolePuncher(ObservedAddresses observed, PathTracker paths) {
         this.observed = observed;
         this.paths = paths;
     }
@@ -116,14 +116,14 @@ final class HolePuncher implements HostProtocol {
                         if (to.isEmpty()) {
                             responding.remove(peer);
                         } else {
-                            host().home().execute(() -> paths.punchStarted(peer, /* sprayed= */ false));
+                            host().eventLoop().execute(() -> paths.punchStarted(peer, /* sprayed= */ false));
                             host().connectDirectly(peer, to, true, PUNCH_TIMEOUT, new ResponderDial(peer));
                         }
                     }
 
                     @Override
                     public void ended(String code, String reason) {
-                        host().count(code.equals(StreamUse.DONE) ? "punch-answered" : code);
+                        host().incrementCounter(code.equals(StreamUse.DONE) ? "punch-answered" : code);
                     }
                 });
     }
@@ -156,7 +156,7 @@ final class HolePuncher implements HostProtocol {
         List<Multiaddr> worth = safeToDial(claimed, by);
         List<Multiaddr> may = dialRateLimit.take(worth, by.loop().nowNs());
         if (may.size() < worth.size()) {
-            host().count("punch-place-spared");
+            host().incrementCounter("punch-place-spared");
         }
         return may;
     }
@@ -180,14 +180,14 @@ final class HolePuncher implements HostProtocol {
         public void connected(HostConnection connection) {
             responding.remove(peer);
             paths.punched(connection, /* sprayed= */ false);
-            host().count("punch-dialed");
+            host().incrementCounter("punch-dialed");
         }
 
         @Override
         public void failed(PeerException why) {
             responding.remove(peer);
             paths.punchEnded(peer);
-            host().count("punch-dialed-failed");
+            host().incrementCounter("punch-dialed-failed");
         }
     }
 
@@ -214,13 +214,13 @@ final class HolePuncher implements HostProtocol {
                 punch(connection, 1);
             }
         };
-        LinkLoop home = host().home();
+        LinkLoop home = host().eventLoop();
         home.timer(otherwise).at(home.nowNs() + DIRECT_HEAD_START_NS);
         host().connectDirectly(connection.remote(), open, false, DIRECT_DIAL_TIMEOUT, new ProtocolHost.Answer() {
             @Override
             public void connected(HostConnection direct) {
                 if (punching.compareAndSet(false, true)) {
-                    host().count("punch-not-needed");
+                    host().incrementCounter("punch-not-needed");
                 }
             }
 
@@ -244,13 +244,13 @@ final class HolePuncher implements HostProtocol {
         if (inProgress.getOrDefault(connection.remote(), -1L) > connection.number()) {
             return;
         }
-        if (attempt > ATTEMPTS || done(connection) || !connection.speaks(HolePunchStream.PROTOCOL)) {
+        if (attempt > ATTEMPTS || done(connection) || !connection.supportsProtocol(HolePunchStream.PROTOCOL)) {
             // The peer stays marked as in progress until it disconnects. Otherwise each identify push would restart the
             // attempts.
             paths.punchEnded(connection.remote());
-            host().count(done(connection) ? "punch-done" : "punch-given-up");
+            host().incrementCounter(done(connection) ? "punch-done" : "punch-given-up");
             if (attempt > ATTEMPTS && !done(connection)) {
-                LinkLoop home = host().home();
+                LinkLoop home = host().eventLoop();
                 home.timer(() -> punch(connection, 1)).at(home.nowNs() + backoff.failed(connection.remote()));
             }
             return;
@@ -277,8 +277,8 @@ final class HolePuncher implements HostProtocol {
         @Override
         public void ready(HolePunchPlan plan) {
             agreed = true;
-            host().home().execute(() -> {
-                LinkLoop home = host().home();
+            host().eventLoop().execute(() -> {
+                LinkLoop home = host().eventLoop();
                 home.timer(() -> meet(toBeDialed(plan.addresses(), connection))).at(home.nowNs() + plan.waitNs());
             });
         }
@@ -287,9 +287,9 @@ final class HolePuncher implements HostProtocol {
             paths.punchStarted(connection.remote(), /* sprayed= */ false);
             List<Dialing> dials = new ArrayList<>();
             for (Multiaddr address : addresses) {
-                dials.add(host().meet(address, (code, reason) -> host().count("punch-" + code)));
+                dials.add(host().acceptHolePunch(address, (code, reason) -> host().incrementCounter("punch-" + code)));
             }
-            LinkLoop home = host().home();
+            LinkLoop home = host().eventLoop();
             home.timer(() -> {
                         dials.forEach(Dialing::cancel);
                         punch(connection, attempt + 1);
@@ -300,8 +300,8 @@ final class HolePuncher implements HostProtocol {
         @Override
         public void ended(String code, String reason) {
             if (!agreed) {
-                host().home().execute(() -> {
-                    host().count(code);
+                host().eventLoop().execute(() -> {
+                    host().incrementCounter(code);
                     inProgress.remove(connection.remote(), connection.number());
                 });
             }

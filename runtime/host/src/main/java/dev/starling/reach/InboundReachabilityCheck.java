@@ -65,7 +65,7 @@ final class InboundReachabilityCheck implements HostProtocol {
     @Override
     public void begin(ProtocolHost given) {
         host = given;
-        next = given.home().timer(this::due);
+        next = given.eventLoop().timer(this::due);
         autoNat.watch(this::scheduleIfNeeded);
     }
 
@@ -74,13 +74,13 @@ final class InboundReachabilityCheck implements HostProtocol {
     public void opened(HostConnection connection) {
         ProtocolHost present = host;
         if (present != null && !connection.outbound() && isUncontacted(connection.remoteAddress())) {
-            present.home().execute(() -> onUnsolicited(connection));
+            present.eventLoop().execute(() -> onUnsolicited(connection));
         }
     }
 
     private boolean isUncontacted(Multiaddr address) {
         return ObservedAddresses.isPublic(address)
-                && !host().hasApproached(address.endpoint().orElseThrow().ip());
+                && !host().hasRecentlyDialed(address.endpoint().orElseThrow().ip());
     }
 
     /**
@@ -90,7 +90,7 @@ final class InboundReachabilityCheck implements HostProtocol {
     private void onUnsolicited(HostConnection connection) {
         Multiaddr localAddress = connection.localAddress();
         Optional<Integer> port = localAddress.endpoint().map(Endpoint::port);
-        boolean listens = host().bound().stream()
+        boolean listens = host().boundAddresses().stream()
                 .anyMatch(own -> own.endpoint().map(Endpoint::port).equals(port));
         if (listens) {
             observed.observedByAtLeast(1).stream()
@@ -108,13 +108,13 @@ final class InboundReachabilityCheck implements HostProtocol {
 
     private void plan(long inNs) {
         planned = true;
-        Objects.requireNonNull(next).at(host().home().nowNs() + inNs);
+        Objects.requireNonNull(next).at(host().eventLoop().nowNs() + inNs);
     }
 
     private void due() {
         planned = false;
         serverConnection = null;
-        long nowNs = host().home().nowNs();
+        long nowNs = host().eventLoop().nowNs();
         if (asked.isEmpty() || nowNs >= roundEndsNs) {
             asked.clear();
             roundEndsNs = nowNs + ROUND_NS;
@@ -125,7 +125,7 @@ final class InboundReachabilityCheck implements HostProtocol {
             plan(roundEndsNs - nowNs);
         } else {
             plan(REQUEST_INTERVAL_NS);
-            host().book(this::dialServer);
+            host().withPeerBook(this::dialServer);
         }
     }
 
@@ -134,7 +134,7 @@ final class InboundReachabilityCheck implements HostProtocol {
         known.removeAll(asked);
         host().connections().forEach(connection -> known.remove(connection.remote()));
         for (PeerId peer : known.reversed()) {
-            List<Multiaddr> all = book.addresses(peer, host().home().nowNs());
+            List<Multiaddr> all = book.addresses(peer, host().eventLoop().nowNs());
             if (!all.isEmpty() && all.stream().allMatch(this::isUncontacted)) {
                 asked.add(peer);
                 host().connectDirectly(peer, all, /* meeting= */ false, DIAL_TIMEOUT, new ServerDial());
@@ -151,7 +151,7 @@ final class InboundReachabilityCheck implements HostProtocol {
 
         @Override
         public void failed(PeerException why) {
-            host().count("stranger-not-met");
+            host().incrementCounter("stranger-not-met");
         }
     }
 
@@ -176,7 +176,7 @@ final class InboundReachabilityCheck implements HostProtocol {
                 if (verdict.outcome() == DialBackResult.Outcome.UNREACHABLE) {
                     server.remoteAddress()
                             .endpoint()
-                            .ifPresent(from -> host().home()
+                            .ifPresent(from -> host().eventLoop()
                                     .execute(() -> autoNat.unsolicitedFailed(
                                             address, from.ip().prefix())));
                 }
@@ -185,12 +185,12 @@ final class InboundReachabilityCheck implements HostProtocol {
             @Override
             public void ended(String code, String reason) {}
         };
-        if (server.speaks(DialRequestClient.PROTOCOL)) {
+        if (server.supportsProtocol(DialRequestClient.PROTOCOL)) {
             DialRequestClient asker = new DialRequestClient(
-                    List.of(address), host().home().random().nextLong());
+                    List.of(address), host().eventLoop().random().nextLong());
             server.loop()
                     .execute(() -> server.open(List.of(DialRequestClient.PROTOCOL), new StreamUse<>(asker, answer)));
-        } else if (server.speaks(AutoNatV1Stream.PROTOCOL)) {
+        } else if (server.supportsProtocol(AutoNatV1Stream.PROTOCOL)) {
             AutoNatV1Stream<DialBackResult> asker =
                     AutoNatV1Stream.client(host().identity().peerId(), List.of(address));
             server.loop().execute(() -> server.open(List.of(AutoNatV1Stream.PROTOCOL), new StreamUse<>(asker, answer)));

@@ -75,7 +75,7 @@ final class LivenessProbe {
         this.monitor = monitor;
         this.host = host;
         this.connection = connection;
-        home = host.home();
+        home = host.eventLoop();
         timer = home.timer(this::onTimer);
     }
 
@@ -114,11 +114,11 @@ final class LivenessProbe {
         sentNs = home.nowNs();
         rescheduleTimeout();
         connection.loop().execute(() -> {
-            receiveCount = connection.traffic().signs();
+            receiveCount = connection.activityMonitor().receiveCount();
             // Measure from the actual send, because this event loop may also be late.
             long provenNs = connection.loop().nowNs()
                     + PROOF_NS
-                    + BYTE_NS * connection.traffic().unansweredBytes();
+                    + BYTE_NS * connection.activityMonitor().unansweredBytes();
             home.execute(() -> proofNs = provenNs);
             sendProbe(connection, new ProbeStream(ProbeType.THERE, this::answered, this::end));
         });
@@ -127,7 +127,7 @@ final class LivenessProbe {
     /** Recomputes the probe timeout, because there is another reason to suspect the path. */
     void rescheduleTimeout() {
         if (!silent && !over) {
-            timer.at(sentNs + connection.traffic().patienceNs(monitor.rtts.medianNs(home.nowNs())));
+            timer.at(sentNs + connection.activityMonitor().probeTimeoutNs(monitor.rtts.medianNs(home.nowNs())));
         }
     }
 
@@ -175,7 +175,7 @@ final class LivenessProbe {
     }
 
     private void answered() {
-        connection.traffic().answeredAfter(home.nowNs() - sentNs);
+        connection.activityMonitor().recordRoundTrip(home.nowNs() - sentNs);
         monitor.rtts.record(home.nowNs() - sentNs, home.nowNs());
         end();
     }
@@ -185,7 +185,7 @@ final class LivenessProbe {
         if (!over) {
             over = true;
             timer.at(Env.NEVER);
-            connection.traffic().silent(false);
+            connection.activityMonitor().silent(false);
             monitor.probeEnded(connection);
             if (!found) {
                 spare.forEach(HostConnection::close);
@@ -208,8 +208,8 @@ final class LivenessProbe {
         if (!silent) {
             silent = true;
             searchNs = nowNs;
-            connection.traffic().silent(true);
-            host.count("way-silent");
+            connection.activityMonitor().silent(true);
+            host.incrementCounter("way-silent");
             monitor.onProbeTimeout(this);
         }
         if (found) {
@@ -249,7 +249,7 @@ final class LivenessProbe {
                     @Override
                     public void connected(HostConnection another) {
                         monitor.endRedial(remote());
-                        host.count("way-found-again");
+                        host.incrementCounter("way-found-again");
                         if (over && !found) {
                             another.close();
                         } else {
@@ -260,7 +260,7 @@ final class LivenessProbe {
                     @Override
                     public void failed(PeerException why) {
                         monitor.endRedial(remote());
-                        host.count("way-not-found-again");
+                        host.incrementCounter("way-not-found-again");
                     }
                 });
     }
@@ -320,8 +320,8 @@ final class LivenessProbe {
      */
     private void abortIfStillSilent() {
         PathMonitor.afterLoopIteration(connection.loop(), () -> {
-            if (connection.traffic().signs() == receiveCount) {
-                host.count("way-lost");
+            if (connection.activityMonitor().receiveCount() == receiveCount) {
+                host.incrementCounter("way-lost");
                 connection.abort(
                         "way-lost", "its network path failed, and there is another connection to the same peer");
             }

@@ -16,11 +16,11 @@ import java.util.function.Supplier;
 final class MappedPortNotifier implements HostProtocol {
     private static final String PROTOCOL = "/starling/mapped/1.0.0";
 
-    private final Paths paths;
+    private final PathTracker paths;
     private final Supplier<List<Multiaddr>> mapped;
 
     /** @param mapped returns the currently mapped addresses; called on the host's event loop */
-    MappedPortNotifier(Paths paths, Supplier<List<Multiaddr>> mapped) {
+    MappedPortNotifier(PathTracker paths, Supplier<List<Multiaddr>> mapped) {
         this.paths = paths;
         this.mapped = mapped;
     }
@@ -47,7 +47,7 @@ final class MappedPortNotifier implements HostProtocol {
             return;
         }
         paths.mapped(connection.remote());
-        if (connection.speaks(PROTOCOL)) {
+        if (connection.supportsProtocol(PROTOCOL)) {
             connection.loop().execute(() -> connection.open(List.of(PROTOCOL), UdpTraversalService.emptyStream()));
         }
     }

@@ -76,7 +76,7 @@ final class NatDiagnostics implements HostProtocol {
         }
         Multiaddr first = outer.getFirst();
         Endpoint at = first.endpoint().orElseThrow();
-        if (publicEndpoints(present.bound()).anyMatch(own -> own.ip().equals(at.ip()))) {
+        if (publicEndpoints(present.boundAddresses()).anyMatch(own -> own.ip().equals(at.ip()))) {
             return Optional.empty();
         }
         NatDescription known = searched;
@@ -90,7 +90,7 @@ final class NatDiagnostics implements HostProtocol {
                 .filter(other -> other.ip().equals(at.ip()))
                 .distinct()
                 .count();
-        boolean portPreserved = present.bound().stream()
+        boolean portPreserved = present.boundAddresses().stream()
                 .flatMap(own -> own.endpoint().stream())
                 .anyMatch(own -> own.port() == at.port());
         String nat = ports > 1
@@ -103,7 +103,9 @@ final class NatDiagnostics implements HostProtocol {
 
     private String describeLocalOrGuess(ProtocolHost present) {
         return describeLocal()
-                .or(() -> publicEndpoints(present.bound()).findFirst().map(at -> "at the public address " + at.ip()))
+                .or(() -> publicEndpoints(present.boundAddresses())
+                        .findFirst()
+                        .map(at -> "at the public address " + at.ip()))
                 .orElse("possibly behind a NAT of unknown type (run 'starling netcheck')");
     }
 

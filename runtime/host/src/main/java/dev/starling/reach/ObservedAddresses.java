@@ -121,8 +121,9 @@ final class ObservedAddresses implements HostProtocol {
         return !address.has(MultiaddrProtocol.P2P_CIRCUIT)
                 && address.endpoint()
                         .map(Endpoint::ip)
-                        .map(IpAddress::leadsTo)
-                        .filter(ip -> !ip.isLoopback() && !ip.isPrivate() && !ip.isAny() && !ip.isMulticastOrReserved())
+                        .map(IpAddress::unwrapIpv4)
+                        .filter(ip ->
+                                !ip.isLoopback() && !ip.isPrivate() && !ip.isWildcard() && !ip.isMulticastOrReserved())
                         .isPresent();
     }
 

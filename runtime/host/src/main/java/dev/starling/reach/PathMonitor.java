@@ -82,7 +82,7 @@ final class PathMonitor implements HostProtocol {
                 .anyMatch(one -> one.remote().equals(peer)
                         && !one.relayed()
                         && one.isOpen()
-                        && !one.traffic().isSilent());
+                        && !one.activityMonitor().isSilent());
     }
 
     @Override
@@ -97,7 +97,7 @@ final class PathMonitor implements HostProtocol {
         networks = now;
         ProtocolHost present = host;
         if (present != null && before != null && !now.equals(before)) {
-            present.home().execute(this::localPathChanged);
+            present.eventLoop().execute(this::localPathChanged);
         }
     }
 
@@ -105,7 +105,7 @@ final class PathMonitor implements HostProtocol {
     void localPathChanged() {
         ProtocolHost present = host;
         if (present != null) {
-            movedUntilNs = present.home().nowNs() + MOVED_NS;
+            movedUntilNs = present.eventLoop().nowNs() + MOVED_NS;
             present.connections().forEach(this::probe);
         }
     }
@@ -130,9 +130,11 @@ final class PathMonitor implements HostProtocol {
             return;
         }
         if (isBehindNat(connection)) {
-            connection.traffic().watch(() -> present.home().execute(() -> onQuiet(present, connection)));
+            connection
+                    .activityMonitor()
+                    .onSilence(() -> present.eventLoop().execute(() -> onQuiet(present, connection)));
         }
-        present.home().execute(() -> onReconnect(present, connection));
+        present.eventLoop().execute(() -> onReconnect(present, connection));
     }
 
     /**
@@ -152,7 +154,7 @@ final class PathMonitor implements HostProtocol {
     /** Probes a new connection to measure its round-trip time before a timeout is needed. */
     @Override
     public void identified(HostConnection connection, Identified identified) {
-        if (isBehindNat(connection) && !connection.traffic().isMeasured()) {
+        if (isBehindNat(connection) && !connection.activityMonitor().hasRoundTripTime()) {
             probe(connection);
         }
         onResponsive(connection);
@@ -203,7 +205,7 @@ final class PathMonitor implements HostProtocol {
             before.rescheduleTimeout();
         } else if (present != null
                 && connection.isOpen()
-                && connection.speaks(PROTOCOL)
+                && connection.supportsProtocol(PROTOCOL)
                 && probes.size() < PROBES_MAX) {
             LivenessProbe probe = new LivenessProbe(this, present, connection);
             probes.put(connection.number(), probe);
@@ -230,7 +232,7 @@ final class PathMonitor implements HostProtocol {
             relays.forEach(this::probe);
             // While a relay responds, the local path has not failed.
             boolean own = relays.isEmpty() || relays.stream().anyMatch(one -> one.number() == probe.number());
-            long nowNs = present.home().nowNs();
+            long nowNs = present.eventLoop().nowNs();
             if (own && nowNs >= nextRoundNs) {
                 nextRoundNs = nowNs + ROUNDS_APART_NS;
                 all.forEach(this::probe);
@@ -248,7 +250,7 @@ final class PathMonitor implements HostProtocol {
         if (present != null && isRelay(connection)) {
             if (probes.values().stream()
                     .anyMatch(probe -> probe.isSilent() && probe.remote().equals(connection.remote()))) {
-                movedUntilNs = present.home().nowNs() + MOVED_NS;
+                movedUntilNs = present.eventLoop().nowNs() + MOVED_NS;
             }
             List.copyOf(probes.values()).forEach(LivenessProbe::redialNow);
         }
@@ -265,8 +267,9 @@ final class PathMonitor implements HostProtocol {
                     .filter(one -> one.remote().equals(peer) && one.relayed() && !one.outbound() && one.isOpen())
                     .max(Comparator.comparingLong(HostConnection::number))
                     .ifPresent(relayed -> {
-                        present.joined(HolePuncher.class).ifPresent(puncher -> puncher.restart(relayed));
-                        present.joined(UdpTraversalService.class).ifPresent(traversal -> traversal.begin(relayed));
+                        present.findProtocol(HolePuncher.class).ifPresent(puncher -> puncher.restart(relayed));
+                        present.findProtocol(UdpTraversalService.class)
+                                .ifPresent(traversal -> traversal.begin(relayed));
                     });
         }
     }
@@ -277,14 +280,15 @@ final class PathMonitor implements HostProtocol {
         return present == null
                 ? Optional.empty()
                 : present.connections().stream()
-                        .filter(one ->
-                                !one.relayed() && one.isOpen() && !one.traffic().isSilent())
+                        .filter(one -> !one.relayed()
+                                && one.isOpen()
+                                && !one.activityMonitor().isSilent())
                         .filter(one -> RelayClient.goesThrough(one.remote(), connection.remoteAddress()))
                         .findFirst();
     }
 
     static boolean isRelay(HostConnection connection) {
-        return connection.speaks(RelayCodec.HOP.protocol()) && !connection.relayed() && connection.isOpen();
+        return connection.supportsProtocol(RelayCodec.HOP.protocol()) && !connection.relayed() && connection.isOpen();
     }
 
     /** Takes a slot for a replacement dial. Returns false if a limit is reached. */
@@ -301,7 +305,7 @@ final class PathMonitor implements HostProtocol {
                         >= CONNECTIONS_MAX) {
             return false;
         }
-        long nowNs = present.home().nowNs();
+        long nowNs = present.eventLoop().nowNs();
         boolean counted = nowNs >= movedUntilNs
                 && !isRelay(silent)
                 && present.connections().stream().anyMatch(PathMonitor::isRelay);
@@ -329,7 +333,7 @@ final class PathMonitor implements HostProtocol {
         if (present != null) {
             present.connections().stream()
                     .filter(one -> isRelay(one) && !one.remote().equals(silent.remote()))
-                    .filter(one -> !one.traffic().isSilent())
+                    .filter(one -> !one.activityMonitor().isSilent())
                     .map(relay -> RelayClient.circuit(relay).withPeerId(silent.remote()))
                     .forEach(all::add);
         }

@@ -112,7 +112,7 @@ final class PortMapper implements HostProtocol {
         }
         networks = now;
         Optional<Gateway> found = host().datagrams().router().flatMap(router -> Gateway.of(router, now));
-        host().home().execute(() -> {
+        host().eventLoop().execute(() -> {
             if (!found.equals(gateway)) {
                 leaveRouter();
                 gateway = found;
@@ -166,9 +166,9 @@ final class PortMapper implements HostProtocol {
                 all.computeIfAbsent(mapping, none -> new ArrayList<>()).add(address);
             }
         }
-        for (DatagramDoor socket : host().doors()) {
+        for (DatagramDoor socket : host().mappableUdpSockets()) {
             Endpoint at = socket.local();
-            if (at.ip().isAny() || at.ip().equals(self)) {
+            if (at.ip().isWildcard() || at.ip().equals(self)) {
                 all.computeIfAbsent(new Door(Door.Kind.UDP, at.port()), none -> new ArrayList<>());
             }
         }
@@ -203,12 +203,12 @@ final class PortMapper implements HostProtocol {
                 }
                 Endpoint before = external.put(mapping, at);
                 if (before != null && !before.ip().equals(at.ip())) {
-                    host().joined(PathMonitor.class).ifPresent(PathMonitor::localPathChanged);
+                    host().findProtocol(PathMonitor.class).ifPresent(PathMonitor::localPathChanged);
                 }
                 if (at.equals(before)) {
-                    host().count("mapping-renewed");
+                    host().incrementCounter("mapping-renewed");
                 } else {
-                    host().count("mapped-by-" + protocol);
+                    host().incrementCounter("mapped-by-" + protocol);
                     statusListener.accept("the router has mapped " + mapping + " to " + at + " (" + protocol + ")"
                             + (at.ip().isPrivate() ? ", a private address: the router is behind another NAT" : ""));
                 }
@@ -220,7 +220,7 @@ final class PortMapper implements HostProtocol {
                 refresh();
                 failed(refusal.reason(), refusal.lacksPublicAddress() ? SECOND_NAT_ADVICE : ROUTER_ADVICE);
             }
-            case DoorEvent.Ignored(String code) -> host().count("mapping-ignored-" + code);
+            case DoorEvent.Ignored(String code) -> host().incrementCounter("mapping-ignored-" + code);
             case DoorEvent.Left() -> {
                 session = null;
                 Pending<Boolean> waited = released;
@@ -234,7 +234,7 @@ final class PortMapper implements HostProtocol {
     }
 
     private void failed(String reason, String advice) {
-        host().count("mapping-failed");
+        host().incrementCounter("mapping-failed");
         if (!reason.equals(failure)) {
             failure = reason;
             statusListener.accept("port mapping failed: " + reason + "; " + advice);
@@ -267,10 +267,10 @@ final class PortMapper implements HostProtocol {
                 .toList();
         if (!now.equals(advertised)) {
             advertised = now;
-            host().reachedAt(ADDRESS_SOURCE, now);
+            host().setExternalAddresses(ADDRESS_SOURCE, now);
         }
         ProtocolHost present = host;
-        for (DatagramDoor socket : present == null ? List.<DatagramDoor>of() : present.doors()) {
+        for (DatagramDoor socket : present == null ? List.<DatagramDoor>of() : present.mappableUdpSockets()) {
             Optional<Endpoint> at = Optional.ofNullable(
                             external.get(new Door(Door.Kind.UDP, socket.local().port())))
                     .filter(endpoint -> ObservedAddresses.isPublic(Multiaddr.of(endpoint, "udp")));
@@ -299,7 +299,7 @@ final class PortMapper implements HostProtocol {
             return Optional.empty();
         }
         Pending<Boolean> done = host().pending();
-        host().home().execute(() -> {
+        host().eventLoop().execute(() -> {
             released = done;
             RouterSession with = session;
             if (with == null) {

@@ -69,13 +69,13 @@ final class RelayAddressReflector {
                             List.of(any, any),
                             DATAGRAM_BYTES_MAX,
                             event -> {},
-                            e -> given.count("reflectors-broken")));
+                            e -> given.incrementCounter("reflectors-broken")));
             reflectors = run;
             ports = List.of(run.local(0).port(), run.local(1).port());
-            given.apart("starling-reflectors", run::begin);
+            given.spawn("starling-reflectors", run::begin);
         } catch (PeerException noSocket) {
             // Clients then rely on what they can find out themselves.
-            given.count("reflectors-not-open");
+            given.incrementCounter("reflectors-not-open");
         }
     }
 
@@ -137,7 +137,7 @@ final class RelayAddressReflector {
     }
 
     private synchronized LinkLoop home() {
-        return Objects.requireNonNull(host).home();
+        return Objects.requireNonNull(host).eventLoop();
     }
 
     /** Serves a query stream. Runs on the connection's event loop. */

@@ -47,12 +47,12 @@ final class RelayAssistedPunch implements HostProtocol {
 
     private static final long MARGIN_NS = 100_000_000L;
 
-    private final Paths paths;
+    private final PathTracker paths;
     private volatile @Nullable ProtocolHost host;
     private int opens;
     private int recentOpens;
 
-    RelayAssistedPunch(Paths paths) {
+    RelayAssistedPunch(PathTracker paths) {
         this.paths = paths;
     }
 
@@ -64,7 +64,7 @@ final class RelayAssistedPunch implements HostProtocol {
     /** Called on the relay connection's event loop when this host has requested a circuit to a peer. */
     void onOutboundCircuit(HostConnection relay, PeerId wanted) {
         ProtocolHost present = host;
-        if (present == null || !relay.speaks(PathSignallingStream.WITNESS)) {
+        if (present == null || !relay.supportsProtocol(PathSignallingStream.WITNESS)) {
             return;
         }
         long askedNs = relay.loop().nowNs();
@@ -73,7 +73,7 @@ final class RelayAssistedPunch implements HostProtocol {
             long marginNs = to.stream().anyMatch(RelayAssistedPunch::isTcp) ? ARRIVAL_WINDOW_NS : MARGIN_NS;
             Duration timeout = Duration.ofNanos(ROUND_TRIPS * (relay.loop().nowNs() - askedNs) + marginNs);
             if (!to.isEmpty()) {
-                present.home().execute(() -> dial(present, wanted, to, timeout));
+                present.eventLoop().execute(() -> dial(present, wanted, to, timeout));
             }
         });
     }
@@ -91,12 +91,12 @@ final class RelayAssistedPunch implements HostProtocol {
                     @Override
                     public void connected(HostConnection connection) {
                         paths.punched(connection, /* sprayed= */ false);
-                        present.count("introduced");
+                        present.incrementCounter("introduced");
                     }
 
                     @Override
                     public void failed(PeerException why) {
-                        present.count("introduced-in-vain");
+                        present.incrementCounter("introduced-in-vain");
                     }
                 });
     }
@@ -108,7 +108,7 @@ final class RelayAssistedPunch implements HostProtocol {
         ProtocolHost present = host;
         List<Multiaddr> from = HolePuncher.safeToDial(by.addresses(), relay);
         if (present != null && !from.isEmpty() && by.peer().isPresent()) {
-            present.home().execute(() -> open(present, by.peer().get(), from));
+            present.eventLoop().execute(() -> open(present, by.peer().get(), from));
         }
     }
 
@@ -118,11 +118,11 @@ final class RelayAssistedPunch implements HostProtocol {
         }
         opens++;
         paths.punchExpected(caller);
-        LinkLoop home = present.home();
+        LinkLoop home = present.eventLoop();
         recentOpens++;
         home.timer(() -> recentOpens--).at(home.nowNs() + NAT_OPENING_NS);
         for (Multiaddr address : from) {
-            Dialing dial = present.meet(address, (code, reason) -> {});
+            Dialing dial = present.acceptHolePunch(address, (code, reason) -> {});
             home.timer(dial::cancel).at(home.nowNs() + (isTcp(address) ? ARRIVAL_WINDOW_NS : NAT_OPENING_NS));
         }
         home.timer(() -> {

@@ -11,10 +11,10 @@ import dev.starling.peer.link.LinkAcceptor;
 import dev.starling.peer.link.LinkLoop;
 import dev.starling.peer.link.Listening;
 import dev.starling.peer.link.Transport;
+import dev.starling.peer.protocol.CircuitQuota;
 import dev.starling.peer.protocol.HostConnection;
 import dev.starling.peer.protocol.HostProtocol;
 import dev.starling.peer.protocol.ProtocolHost;
-import dev.starling.peer.protocol.Ration;
 import dev.starling.peer.protocol.StreamLink;
 import dev.starling.peer.protocol.StreamService;
 import dev.starling.peer.protocol.StreamUse;
@@ -116,14 +116,14 @@ public final class RelayClient implements HostProtocol, Transport {
         RelayStatus answer =
                 reservationsByRelay.containsKey(over.remote()) ? RelayStatus.OK : RelayStatus.PERMISSION_DENIED;
         Multiaddr by = circuit(over);
-        Ration quota = new Ration(over.loop(), host().pending());
+        CircuitQuota quota = new CircuitQuota(over.loop(), host().pending());
         return new StreamUse<>(
                 new CircuitHandshake(
                         RelayTalk.answering(RelayCodec.STOP, answer),
                         quota,
                         call -> assistedPunch.onInboundCircuit(over, call)),
                 new StreamLink<RelayMessage>(over.loop(), by, by, host().acceptor(), (code, reason) -> {})
-                        .rationed(quota));
+                        .withQuota(quota));
     }
 
     /** Returns the circuit address through a connected relay. */
@@ -135,7 +135,7 @@ public final class RelayClient implements HostProtocol, Transport {
     public void opened(HostConnection connection) {
         RelayReservation reservation = reservationsByRelay.get(connection.remote());
         if (reservation != null && connection.outbound() && !connection.relayed()) {
-            host().home().execute(() -> reservation.onNewConnection(connection));
+            host().eventLoop().execute(() -> reservation.onNewConnection(connection));
         }
     }
 
@@ -190,7 +190,7 @@ public final class RelayClient implements HostProtocol, Transport {
             if (reservationsByRelay.size() >= RELAYS) {
                 return;
             }
-            if (!reservationsByRelay.containsKey(candidate) && (unreachable || host().beginsWith(candidate))) {
+            if (!reservationsByRelay.containsKey(candidate) && (unreachable || host().isBootstrapPeer(candidate))) {
                 reserve(candidate, List.of(), /* named= */ false).setAdvertised(!proven);
             }
         }
@@ -226,7 +226,7 @@ public final class RelayClient implements HostProtocol, Transport {
         RelayReservation reservation = new RelayReservation(host(), relay, relayAddresses, named, () -> {
             reservationsByRelay.remove(relay);
             candidates.remove(relay);
-            LinkLoop home = host().home();
+            LinkLoop home = host().eventLoop();
             home.timer(() -> host().connections().stream()
                             .filter(one -> one.remote().equals(relay))
                             .forEach(this::consider))
@@ -305,7 +305,7 @@ public final class RelayClient implements HostProtocol, Transport {
                             + " with reservesRelays(false), because a relayed address needs a relay reservation;"
                             + " remove that option or this address");
         }
-        host().home().execute(() -> {
+        host().eventLoop().execute(() -> {
             RelayReservation before = reservationsByRelay.get(circuitAddress.relayId());
             if (before == null) {
                 reserve(circuitAddress.relayId(), circuitAddress.known(), /* named= */ true);
@@ -319,7 +319,7 @@ public final class RelayClient implements HostProtocol, Transport {
 
             @Override
             public void close() {
-                host().home().execute(() -> {
+                host().eventLoop().execute(() -> {
                     RelayReservation reservation = reservationsByRelay.remove(circuitAddress.relayId());
                     if (reservation != null) {
                         reservation.end();
@@ -358,7 +358,7 @@ public final class RelayClient implements HostProtocol, Transport {
         private final PeerId wanted;
         private final LinkAcceptor acceptor;
         private final Failure failure;
-        private final long startNs = host().home().nowNs();
+        private final long startNs = host().eventLoop().nowNs();
         private volatile boolean cancelled;
 
         RelayDialing(Multiaddr address, PeerId wanted, LinkAcceptor acceptor, Failure failure) {
@@ -385,19 +385,19 @@ public final class RelayClient implements HostProtocol, Transport {
         }
 
         private void call(HostConnection relay) {
-            Ration quota = new Ration(relay.loop(), host().pending());
+            CircuitQuota quota = new CircuitQuota(relay.loop(), host().pending());
             RelayTalk talk =
                     RelayTalk.calling(RelayCodec.HOP, RelayMessage.connect(wanted, CircuitLimit.NONE, List.of()));
             StreamLink<RelayMessage> link = new StreamLink<>(
                     relay.loop(), circuit(relay), address.withoutPeerId().orElseThrow(), acceptor, this::fail);
             relay.open(
                     List.of(RelayCodec.HOP.protocol()),
-                    new StreamUse<>(new CircuitHandshake(talk, quota, asked -> {}), link.rationed(quota)));
+                    new StreamUse<>(new CircuitHandshake(talk, quota, asked -> {}), link.withQuota(quota)));
         }
 
         @Override
         public void failed(PeerException why) {
-            boolean silent = host().home().nowNs() - startNs >= RELAY_DIAL_TIMEOUT.toNanos();
+            boolean silent = host().eventLoop().nowNs() - startNs >= RELAY_DIAL_TIMEOUT.toNanos();
             fail(silent ? "relay-timeout" : "relay-unreachable", "the relay cannot be reached: " + why.getMessage());
         }
 

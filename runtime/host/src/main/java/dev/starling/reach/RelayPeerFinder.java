@@ -50,6 +50,6 @@ final class RelayPeerFinder implements HostProtocol {
     }
 
     private static boolean isRelay(HostConnection connection) {
-        return connection.speaks(RelayCodec.HOP.protocol()) && !connection.relayed() && connection.isOpen();
+        return connection.supportsProtocol(RelayCodec.HOP.protocol()) && !connection.relayed() && connection.isOpen();
     }
 }

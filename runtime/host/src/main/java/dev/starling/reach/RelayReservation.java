@@ -80,7 +80,7 @@ final class RelayReservation {
         this.known = known;
         this.named = named;
         this.onAbandoned = onAbandoned;
-        next = host.home().timer(this::begin);
+        next = host.eventLoop().timer(this::begin);
     }
 
     /**
@@ -119,7 +119,7 @@ final class RelayReservation {
                 && !asking
                 && !addresses.isEmpty()
                 && before != null
-                && (!before.isOpen() || before.traffic().isSilent())) {
+                && (!before.isOpen() || before.activityMonitor().isSilent())) {
             asking = true;
             requestReservation(connection);
         }
@@ -156,11 +156,11 @@ final class RelayReservation {
 
         @Override
         public void ended(String code, String reason) {
-            host.home().execute(() -> {
+            host.eventLoop().execute(() -> {
                 if (granted.isPresent()) {
                     granted(granted.get(), connection);
                 } else {
-                    host.count(code.equals(StreamUse.DONE) ? "relay-no-reservation-given" : code);
+                    host.incrementCounter(code.equals(StreamUse.DONE) ? "relay-no-reservation-given" : code);
                     failed();
                 }
             });
@@ -175,7 +175,7 @@ final class RelayReservation {
         }
         failures = 0;
         holdBy(connection);
-        grantedNs = host.home().nowNs();
+        grantedNs = host.eventLoop().nowNs();
         host.protect(relay, TAG, true);
         List<Multiaddr> circuitAddresses = reservation.addresses().stream()
                 .filter(address -> !address.has(MultiaddrProtocol.P2P_CIRCUIT))
@@ -188,7 +188,7 @@ final class RelayReservation {
                 ? List.of(RelayClient.circuit(connection))
                 : AddressSelection.fit(circuitAddresses, ADDRESSES_MAX);
         publishAddresses();
-        LinkLoop home = host.home();
+        LinkLoop home = host.eventLoop();
         long seconds = Math.clamp(reservation.expiresAtS() - home.epochMs() / 1000, SHORTEST_S, LONGEST_S);
         next.at(home.nowNs() + seconds * SECOND / 2);
     }
@@ -197,13 +197,13 @@ final class RelayReservation {
         HostConnection before = grantedOn;
         grantedOn = connection;
         if (before != null) {
-            before.loop().execute(before.traffic()::neverIdle);
+            before.loop().execute(before.activityMonitor()::removeIdleCallback);
         }
-        if (connection != null && connection.speaks(PathMonitor.PROTOCOL)) {
+        if (connection != null && connection.supportsProtocol(PathMonitor.PROTOCOL)) {
             connection
                     .loop()
                     .execute(() -> connection
-                            .traffic()
+                            .activityMonitor()
                             .whenIdle(KEEP_ALIVE_NS, () -> LivenessProbe.sendKeepAlive(connection)));
         }
     }
@@ -217,7 +217,7 @@ final class RelayReservation {
     }
 
     private void publishAddresses() {
-        host.reachedAt(addressSource(), advertised ? addresses : List.of());
+        host.setExternalAddresses(addressSource(), advertised ? addresses : List.of());
     }
 
     private String addressSource() {
@@ -236,8 +236,8 @@ final class RelayReservation {
             return;
         }
         long backoffNs = Math.min(MAX_BACKOFF_NS, INITIAL_BACKOFF_NS << Math.min(failures - 1, 10));
-        long jitterNs = host.home().random().nextLong(backoffNs / 4 + 1);
-        next.at(host.home().nowNs() + backoffNs + jitterNs);
+        long jitterNs = host.eventLoop().random().nextLong(backoffNs / 4 + 1);
+        next.at(host.eventLoop().nowNs() + backoffNs + jitterNs);
     }
 
     /** Called when the last connection to the relay has closed, which ends the reservation. */
@@ -247,7 +247,7 @@ final class RelayReservation {
         if (asking || ended) {
             return;
         }
-        LinkLoop home = host.home();
+        LinkLoop home = host.eventLoop();
         if (home.nowNs() - grantedNs < LASTING_NS) {
             failed();
         } else {

@@ -137,7 +137,7 @@ public final class RelayService implements HostProtocol {
         this.policy = policy;
         ProtocolHost present = host;
         if (present != null) {
-            present.home().execute(this::revokeExcluded);
+            present.eventLoop().execute(this::revokeExcluded);
         }
     }
 
@@ -159,14 +159,14 @@ public final class RelayService implements HostProtocol {
      */
     public SortedMap<String, Long> counters() {
         SortedMap<String, Long> all = monitor.counters();
-        all.put("reservations", (long) book.reservations(host().home().nowNs()));
+        all.put("reservations", (long) book.reservations(host().eventLoop().nowNs()));
         all.put("circuits", (long) book.circuits());
         return all;
     }
 
     /** Ends the reservations and circuits of the peers that the allow-list excludes. Runs on the host's event loop. */
     private void revokeExcluded() {
-        long nowNs = host().home().nowNs();
+        long nowNs = host().eventLoop().nowNs();
         Set<PeerId> allowed = new HashSet<>();
         List<HostConnection> direct =
                 host().connections().stream().filter(one -> !one.relayed()).toList();
@@ -178,7 +178,7 @@ public final class RelayService implements HostProtocol {
             }
             if (book.reserved(peer, nowNs)) {
                 book.gone(peer, nowNs);
-                host().prefer(peer, TAG, 0);
+                host().tagPeer(peer, TAG, 0);
                 monitor.refused(RESERVATION, Refusal.REVOKED, ip(connection), Optional.of(peer));
                 // The protocol cannot cancel a reservation. The peer learns of its loss only by a disconnection.
                 direct.stream()
@@ -225,7 +225,7 @@ public final class RelayService implements HostProtocol {
 
     @Override
     public void opened(HostConnection connection) {
-        LinkLoop home = host().home();
+        LinkLoop home = host().eventLoop();
         home.execute(() -> home.timer(() -> markLasting(connection)).at(home.nowNs() + LASTING_NS));
     }
 
@@ -250,7 +250,7 @@ public final class RelayService implements HostProtocol {
 
     /** A second process with the same identity may only dial. It then does not announce the stop protocol. */
     private static boolean mayAcceptCircuits(HostConnection connection) {
-        return !connection.identified().isDone() || connection.speaks(RelayCodec.STOP.protocol());
+        return !connection.identified().isDone() || connection.supportsProtocol(RelayCodec.STOP.protocol());
     }
 
     @Override
@@ -264,8 +264,8 @@ public final class RelayService implements HostProtocol {
         reflector.disconnected(peer);
         rateLimiters.remove(peer);
         lastingConnections.remove(peer);
-        host().prefer(peer, TAG, 0);
-        book.gone(peer, host().home().nowNs());
+        host().tagPeer(peer, TAG, 0);
+        book.gone(peer, host().eventLoop().nowNs());
     }
 
     private CircuitEnd.Meter meter(HostConnection connection) {
@@ -303,14 +303,15 @@ public final class RelayService implements HostProtocol {
                 return;
             }
             switch (message.kind()) {
-                case RESERVE -> host().home().execute(this::reserve);
-                case CONNECT -> message.peer().ifPresent(wanted -> host().home().execute(() -> connect(wanted)));
+                case RESERVE -> host().eventLoop().execute(this::reserve);
+                case CONNECT ->
+                    message.peer().ifPresent(wanted -> host().eventLoop().execute(() -> connect(wanted)));
                 case STATUS -> refuse(open, RelayStatus.UNEXPECTED_MESSAGE);
             }
         }
 
         private void refuse(OpenedStream open, RelayStatus status) {
-            host().count("relay-" + status.code());
+            host().incrementCounter("relay-" + status.code());
             monitor.add("responses." + request + "." + status.code(), 1);
             boolean unlisted = status == RelayStatus.PERMISSION_DENIED && !connection.relayed();
             monitor.refused(
@@ -335,7 +336,7 @@ public final class RelayService implements HostProtocol {
 
         /** Handles a reservation request. Runs on the host's event loop. */
         private void reserve() {
-            LinkLoop home = host().home();
+            LinkLoop home = host().eventLoop();
             book.limits(limits);
             boolean renews = book.reserved(connection.remote(), home.nowNs());
             RelayStatus status = isAllowed(connection)
@@ -345,7 +346,7 @@ public final class RelayService implements HostProtocol {
                 refuse(status);
                 return;
             }
-            host().count("relay-reserved");
+            host().incrementCounter("relay-reserved");
             monitor.add("responses.reservation.ok", 1);
             monitor.add(renews ? "reservations.renewed" : "reservations.opened", 1);
             monitor.debug(() -> (renews ? "renewed the" : "granted a") + " reservation for " + connection.remote());
@@ -354,7 +355,7 @@ public final class RelayService implements HostProtocol {
                     .getOrDefault(connection.remote(), List.of())
                     .forEach(one -> one.hop.openStopStream(one));
             // Trimming this connection would make the client unreachable, so it is trimmed late.
-            host().prefer(connection.remote(), TAG, WEIGHT);
+            host().tagPeer(connection.remote(), TAG, WEIGHT);
             PeerId self = host().identity().peerId();
             List<Multiaddr> own = host().addressesFor(connection.remoteAddress()).stream()
                     .filter(address -> !address.has(MultiaddrProtocol.P2P_CIRCUIT))
@@ -379,7 +380,7 @@ public final class RelayService implements HostProtocol {
 
         /** Handles a circuit request. Runs on the host's event loop. */
         private void connect(PeerId wanted) {
-            LinkLoop home = host().home();
+            LinkLoop home = host().eventLoop();
             book.limits(limits);
             RelayStatus status = book.open(connection.remote(), ip(connection), wanted, home.nowNs());
             if (status != RelayStatus.OK) {
@@ -417,7 +418,7 @@ public final class RelayService implements HostProtocol {
             StopStream other = new StopStream(to, this, wanted);
             stop = other;
             if (before != null) {
-                host().count("relay-called-again");
+                host().incrementCounter("relay-called-again");
                 before.reset();
             }
             RelayTalk calling = RelayTalk.asking(
@@ -441,7 +442,7 @@ public final class RelayService implements HostProtocol {
         /** Retries or refuses the circuit after a STOP stream has failed. Runs on the host's event loop. */
         private void unanswered(StopStream one, String code) {
             if (one.equals(stop) && !openStopStream(one.circuit) && isAnsweredBy(one)) {
-                host().count(code);
+                host().incrementCounter(code);
                 refuse(RelayStatus.CONNECTION_FAILED);
                 one.circuit.release();
             }
@@ -479,7 +480,7 @@ public final class RelayService implements HostProtocol {
                 open.reset();
                 return;
             }
-            host().count("relay-connected");
+            host().incrementCounter("relay-connected");
             circuit.connected(connection.loop().nowNs());
             long bytes = limits.circuit().bytes();
             hop.run(to -> {
@@ -496,7 +497,7 @@ public final class RelayService implements HostProtocol {
             if (agreed) {
                 circuit.release();
             } else {
-                host().home().execute(() -> hop.unanswered(this, code));
+                host().eventLoop().execute(() -> hop.unanswered(this, code));
             }
         }
     }
@@ -531,7 +532,7 @@ public final class RelayService implements HostProtocol {
         private void reportClosed() {
             long sinceNs = connectedNs.getAndSet(RELEASED);
             if (sinceNs != Env.NEVER) {
-                Duration duration = Duration.ofNanos(host().home().nowNs() - sinceNs);
+                Duration duration = Duration.ofNanos(host().eventLoop().nowNs() - sinceNs);
                 monitor.add("circuits.closed", 1);
                 monitor.debug(() ->
                         "closed the circuit from " + from + " to " + to + " after " + duration.toMillis() + " ms");
@@ -548,10 +549,10 @@ public final class RelayService implements HostProtocol {
             if (seconds == 0) {
                 return;
             }
-            LinkLoop home = host().home();
+            LinkLoop home = host().eventLoop();
             home.execute(() -> {
                 LinkLoop.Timer timer = home.timer(() -> {
-                    host().count("relay-time-over");
+                    host().incrementCounter("relay-time-over");
                     one.reset();
                     other.reset();
                 });
@@ -565,7 +566,7 @@ public final class RelayService implements HostProtocol {
             if (over.compareAndSet(false, true)) {
                 carried.remove(this);
                 reportClosed();
-                host().home().execute(() -> {
+                host().eventLoop().execute(() -> {
                     LinkLoop.Timer timer = limit;
                     if (timer != null) {
                         timer.at(Env.NEVER);

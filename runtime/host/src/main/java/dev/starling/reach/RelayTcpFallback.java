@@ -63,7 +63,7 @@ final class RelayTcpFallback implements HostProtocol {
                 .observedAddress()
                 .filter(at -> !port(at).equals(port(connection.localAddress())))
                 .isPresent();
-        boolean unseen = present.bound().stream().anyMatch(RelayTcpFallback::isTcp)
+        boolean unseen = present.boundAddresses().stream().anyMatch(RelayTcpFallback::isTcp)
                 && observed.observedByAtLeast(1).stream().noneMatch(RelayTcpFallback::isTcp);
         Multiaddr.Component there = connection.remoteAddress().components().getFirst();
         List<Multiaddr> to = identified.message().listenAddresses().stream()
@@ -74,15 +74,15 @@ final class RelayTcpFallback implements HostProtocol {
                 .limit(1)
                 .toList();
         if (changed && unseen && !to.isEmpty() && dialed.size() < RELAYS_MAX && dialed.add(connection.remote())) {
-            present.connectAt(to.getFirst(), DIAL_TIMEOUT, new ProtocolHost.Answer() {
+            present.connectToAnyPeerAt(to.getFirst(), DIAL_TIMEOUT, new ProtocolHost.Answer() {
                 @Override
                 public void connected(HostConnection second) {
-                    present.count("seen-by-tcp-too");
+                    present.incrementCounter("seen-by-tcp-too");
                 }
 
                 @Override
                 public void failed(PeerException why) {
-                    present.count("seen-by-quic-alone");
+                    present.incrementCounter("seen-by-quic-alone");
                 }
             });
         }

@@ -51,7 +51,7 @@ final class RouterSession {
                         List.of(new Endpoint(config.self(), 0)),
                         DATAGRAM_BYTES_MAX,
                         this::onEvent,
-                        cause -> host.home()
+                        cause -> host.eventLoop()
                                 .execute(() ->
                                         broken.accept("this is a defect in Starling; please report it: " + cause))));
         run.begin();
@@ -64,7 +64,7 @@ final class RouterSession {
     /** Handles an event of the machine. Runs on the machine's event loop. */
     private void onEvent(DoorEvent event) {
         if (event instanceof DoorEvent.Call(long number, int port, Bytes request)) {
-            host.dialPlainly(
+            host.dialRaw(
                     Multiaddr.of(new Endpoint(config.router(), port), "tcp"),
                     link -> new HttpExchange(number, link, request),
                     (code, reason) -> submit(new DoorCommand.Unanswered(number, reason)));
@@ -73,7 +73,7 @@ final class RouterSession {
         if (event instanceof DoorEvent.Left) {
             run.close();
         }
-        host.home().execute(() -> events.accept(event));
+        host.eventLoop().execute(() -> events.accept(event));
     }
 
     /** One HTTP request and its response. */

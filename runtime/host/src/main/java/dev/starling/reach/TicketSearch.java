@@ -20,10 +20,10 @@ record TicketSearch(Peer peer, Ticket ticket, Duration timeout) implements HostP
         for (Multiaddr node : ticket.bootstrap()) {
             // The host dials its own bootstrap peers anyway.
             if (!host.bootstrap().contains(node)) {
-                Runnable done = search.looking();
-                host.apart("ticket", () -> {
+                Runnable done = search.beginLookup();
+                host.spawn("ticket", () -> {
                     meet(host, node);
-                    host.home().execute(done);
+                    host.eventLoop().execute(done);
                 });
             }
         }
@@ -37,7 +37,7 @@ record TicketSearch(Peer peer, Ticket ticket, Duration timeout) implements HostP
         try {
             peer.connect(List.of(node), timeout).identified().await(timeout);
         } catch (PeerException unreachable) {
-            host.count("ticket-bootstrap-unreachable");
+            host.incrementCounter("ticket-bootstrap-unreachable");
         }
     }
 }

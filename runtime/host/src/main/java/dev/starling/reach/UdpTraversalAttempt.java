@@ -85,8 +85,9 @@ final class UdpTraversalAttempt implements StreamUse.Result<Boolean> {
         if (!begun.compareAndSet(false, true)) {
             return;
         }
-        service.queryObservedAddress(connection, address -> host().home().execute(() -> onObservedAddress(address)));
-        host().apart("starling-way", this::run);
+        service.queryObservedAddress(
+                connection, address -> host().eventLoop().execute(() -> onObservedAddress(address)));
+        host().spawn("starling-way", this::run);
     }
 
     // ---- the stream, on the connection's event loop
@@ -102,10 +103,10 @@ final class UdpTraversalAttempt implements StreamUse.Result<Boolean> {
     }
 
     private void onObservedAddress(IpAddress address) {
-        if (service.sprayLimit().permits(address, host().home().nowNs())) {
+        if (service.sprayLimit().permits(address, host().eventLoop().nowNs())) {
             command(new PathCommand.AddressConfirmed(address));
         } else {
-            host().count("way-left-alone");
+            host().incrementCounter("way-left-alone");
         }
     }
 
@@ -159,7 +160,7 @@ final class UdpTraversalAttempt implements StreamUse.Result<Boolean> {
         }
         opened.begin();
         // Load QUIC now, because loading it for the first connection would take longer than waiting for the peer.
-        if (!host().prepares(ANY_QUIC)) {
+        if (!host().preloadTransport(ANY_QUIC)) {
             end("way-no-quic");
         }
     }
@@ -185,18 +186,18 @@ final class UdpTraversalAttempt implements StreamUse.Result<Boolean> {
         switch (event) {
             case PathEvent.SendMessage(Bytes message) -> sendMessage(message);
             case PathEvent.SprayStarted(IpAddress to) ->
-                host().home()
+                host().eventLoop()
                         .execute(() -> service.sprayLimit()
-                                .recordSpray(to, host().home().nowNs()));
+                                .recordSpray(to, host().eventLoop().nowNs()));
             case PathEvent.Failed(String code) -> {
                 machine.diagnosis().ifPresent(why -> service.paths().obstructed(connection.remote(), why));
                 end("way-" + code);
             }
             case PathEvent.Found found -> {
-                host().home()
+                host().eventLoop()
                         .execute(() ->
                                 service.sprayLimit().answered(found.remote().ip()));
-                host().apart("starling-way", () -> usePath(found));
+                host().spawn("starling-way", () -> usePath(found));
             }
         }
     }
@@ -222,7 +223,7 @@ final class UdpTraversalAttempt implements StreamUse.Result<Boolean> {
             listen(found);
         } else {
             Multiaddr to = Multiaddr.of(found.remote(), "udp").encapsulate(Multiaddr.parse("/quic-v1"));
-            host().connectFrom(found.port(), connection.remote(), to, CONNECT_TIMEOUT, new ProtocolHost.Answer() {
+            host().connectFromPort(found.port(), connection.remote(), to, CONNECT_TIMEOUT, new ProtocolHost.Answer() {
                 @Override
                 public void connected(HostConnection direct) {
                     service.paths().punched(direct, found.sprayed());
@@ -246,11 +247,11 @@ final class UdpTraversalAttempt implements StreamUse.Result<Boolean> {
             end("way-port-taken");
             return;
         }
-        LinkLoop home = host().home();
+        LinkLoop home = host().eventLoop();
         home.execute(() -> {
             service.paths().punchStarted(connection.remote(), found.sprayed());
             home.timer(() -> {
-                        host().apart("starling-way", listening::close);
+                        host().spawn("starling-way", listening::close);
                         service.paths().punchEnded(connection.remote());
                         end(service.isDirect(connection.remote()) ? "way-taken" : "way-not-taken");
                     })
@@ -285,8 +286,8 @@ final class UdpTraversalAttempt implements StreamUse.Result<Boolean> {
     /** Ends the attempt. Only the first call has an effect. May be called from any thread. */
     void end(String code) {
         if (over.compareAndSet(false, true)) {
-            host().count(code);
-            host().apart("starling-way", this::closeSockets);
+            host().incrementCounter(code);
+            host().spawn("starling-way", this::closeSockets);
             connection.loop().execute(() -> {
                 OpenedStream open = stream;
                 // The machine runs until its sockets are closed and may still emit messages.
@@ -295,7 +296,7 @@ final class UdpTraversalAttempt implements StreamUse.Result<Boolean> {
                     open.finish();
                 }
             });
-            host().home().execute(() -> service.attemptEnded(this));
+            host().eventLoop().execute(() -> service.attemptEnded(this));
         }
     }
 }

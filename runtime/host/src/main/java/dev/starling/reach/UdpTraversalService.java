@@ -36,7 +36,7 @@ final class UdpTraversalService implements HostProtocol {
     /** The interval between invitations. An invited peer has responded by then. */
     private static final long INVITATION_NS = 250_000_000L;
 
-    private final Paths paths;
+    private final PathTracker paths;
     private final NatDiagnostics diagnostics;
     private volatile @Nullable ProtocolHost host;
     /** The STUN endpoints of each relay. Also read on the connections' event loops. */
@@ -56,7 +56,7 @@ final class UdpTraversalService implements HostProtocol {
     private final PunchBackoff backoff = new PunchBackoff(/* soon= */ true);
     private final SprayRateLimit sprayLimit = new SprayRateLimit();
 
-    UdpTraversalService(Paths paths, NatDiagnostics diagnostics) {
+    UdpTraversalService(PathTracker paths, NatDiagnostics diagnostics) {
         this.paths = paths;
         this.diagnostics = diagnostics;
     }
@@ -69,7 +69,7 @@ final class UdpTraversalService implements HostProtocol {
         return present;
     }
 
-    Paths paths() {
+    PathTracker paths() {
         return paths;
     }
 
@@ -112,10 +112,11 @@ final class UdpTraversalService implements HostProtocol {
     @Override
     public void identified(HostConnection connection, Identified identified) {
         if (!connection.relayed()) {
-            if (connection.speaks(PathSignallingStream.WITNESS) && !reflectors.containsKey(connection.remote())) {
+            if (connection.supportsProtocol(PathSignallingStream.WITNESS)
+                    && !reflectors.containsKey(connection.remote())) {
                 requestReflectors(connection);
             }
-        } else if (!connection.speaks(PathSignallingStream.PROTOCOL)) {
+        } else if (!connection.supportsProtocol(PathSignallingStream.PROTOCOL)) {
             end(connection.remote(), "way-not-spoken");
         } else if (!connection.outbound()) {
             begin(connection);
@@ -132,7 +133,7 @@ final class UdpTraversalService implements HostProtocol {
                         .toList();
                 if (!endpoints.isEmpty()) {
                     reflectors.put(relay.remote(), endpoints);
-                    host().home().execute(this::beginWaiting);
+                    host().eventLoop().execute(this::beginWaiting);
                 }
             });
         }
@@ -147,7 +148,7 @@ final class UdpTraversalService implements HostProtocol {
                 host().connections().stream()
                         .filter(one ->
                                 !one.relayed() && Optional.of(one.remote()).equals(relay))
-                        .filter(one -> one.speaks(PathSignallingStream.WITNESS))
+                        .filter(one -> one.supportsProtocol(PathSignallingStream.WITNESS))
                         .findFirst()
                         .ifPresent(one -> ObservedAddressQuery.send(
                                 one,
@@ -166,7 +167,7 @@ final class UdpTraversalService implements HostProtocol {
     public void opened(HostConnection connection) {
         ProtocolHost joined = host;
         if (joined != null) {
-            joined.home().execute(() -> {
+            joined.eventLoop().execute(() -> {
                 if (!connection.relayed()) {
                     end(connection.remote(), "way-there");
                 } else if (shouldAttempt(connection)) {
@@ -222,7 +223,7 @@ final class UdpTraversalService implements HostProtocol {
 
     /** Starts or queues an attempt on an inbound relayed connection. */
     void begin(HostConnection connection) {
-        if (!connection.speaks(PathSignallingStream.PROTOCOL)) {
+        if (!connection.supportsProtocol(PathSignallingStream.PROTOCOL)) {
             return;
         }
         UdpTraversalAttempt prepared = attempts.get(connection.remote());
@@ -273,7 +274,7 @@ final class UdpTraversalService implements HostProtocol {
         HostConnection connection = next.get();
         refused.remove(connection.remote());
         connection.loop().execute(() -> connection.open(List.of(PathSignallingStream.PROTOCOL), emptyStream()));
-        LinkLoop home = host().home();
+        LinkLoop home = host().eventLoop();
         home.timer(() -> {
                     inviting = false;
                     invite();
@@ -297,7 +298,7 @@ final class UdpTraversalService implements HostProtocol {
     /** Serves an inbound traversal stream. Runs on the connection's event loop. */
     private StreamUse<?> serveStream(HostConnection connection) {
         if (connection.relayed() && !connection.outbound()) {
-            host().home().execute(() -> {
+            host().eventLoop().execute(() -> {
                 backoff.forget(connection.remote());
                 begin(connection);
             });
@@ -309,7 +310,7 @@ final class UdpTraversalService implements HostProtocol {
         }
         UdpTraversalAttempt attempt =
                 new UdpTraversalAttempt(this, connection, /* chooses= */ false, /* eager= */ false);
-        host().home().execute(() -> {
+        host().eventLoop().execute(() -> {
             if (connection.relayed() && connection.outbound() && shouldAttempt(connection)) {
                 attempts.put(connection.remote(), attempt);
                 attempt.begin();
@@ -335,10 +336,10 @@ final class UdpTraversalService implements HostProtocol {
                 || !connection.isOpen()
                 || isDirect(peer)
                 || !attempt.isControlling()
-                || !connection.speaks(PathSignallingStream.PROTOCOL)) {
+                || !connection.supportsProtocol(PathSignallingStream.PROTOCOL)) {
             return;
         }
-        LinkLoop home = host().home();
+        LinkLoop home = host().eventLoop();
         cancelRetry(peer);
         LinkLoop.Timer retry = home.timer(() -> begin(connection));
         retries.put(peer, retry);

@@ -8,8 +8,8 @@
  *
  * <ul>
  *   <li>{@link dev.starling.reach.RelayService} turns a public peer into a relay.
- *   <li>{@link dev.starling.reach.Paths} reports how a connection was established, and why it is still relayed.
- *   <li>{@link dev.starling.reach.Reach} reports what a peer knows about its NAT and its public addresses.
+ *   <li>{@link dev.starling.reach.Connectivity} reports how a connection was established, and why it is still relayed.
+ *       It also reports what a peer knows about its NAT and its public addresses.
  * </ul>
  *
  * <p>Port mapping is enabled with {@link dev.starling.peer.PeerOptions#mapPorts(boolean)}. In this example,
@@ -18,8 +18,8 @@
  * <pre>{@code
  * Peer client = world.peer(options -> options.bootstrap(address.toString()));
  * Connection connection = client.connect(peerId, Duration.ofSeconds(30));
- * System.out.println("connected: " + dev.starling.reach.Paths.of(client, connection).code());
- * Reach.nat(client).ifPresent(System.out::println);
+ * System.out.println("connected: " + dev.starling.reach.Connectivity.pathKind(client, connection).code());
+ * Connectivity.nat(client).ifPresent(System.out::println);
  * }</pre>
  *
  * <p><b>Application API.</b>

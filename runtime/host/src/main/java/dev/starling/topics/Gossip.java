@@ -38,7 +38,7 @@ public final class Gossip implements AutoCloseable {
      */
     public static Gossip on(Peer peer, GossipConfig config) {
         ProtocolHost protocols = ProtocolHost.of(peer);
-        Optional<GossipService> present = protocols.joined(GossipService.class);
+        Optional<GossipService> present = protocols.findProtocol(GossipService.class);
         if (present.isPresent()) {
             return new Gossip(present.get());
         }
@@ -47,7 +47,7 @@ public final class Gossip implements AutoCloseable {
             made.joined(protocols.add(made));
         } catch (PeerException served) {
             // The ids are already handled, either by a concurrent call or by the application.
-            return new Gossip(protocols.joined(GossipService.class).orElseThrow(() -> served));
+            return new Gossip(protocols.findProtocol(GossipService.class).orElseThrow(() -> served));
         }
         RendezvousClient rendezvous = new RendezvousClient(protocols, made::addressSource, made::rediscover);
         made.joined(protocols.add(rendezvous));
@@ -55,7 +55,7 @@ public final class Gossip implements AutoCloseable {
         return new Gossip(made);
     }
 
-    /** Adds a source of topic peers, such as {@code dht.discovery()}. Connected rendezvous points are always used. */
+    /** Adds a source of topic peers, such as {@code dht.topicDiscovery()}. Connected rendezvous points are always used. */
     public void discovery(Discovery source) {
         host.discovery(source);
     }
@@ -64,7 +64,7 @@ public final class Gossip implements AutoCloseable {
      * Sets whether this peer dials private and loopback addresses that it learns from public peers. The default is
      * false. Peers in the local network may always supply local addresses.
      */
-    public void nearby(boolean value) {
+    public void dialPrivateAddresses(boolean value) {
         host.nearby(value);
     }
 
@@ -96,12 +96,12 @@ public final class Gossip implements AutoCloseable {
      * Adds or removes an explicit peer. An explicit peer receives all messages regardless of its score, and is redialed
      * when it disconnects. Both peers must add each other.
      */
-    public void explicit(PeerId peer, boolean wanted) {
+    public void explicitPeer(PeerId peer, boolean wanted) {
         host.explicit(peer, wanted);
     }
 
     /** Sets the application-specific part of a neighbour's score. The default is 0. */
-    public void rate(PeerId peer, double score) {
+    public void applicationScore(PeerId peer, double score) {
         host.rate(peer, score);
     }
 
@@ -125,5 +125,23 @@ public final class Gossip implements AutoCloseable {
     @Override
     public void close() {
         host.close();
+    }
+
+    /** @deprecated Use {@link #dialPrivateAddresses}. */
+    @Deprecated
+    public void nearby(boolean value) {
+        dialPrivateAddresses(value);
+    }
+
+    /** @deprecated Use {@link #explicitPeer}. */
+    @Deprecated
+    public void explicit(PeerId peer, boolean wanted) {
+        explicitPeer(peer, wanted);
+    }
+
+    /** @deprecated Use {@link #applicationScore}. */
+    @Deprecated
+    public void rate(PeerId peer, double score) {
+        applicationScore(peer, score);
     }
 }

@@ -81,7 +81,7 @@ final class GossipService implements HostProtocol, OutboundStream.Listener, Inbo
     GossipService(ProtocolHost host, GossipConfig config) {
         this.host = host;
         this.config = config;
-        home = host.home();
+        home = host.eventLoop();
         machine = new GossipMachine(host.identity(), config);
         env = new LoopEnv<>(home, outputs::add);
         peerFinder = new TopicPeerFinder(
@@ -94,7 +94,7 @@ final class GossipService implements HostProtocol, OutboundStream.Listener, Inbo
     }
 
     private void feed(GossipInput input) {
-        machine.handle(input, env.now());
+        machine.handle(input, env.refreshTime());
         for (GossipOutput output = outputs.poll(); output != null; output = outputs.poll()) {
             perform(output);
         }
@@ -113,7 +113,10 @@ final class GossipService implements HostProtocol, OutboundStream.Listener, Inbo
             all.put(
                     version.protocol(),
                     connection -> new StreamUse<>(
-                            Frames.reading(version, config.limits().rpcBytesMax(), () -> host.count("gossip-too-long")),
+                            Frames.reading(
+                                    version,
+                                    config.limits().rpcBytesMax(),
+                                    () -> host.incrementCounter("gossip-too-long")),
                             new InboundStream(connection, home, this)));
         }
         return all;
@@ -181,7 +184,7 @@ final class GossipService implements HostProtocol, OutboundStream.Listener, Inbo
 
     private void openOutbound(HostConnection connection) {
         for (GossipVersion version : GossipVersion.newestFirst()) {
-            if (connection.speaks(version.protocol())) {
+            if (connection.supportsProtocol(version.protocol())) {
                 OutboundStream begun = new OutboundStream(connection, version, this);
                 OutboundStream before = outbound.put(connection.remote(), begun);
                 if (before != null) {
@@ -215,7 +218,7 @@ final class GossipService implements HostProtocol, OutboundStream.Listener, Inbo
                     known == null
                             ? IdForm.PEER_ID
                             : IdForm.ofAgent(known.message().agentVersion().orElse("")),
-                    host.beginsWith(peer)));
+                    host.isBootstrapPeer(peer)));
             passRecord(peer);
             InboundStream waiting = inbound.get(peer);
             if (waiting != null) {
@@ -273,7 +276,7 @@ final class GossipService implements HostProtocol, OutboundStream.Listener, Inbo
 
     @Override
     public void onDropped(GossipOutput.Weight weight) {
-        host.count(
+        host.incrementCounter(
                 weight == GossipOutput.Weight.MESSAGE
                         ? "gossip-messages-not-sent-to-slow-peers"
                         : "gossip-not-sent-to-slow-peers");
@@ -329,9 +332,9 @@ final class GossipService implements HostProtocol, OutboundStream.Listener, Inbo
                     topic.present(peer, there);
                 }
             }
-            case GossipOutput.Meshed(PeerId peer, boolean wanted) -> host.prefer(peer, TAG, wanted ? WEIGHT : 0);
+            case GossipOutput.Meshed(PeerId peer, boolean wanted) -> host.tagPeer(peer, TAG, wanted ? WEIGHT : 0);
             case GossipOutput.Seek(PeerId peer, Bytes record, PeerId source) -> seek(peer, record, source);
-            case GossipOutput.Refused(GossipCount what) -> host.count("gossip-" + what.code());
+            case GossipOutput.Refused(GossipCount what) -> host.incrementCounter("gossip-" + what.code());
         }
     }
 
@@ -363,7 +366,7 @@ final class GossipService implements HostProtocol, OutboundStream.Listener, Inbo
         }
         OutboundStream known = up.get(from);
         if (known != null) {
-            host.book(book -> {
+            host.withPeerBook(book -> {
                 book.certified(SignedEnvelope.of(record), addressSource(known.connection), home.nowNs());
                 peerFinder.dial(peer);
             });

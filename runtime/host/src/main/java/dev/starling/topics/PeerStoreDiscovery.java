@@ -24,8 +24,8 @@ final class PeerStoreDiscovery implements Discovery {
 
     @Override
     public void look(String name, Consumer<? super PeerId> found) {
-        host.book(book -> {
-            long nowNs = host.home().nowNs();
+        host.withPeerBook(book -> {
+            long nowNs = host.eventLoop().nowNs();
             List<PeerId> all = new ArrayList<>();
             for (PeerId peer : book.peers()) {
                 if (book.peer(peer, nowNs).filter(PeerStoreDiscovery::fits).isPresent()) {
@@ -33,7 +33,7 @@ final class PeerStoreDiscovery implements Discovery {
                 }
             }
             for (int i = 0; i < PEERS_MAX && !all.isEmpty(); i++) {
-                found.accept(all.remove(host.home().random().nextInt(all.size())));
+                found.accept(all.remove(host.eventLoop().random().nextInt(all.size())));
             }
         });
     }

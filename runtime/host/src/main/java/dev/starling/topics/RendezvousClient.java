@@ -68,7 +68,7 @@ final class RendezvousClient implements HostProtocol, Discovery {
             if (connection.remote().equals(peer)) {
                 connection
                         .identified()
-                        .onValue(identified -> host.home().execute(() -> identified(connection, identified)));
+                        .onValue(identified -> host.eventLoop().execute(() -> identified(connection, identified)));
             }
         }
     }
@@ -76,7 +76,7 @@ final class RendezvousClient implements HostProtocol, Discovery {
     @Override
     public void identified(HostConnection connection, Identified identified) {
         if (connection.isOpen()
-                && connection.speaks(RendezvousCodec.PROTOCOL)
+                && connection.supportsProtocol(RendezvousCodec.PROTOCOL)
                 && points.size() < POINTS_MAX
                 && points.putIfAbsent(connection.remote(), new Point(connection)) == null) {
             onChange.run();
@@ -136,9 +136,9 @@ final class RendezvousClient implements HostProtocol, Discovery {
             SignedEnvelope envelope = SignedEnvelope.of(record);
             PeerRecord opened = PeerRecord.open(envelope);
             if (!opened.peerId().equals(host.identity().peerId())) {
-                host.book(book -> {
+                host.withPeerBook(book -> {
                     Optional<IpAddress> source = addressSource.apply(point.connection);
-                    long nowNs = host.home().nowNs();
+                    long nowNs = host.eventLoop().nowNs();
                     if (!book.certified(envelope, opened, source, nowNs)) {
                         // The registration is current, so its lower sequence number may come from a corrected clock.
                         book.learned(opened.peerId(), opened.addresses(), source, nowNs);
@@ -147,14 +147,14 @@ final class RendezvousClient implements HostProtocol, Discovery {
                 });
             }
         } catch (IllegalArgumentException none) {
-            host.count("rendezvous-bad-record");
+            host.incrementCounter("rendezvous-bad-record");
         }
     }
 
     /** Registers a name, and renews it after half its lifetime or when this host's addresses change. */
     private void register(Point point, String name) {
         List<Multiaddr> addresses = host.addressesFor(point.connection.remoteAddress());
-        long nowNs = host.home().nowNs();
+        long nowNs = host.eventLoop().nowNs();
         Registration before = point.registered.get(name);
         if (addresses.isEmpty() || (before != null && before.addresses.equals(addresses) && nowNs < before.renewAtNs)) {
             return;
@@ -164,14 +164,14 @@ final class RendezvousClient implements HostProtocol, Discovery {
         point.registered.put(name, pending);
         // The entry stays, because the point may have stored the registration, which must then be removed on leaving.
         Runnable retryAtNextLookup = () -> point.registered.replace(name, pending, new Registration(addresses, nowNs));
-        Bytes record = PeerRecord.seal(host.identity(), host.home().epochMs(), addresses)
+        Bytes record = PeerRecord.seal(host.identity(), host.eventLoop().epochMs(), addresses)
                 .encoded();
         Consumer<RendezvousMessage> answered = answer -> {
             if (answer instanceof RendezvousMessage.Registered(RendezvousStatus status, long seconds)) {
                 if (status == RendezvousStatus.OK) {
                     point.registered.put(name, new Registration(addresses, nowNs + seconds * SECOND / 2));
                 } else {
-                    host.count("rendezvous-" + status.code());
+                    host.incrementCounter("rendezvous-" + status.code());
                 }
             }
         };
@@ -221,17 +221,17 @@ final class RendezvousClient implements HostProtocol, Discovery {
             data.get(copy);
             try {
                 RendezvousMessage answer = RendezvousCodec.decode(Bytes.wrap(copy));
-                host.home().execute(() -> answered.accept(answer));
+                host.eventLoop().execute(() -> answered.accept(answer));
             } catch (IllegalArgumentException malformed) {
-                host.count("rendezvous-malformed");
+                host.incrementCounter("rendezvous-malformed");
             }
         }
 
         @Override
         public void ended(String code, String reason) {
             if (!code.equals(StreamUse.DONE)) {
-                host.count("rendezvous-unanswered");
-                host.home().execute(failed);
+                host.incrementCounter("rendezvous-unanswered");
+                host.eventLoop().execute(failed);
             }
         }
     }

@@ -44,7 +44,7 @@ public final class RendezvousPoint implements HostProtocol {
     @Override
     public void begin(ProtocolHost given) {
         host = given;
-        book = new RendezvousBook(limits, given.home().random());
+        book = new RendezvousBook(limits, given.eventLoop().random());
     }
 
     /** One client stream. Runs on its connection's event loop. */
@@ -79,11 +79,11 @@ public final class RendezvousPoint implements HostProtocol {
                 data.get(copy);
                 request = RendezvousCodec.decode(Bytes.wrap(copy));
             } catch (IllegalArgumentException malformed) {
-                present.count("rendezvous-malformed");
+                present.incrementCounter("rendezvous-malformed");
                 open.reset();
                 return;
             }
-            present.home().execute(() -> answer(present, request, open));
+            present.eventLoop().execute(() -> answer(present, request, open));
         }
 
         private void answer(ProtocolHost present, RendezvousMessage request, OpenedStream open) {
@@ -92,10 +92,10 @@ public final class RendezvousPoint implements HostProtocol {
                 RendezvousMessage answer = registrations.answer(
                         connection.remote(),
                         request,
-                        present.home().nowNs(),
-                        present.home().random());
+                        present.eventLoop().nowNs(),
+                        present.eventLoop().random());
                 if (answer != null) {
-                    present.count("rendezvous-answered");
+                    present.incrementCounter("rendezvous-answered");
                     connection.loop().execute(() -> open.write(RendezvousTalk.framed(answer)));
                 }
             }
@@ -107,7 +107,7 @@ public final class RendezvousPoint implements HostProtocol {
             ProtocolHost present = host;
             OpenedStream open = stream;
             if (present != null && open != null) {
-                present.home().execute(() -> connection.loop().execute(open::finish));
+                present.eventLoop().execute(() -> connection.loop().execute(open::finish));
             }
         }
 

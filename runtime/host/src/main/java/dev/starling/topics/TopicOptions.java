@@ -19,7 +19,7 @@ public final class TopicOptions {
     public TopicOptions() {}
 
     /** Sets how message ids are computed. All peers in the topic must use the same scheme. */
-    public TopicOptions ids(MessageIds value) {
+    public TopicOptions messageIds(MessageIds value) {
         rules = rules.ids(value);
         return this;
     }
@@ -56,5 +56,11 @@ public final class TopicOptions {
     @Nullable
     Function<? super TopicMessage, Verdict> validator() {
         return validator;
+    }
+
+    /** @deprecated Use {@link #messageIds}. */
+    @Deprecated
+    public TopicOptions ids(MessageIds value) {
+        return messageIds(value);
     }
 }

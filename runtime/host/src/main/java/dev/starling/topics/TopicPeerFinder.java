@@ -67,7 +67,7 @@ final class TopicPeerFinder {
     }
 
     void begin() {
-        timer = host.home().timer(this::runDueLookups);
+        timer = host.eventLoop().timer(this::runDueLookups);
     }
 
     void addSource(Discovery source) {
@@ -76,7 +76,7 @@ final class TopicPeerFinder {
     }
 
     void join(String topic) {
-        topics.put(topic, new Schedule(host.home().nowNs(), 0));
+        topics.put(topic, new Schedule(host.eventLoop().nowNs(), 0));
         schedule();
     }
 
@@ -89,7 +89,7 @@ final class TopicPeerFinder {
 
     /** Resets all backoffs, because a new lookup may now find more peers. */
     void resetBackoff() {
-        long nowNs = host.home().nowNs();
+        long nowNs = host.eventLoop().nowNs();
         topics.replaceAll((topic, next) -> new Schedule(nowNs, 0));
         schedule();
     }
@@ -107,7 +107,7 @@ final class TopicPeerFinder {
     }
 
     private void runDueLookups() {
-        long nowNs = host.home().nowNs();
+        long nowNs = host.eventLoop().nowNs();
         topics.replaceAll((topic, next) -> {
             if (next.atNs > nowNs) {
                 return next;
@@ -145,7 +145,7 @@ final class TopicPeerFinder {
     /** Dials a peer. An existing connection is reused. */
     void dial(PeerId peer) {
         if (dialed.size() >= DIALS_MAX) {
-            host.count("gossip-peers-not-dialed");
+            host.incrementCounter("gossip-peers-not-dialed");
         } else if (!peer.equals(host.identity().peerId()) && dialed.add(peer)) {
             host.connect(peer, List.of(), DIAL_TIMEOUT, new ProtocolHost.Answer() {
                 @Override

@@ -71,7 +71,7 @@ public final class ChurnRun {
     }
 
     /** Returns the peers of this process that are online, in the order in which they came online. */
-    public List<Peer> present() {
+    public List<Peer> onlinePeers() {
         return List.copyOf(present);
     }
 
@@ -93,5 +93,11 @@ public final class ChurnRun {
     /** Stops the churn. Online peers stay online, and offline peers stay offline. */
     public void stop() {
         stopped = true;
+    }
+
+    /** @deprecated Use {@link #onlinePeers}. */
+    @Deprecated
+    public List<Peer> present() {
+        return onlinePeers();
     }
 }

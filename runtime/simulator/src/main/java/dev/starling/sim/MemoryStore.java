@@ -2,6 +2,7 @@ package dev.starling.sim;
 
 import dev.starling.core.Bytes;
 import dev.starling.peer.PeerStore;
+import dev.starling.peer.ProtocolStore;
 import dev.starling.peer.Shelf;
 import dev.starling.srp.SrpPacket;
 import dev.starling.srp.SrpState;
@@ -21,7 +22,7 @@ public final class MemoryStore implements PeerStore {
     private long clock;
     private Bytes book = Bytes.EMPTY;
     private String bookProblem = "";
-    private final Map<String, Shelf> shelves = new LinkedHashMap<>();
+    private final Map<String, ProtocolStore> protocolStores = new LinkedHashMap<>();
 
     /** Creates an empty store. */
     public MemoryStore() {}
@@ -47,16 +48,19 @@ public final class MemoryStore implements PeerStore {
         clock = joins;
     }
 
+    @Deprecated
     @Override
     public Bytes book() {
         return book;
     }
 
+    @Deprecated
     @Override
     public void book(Bytes snapshot) {
         book = snapshot;
     }
 
+    @Deprecated
     @Override
     public void bookUnusable(String reason) {
         bookProblem = reason;
@@ -66,19 +70,22 @@ public final class MemoryStore implements PeerStore {
     /**
      * Returns the reason why the stored snapshot of known libp2p peers was rejected, or an empty string if it was not.
      */
-    public String bookProblem() {
+    public String peerBookError() {
         return bookProblem;
     }
 
+    @Deprecated
     @Override
     public Shelf shelf(String name) {
-        return shelves.computeIfAbsent(name, key -> Shelf.inMemory());
+        return (Shelf) protocolStores.computeIfAbsent(name, key -> Shelf.inMemory());
     }
 
+    @Deprecated
     @Override
     public void putAway(String name) {
-        shelves.computeIfPresent(
-                name, (key, shelf) -> shelf.whole().isEmpty() && shelf.records().isEmpty() ? null : shelf);
+        protocolStores.computeIfPresent(
+                name,
+                (key, shelf) -> shelf.readBlob().isEmpty() && shelf.records().isEmpty() ? null : shelf);
     }
 
     @Override
@@ -89,4 +96,10 @@ public final class MemoryStore implements PeerStore {
     /** Does nothing, so that the next run can load the stored state. */
     @Override
     public void close() {}
+
+    /** @deprecated Use {@link #peerBookError}. */
+    @Deprecated
+    public String bookProblem() {
+        return peerBookError();
+    }
 }

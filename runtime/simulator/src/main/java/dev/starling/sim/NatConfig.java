@@ -93,7 +93,7 @@ public record NatConfig(
         public static final Doors GRANTED = new Doors(Manner.GRANTS, true, Duration.ofDays(1));
 
         /** Returns a copy with another way of responding. */
-        public Doors manner(Manner value) {
+        public Doors responseMode(Manner value) {
             return new Doors(value, pcp, leaseMost);
         }
 
@@ -103,8 +103,20 @@ public record NatConfig(
         }
 
         /** Returns a copy with another maximum lease. */
-        public Doors leaseMost(Duration value) {
+        public Doors leaseMax(Duration value) {
             return new Doors(manner, pcp, value);
+        }
+
+        /** @deprecated Use {@link #responseMode}. */
+        @Deprecated
+        public Doors manner(Manner value) {
+            return responseMode(value);
+        }
+
+        /** @deprecated Use {@link #leaseMax}. */
+        @Deprecated
+        public Doors leaseMost(Duration value) {
+            return leaseMax(value);
         }
     }
 
@@ -270,7 +282,7 @@ public record NatConfig(
     }
 
     /** Returns a copy with the given support for port mapping requests, or with no support for null. */
-    public NatConfig doors(@Nullable Doors value) {
+    public NatConfig portMapping(@Nullable Doors value) {
         return new NatConfig(
                 translate,
                 mapping,
@@ -306,7 +318,7 @@ public record NatConfig(
     }
 
     /** Returns a copy with or without port overloading. */
-    public NatConfig overload(boolean value) {
+    public NatConfig portOverloading(boolean value) {
         return with(translate, mapping, value, filtering, allocation, blockUdp);
     }
 
@@ -316,13 +328,13 @@ public record NatConfig(
     }
 
     /** Returns a copy with other flow timeouts. */
-    public NatConfig lives(Lives value) {
+    public NatConfig flowTimeouts(Lives value) {
         return with(pool, value, limits, hairpin, hairpinFilters, inboundCollision);
     }
 
     /** Returns a copy with other flow timeouts. See {@link Lives} for their meaning. */
     public NatConfig timeouts(Duration unreplied, Duration replied, Duration absolute) {
-        return lives(new Lives(unreplied, replied, lives.streamAfter(), lives.refreshInbound(), absolute));
+        return flowTimeouts(new Lives(unreplied, replied, lives.streamAfter(), lives.refreshInbound(), absolute));
     }
 
     /** Returns a copy with other table limits. */
@@ -353,7 +365,7 @@ public record NatConfig(
     }
 
     /** Returns a copy that filters in the same way but does not translate addresses. */
-    public NatConfig firewall() {
+    public NatConfig withoutTranslation() {
         return with(false, mapping, overload, filtering, allocation, blockUdp);
     }
 
@@ -369,5 +381,29 @@ public record NatConfig(
     NatConfig forTcp() {
         return with(translate, mapping, overload, filtering, allocation, false)
                 .with(pool, TCP_LIVES, limits, hairpin, hairpinFilters, inboundCollision);
+    }
+
+    /** @deprecated Use {@link #portMapping}. */
+    @Deprecated
+    public NatConfig doors(@Nullable Doors value) {
+        return portMapping(value);
+    }
+
+    /** @deprecated Use {@link #portOverloading}. */
+    @Deprecated
+    public NatConfig overload(boolean value) {
+        return portOverloading(value);
+    }
+
+    /** @deprecated Use {@link #flowTimeouts}. */
+    @Deprecated
+    public NatConfig lives(Lives value) {
+        return flowTimeouts(value);
+    }
+
+    /** @deprecated Use {@link #withoutTranslation}. */
+    @Deprecated
+    public NatConfig firewall() {
+        return withoutTranslation();
     }
 }

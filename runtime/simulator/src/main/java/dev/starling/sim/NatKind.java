@@ -46,7 +46,7 @@ public enum NatKind {
 
     /**
      * Parses a name as used in command line options, such as {@code prc}, {@code cgn(prc+sym)} or {@code fw6}. For
-     * {@code tcp443}, this returns only the NAT; set its port filter with {@link SimulatedWorld#nextLetsOutTcp}.
+     * {@code tcp443}, this returns only the NAT; set its port filter with {@link SimulatedWorld#nextAllowedTcpPorts}.
      *
      * @return empty if the name is unknown
      */
@@ -60,7 +60,7 @@ public enum NatKind {
     }
 
     /** Returns the name that {@link #parse} accepts for this kind. */
-    public String word() {
+    public String label() {
         return switch (this) {
             case FW -> "fw6";
             case BLOCKED -> "tcponly";
@@ -97,7 +97,7 @@ public enum NatKind {
             case ADM ->
                 List.of(prc.mapping(NatConfig.Mapping.ADDRESS_DEPENDENT)
                         .allocation(new NatConfig.Allocation.Random(4000, 63_999)));
-            case FW -> List.of(prc.firewall());
+            case FW -> List.of(prc.withoutTranslation());
             case PRC_PRC -> List.of(prc, prc);
             case PRC_SYM -> List.of(prc, sym);
             case BLOCKED -> List.of(prc.withoutUdp());
@@ -105,10 +105,22 @@ public enum NatKind {
     }
 
     /** Returns whether the mapping depends on the destination, which makes the NAT hard to traverse. */
-    public boolean hard() {
+    public boolean isSymmetric() {
         return switch (this) {
             case SYM, SYMBLK, SYMSEQ, ADM, PRC_SYM -> true;
             case OPEN, FULL, ARC, PRC, PRCH, PRCR, CGNEIM, FW, PRC_PRC, BLOCKED -> false;
         };
+    }
+
+    /** @deprecated Use {@link #label}. */
+    @Deprecated
+    public String word() {
+        return label();
+    }
+
+    /** @deprecated Use {@link #isSymmetric}. */
+    @Deprecated
+    public boolean hard() {
+        return isSymmetric();
     }
 }

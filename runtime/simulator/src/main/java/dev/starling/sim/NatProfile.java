@@ -5,7 +5,7 @@ import java.util.random.RandomGenerator;
 
 /**
  * A distribution of NAT types over a population of peers, for {@link SimulatedWorld#nat(NatProfile)}. "Hard" NATs are
- * those for which {@link NatKind#hard()} is true. Instances are immutable and thread-safe.
+ * those for which {@link NatKind#isSymmetric()} is true. Instances are immutable and thread-safe.
  *
  * @param name the name of the profile
  * @param shares the NAT types with their relative weights, in any unit
@@ -75,7 +75,7 @@ public record NatProfile(String name, List<Share> shares) {
      * @param hardShare the fraction of symmetric NATs, from 0 to 1
      * @throws IllegalArgumentException if the fraction is out of range
      */
-    public static NatProfile hardShare(double hardShare) {
+    public static NatProfile withSymmetricFraction(double hardShare) {
         if (!(hardShare >= 0 && hardShare <= 1)) {
             throw new IllegalArgumentException("a fraction must be between 0 and 1, not " + hardShare);
         }
@@ -94,7 +94,7 @@ public record NatProfile(String name, List<Share> shares) {
      *
      * @throws IllegalArgumentException if {@code share} is not between 0 and 1
      */
-    public static NatProfile share(double share, NatKind kind) {
+    public static NatProfile withFraction(double share, NatKind kind) {
         if (!(share >= 0 && share <= 1)) {
             throw new IllegalArgumentException("a fraction must be between 0 and 1, not " + share);
         }
@@ -121,5 +121,17 @@ public record NatProfile(String name, List<Share> shares) {
             }
         }
         return shares.getLast().kind();
+    }
+
+    /** @deprecated Use {@link #withSymmetricFraction}. */
+    @Deprecated
+    public static NatProfile hardShare(double hardShare) {
+        return withSymmetricFraction(hardShare);
+    }
+
+    /** @deprecated Use {@link #withFraction}. */
+    @Deprecated
+    public static NatProfile share(double share, NatKind kind) {
+        return withFraction(share, kind);
     }
 }

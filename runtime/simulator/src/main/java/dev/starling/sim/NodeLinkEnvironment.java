@@ -63,7 +63,7 @@ record NodeLinkEnvironment(Simulator simulator, SimNode<?, ?> node) implements L
 
     @Override
     public Resolving resolve(Multiaddr address, LinkLoop loop, Consumer<? super DnsaddrOutput.Done> answer) {
-        return new SimDnsLookup(simulator.names(), loop, answer).start(address);
+        return new SimDnsLookup(simulator.dns(), loop, answer).start(address);
     }
 
     @Override

@@ -104,6 +104,12 @@ public interface Rule {
      *
      * @throws IllegalArgumentException if {@code share} is not between 0 and 1
      */
+    default Rule forFraction(double share) {
+        return forShare(share);
+    }
+
+    /** @deprecated Use {@link #forFraction}. */
+    @Deprecated
     default Rule forShare(double share) {
         if (!(share >= 0 && share <= 1)) {
             throw new IllegalArgumentException("a fraction must be between 0 and 1, not " + share);

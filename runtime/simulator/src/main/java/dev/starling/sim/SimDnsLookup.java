@@ -47,7 +47,7 @@ final class SimDnsLookup implements Resolving {
         if (over) {
             return;
         }
-        machine.handle(input, env.now());
+        machine.handle(input, env.refreshTime());
         List<DnsaddrOutput> now = List.copyOf(outputs);
         outputs.clear();
         for (DnsaddrOutput output : now) {

@@ -15,7 +15,7 @@ import java.util.TreeMap;
 
 /**
  * The DNS of a simulated world: a table of records that all hosts query. Names that are not in the table do not exist.
- * Get it from {@link SimulatedWorld#names()}. Each setter returns this object. This class is not thread-safe; use it
+ * Get it from {@link SimulatedWorld#dns()}. Each setter returns this object. This class is not thread-safe; use it
  * only on the threads of its simulation.
  */
 public final class SimNames {
@@ -37,13 +37,13 @@ public final class SimNames {
      * Sets the TXT records of a name, replacing earlier ones. For example, {@code _dnsaddr.example} can have the record
      * {@code dnsaddr=/ip4/…}.
      */
-    public SimNames text(String name, String... records) {
+    public SimNames txtRecords(String name, String... records) {
         texts.put(key(name), List.copyOf(Arrays.asList(records)));
         return this;
     }
 
     /** Makes queries for a name go unanswered, so that they time out. */
-    public SimNames silent(String name) {
+    public SimNames dropQueries(String name) {
         silent.add(key(name));
         return this;
     }
@@ -55,7 +55,7 @@ public final class SimNames {
     }
 
     /** Returns the number of queries so far. */
-    public long asked() {
+    public long queryCount() {
         return asked;
     }
 
@@ -89,5 +89,23 @@ public final class SimNames {
 
     private static String key(String name) {
         return name.toLowerCase(Locale.ROOT);
+    }
+
+    /** @deprecated Use {@link #txtRecords}. */
+    @Deprecated
+    public SimNames text(String name, String... records) {
+        return txtRecords(name, records);
+    }
+
+    /** @deprecated Use {@link #dropQueries}. */
+    @Deprecated
+    public SimNames silent(String name) {
+        return dropQueries(name);
+    }
+
+    /** @deprecated Use {@link #queryCount}. */
+    @Deprecated
+    public long asked() {
+        return queryCount();
     }
 }

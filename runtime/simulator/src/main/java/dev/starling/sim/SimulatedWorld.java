@@ -13,7 +13,7 @@ import dev.starling.peer.host.PeerHost;
 import dev.starling.peer.link.DatagramDriver;
 import dev.starling.peer.link.LinkDriver;
 import dev.starling.peer.link.TextServer;
-import dev.starling.reach.Reach;
+import dev.starling.reach.Connectivity;
 import dev.starling.sim.handler.HandlerScheduler;
 import java.net.URI;
 import java.time.Duration;
@@ -97,8 +97,8 @@ public final class SimulatedWorld implements World {
     }
 
     /** Returns the simulated DNS, which resolves the host names in addresses. */
-    public SimNames names() {
-        return simulator.names();
+    public SimNames dns() {
+        return simulator.dns();
     }
 
     /** Registers a server at a {@code ws://} or {@code wss://} URL, which peers can then reach as if by WebSocket. */
@@ -190,7 +190,7 @@ public final class SimulatedWorld implements World {
      * @throws IllegalArgumentException if the fraction is not between 0 and 1
      */
     public SimulatedWorld nat(double fraction, NatKind kind) {
-        return nat(NatProfile.share(fraction, kind));
+        return nat(NatProfile.withFraction(fraction, kind));
     }
 
     /**
@@ -228,7 +228,7 @@ public final class SimulatedWorld implements World {
      * Sets how the home routers of peers that are opened from now on respond to port mapping requests. The default is
      * null, for no support.
      */
-    public SimulatedWorld natDoors(NatConfig.@Nullable Doors value) {
+    public SimulatedWorld natPortMapping(NatConfig.@Nullable Doors value) {
         portMappingSupport = value;
         return this;
     }
@@ -246,7 +246,7 @@ public final class SimulatedWorld implements World {
     /**
      * Sets the number of peers opened from now on that share each local network, as in an office. They share one
      * router, whose type is chosen for the first of them. Bootstrap nodes, and peers placed with {@link #nextNat},
-     * {@link #nextBehind} or {@link #nextBeside}, do not count. The default is 1.
+     * {@link #nextBehindCarrier} or {@link #nextInSameLan}, do not count. The default is 1.
      *
      * @throws IllegalArgumentException if {@code count} is less than 1
      */
@@ -269,13 +269,13 @@ public final class SimulatedWorld implements World {
      * Restricts the outbound TCP connections of the next peer's network to the given ports, as hotel and office
      * firewalls do. With {@link NatKind#BLOCKED} and the ports 80 and 443, this is the NAT type {@code tcp443}.
      */
-    public SimulatedWorld nextLetsOutTcp(Set<Integer> ports) {
+    public SimulatedWorld nextAllowedTcpPorts(Set<Integer> ports) {
         nextTcpOut = Set.copyOf(ports);
         return this;
     }
 
     /** Puts the next peer's home network behind a shared carrier NAT. The type of its own router is chosen as usual. */
-    public SimulatedWorld nextBehind(Carrier shared) {
+    public SimulatedWorld nextBehindCarrier(Carrier shared) {
         carrier = shared;
         return this;
     }
@@ -285,7 +285,7 @@ public final class SimulatedWorld implements World {
      *
      * @throws PeerException with {@code UNKNOWN_PEER} if the peer is not open in this world
      */
-    public SimulatedWorld nextBeside(Peer peer) {
+    public SimulatedWorld nextInSameLan(Peer peer) {
         beside = node(peer).host;
         return this;
     }
@@ -310,10 +310,10 @@ public final class SimulatedWorld implements World {
         carrier = null;
         beside = null;
         if (neighbour != null) {
-            number += set.isIndexed() ? 0 : 1;
+            number += set.isSrpBootstrapNode() ? 0 : 1;
             return simulator.topology().sibling(neighbour);
         }
-        boolean placed = given != null || shared != null || set.isIndexed();
+        boolean placed = given != null || shared != null || set.isSrpBootstrapNode();
         SimHost office = home;
         if (!placed && office != null && atHome < perHome) {
             atHome++;
@@ -330,11 +330,11 @@ public final class SimulatedWorld implements World {
 
     private SimHost newHost(PeerOptions set, @Nullable NatKind given, @Nullable Carrier shared) {
         // Bootstrap nodes are publicly reachable by definition.
-        NatKind kind = given != null ? given : set.isIndexed() ? NatKind.OPEN : natOfPeer.apply(number);
-        number += set.isIndexed() ? 0 : 1;
+        NatKind kind = given != null ? given : set.isSrpBootstrapNode() ? NatKind.OPEN : natOfPeer.apply(number);
+        number += set.isSrpBootstrapNode() ? 0 : 1;
         List<NatConfig> homes = new ArrayList<>(variety ? NatRandomizer.vary(kind, kinds) : kind.natConfigs());
         if (portMappingSupport != null && !homes.isEmpty()) {
-            homes.set(0, homes.getFirst().doors(portMappingSupport));
+            homes.set(0, homes.getFirst().portMapping(portMappingSupport));
         }
         return shared == null
                 ? simulator.topology().newHost(homes)
@@ -342,7 +342,7 @@ public final class SimulatedWorld implements World {
     }
 
     private Peer open(Identity identity, PeerOptions set, Consumer<PeerOptions> options, SimHost place) {
-        Reach.joins(set);
+        Connectivity.install(set);
         Peer[] opened = new Peer[1];
         SimulatedPeerDriver driver = new SimulatedPeerDriver(simulator, place, handlers, () -> peers.remove(opened[0]));
         PeerHost host = new PeerHost(identity, set, driver);
@@ -365,6 +365,7 @@ public final class SimulatedWorld implements World {
     }
 
     /** Returns a driver for raw byte streams on a new host with a public address. */
+    @Deprecated
     @Override
     public LinkDriver links() {
         Machine<DatagramInput<Object>, DatagramOutput<Object>> idle = (input, env) -> {};
@@ -372,6 +373,7 @@ public final class SimulatedWorld implements World {
     }
 
     /** Returns a driver for datagram machines on a new host with a public address. */
+    @Deprecated
     @Override
     public DatagramDriver datagrams() {
         return new SimDatagramDriver(simulator, simulator.topology().newHost(List.of()));
@@ -480,12 +482,12 @@ public final class SimulatedWorld implements World {
      */
     public void partition(List<List<Peer>> groups) {
         for (OpenPeer openPeer : peers.values()) {
-            simulator.group(openPeer.driver().node(), 0);
+            simulator.partitionGroup(openPeer.driver().node(), 0);
         }
         int group = 1;
         for (List<Peer> members : groups) {
             for (Peer peer : members) {
-                simulator.group(node(peer), group);
+                simulator.partitionGroup(node(peer), group);
             }
             group++;
         }
@@ -538,7 +540,7 @@ public final class SimulatedWorld implements World {
     }
 
     /** Returns the number of events in the trace. */
-    public long events() {
+    public long eventCount() {
         return simulator.trace().events();
     }
 
@@ -592,5 +594,41 @@ public final class SimulatedWorld implements World {
         }
         List.copyOf(peers.keySet()).forEach(Peer::close);
         handlers.close();
+    }
+
+    /** @deprecated Use {@link #dns}. */
+    @Deprecated
+    public SimNames names() {
+        return dns();
+    }
+
+    /** @deprecated Use {@link #natPortMapping}. */
+    @Deprecated
+    public SimulatedWorld natDoors(NatConfig.@Nullable Doors value) {
+        return natPortMapping(value);
+    }
+
+    /** @deprecated Use {@link #nextAllowedTcpPorts}. */
+    @Deprecated
+    public SimulatedWorld nextLetsOutTcp(Set<Integer> ports) {
+        return nextAllowedTcpPorts(ports);
+    }
+
+    /** @deprecated Use {@link #nextBehindCarrier}. */
+    @Deprecated
+    public SimulatedWorld nextBehind(Carrier shared) {
+        return nextBehindCarrier(shared);
+    }
+
+    /** @deprecated Use {@link #nextInSameLan}. */
+    @Deprecated
+    public SimulatedWorld nextBeside(Peer peer) {
+        return nextInSameLan(peer);
+    }
+
+    /** @deprecated Use {@link #eventCount}. */
+    @Deprecated
+    public long events() {
+        return eventCount();
     }
 }

@@ -149,7 +149,7 @@ public final class Simulator {
     }
 
     /** Returns the number of queued events. */
-    public int pending() {
+    public int queuedEvents() {
         return queue.size();
     }
 
@@ -242,7 +242,7 @@ public final class Simulator {
     }
 
     /** Sets the listener for lost datagrams, replacing any earlier one. */
-    public void losses(Drop.Listener listener) {
+    public void onLoss(Drop.Listener listener) {
         network.losses(listener);
     }
 
@@ -317,7 +317,7 @@ public final class Simulator {
      *
      * @param events receives the machine's events on the event loop
      */
-    public <C, E> SimNode<C, E> addBeside(
+    public <C, E> SimNode<C, E> addInSameLan(
             SimNode<?, ?> other, Machine<DatagramInput<C>, DatagramOutput<E>> machine, Consumer<? super E> events) {
         return add(machine, topology.sibling(other.host), events);
     }
@@ -336,7 +336,7 @@ public final class Simulator {
      * Assigns a node's outermost site to a partition group. All sites start in group 0. While {@link #partitioned} is
      * on, packets pass only within a group, but those already in flight still arrive.
      */
-    public void group(SimNode<?, ?> node, int group) {
+    public void partitionGroup(SimNode<?, ?> node, int group) {
         node.host.site.outermost().partition = group;
     }
 
@@ -345,7 +345,7 @@ public final class Simulator {
         node.host.site.link().own = model;
     }
 
-    /** Turns the partition between the groups of {@link #group} on or off. */
+    /** Turns the partition between the groups of {@link #partitionGroup} on or off. */
     public void partitioned(boolean on) {
         network.partitioned(on);
     }
@@ -410,7 +410,7 @@ public final class Simulator {
     }
 
     /** Returns the simulated DNS. */
-    public SimNames names() {
+    public SimNames dns() {
         return names;
     }
 
@@ -542,5 +542,36 @@ public final class Simulator {
         } finally {
             running = false;
         }
+    }
+
+    /** @deprecated Use {@link #queuedEvents}. */
+    @Deprecated
+    public int pending() {
+        return queuedEvents();
+    }
+
+    /** @deprecated Use {@link #onLoss}. */
+    @Deprecated
+    public void losses(Drop.Listener listener) {
+        onLoss(listener);
+    }
+
+    /** @deprecated Use {@link #addInSameLan}. */
+    @Deprecated
+    public <C, E> SimNode<C, E> addBeside(
+            SimNode<?, ?> other, Machine<DatagramInput<C>, DatagramOutput<E>> machine, Consumer<? super E> events) {
+        return addInSameLan(other, machine, events);
+    }
+
+    /** @deprecated Use {@link #partitionGroup}. */
+    @Deprecated
+    public void group(SimNode<?, ?> node, int group) {
+        partitionGroup(node, group);
+    }
+
+    /** @deprecated Use {@link #dns}. */
+    @Deprecated
+    public SimNames names() {
+        return dns();
     }
 }

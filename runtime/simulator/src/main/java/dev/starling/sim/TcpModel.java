@@ -89,13 +89,13 @@ public record TcpModel(
     }
 
     /** Returns a copy with another maximum congestion window, in bytes. */
-    public TcpModel window(int bytesMax) {
+    public TcpModel congestionWindowMax(int bytesMax) {
         return new TcpModel(
                 segmentBytes, bytesMax, receiveBytes, receiveBytesMax, rtoBeyondRtt, giveUp, synRetries, flightBytes);
     }
 
     /** Returns a copy with another initial and maximum receive window, in bytes. */
-    public TcpModel receive(int bytes, int bytesMax) {
+    public TcpModel receiveWindow(int bytes, int bytesMax) {
         return new TcpModel(
                 segmentBytes, windowBytesMax, bytes, bytesMax, rtoBeyondRtt, giveUp, synRetries, flightBytes);
     }
@@ -121,5 +121,17 @@ public record TcpModel(
     /** Returns the payload of a segment on a path with the given model. */
     int segmentBytes(LinkModel link) {
         return Math.max(1, Math.min(segmentBytes, link.mtuBytes() - BEYOND_DATAGRAM));
+    }
+
+    /** @deprecated Use {@link #congestionWindowMax}. */
+    @Deprecated
+    public TcpModel window(int bytesMax) {
+        return congestionWindowMax(bytesMax);
+    }
+
+    /** @deprecated Use {@link #receiveWindow}. */
+    @Deprecated
+    public TcpModel receive(int bytes, int bytesMax) {
+        return receiveWindow(bytes, bytesMax);
     }
 }

@@ -41,7 +41,7 @@ public final class HostAddresses {
      * Returns this machine's host name without its domain, or an empty string if it has only a generic one. Outside
      * Linux, it may block on the resolver.
      */
-    public static String ownName() {
+    public static String localHostName() {
         String name;
         try {
             // The resolver can take seconds for the machine's own name.
@@ -61,7 +61,19 @@ public final class HostAddresses {
      * Returns this machine's addresses except link-local ones. The most widely reachable come first, and loopback comes
      * last.
      */
-    public static List<IpAddress> own() {
+    public static List<IpAddress> localAddresses() {
         return InterfaceAddresses.own();
+    }
+
+    /** @deprecated Use {@link #localHostName}. */
+    @Deprecated
+    public static String ownName() {
+        return localHostName();
+    }
+
+    /** @deprecated Use {@link #localAddresses}. */
+    @Deprecated
+    public static List<IpAddress> own() {
+        return localAddresses();
     }
 }

@@ -92,9 +92,10 @@ final class RealLinkDriver implements LinkDriver, ProxyDialer, OnDemandListener,
         return HeapBudgets.PROCESS;
     }
 
+    @Deprecated
     @Override
     public LinkLoop home() {
-        return sockets.home();
+        return sockets.hostLoop();
     }
 
     @Override
@@ -153,8 +154,9 @@ final class RealLinkDriver implements LinkDriver, ProxyDialer, OnDemandListener,
         try {
             return method.begin(QuicTransport.isQuic(address) ? quic() : sockets, address, connected, failure);
         } catch (PeerException missing) {
-            home().execute(() ->
-                    failure.failed("unsupported", "cannot connect to " + address + ": " + missing.getMessage()));
+            hostLoop()
+                    .execute(() -> failure.failed(
+                            "unsupported", "cannot connect to " + address + ": " + missing.getMessage()));
             return () -> {};
         }
     }
@@ -207,6 +209,7 @@ final class RealLinkDriver implements LinkDriver, ProxyDialer, OnDemandListener,
         return sockets.dialThroughProxy(new ProxySettings(System.getenv()), host, port, allowed, connected, failure);
     }
 
+    @Deprecated
     @Override
     public TextLink converse(URI server, TextLink.Handler handler) {
         return WebSocketTextLink.open(server, handler);

@@ -59,7 +59,7 @@ final class RealPeerDriver implements WorldDriver {
     /** Returns whether the calling thread is one of the peer's event loops, on which waiting would deadlock. */
     private boolean inLoop() {
         LinkDriver made = madeLinks();
-        return datagrams.inLoop() || (made != null && made.home().inLoop());
+        return datagrams.inLoop() || (made != null && made.hostLoop().inLoop());
     }
 
     @Override

@@ -21,7 +21,7 @@ import dev.starling.peer.World;
 import dev.starling.peer.host.PeerHost;
 import dev.starling.peer.link.DatagramDriver;
 import dev.starling.peer.link.LinkDriver;
-import dev.starling.reach.Reach;
+import dev.starling.reach.Connectivity;
 import java.nio.file.Path;
 import java.security.SecureRandom;
 import java.time.Duration;
@@ -48,7 +48,7 @@ public final class RealWorld implements World {
     private static final Duration FOR_EVER = Duration.ofDays(36_500);
 
     static {
-        ChaCha20Poly1305.processor(CpuFeatures.hasVectorPoly1305());
+        ChaCha20Poly1305.useJdkPoly1305(CpuFeatures.hasVectorPoly1305());
     }
 
     private final WorldClock clock = WorldClock.system();
@@ -128,7 +128,7 @@ public final class RealWorld implements World {
      * Trusts the certificates of a PEM file, in addition to the JVM's, when dialing {@code /tls/ws}. Call it before
      * opening the first peer.
      */
-    public RealWorld trust(Path certificates) {
+    public RealWorld trustCertificates(Path certificates) {
         tls = tls.trusted(certificates);
         return this;
     }
@@ -138,7 +138,7 @@ public final class RealWorld implements World {
      *
      * @param listener called on any thread; it must not block
      */
-    public RealWorld whenBroken(Consumer<? super Peer> listener) {
+    public RealWorld onInvariantViolation(Consumer<? super Peer> listener) {
         broken = listener;
         return this;
     }
@@ -155,7 +155,7 @@ public final class RealWorld implements World {
     public Peer peer(Identity identity, Consumer<PeerOptions> options) {
         PeerOptions set = new PeerOptions();
         options.accept(set);
-        Reach.joins(set);
+        Connectivity.install(set);
         refuseIfClosed();
         AtomicReference<PeerHost> made = new AtomicReference<>();
         RealPeerDriver driver = new RealPeerDriver(
@@ -233,12 +233,14 @@ public final class RealWorld implements World {
         }
     }
 
+    @Deprecated
     @Override
     public LinkDriver links() {
         // Its sockets are closed with the loops, even if the caller forgets to close it.
         return ioLoops().driver();
     }
 
+    @Deprecated
     @Override
     public DatagramDriver datagrams() {
         refuseIfClosed();
@@ -331,5 +333,17 @@ public final class RealWorld implements World {
     /** Returns the logger. It is looked up only when needed, because that adds 8 ms to the start. */
     private static System.Logger log() {
         return System.getLogger("dev.starling.net");
+    }
+
+    /** @deprecated Use {@link #trustCertificates}. */
+    @Deprecated
+    public RealWorld trust(Path certificates) {
+        return trustCertificates(certificates);
+    }
+
+    /** @deprecated Use {@link #onInvariantViolation}. */
+    @Deprecated
+    public RealWorld whenBroken(Consumer<? super Peer> listener) {
+        return onInvariantViolation(listener);
     }
 }

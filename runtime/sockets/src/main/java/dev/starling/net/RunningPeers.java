@@ -77,7 +77,7 @@ public final class RunningPeers {
      * @param status returns the status as one line; it is called on the server's thread
      * @return empty if the socket cannot be created, for example because the folder's path is too long
      */
-    public Optional<Answering> answer(Supplier<String> status) {
+    public Optional<Answering> serveStatus(Supplier<String> status) {
         if (folder.isEmpty()) {
             return Optional.empty();
         }
@@ -117,9 +117,9 @@ public final class RunningPeers {
         }
     }
 
-    /** Returns the responses of {@link #ask(Duration)} with a timeout of five seconds. */
-    public List<String> ask() {
-        return ask(DEFAULT_TIMEOUT).answers();
+    /** Returns the responses of {@link #queryStatus(Duration)} with a timeout of five seconds. */
+    public List<String> queryStatus() {
+        return queryStatus(DEFAULT_TIMEOUT).answers();
     }
 
     /**
@@ -127,7 +127,7 @@ public final class RunningPeers {
      *
      * @param timeout the time limit for each peer
      */
-    public Survey ask(Duration timeout) {
+    public Survey queryStatus(Duration timeout) {
         List<String> answers = new ArrayList<>();
         List<String> problems = new ArrayList<>();
         for (Path socket : sockets(problems)) {
@@ -198,5 +198,23 @@ public final class RunningPeers {
         } catch (IOException notOurs) {
             // The next query tries again.
         }
+    }
+
+    /** @deprecated Use {@link #serveStatus}. */
+    @Deprecated
+    public Optional<Answering> answer(Supplier<String> status) {
+        return serveStatus(status);
+    }
+
+    /** @deprecated Use {@link #queryStatus()}. */
+    @Deprecated
+    public List<String> ask() {
+        return queryStatus();
+    }
+
+    /** @deprecated Use {@link #queryStatus(Duration)}. */
+    @Deprecated
+    public Survey ask(Duration timeout) {
+        return queryStatus(timeout);
     }
 }

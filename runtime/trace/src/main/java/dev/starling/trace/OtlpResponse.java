@@ -33,7 +33,7 @@ record OtlpResponse(long rejectedSpans, String message) {
         String message = "";
         while (in.next()) {
             switch (in.field()) {
-                case 1 -> rejected = in.number();
+                case 1 -> rejected = in.varint();
                 case 2 -> message = in.text(MESSAGE_BYTES_MAX);
                 default -> in.skip();
             }

@@ -3,8 +3,8 @@ package dev.starling.testbed;
 import dev.starling.core.Bytes;
 import dev.starling.encoding.Varint;
 import dev.starling.identity.Hashes;
-import dev.starling.peer.Cluster;
 import dev.starling.peer.PeerException;
+import dev.starling.peer.PeerGroup;
 import dev.starling.peer.StreamMessage;
 import dev.starling.peer.Subscription;
 import dev.starling.snapshot.SnapshotCodec;
@@ -108,20 +108,20 @@ final class DatagramBankChannels implements BankChannels {
     }
 
     private final BankPeer bank;
-    private final Cluster cluster;
+    private final PeerGroup cluster;
     private final Subscription subscription;
     private final Map<Bytes, Neighbour> byName = new LinkedHashMap<>();
     private final Map<Bytes, Neighbour> byPeerId = new LinkedHashMap<>();
     private boolean repeating;
     private boolean closed;
 
-    private DatagramBankChannels(BankPeer bank, Cluster cluster) {
+    private DatagramBankChannels(BankPeer bank, PeerGroup cluster) {
         this.bank = bank;
         this.cluster = cluster;
-        subscription = cluster.onStream(this::take);
+        subscription = cluster.onUnicast(this::take);
     }
 
-    static DatagramBankChannels of(BankPeer bank, Cluster cluster) {
+    static DatagramBankChannels of(BankPeer bank, PeerGroup cluster) {
         DatagramBankChannels datagrams = new DatagramBankChannels(bank, cluster);
         bank.setChannels(datagrams);
         return datagrams;
@@ -183,7 +183,7 @@ final class DatagramBankChannels implements BankChannels {
             payload.writeBytes(SnapshotCodec.encode(waiting.message));
         }
         try {
-            cluster.stream(neighbour.peerId, EVENT, payload.toByteArray());
+            cluster.sendUnicast(neighbour.peerId, EVENT, payload.toByteArray());
         } catch (PeerException busyOrClosed) {
             // This is treated like packet loss: the message is retransmitted.
         }

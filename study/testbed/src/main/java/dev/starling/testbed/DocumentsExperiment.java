@@ -244,7 +244,7 @@ public final class DocumentsExperiment {
         Map<Seen, Integer> seen = new HashMap<>();
         for (int i = 0; i < documents.size(); i++) {
             if (!absent.containsKey(i)) {
-                seen.merge(documents.get(i).with(Seen::of), 1, Integer::sum);
+                seen.merge(documents.get(i).withLock(Seen::of), 1, Integer::sum);
             }
         }
         return seen;
@@ -286,8 +286,8 @@ public final class DocumentsExperiment {
                 contradictions,
                 crashed,
                 seconds,
-                documents.getFirst().with(Document::state).length,
-                world.events(),
+                documents.getFirst().withLock(Document::encodeState).length,
+                world.eventCount(),
                 world.traceHash(),
                 cpu().minus(before).toMillis() / 1000.0);
     }

@@ -160,7 +160,7 @@ public final class HostsExperiment {
                 pings.get(),
                 failed.get(),
                 world.elapsed().toNanos() / 1e9,
-                world.events(),
+                world.eventCount(),
                 world.traceHash(),
                 cpuSeconds,
                 heapBytes());

@@ -47,7 +47,7 @@ final class JobNetwork {
         if (world instanceof SimulatedWorld simulated) {
             simulated.simulator().add(this::judge);
             if (watch.on()) {
-                simulated.simulator().losses(this::lost);
+                simulated.simulator().onLoss(this::lost);
             }
         }
     }
@@ -91,11 +91,11 @@ final class JobNetwork {
     /** Registers a started peer with the address under which others know it. */
     void joined(int number, Peer peer, String address) {
         byPeerId.put(peer.peerId(), number);
-        byId.put(peer.id(), number);
+        byId.put(peer.srpId(), number);
         if (world instanceof SimulatedWorld simulated) {
             bySite.put(simulated.node(peer).site(), number);
         }
-        String id = peer.id().hex().substring(0, 16);
+        String id = peer.srpId().hex().substring(0, 16);
         watch.saw(new Observation.PeerUp(nowNs(), number, id, address, number < 0 ? "seed" : "peer"));
     }
 

@@ -4,6 +4,7 @@ import dev.starling.core.Bytes;
 import dev.starling.core.SpanRecord.Kind;
 import dev.starling.peer.Cluster;
 import dev.starling.peer.Peer;
+import dev.starling.peer.PeerGroup;
 import dev.starling.peer.Pending;
 import dev.starling.peer.StreamMessage;
 import dev.starling.peer.Subscription;
@@ -23,7 +24,7 @@ public final class Pinger implements AutoCloseable {
 
     private final World world;
     private final Peer peer;
-    private final Cluster cluster;
+    private final PeerGroup cluster;
     private final Map<String, Pending<Duration>> open = new ConcurrentHashMap<>();
     private final Subscription streams;
     private final Subscription questions;
@@ -31,18 +32,18 @@ public final class Pinger implements AutoCloseable {
     private int next;
 
     /** Starts answering pings. */
-    public Pinger(World world, Peer peer, Cluster cluster) {
+    public Pinger(World world, Peer peer, PeerGroup cluster) {
         this(world, peer, cluster, Optional.empty());
     }
 
-    Pinger(World world, Peer peer, Cluster cluster, Optional<JobTraces> traces) {
+    Pinger(World world, Peer peer, PeerGroup cluster, Optional<JobTraces> traces) {
         this.traces = traces;
         this.world = world;
         this.peer = peer;
         this.cluster = cluster;
-        streams = cluster.onStream(this::onStream);
+        streams = cluster.onUnicast(this::onStream);
         questions = cluster.onQuery(question ->
-                question.json().text().contains("\"ping\":\"" + peer.id().hex() + "\"")
+                question.json().text().contains("\"ping\":\"" + peer.srpId().hex() + "\"")
                         ? Optional.of(Bytes.utf8("PONG").toArray())
                         : Optional.empty());
     }
@@ -54,7 +55,7 @@ public final class Pinger implements AutoCloseable {
         }
         switch (words[0]) {
             case "PING" -> {
-                cluster.stream(
+                cluster.sendUnicast(
                         message.from(), EVENT, Bytes.utf8("PONG " + words[1]).toArray());
                 traces.ifPresent(known ->
                         known.moment("ping " + words[1], "PONG", "PING", peer.label(), "PONG", Kind.SERVER, Map.of()));
@@ -81,7 +82,7 @@ public final class Pinger implements AutoCloseable {
     }
 
     private Optional<Duration> pong(Bytes target, Duration timeout, JobClock clock) {
-        if (peer.link(target).isPresent()) {
+        if (peer.srpLink(target).isPresent()) {
             String id;
             synchronized (this) {
                 id = peer.label() + "-" + next++;
@@ -89,7 +90,7 @@ public final class Pinger implements AutoCloseable {
             Pending<Duration> waiting = world.pending();
             open.put(id, waiting);
             long startNs = traces.map(known -> known.tracer().nowNs()).orElse(0L);
-            cluster.stream(target, EVENT, Bytes.utf8("PING " + id).toArray());
+            cluster.sendUnicast(target, EVENT, Bytes.utf8("PING " + id).toArray());
             Optional<Duration> answer = clock.await(waiting, timeout);
             open.remove(id);
             traces.ifPresent(known ->
@@ -110,5 +111,11 @@ public final class Pinger implements AutoCloseable {
     public void close() {
         streams.close();
         questions.close();
+    }
+
+    /** @deprecated Use {@link #Pinger(World, Peer, PeerGroup)}. */
+    @Deprecated
+    public Pinger(World world, Peer peer, Cluster cluster) {
+        this(world, peer, (PeerGroup) cluster);
     }
 }

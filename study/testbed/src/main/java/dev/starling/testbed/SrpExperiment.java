@@ -1,8 +1,8 @@
 package dev.starling.testbed;
 
 import dev.starling.core.Bytes;
-import dev.starling.peer.Cluster;
 import dev.starling.peer.Peer;
+import dev.starling.peer.PeerGroup;
 import dev.starling.peer.PeerOptions;
 import dev.starling.sim.NatProfile;
 import dev.starling.sim.SimulatedWorld;
@@ -185,13 +185,13 @@ public final class SrpExperiment {
     /** A peer of the run. */
     private static final class Member {
         final Peer peer;
-        final Cluster cluster;
+        final PeerGroup cluster;
         final boolean subscriber;
         final long bornNs;
         long goneNs = Long.MAX_VALUE;
         final Map<Bytes, Long> received = new HashMap<>();
 
-        Member(Peer peer, Cluster cluster, boolean subscriber, long bornNs) {
+        Member(Peer peer, PeerGroup cluster, boolean subscriber, long bornNs) {
             this.peer = peer;
             this.cluster = cluster;
             this.subscriber = subscriber;
@@ -224,7 +224,7 @@ public final class SrpExperiment {
         try (SimulatedWorld world = SimulatedWorld.seeded(seed)
                 .latency(settings.latencyMin(), settings.latencyMax())
                 .loss(settings.loss())
-                .nat(NatProfile.hardShare(settings.natHard()))) {
+                .nat(NatProfile.withSymmetricFraction(settings.natHard()))) {
             return new SrpExperiment(settings, world).measure(seed, before);
         }
     }
@@ -235,7 +235,8 @@ public final class SrpExperiment {
 
     private Run measure(long seed, Duration before) {
         for (int i = 0; i < 2; i++) {
-            seeds.add(world.peer(options -> seeded(options.indexed(true).listen("0.0.0.0:9000"))));
+            seeds.add(
+                    world.peer(options -> seeded(options.srpBootstrapNode(true).listen("0.0.0.0:9000"))));
         }
         world.homesPerNetwork(settings.homesPerNetwork()).peersPerHome(settings.peersPerHome());
         int subscribers = (int) Math.round(settings.peers() * settings.subscribers());
@@ -262,7 +263,7 @@ public final class SrpExperiment {
     }
 
     private PeerOptions seeded(PeerOptions options) {
-        seeds.forEach(seed -> options.bootstrap(seed.localEndpoint().toString()));
+        seeds.forEach(seed -> options.bootstrap(seed.srpEndpoint().toString()));
         return options.srp(this::mechanisms);
     }
 
@@ -284,7 +285,7 @@ public final class SrpExperiment {
     private void start(boolean subscriber) {
         Peer peer = world.peer(options -> seeded(options.listen("0.0.0.0:0")));
         // Non-subscribers relay in the same cluster, but cannot read the group.
-        Cluster cluster = subscriber ? peer.cluster(APP, "subscribers") : peer.cluster(APP, "others");
+        PeerGroup cluster = subscriber ? peer.joinGroup(APP, "subscribers") : peer.joinGroup(APP, "others");
         Member member = new Member(peer, cluster, subscriber, world.elapsed().toNanos());
         if (subscriber) {
             cluster.subscribe(message -> member.received.putIfAbsent(

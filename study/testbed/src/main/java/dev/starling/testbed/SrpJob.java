@@ -1,9 +1,9 @@
 package dev.starling.testbed;
 
 import dev.starling.core.Bytes;
-import dev.starling.peer.Cluster;
 import dev.starling.peer.Peer;
 import dev.starling.peer.PeerException;
+import dev.starling.peer.PeerGroup;
 import dev.starling.peer.PeerOptions;
 import dev.starling.peer.PeerStatus;
 import dev.starling.peer.Publication;
@@ -39,13 +39,13 @@ public final class SrpJob implements MainJob {
     private final class Member {
         final int number;
         final Peer peer;
-        final Cluster cluster;
+        final PeerGroup cluster;
         final Pinger pinger;
         final AtomicInteger received = new AtomicInteger();
         final BankPeer bank;
         final DatagramBankChannels channels;
 
-        Member(int number, Peer peer, Cluster cluster, Pinger pinger) {
+        Member(int number, Peer peer, PeerGroup cluster, Pinger pinger) {
             this.number = number;
             this.peer = peer;
             this.cluster = cluster;
@@ -62,8 +62,8 @@ public final class SrpJob implements MainJob {
         void open(Member other) {
             if (snapshots) {
                 long epoch = openings.incrementAndGet();
-                channels.open(other.peer.id(), other.bank.name(), epoch);
-                other.channels.open(peer.id(), bank.name(), epoch);
+                channels.open(other.peer.srpId(), other.bank.name(), epoch);
+                other.channels.open(peer.srpId(), bank.name(), epoch);
             }
         }
 
@@ -128,15 +128,15 @@ public final class SrpJob implements MainJob {
             int number = i;
             Peer seed = world.peer(options -> {
                 options.listen(settings.listenHost() + ":0")
-                        .indexed(true)
+                        .srpBootstrapNode(true)
                         .label("seed-" + number)
                         .tracing(traces.tracer())
                         .tap(net.tap(-1 - number));
-                seeds.forEach(each -> options.bootstrap(each.localEndpoint().toString()));
+                seeds.forEach(each -> options.bootstrap(each.srpEndpoint().toString()));
             });
             seeds.add(seed);
-            net.reachable(-1 - number, seed.localEndpoint());
-            net.joined(-1 - number, seed, seed.localEndpoint().toString());
+            net.reachable(-1 - number, seed.srpEndpoint());
+            net.joined(-1 - number, seed, seed.srpEndpoint().toString());
         }
         List<Topology.Edge> edges = settings.topology().edges(settings.peers(), random);
         plan.replaceWith(edges);
@@ -160,7 +160,7 @@ public final class SrpJob implements MainJob {
     private void probe() {
         Member member = members.get(Math.floorMod(probes.getAndIncrement(), Math.max(1, nextNumber.get())));
         if (member != null) {
-            member.peer.link(member.peer.id());
+            member.peer.srpLink(member.peer.srpId());
         }
     }
 
@@ -180,7 +180,7 @@ public final class SrpJob implements MainJob {
             options.tap(net.tap(number));
             bootstrap(options, neighbours);
         });
-        Cluster cluster = peer.cluster("testbed");
+        PeerGroup cluster = peer.joinGroup("testbed");
         Member member = new Member(number, peer, cluster, new Pinger(world, peer, cluster, Optional.of(traces)));
         cluster.subscribe(message -> {
             counts.received(message.packetId(), number);
@@ -188,8 +188,8 @@ public final class SrpJob implements MainJob {
             net.delivered(number, JobNetwork.item(message.packetId()));
         });
         members.put(number, member);
-        net.reachable(number, peer.localEndpoint());
-        net.joined(number, peer, peer.localEndpoint().toString());
+        net.reachable(number, peer.srpEndpoint());
+        net.joined(number, peer, peer.srpEndpoint().toString());
         return member;
     }
 
@@ -199,11 +199,11 @@ public final class SrpJob implements MainJob {
     }
 
     private void bootstrap(PeerOptions options, List<Integer> neighbours) {
-        seeds.forEach(seed -> options.bootstrap(seed.localEndpoint().toString()));
+        seeds.forEach(seed -> options.bootstrap(seed.srpEndpoint().toString()));
         for (int neighbour : neighbours) {
             Member member = members.get(neighbour);
             if (member != null) {
-                options.bootstrap(member.peer.localEndpoint().toString());
+                options.bootstrap(member.peer.srpEndpoint().toString());
             }
         }
     }
@@ -220,7 +220,7 @@ public final class SrpJob implements MainJob {
     }
 
     private boolean awaitReady(Member member) {
-        Optional<Peer.Reachability> found = clock.await(member.peer.ready(), settings.patience());
+        Optional<Peer.Reachability> found = clock.await(member.peer.natDetection(), settings.patience());
         found.ifPresent(reachability -> net.reachable(member.number, reachability.endpoint()));
         return found.isPresent();
     }
@@ -247,7 +247,7 @@ public final class SrpJob implements MainJob {
         Member other = members.get(to);
         return one != null
                 && other != null
-                && clock.retry(() -> one.peer.link(other.peer.id())).isPresent();
+                && clock.retry(() -> one.peer.srpLink(other.peer.srpId())).isPresent();
     }
 
     /** Draws a random number. It is synchronized because commands can run concurrently. */
@@ -276,7 +276,7 @@ public final class SrpJob implements MainJob {
     @Override
     public Optional<Duration> ping(int from, int to) {
         Member source = member(from);
-        Bytes target = member(to).peer.id();
+        Bytes target = member(to).peer.srpId();
         return counts.pinged(clock.retry(() -> source.pinger.ping(target, PING_TIMEOUT, clock), Optional::isEmpty));
     }
 
@@ -390,8 +390,8 @@ public final class SrpJob implements MainJob {
     }
 
     private static void introduce(Member one, Member other) {
-        one.peer.introduce(other.peer.localEndpoint());
-        other.peer.introduce(one.peer.localEndpoint());
+        one.peer.addSrpBootstrap(other.peer.srpEndpoint());
+        other.peer.addSrpBootstrap(one.peer.srpEndpoint());
     }
 
     @Override
@@ -533,8 +533,8 @@ public final class SrpJob implements MainJob {
     private Row row(Member member, PeerStatus status) {
         return new Row(
                 member.number,
-                member.peer.id().hex().substring(0, 16),
-                member.peer.localEndpoint().toString(),
+                member.peer.srpId().hex().substring(0, 16),
+                member.peer.srpEndpoint().toString(),
                 status.natType(),
                 (int) status.links().stream()
                         .filter(link -> !link.indexed())

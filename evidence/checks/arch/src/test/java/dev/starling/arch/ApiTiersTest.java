@@ -82,8 +82,14 @@ class ApiTiersTest {
             examples.add(SourceScan.source(className + ".java", EXAMPLE_CLASS.formatted(imports, className, code)));
         }
         StringWriter errors = new StringWriter();
-        List<String> options =
-                List.of("-proc:none", "-d", classes.toString(), "-cp", System.getProperty("java.class.path"));
+        List<String> options = List.of(
+                "-proc:none",
+                "-Xlint:deprecation",
+                "-Werror",
+                "-d",
+                classes.toString(),
+                "-cp",
+                System.getProperty("java.class.path"));
         boolean compiled = ToolProvider.getSystemJavaCompiler()
                 .getTask(errors, null, null, options, null, examples)
                 .call();

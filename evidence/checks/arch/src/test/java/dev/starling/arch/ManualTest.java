@@ -93,7 +93,15 @@ class ManualTest {
                 .map(example -> SourceScan.source(example.name() + ".java", example.source()))
                 .toList();
         List<String> options = List.of(
-                "-proc:none", "--release", "21", "-d", folder.toString(), "-cp", System.getProperty("java.class.path"));
+                "-proc:none",
+                "-Xlint:deprecation",
+                "-Werror",
+                "--release",
+                "21",
+                "-d",
+                folder.toString(),
+                "-cp",
+                System.getProperty("java.class.path"));
         StringWriter errors = new StringWriter();
         boolean compiled = ToolProvider.getSystemJavaCompiler()
                 .getTask(errors, null, null, options, null, sources)

@@ -60,7 +60,7 @@ public final class InteropPeer {
         List<String> seeds = settings.seeds();
         return world.peer(folder.map(StateFolder::identity).orElseGet(world::newIdentity), options -> {
             options.listen("127.0.0.1:" + settings.port())
-                    .indexed(settings.indexed())
+                    .srpBootstrapNode(settings.indexed())
                     .bootstrap(seeds)
                     .srp(srp -> srp.timers(
                                     srp.timers().keepalive(settings.keepalive().toNanos()))
@@ -74,7 +74,7 @@ public final class InteropPeer {
     }
 
     private static void reportReady(Settings settings, Reports reports, Peer peer) {
-        Optional<Peer.Reachability> known = peer.ready().await(READY_WAIT);
+        Optional<Peer.Reachability> known = peer.natDetection().await(READY_WAIT);
         if (known.isEmpty()) {
             return; // the driver notices the missing report
         }
@@ -84,9 +84,9 @@ public final class InteropPeer {
         report.put(
                 "port",
                 settings.indexed()
-                        ? peer.localEndpoint().port()
+                        ? peer.srpEndpoint().port()
                         : known.get().endpoint().port());
-        report.put("peerId", peer.id().hex());
+        report.put("peerId", peer.srpId().hex());
         reports.write(report);
     }
 }

@@ -3,10 +3,10 @@ package dev.starling.interop;
 import dev.starling.core.Bytes;
 import dev.starling.identity.Hashes;
 import dev.starling.peer.Answer;
-import dev.starling.peer.Cluster;
 import dev.starling.peer.Message;
 import dev.starling.peer.Peer;
 import dev.starling.peer.PeerException;
+import dev.starling.peer.PeerGroup;
 import dev.starling.peer.PeerStatus;
 import dev.starling.peer.Pending;
 import dev.starling.peer.Publication;
@@ -32,16 +32,16 @@ final class Session {
 
     private final Reports reports;
     private final Peer peer;
-    private final @Nullable Cluster cluster;
+    private final @Nullable PeerGroup cluster;
     private volatile @Nullable String answer;
 
     Session(Settings settings, Reports reports, Peer peer) {
         this.reports = reports;
         this.peer = peer;
-        cluster = settings.indexed() ? null : peer.cluster(settings.cluster(), settings.secret());
+        cluster = settings.indexed() ? null : peer.joinGroup(settings.cluster(), settings.secret());
         if (cluster != null) {
             cluster.subscribe(this::received);
-            cluster.onStream(this::streamed);
+            cluster.onUnicast(this::streamed);
             cluster.onQuery(this::asked);
         }
     }
@@ -160,7 +160,7 @@ final class Session {
         return true;
     }
 
-    private Cluster group() {
+    private PeerGroup group() {
         if (cluster == null) {
             throw new IllegalArgumentException("a seed has no group");
         }
@@ -181,7 +181,7 @@ final class Session {
     }
 
     /** Publishes, {@code after} another message where one is named; with {@code wait}, reports only once that many others hold the message, or none of that in time. */
-    private void emit(Cluster group, JsonNode command) {
+    private void emit(PeerGroup group, JsonNode command) {
         byte[] body = payload(command);
         int wait = command.path("wait").asInt(0);
         PublishOptions options = PublishOptions.DEFAULT
@@ -202,8 +202,8 @@ final class Session {
         reports.write(report);
     }
 
-    private void stream(Cluster group, JsonNode command) {
-        Pending<Boolean> sent = group.stream(
+    private void stream(PeerGroup group, JsonNode command) {
+        Pending<Boolean> sent = group.sendUnicast(
                 Bytes.fromHex(command.path("to").asString()),
                 command.path("event").asString("message"),
                 payload(command));
@@ -212,7 +212,7 @@ final class Session {
         reports.write(report);
     }
 
-    private void query(Cluster group, JsonNode command) {
+    private void query(PeerGroup group, JsonNode command) {
         group.query(command.path("message").toString(), this::answered);
         reports.write(Reports.of("queried"));
     }

@@ -92,7 +92,7 @@ final class Bench {
                 String kind = text(test.get("kind"));
                 Bench bench = new Bench(second, kind.equals("crowd") ? -3 : 0);
                 Timed edited = bench.run(kind, test);
-                byte[] state = second ? bench.one.document.state2() : bench.one.document.state();
+                byte[] state = second ? bench.one.document.encodeStateV2() : bench.one.document.encodeState();
                 states.put(name, state);
                 Map<String, @Nullable Object> result = new LinkedHashMap<>(Map.of("round", round, "name", name));
                 result.put("edit", edited.ms);
@@ -142,7 +142,7 @@ final class Bench {
 
     private void apply(Copy to, byte[] update) {
         if (second) {
-            to.document.apply2(update, this);
+            to.document.applyV2(update, this);
         } else {
             to.document.apply(update, this);
         }
@@ -150,7 +150,7 @@ final class Bench {
 
     private void listen(Copy to, Document.UpdateListener listener) {
         if (second) {
-            to.document.onUpdate2(listener);
+            to.document.onUpdateV2(listener);
         } else {
             to.document.onUpdate(listener);
         }

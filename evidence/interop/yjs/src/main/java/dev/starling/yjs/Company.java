@@ -41,8 +41,8 @@ final class Company {
         document.apply(Vectors.unhex(given.get("later")));
         List<@Nullable Object> after = new ArrayList<>();
         for (Position position : positions) {
-            Optional<Position.Place> place = position.in(document);
-            after.add(place.map(at -> Map.of("index", (long) at.index(), "assoc", position.isLeft() ? -1L : 0L))
+            Optional<Position.Place> place = position.resolve(document);
+            after.add(place.map(at -> Map.of("index", (long) at.index(), "assoc", position.sticksToLeft() ? -1L : 0L))
                     .orElse(null));
         }
         Map<String, @Nullable Object> out = new LinkedHashMap<>();
@@ -99,7 +99,7 @@ final class Company {
         Map<String, @Nullable Object> out = new LinkedHashMap<>();
         out.put("reply", null);
         try {
-            SyncMessages.received(Arrays.copyOfRange(frame, 1, frame.length), document, "remote")
+            SyncMessages.handle(Arrays.copyOfRange(frame, 1, frame.length), document, "remote")
                     .ifPresent(reply -> out.put("reply", "00" + Vectors.hex(reply)));
         } catch (MalformedUpdate logged) {
             // The connection stays.
@@ -164,10 +164,10 @@ final class Company {
 
     private static void act(Map<String, @Nullable Object> step, Awareness one, @Nullable Object received, long nowMs) {
         if (step.containsKey("set")) {
-            one.show(step.get("set") == null ? null : object(step.get("set")), nowMs);
+            one.setLocalState(step.get("set") == null ? null : object(step.get("set")), nowMs);
         }
         if (step.get("field") != null) {
-            one.show(
+            one.setLocalStateField(
                     text(list(step.get("field")).get(0)),
                     list(step.get("field")).get(1),
                     nowMs);

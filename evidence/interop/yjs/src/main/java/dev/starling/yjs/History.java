@@ -52,7 +52,7 @@ final class History {
                         .map(each -> Language.dump(each, given.get("roots")))
                         .toList());
         out.put("svs", history.documents.stream().map(Vectors::vector).toList());
-        out.put("state", Vectors.hex(history.documents.getFirst().state()));
+        out.put("state", Vectors.hex(history.documents.getFirst().encodeState()));
         return out;
     }
 
@@ -66,7 +66,7 @@ final class History {
             list(event.get("r")).forEach(update -> document.apply(log.get(number(update)), REMOTE));
         } else {
             Document source = documents.get(number(event.get("s")));
-            document.apply(source.difference(document.stateVector()), REMOTE);
+            document.apply(source.encodeDiff(document.stateVector()), REMOTE);
         }
         if (event.get("u") != null) {
             for (Object update : list(event.get("u"))) {

@@ -268,7 +268,7 @@ final class Language {
             case SharedText text -> {
                 out.put("$t", text.isXml() ? "xtext" : "text");
                 List<@Nullable Object> runs = new ArrayList<>();
-                for (Delta each : text.content()) {
+                for (Delta each : text.toDelta()) {
                     Delta.Insert insert = (Delta.Insert) each;
                     Map<String, @Nullable Object> run = new LinkedHashMap<>();
                     run.put("insert", json(insert.value()));

@@ -180,8 +180,8 @@ public final class Vectors {
         }
         Map<String, @Nullable Object> out = new LinkedHashMap<>();
         out.put("u", steps);
-        out.put("state", hex(document.state()));
-        out.put("state2", hex(document.state2()));
+        out.put("state", hex(document.encodeState()));
+        out.put("state2", hex(document.encodeStateV2()));
         out.put("sv", vector(document));
         out.put("dump", Language.dump(document, given.get("roots")));
         return out;
@@ -198,7 +198,7 @@ public final class Vectors {
         List<@Nullable Object> in = list(given.get("in"));
         return switch (text(given.get("tool"))) {
             case "mergeUpdates" -> Updates.merge(all(in.getFirst()));
-            case "mergeUpdatesV2" -> Updates.merge2(all(in.getFirst()));
+            case "mergeUpdatesV2" -> Updates.mergeV2(all(in.getFirst()));
             case "diffUpdate" -> Updates.difference(unhex(in.get(0)), unhex(in.get(1)));
             case "encodeStateVectorFromUpdate" -> Updates.stateVector(unhex(in.getFirst()));
             case "convertUpdateFormatV1ToV2" -> Updates.toFormat2(unhex(in.getFirst()));
@@ -227,7 +227,7 @@ public final class Vectors {
         Map<String, @Nullable Object> out = new LinkedHashMap<>();
         out.put("error", fails(() -> {
             if (second) {
-                document.apply2(unhex(given.get("hex")), null);
+                document.applyV2(unhex(given.get("hex")), null);
             } else {
                 document.apply(unhex(given.get("hex")));
             }

@@ -143,7 +143,7 @@ final class BeforeThePeer {
         StringBuilder failures = new StringBuilder();
         for (int bytes : new int[] {1024, 2048, 4096, 7900, 16_384}) {
             byte[] key =
-                    new ProtoWriter().number(1, 0).bytes(2, new byte[bytes]).toArray();
+                    new ProtoWriter().varint(1, 0).bytes(2, new byte[bytes]).toArray();
             byte[] payload =
                     new ProtoWriter().bytes(1, key).bytes(2, new byte[512]).toArray();
             ForgedHandshake handshake = new ForgedHandshake();

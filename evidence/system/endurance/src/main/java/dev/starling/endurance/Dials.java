@@ -85,7 +85,7 @@ final class Dials {
 
     private static String dial(Peer client, List<Multiaddr> to, Duration timeout) {
         try {
-            client.connectAnew(to, timeout).close();
+            client.dialNewConnection(to, timeout).close();
             return "reached";
         } catch (PeerException e) {
             // In time the caller stops waiting, and so does the machine, which names the time as its reason.

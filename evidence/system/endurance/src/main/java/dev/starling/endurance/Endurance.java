@@ -171,7 +171,7 @@ final class Endurance {
         // What is known of an address is forgotten when a dial fails, and then is one entry less.
         for (Peer client : List.of(peers).subList(1, peers.length)) {
             for (Multiaddr address : peers[0].addresses()) {
-                client.connectAnew(List.of(address), PATIENCE).close();
+                client.dialNewConnection(List.of(address), PATIENCE).close();
             }
         }
         if (seed > 1) {
@@ -216,7 +216,7 @@ final class Endurance {
     private boolean once(Peer client, Multiaddr address, int number) {
         @Nullable Connection connection = null;
         try {
-            connection = client.connectAnew(List.of(address), PATIENCE);
+            connection = client.dialNewConnection(List.of(address), PATIENCE);
             if (number % 2 == 0) {
                 connection.ping(PATIENCE);
             } else {

@@ -89,7 +89,7 @@ final class IdleConnections {
     private static List<Connection> connect(Peer[] peers, int count) throws InterruptedException {
         List<Connection> made = new ArrayList<>();
         for (int i = 0; i < count; i++) {
-            Connection connection = peers[1 + i % CLIENTS].connectAnew(peers[0].addresses(), PATIENCE);
+            Connection connection = peers[1 + i % CLIENTS].dialNewConnection(peers[0].addresses(), PATIENCE);
             connection.identified().await(PATIENCE);
             made.add(connection);
         }
@@ -103,7 +103,7 @@ final class IdleConnections {
                 && !(peers[0].connections().size() == connections
                         && Stream.of(peers)
                                 .flatMap(peer -> peer.connections().stream())
-                                .allMatch(connection -> connection.streams() == 0))) {
+                                .allMatch(connection -> connection.streamCount() == 0))) {
             Thread.sleep(100);
         }
         // What closing leaves for a moment.

@@ -54,7 +54,7 @@ final class BitswapPeers {
         }
         if (state.version == null) {
             state.version = Arrays.stream(BitswapVersion.values())
-                    .filter(version -> connection.speaks(version.protocol()))
+                    .filter(version -> connection.supportsProtocol(version.protocol()))
                     .findFirst()
                     .orElse(used);
         }
@@ -119,7 +119,7 @@ final class BitswapPeers {
 
     private static boolean isUsable(HostConnection connection) {
         return connection
-                .limit()
+                .relayLimit()
                 .map(limit -> limit.bytesLeft().orElse(Long.MAX_VALUE) >= RELAY_BYTES_MIN)
                 .orElse(true);
     }

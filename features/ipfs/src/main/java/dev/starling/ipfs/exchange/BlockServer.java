@@ -41,25 +41,25 @@ final class BlockServer {
         this.streams = streams;
         machine = new ServeMachine(
                 BitswapConfig.DEFAULT.backlogBytes(HeapBudgets.of(host).limitBytes(HeapBudgets.Use.MESSAGES)));
-        env = new LoopEnv<>(host.home(), this::perform);
+        env = new LoopEnv<>(host.eventLoop(), this::perform);
     }
 
     /** Call this on the host's event loop. */
     void handle(Input input) {
-        machine.handle(input, env.now());
+        machine.handle(input, env.refreshTime());
     }
 
     private void post(Input input) {
-        host.home().execute(() -> handle(input));
+        host.eventLoop().execute(() -> handle(input));
     }
 
     private void perform(Output output) {
         switch (output) {
-            case Output.WantDropped dropped -> host.count("bitswap-want-dropped");
+            case Output.WantDropped dropped -> host.incrementCounter("bitswap-want-dropped");
             case Output.Job job ->
                 streams.apply(job.peer())
                         .ifPresentOrElse(
-                                out -> host.apart("bitswap response", () -> run(job, out)),
+                                out -> host.spawn("bitswap response", () -> run(job, out)),
                                 () -> post(new Input.JobDone(
                                         job.job(), job.entries().size(), Set.of(), 0)));
         }
@@ -99,7 +99,7 @@ final class BlockServer {
         ByteBuffer block = hash.code() == Multihash.IDENTITY ? null : blocks.read(hash);
         if (block != null) {
             payloads.add(Payload.of(entry.cid(), block));
-            host.count("bitswap-block-sent");
+            host.incrementCounter("bitswap-block-sent");
             return block.remaining();
         }
         missing.add(hash);

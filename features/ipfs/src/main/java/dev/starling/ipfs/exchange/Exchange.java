@@ -93,8 +93,8 @@ public final class Exchange implements HostProtocol {
         known = new KnownProviders(host);
         memory = new InboundMemory(HeapBudgets.of(host));
         server = new BlockServer(host, local, peers::streams);
-        env = new LoopEnv<>(host.home(), outputs::add);
-        timer = host.home().timer(this::tick);
+        env = new LoopEnv<>(host.eventLoop(), outputs::add);
+        timer = host.eventLoop().timer(this::tick);
     }
 
     private static List<WebService> services(Routing routing, List<URI> urls) {
@@ -126,13 +126,13 @@ public final class Exchange implements HostProtocol {
 
     /** Serves the wants that wait for these new blocks. May be called from any thread. */
     public void added(Collection<Multihash> hashes) {
-        host.home().execute(() -> server.handle(new ServeMachine.Input.Added(hashes)));
+        host.eventLoop().execute(() -> server.handle(new ServeMachine.Input.Added(hashes)));
     }
 
     /** Dials a provider now, and again whenever a session searches for providers. May be called from any thread. */
     public Pending<Connection> addProvider(Multiaddr address) {
         Pending<Connection> result = host.pending();
-        host.home().execute(() -> known.add(address, result));
+        host.eventLoop().execute(() -> known.add(address, result));
         return result;
     }
 
@@ -143,7 +143,7 @@ public final class Exchange implements HostProtocol {
     }
 
     private void post(WantInput input) {
-        host.home().execute(() -> {
+        host.eventLoop().execute(() -> {
             feed(input, List.of());
             OpenSession ended = input instanceof WantInput.Close(long id) ? sessions.remove(id) : null;
             if (ended != null) {
@@ -175,7 +175,7 @@ public final class Exchange implements HostProtocol {
 
     @Override
     public void opened(HostConnection connection) {
-        host.home().execute(() -> peers.update(connection, null));
+        host.eventLoop().execute(() -> peers.update(connection, null));
     }
 
     @Override
@@ -196,7 +196,7 @@ public final class Exchange implements HostProtocol {
         sessions.values().forEach(open -> open.session().fail(closedFailure()));
         // A connection would wait half a second for these streams before it closes.
         inboundStreams.forEach(InboundStream::close);
-        host.home().execute(peers::closeStreams);
+        host.eventLoop().execute(peers::closeStreams);
         return Optional.empty();
     }
 
@@ -233,7 +233,7 @@ public final class Exchange implements HostProtocol {
             peersByName.remove(name);
             if (providers.remove(peer)) {
                 memory.expectBlocks(peer, false);
-                host.prefer(peer, "bitswap", 0);
+                host.tagPeer(peer, "bitswap", 0);
             }
         }
         post(usable ? new WantInput.SourceUp(name) : new WantInput.SourceDown(name));
@@ -291,14 +291,14 @@ public final class Exchange implements HostProtocol {
         if (closed) {
             return;
         }
-        client.handle(input, env.now());
+        client.handle(input, env.refreshTime());
         List<WantOutput> results = List.copyOf(outputs);
         outputs.clear();
         for (WantOutput output : results) {
             switch (output) {
                 case WantOutput.Send send -> send(send);
                 case WantOutput.Deliver(long id, Multihash hash, int index, int count) -> {
-                    host.count("bitswap-block-received");
+                    host.incrementCounter("bitswap-block-received");
                     withSession(
                             id,
                             open -> open.session()
@@ -308,7 +308,7 @@ public final class Exchange implements HostProtocol {
                 case WantOutput.Stalled stalled ->
                     withSession(stalled.session(), open -> open.session().fail(explain(stalled, open)));
                 case WantOutput.Noticed noticed ->
-                    host.count("bitswap-" + noticed.event().name().toLowerCase(Locale.ROOT));
+                    host.incrementCounter("bitswap-" + noticed.event().name().toLowerCase(Locale.ROOT));
             }
         }
         if (timerNs != client.deadlineNs()) {
@@ -335,7 +335,7 @@ public final class Exchange implements HostProtocol {
                         || send.entries().stream().anyMatch(entry -> entry.kind() == BitswapMessage.Kind.WANT_BLOCK);
                 if (expectsBlocks && providers.add(peer)) {
                     memory.expectBlocks(peer, true);
-                    host.prefer(peer, "bitswap", CONNECTION_WEIGHT);
+                    host.tagPeer(peer, "bitswap", CONNECTION_WEIGHT);
                 }
                 out.send(BitswapCodec.encode(BitswapMessage.request(send.entries()), out.version), () -> {});
             });

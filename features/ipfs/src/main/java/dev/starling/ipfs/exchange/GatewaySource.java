@@ -65,7 +65,7 @@ final class GatewaySource {
         while (running.size() < REQUESTS_MAX && !queue.isEmpty()) {
             Cid cid = queue.pollFirstEntry().getValue();
             running.add(cid.hash());
-            host.apart("ipfs gateway request", () -> fetch(cid));
+            host.spawn("ipfs gateway request", () -> fetch(cid));
         }
     }
 
@@ -75,14 +75,14 @@ final class GatewaySource {
         try {
             block = service.get("/ipfs/" + cid.toV1() + "?format=raw", Blocks.BYTES_MAX);
         } catch (PeerException e) {
-            host.count("bitswap-gateway-failed");
+            host.incrementCounter("bitswap-gateway-failed");
             failure = e.getMessage();
         }
         Response response = block == null
                 ? Response.hashed(service.name(), List.of(), List.of(new Presence(cid, false)))
                 : Response.hashed(service.name(), List.of(Payload.of(cid, ByteBuffer.wrap(block))), List.of());
         String reason = failure;
-        host.home().execute(() -> {
+        host.eventLoop().execute(() -> {
             problem = reason;
             running.remove(cid.hash());
             receiver.accept(response);

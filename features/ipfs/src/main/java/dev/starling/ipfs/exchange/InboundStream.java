@@ -84,7 +84,7 @@ final class InboundStream implements StreamUse.Result<Boolean>, BitswapStream.Ob
     public void progressed(long nowNs) {
         if (nowNs - reportedNs >= REPORT_INTERVAL_NS) {
             reportedNs = nowNs;
-            host.home().execute(() -> exchange.receiving(connection.remote()));
+            host.eventLoop().execute(() -> exchange.receiving(connection.remote()));
         }
     }
 
@@ -96,7 +96,7 @@ final class InboundStream implements StreamUse.Result<Boolean>, BitswapStream.Ob
         try {
             message = BitswapCodec.decode(data);
         } catch (IllegalArgumentException malformed) {
-            host.count("bitswap-malformed");
+            host.incrementCounter("bitswap-malformed");
             open.reset();
             return;
         }
@@ -105,11 +105,11 @@ final class InboundStream implements StreamUse.Result<Boolean>, BitswapStream.Ob
             open.reading(false);
         }
         if (!message.entries().isEmpty() || message.full()) {
-            host.home().execute(() -> exchange.wantlist(connection, version, message));
+            host.eventLoop().execute(() -> exchange.wantlist(connection, version, message));
         }
         Runnable hashing = () -> {
             Response response = Response.hashed(exchange.nameOf(peer), message.blocks(), message.presences());
-            host.home().execute(() -> {
+            host.eventLoop().execute(() -> {
                 memory.dequeue(peer, bytes);
                 exchange.response(response);
             });
@@ -117,7 +117,7 @@ final class InboundStream implements StreamUse.Result<Boolean>, BitswapStream.Ob
         if (bytes < HANDOVER_BYTES_MIN || message.blocks().isEmpty()) {
             hashing.run();
         } else {
-            host.apart("bitswap hashing", hashing);
+            host.spawn("bitswap hashing", hashing);
         }
     }
 
@@ -127,7 +127,7 @@ final class InboundStream implements StreamUse.Result<Boolean>, BitswapStream.Ob
         exchange.setOpen(this, false);
         releaseIncomplete();
         if (code.equals("malformed") || code.equals("no-memory") || code.equals("stalled")) {
-            host.count("bitswap-" + code);
+            host.incrementCounter("bitswap-" + code);
         }
     }
 }

@@ -84,6 +84,6 @@ final class KnownProviders {
                 .ifPresentOrElse(
                         peer -> host.connect(
                                 peer, address.withoutPeerId().stream().toList(), DIAL_TIMEOUT, answer),
-                        () -> host.connectAt(address, DIAL_TIMEOUT, answer));
+                        () -> host.connectToAnyPeerAt(address, DIAL_TIMEOUT, answer));
     }
 }

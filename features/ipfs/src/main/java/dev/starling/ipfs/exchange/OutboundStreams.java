@@ -144,7 +144,7 @@ final class OutboundStreams {
             over = true;
             timer.at(Env.NEVER);
             while (!marks.isEmpty()) {
-                host.count("bitswap-message-lost");
+                host.incrementCounter("bitswap-message-lost");
                 marks.removeFirst().onSent().run();
             }
         }

@@ -3,7 +3,7 @@ package dev.starling.ipfs.exchange;
 import dev.starling.core.IpAddress;
 import dev.starling.delegated.ProviderRecord;
 import dev.starling.dht.Dht;
-import dev.starling.dht.Quest;
+import dev.starling.dht.DhtQuery;
 import dev.starling.encoding.Cid;
 import dev.starling.encoding.Multihash;
 import dev.starling.encoding.PeerId;
@@ -41,7 +41,7 @@ final class ProviderSearch {
     private final @Nullable Dht dht;
     private final List<WebService> routers;
     private final Consumer<WebService> gateways;
-    private final Map<Multihash, Quest<?>> lookups = new LinkedHashMap<>();
+    private final Map<Multihash, DhtQuery<?>> lookups = new LinkedHashMap<>();
     private final Set<String> routerRequests = new HashSet<>();
     /** The result of the last dial of each provider: the reason of its failure, or an empty string. */
     private final Map<PeerId, String> providers = new LinkedHashMap<>();
@@ -68,7 +68,7 @@ final class ProviderSearch {
         for (WebService router : routers) {
             String path = "/routing/v1/providers/" + cid.toV1();
             if (routerRequests.size() < LOOKUPS_MAX * routers.size() && routerRequests.add(router.base() + path)) {
-                host.apart("ipfs router request", () -> ask(router, path));
+                host.spawn("ipfs router request", () -> ask(router, path));
             }
         }
     }
@@ -76,20 +76,20 @@ final class ProviderSearch {
     void close() {
         closed = true;
         waitingDials.clear();
-        List.copyOf(lookups.values()).forEach(Quest::cancel);
+        List.copyOf(lookups.values()).forEach(DhtQuery::cancel);
     }
 
     private void lookUp(Dht table, Multihash hash) {
-        Quest<List<KadPeer>> lookup = table.providers(hash);
+        DhtQuery<List<KadPeer>> lookup = table.findProviders(hash);
         lookups.put(hash, lookup);
-        lookup.onNews(news -> {
+        lookup.onEvent(news -> {
             if (news instanceof KadNews.Provider(KadPeer peer)) {
-                found(peer.id(), () -> host.apart("ipfs provider dial", () -> connect(table, peer)));
+                found(peer.id(), () -> host.spawn("ipfs provider dial", () -> connect(table, peer)));
             }
         });
         lookup.result()
                 .toCompletionStage()
-                .whenComplete((found, thrown) -> host.home().execute(() -> {
+                .whenComplete((found, thrown) -> host.eventLoop().execute(() -> {
                     lookups.remove(hash);
                     Throwable cause = thrown == null || thrown instanceof PeerException ? thrown : thrown.getCause();
                     if (cause instanceof PeerException failure && failure.code() != PeerException.Code.NOT_FOUND) {
@@ -108,7 +108,7 @@ final class ProviderSearch {
             failure = String.valueOf(e.getMessage());
         }
         String result = failure;
-        host.home().execute(() -> dialed(peer.id(), result));
+        host.eventLoop().execute(() -> dialed(peer.id(), result));
     }
 
     private void ask(WebService router, String path) {
@@ -121,11 +121,11 @@ final class ProviderSearch {
                 records.forEach(record -> use(router, record));
             };
         } catch (PeerException | IllegalArgumentException e) {
-            host.count("bitswap-router-failed");
+            host.incrementCounter("bitswap-router-failed");
             outcome = () -> failures.put(router.base(), "the router " + router.name() + " failed: " + e.getMessage());
         }
-        host.home().execute(outcome);
-        host.home().execute(() -> routerRequests.remove(router.base() + path));
+        host.eventLoop().execute(outcome);
+        host.eventLoop().execute(() -> routerRequests.remove(router.base() + path));
     }
 
     /** Only a router in a private network may name private addresses. */

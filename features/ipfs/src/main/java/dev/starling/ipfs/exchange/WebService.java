@@ -44,8 +44,8 @@ record WebService(LinkDriver http, String base, boolean local, Duration timeout)
     }
 
     private static boolean isPublic(IpAddress address) {
-        IpAddress ip = address.leadsTo();
-        return !ip.isLoopback() && !ip.isPrivate() && !ip.isAny() && !ip.isMulticastOrReserved();
+        IpAddress ip = address.unwrapIpv4();
+        return !ip.isLoopback() && !ip.isPrivate() && !ip.isWildcard() && !ip.isMulticastOrReserved();
     }
 
     /** Returns the URL for messages, without its password. */

@@ -85,22 +85,22 @@ public final class DownloadFolder implements Store {
     }
 
     /** Returns whether an earlier attempt has left a partial download. */
-    public boolean begun() {
+    public boolean hasPartialDownload() {
         return Files.exists(WorkingFiles.part(target()), LinkOption.NOFOLLOW_LINKS);
     }
 
     /** Returns whether the names of the working files are taken by something that this download cannot resume. */
-    public boolean inTheWay(Listing listing) {
+    public boolean hasConflictingFiles(Listing listing) {
         return WorkingFiles.exist(target()) && !WorkingFiles.belongTo(target(), listing, listing.pieceBytes());
     }
 
     /** Returns a store with the first free numbered name, such as {@code photo (2).jpg}. */
-    public DownloadFolder beside() {
-        return beside(DownloadFolder::exists);
+    public DownloadFolder withUnusedName() {
+        return withUnusedName(DownloadFolder::exists);
     }
 
     /** Returns the first numbered name that the caller does not regard as taken. */
-    public DownloadFolder beside(Predicate<DownloadFolder> taken) {
+    public DownloadFolder withUnusedName(Predicate<DownloadFolder> taken) {
         for (int number = 2; ; number++) {
             String numbered = SafeNames.numbered(name, number, SafeNames.TOP_LEVEL_BYTES_MAX);
             DownloadFolder next = new DownloadFolder(folder, numbered, offered, links);
@@ -190,5 +190,29 @@ public final class DownloadFolder implements Store {
 
     static PeerException cannotWrite(Path path, IOException e) {
         return new PeerException(PeerException.Code.STORAGE, "cannot write " + path + ": " + FileProblems.text(e), e);
+    }
+
+    /** @deprecated Use {@link #hasPartialDownload}. */
+    @Deprecated
+    public boolean begun() {
+        return hasPartialDownload();
+    }
+
+    /** @deprecated Use {@link #hasConflictingFiles}. */
+    @Deprecated
+    public boolean inTheWay(Listing listing) {
+        return hasConflictingFiles(listing);
+    }
+
+    /** @deprecated Use {@link #withUnusedName()}. */
+    @Deprecated
+    public DownloadFolder beside() {
+        return withUnusedName();
+    }
+
+    /** @deprecated Use {@link #withUnusedName(Predicate)}. */
+    @Deprecated
+    public DownloadFolder beside(Predicate<DownloadFolder> taken) {
+        return withUnusedName(taken);
     }
 }

@@ -79,7 +79,7 @@ public final class FolderContents implements Contents {
      *
      * @throws PeerException with {@code STORAGE} if the path itself cannot be read
      */
-    public static FolderContents readable(Path path) {
+    public static FolderContents skippingUnreadable(Path path) {
         return of(path, new ListingVisitor(true));
     }
 
@@ -276,7 +276,7 @@ public final class FolderContents implements Contents {
     }
 
     /** Returns a human-readable description of each entry that was left out. */
-    public List<String> leftOut() {
+    public List<String> skippedEntries() {
         return leftOut;
     }
 
@@ -350,5 +350,17 @@ public final class FolderContents implements Contents {
         } catch (IOException e) {
             // The files were only read, so nothing is lost.
         }
+    }
+
+    /** @deprecated Use {@link #skippingUnreadable}. */
+    @Deprecated
+    public static FolderContents readable(Path path) {
+        return skippingUnreadable(path);
+    }
+
+    /** @deprecated Use {@link #skippedEntries}. */
+    @Deprecated
+    public List<String> leftOut() {
+        return skippedEntries();
     }
 }

@@ -6,9 +6,9 @@
  *
  * <pre>{@code
  * dev.starling.wormhole.Code code = dev.starling.wormhole.Code.typed("7-crossover-clockwork");
- * try (Getting getting = Transfers.on(peer).get(code, options -> {})) {
- *     if (getting.offered() instanceof Offered.Files files) {
- *         System.out.println(getting.take(DownloadFolder.of(Path.of("downloads"), files.name())));
+ * try (IncomingTransfer transfer = Transfers.on(peer).receive(code, options -> {})) {
+ *     if (transfer.awaitOffer() instanceof Offered.Files files) {
+ *         System.out.println(transfer.accept(DownloadFolder.of(Path.of("downloads"), files.name())));
  *     }
  * }
  * }</pre>

@@ -291,7 +291,7 @@ final class GatewayResponse {
         }
         try (DeferredBody body = new DeferredBody(partial ? 206 : 200, bytes)) {
             if (!isHead()) {
-                ipfs.copy(path, range.from(), bytes, body);
+                ipfs.copyRange(path, range.from(), bytes, body);
             }
             body.begin();
         }
@@ -303,7 +303,7 @@ final class GatewayResponse {
             return known.get();
         }
         ByteArrayOutputStream beginning = new ByteArrayOutputStream();
-        ipfs.copy(path, 0, ContentTypes.SNIFFED_BYTES, beginning);
+        ipfs.copyRange(path, 0, ContentTypes.SNIFFED_BYTES, beginning);
         return ContentTypes.ofContent(beginning.toByteArray());
     }
 

@@ -161,9 +161,9 @@ final class PageUploads implements AutoCloseable {
     /** Phones give many photos the same name, so a name that is taken gets a number. */
     private DownloadFolder place(Listing listing) {
         Predicate<DownloadFolder> taken =
-                place -> place.exists() || isUploadTarget(place.target()) || place.inTheWay(listing);
+                place -> place.exists() || isUploadTarget(place.target()) || place.hasConflictingFiles(listing);
         DownloadFolder named = DownloadFolder.of(into, listing.name());
-        return taken.test(named) ? named.beside(taken) : named;
+        return taken.test(named) ? named.withUnusedName(taken) : named;
     }
 
     private boolean isUploadTarget(Path target) {

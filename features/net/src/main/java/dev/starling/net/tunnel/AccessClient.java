@@ -26,7 +26,7 @@ final class AccessClient {
     static boolean request(
             Peer peer, Connection connection, String name, Optional<Identity> principal, Duration timeout) {
         ProtocolHost host = ProtocolHost.of(peer);
-        List<Multiaddr> own = LocalPath.candidates(host.bound(), connection);
+        List<Multiaddr> own = LocalPath.candidates(host.boundAddresses(), connection);
         AccessRequest request = new AccessRequest(
                 name,
                 principal.map(identity -> AccessRequest.delegate(identity, peer.peerId(), connection.remote())),
@@ -49,7 +49,7 @@ final class AccessClient {
                 .map(address -> address.withPeerId(connection.remote()))
                 .toList();
         if (!nearby.isEmpty()) {
-            host.apart("local path", () -> dial(peer, nearby));
+            host.spawn("local path", () -> dial(peer, nearby));
         }
         return true;
     }
@@ -93,7 +93,7 @@ final class AccessClient {
 
     private static void dial(Peer peer, List<Multiaddr> nearby) {
         try {
-            peer.connectAnew(nearby, LOCAL_DIAL_TIMEOUT);
+            peer.dialNewConnection(nearby, LOCAL_DIAL_TIMEOUT);
         } catch (PeerException anotherNetwork) {
             // Many homes use the same private range. Hole punching continues.
         }

@@ -18,7 +18,7 @@ record AccessResponse(long status, List<Multiaddr> nearby) {
     static final long UNKNOWN_SERVICE = 3;
 
     byte[] encode() {
-        ProtoWriter out = new ProtoWriter().number(1, status);
+        ProtoWriter out = new ProtoWriter().varint(1, status);
         nearby.forEach(address -> out.bytes(2, address.bytes()));
         return out.toArray();
     }
@@ -30,7 +30,7 @@ record AccessResponse(long status, List<Multiaddr> nearby) {
         List<Multiaddr> nearby = new ArrayList<>();
         while (in.next()) {
             switch (in.field()) {
-                case 1 -> status = in.number();
+                case 1 -> status = in.varint();
                 case 2 -> nearby.add(Multiaddr.of(in.bytes(Multiaddr.BYTES_MAX)));
                 default -> in.skip();
             }

@@ -71,7 +71,8 @@ final class AccessServer implements HostProtocol {
         long status = decide(request, stream);
         List<Multiaddr> nearby = status == AccessResponse.GRANTED
                 ? LocalPath.near(
-                        LocalPath.candidates(ProtocolHost.of(peer).bound(), stream.connection()), request.local())
+                        LocalPath.candidates(ProtocolHost.of(peer).boundAddresses(), stream.connection()),
+                        request.local())
                 : List.of();
         stream.write(new AccessResponse(status, nearby).encode());
     }

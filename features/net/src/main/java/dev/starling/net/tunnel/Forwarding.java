@@ -47,14 +47,14 @@ public final class Forwarding implements AutoCloseable {
     }
 
     void start() {
-        host.apart("forward " + service.name(), this::accept);
+        host.spawn("forward " + service.name(), this::accept);
     }
 
     private void accept() {
         while (server.isOpen()) {
             try {
                 SocketChannel socket = server.accept();
-                host.apart("forward " + service.name(), () -> serve(socket));
+                host.spawn("forward " + service.name(), () -> serve(socket));
             } catch (IOException e) {
                 if (server.isOpen()) {
                     fail("cannot accept a connection at " + localAddress + ": " + e.getMessage());

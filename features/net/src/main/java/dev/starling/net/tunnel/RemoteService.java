@@ -7,7 +7,7 @@ import dev.starling.peer.Peer;
 import dev.starling.peer.PeerException;
 import dev.starling.peer.Stream;
 import dev.starling.peer.protocol.ProtocolHost;
-import dev.starling.reach.Paths;
+import dev.starling.reach.Connectivity;
 import java.time.Duration;
 import java.util.Optional;
 import java.util.concurrent.locks.ReentrantLock;
@@ -148,7 +148,7 @@ public final class RemoteService {
         if (!connection.isOpen()
                 || (connection.relayed() && direct().isPresent())
                 || connection
-                        .limit()
+                        .relayLimit()
                         .filter(limit -> limit.nearlyReached().isDone())
                         .isPresent()) {
             return false;
@@ -214,10 +214,11 @@ public final class RemoteService {
     }
 
     private Connection preferDirect(Connection first) {
-        Duration wait = first.limit().isPresent() ? DIRECT_WAIT_IF_LIMITED : DIRECT_WAIT;
+        Duration wait = first.relayLimit().isPresent() ? DIRECT_WAIT_IF_LIMITED : DIRECT_WAIT;
         long endNs = System.nanoTime() + wait.toNanos();
         while (first.relayed() && direct().isEmpty() && first.isOpen() && System.nanoTime() - endNs < 0) {
-            if (first.limit().isEmpty() && Paths.whyRelayed(dialer, first).isPresent()) {
+            if (first.relayLimit().isEmpty()
+                    && Connectivity.whyRelayed(dialer, first).isPresent()) {
                 break;
             }
             try {
@@ -240,10 +241,10 @@ public final class RemoteService {
     }
 
     private String describeRelay(Connection connection) {
-        String why = Paths.whyRelayed(dialer, connection).orElse("hole punching has not succeeded");
+        String why = Connectivity.whyRelayed(dialer, connection).orElse("hole punching has not succeeded");
         return "there is no direct path (" + why + "), so the data goes through a relay"
                 + connection
-                        .limit()
+                        .relayLimit()
                         .map(limit -> " that ends the connection after about "
                                 + limit.bytesLeft().stream()
                                         .mapToObj(bytes -> bytes / 1024 + " KiB or ")

@@ -53,7 +53,7 @@ final class Splice {
     /** Blocks until both directions have ended, closes both ends, and returns the outcome. */
     TunnelEvent run(ProtocolHost host) {
         try {
-            host.apart("tunnel " + name, this::send);
+            host.spawn("tunnel " + name, this::send);
             receive();
             sendingEnded.await();
         } catch (InterruptedException | PeerException e) {

@@ -40,7 +40,7 @@ final class TcpPreference {
                 return connection;
             }
             // With a peer id, the host would also dial the QUIC addresses in its peer store.
-            Connection other = peer.connectAnew(tcp, TIMEOUT);
+            Connection other = peer.dialNewConnection(tcp, TIMEOUT);
             if (other.remote().equals(connection.remote())) {
                 return other;
             }

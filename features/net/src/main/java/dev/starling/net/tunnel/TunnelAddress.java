@@ -98,7 +98,7 @@ public final class TunnelAddress {
         }
         List<Multiaddr.Component> parts;
         try {
-            parts = Addresses.stream(bare).components();
+            parts = Addresses.parseLibp2p(bare).components();
         } catch (PeerException e) {
             throw invalid(bare, bare.contains(":") || multiaddr ? "the host or the port is invalid" : "it has no port");
         }

@@ -54,11 +54,13 @@ public final class Tunnels {
         ProtocolHost host = ProtocolHost.of(peer);
         REGISTRATION.lock();
         try {
-            return host.joined(Registration.class).map(Registration::tunnels).orElseGet(() -> {
-                Tunnels made = new Tunnels(peer, host);
-                host.add(new Registration(made));
-                return made;
-            });
+            return host.findProtocol(Registration.class)
+                    .map(Registration::tunnels)
+                    .orElseGet(() -> {
+                        Tunnels made = new Tunnels(peer, host);
+                        host.add(new Registration(made));
+                        return made;
+                    });
         } finally {
             REGISTRATION.unlock();
         }
@@ -150,7 +152,7 @@ public final class Tunnels {
     }
 
     private void report(TunnelEvent event) {
-        host.count("tunnel-" + event.kind().name().toLowerCase(Locale.ROOT));
+        host.incrementCounter("tunnel-" + event.kind().name().toLowerCase(Locale.ROOT));
         listeners.forEach(listener -> listener.accept(event));
     }
 }

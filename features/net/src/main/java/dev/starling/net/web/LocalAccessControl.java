@@ -64,7 +64,7 @@ final class LocalAccessControl {
     }
 
     private static Optional<WebAnswer> refuse(int status, String why) {
-        return Optional.of(WebAnswer.refusal(status, why));
+        return Optional.of(WebAnswer.error(status, why));
     }
 
     private boolean ourHost(Map<String, List<String>> headers) {

@@ -163,7 +163,7 @@ public final class LocalServer implements AutoCloseable {
             return site.answer(new WebRequest(
                     exchange.method().equals("POST") ? "POST" : "GET", path, query(target.getQuery()), body));
         } catch (RuntimeException e) {
-            return WebAnswer.refusal(500, "internal error: " + e.getClass().getSimpleName());
+            return WebAnswer.error(500, "internal error: " + e.getClass().getSimpleName());
         }
     }
 

@@ -6,7 +6,7 @@ import dev.starling.net.http.RequestTarget;
 import java.util.Set;
 import java.util.function.Predicate;
 
-/** The access policy of a {@link WebDoor}. Any site may load its scripts, but only allowed origins may join a room or read credentials. */
+/** The access policy of a {@link RoomServer}. Any site may load its scripts, but only allowed origins may join a room or read credentials. */
 final class OriginPolicy {
     /** This route returns TURN passwords. */
     static final String ICE = "/-/ice.json";

@@ -10,7 +10,7 @@ import java.util.function.Supplier;
 import java.util.function.UnaryOperator;
 
 /**
- * The web page of each room of a {@link WebDoor}, at {@code /ROOM}, with cursors, a text, a drawing board and a chat.
+ * The web page of each room of a {@link RoomServer}, at {@code /ROOM}, with cursors, a text, a drawing board and a chat.
  * Its resources are under {@code /-/}, and {@code /-/cursors.js?room=NAME} adds cursors to any page. It loads nothing
  * from other sites.
  */
@@ -62,7 +62,7 @@ public final class RoomPage implements Site {
             case OriginPolicy.ICE -> {
                 String servers = ice.apply(request.query().getOrDefault("password", ""));
                 yield servers.isEmpty()
-                        ? WebAnswer.refusal(403, "the password is missing or wrong; open the full address of the room")
+                        ? WebAnswer.error(403, "the password is missing or wrong; open the full address of the room")
                         : WebAnswer.json(servers.getBytes(StandardCharsets.UTF_8));
             }
             case "/-/invite.svg" -> {
@@ -94,6 +94,6 @@ public final class RoomPage implements Site {
     }
 
     private static WebAnswer missing() {
-        return WebAnswer.refusal(404, "not found");
+        return WebAnswer.error(404, "not found");
     }
 }

@@ -28,11 +28,17 @@ public sealed interface WebAnswer {
      * Returns an error response with the body {@code {"error":…}}. Quotes and backslashes in the reason become
      * apostrophes.
      */
-    static WebAnswer refusal(int status, String why) {
+    static WebAnswer error(int status, String why) {
         String plain = why.replaceAll("[\"\\\\]", "'").replaceAll("\\p{Cntrl}", " ");
         return new Content(
                 status,
                 "application/json; charset=utf-8",
                 ("{\"error\":\"" + plain + "\"}").getBytes(StandardCharsets.UTF_8));
+    }
+
+    /** @deprecated Use {@link #error}. */
+    @Deprecated
+    static WebAnswer refusal(int status, String why) {
+        return error(status, why);
     }
 }

@@ -1,366 +1,45 @@
 package dev.starling.net.web;
 
-import dev.starling.core.Bytes;
-import dev.starling.core.IpAddress;
-import dev.starling.documents.Browser;
 import dev.starling.documents.BrowserRooms;
-import dev.starling.documents.Visit;
-import dev.starling.net.http.HttpException;
-import dev.starling.net.http.HttpExchange;
-import dev.starling.net.http.HttpServer;
-import dev.starling.net.http.RequestTarget;
-import dev.starling.net.http.ServerLimits;
-import dev.starling.net.socket.InterfaceAddresses;
-import dev.starling.net.websocket.MemoryBudget;
-import dev.starling.net.websocket.WebSocketConnection;
-import dev.starling.net.websocket.WsHandshake;
-import dev.starling.peer.flow.HeapBudgets;
 import java.io.IOException;
-import java.net.ServerSocket;
-import java.util.LinkedHashMap;
-import java.util.List;
-import java.util.Map;
-import java.util.Optional;
 import java.util.Set;
-import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.ConcurrentHashMap;
-import java.util.concurrent.Executor;
-import java.util.concurrent.LinkedBlockingQueue;
-import java.util.concurrent.ThreadPoolExecutor;
-import java.util.concurrent.TimeUnit;
-import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.Consumer;
 
-/**
- * The room server for browsers. It serves pages over HTTP, {@code y-websocket} at
- * {@code ws://HOST:PORT/ROOM?password=…}, and {@code y-webrtc} signalling at {@code ws://HOST:PORT/?password=…}. Its
- * own page sends the password in headers instead (docs/protocol/rooms.md). It is meant for a trusted network; on the
- * internet it needs a reverse proxy with TLS.
- */
+/** @deprecated Use {@link RoomServer}. */
+@Deprecated
 public final class WebDoor implements AutoCloseable {
-    private static final int CONNECTIONS_MAX = 1_000;
-    private static final int MESSAGE_BYTES_MAX = 16 << 20;
-    private static final int WAITING_BYTES_MAX = 64 << 20;
+    private final RoomServer server;
 
-    private static final int PING_INTERVAL_MS = 5_000;
-    private static final int MESSAGES_PER_SECOND_MAX = 500;
-    /** The WebSocket close code for an oversized message. */
-    private static final int TOO_BIG = 1009;
-    /**
-     * The close code that makes {@code y-websocket} give up. After a code below 4400 it reconnects and resends the
-     * message.
-     */
-    private static final int TOO_BIG_FINAL = 4413;
+    private WebDoor(RoomServer server) {
+        this.server = server;
+    }
 
-    private static final int GOING_AWAY = 1001;
-
-    private static final Map<String, String> HEADERS = Map.of(
-            "Content-Security-Policy",
-            "default-src 'self'; connect-src 'self' http: https: ws: wss:; img-src 'self' data:; base-uri 'none'; form-action 'none';"
-                    + " frame-ancestors 'none'; object-src 'none'",
-            "X-Content-Type-Options",
-            "nosniff",
-            "Referrer-Policy",
-            "no-referrer",
-            "Cache-Control",
-            "no-cache",
-            // Other sites may embed these scripts. The origin policy decides what they may do there.
-            "Access-Control-Allow-Origin",
-            "*",
-            "Cross-Origin-Resource-Policy",
-            "cross-origin");
-
-    /** Lets a page of another origin send the password in a header. The origin policy has been applied before. */
-    private static final Map<String, String> PREFLIGHT_HEADERS =
-            Map.of("Access-Control-Allow-Origin", "*", "Access-Control-Allow-Headers", RoomPassword.HEADER);
-
-    /**
-     * The settings of a server.
-     *
-     * @param host a local address, or {@code 0.0.0.0} for all
-     * @param port the port, or 0 for any free one
-     * @param origins the allowed origins, such as {@code https://example.org}, or {@code *} for all; this server's and
-     *     those of other peers in the same rooms are always allowed
-     * @param refused receives a human-readable reason for each rejection
-     */
     public record Settings(String host, int port, Set<String> origins, Consumer<String> refused) {
-        /** Validates the port and copies the origins. */
         public Settings {
-            if (port < 0 || port > 65_535) {
-                throw new IllegalArgumentException("the port must be from 0 to 65535, not " + port);
-            }
-            origins = Set.copyOf(origins);
+            origins = new RoomServer.Settings(host, port, origins, refused).origins();
         }
 
-        /** Returns settings that allow no additional origins. */
         public static Settings of(String host, int port) {
-            return new Settings(host, port, Set.of(), why -> {});
+            return new Settings(host, port, Set.of(), reason -> {});
         }
     }
 
-    private final HttpServer server;
-    private final Settings settings;
-    private final BrowserRooms rooms;
-    private final Site site;
-    private final List<String> addresses;
-    private final OriginPolicy originPolicy;
-    private final Set<WebSocketConnection> connections = ConcurrentHashMap.newKeySet();
-    private final AtomicLong refusals = new AtomicLong();
-    private final MemoryBudget backlog;
-    /** Runs key derivation on one platform thread, which ends after a second without work. */
-    private final Executor entering = new ThreadPoolExecutor(
-            0,
-            1,
-            1,
-            TimeUnit.SECONDS,
-            new LinkedBlockingQueue<>(),
-            Thread.ofPlatform().name("starling-rooms").daemon().factory());
-
-    private WebDoor(ServerSocket listening, Settings settings, BrowserRooms rooms, Site site, MemoryBudget backlog) {
-        this.backlog = backlog;
-        server = new HttpServer(List.of(listening), ServerLimits.forNetwork(CONNECTIONS_MAX, CONNECTIONS_MAX));
-        this.settings = settings;
-        this.rooms = rooms;
-        this.site = site;
-        originPolicy = new OriginPolicy(settings.origins(), rooms::isDoor);
-        addresses = addresses(listening);
-    }
-
-    /** Returns the URLs at which browsers reach a socket. */
-    private static List<String> addresses(ServerSocket socket) {
-        List<IpAddress> own = socket.getInetAddress().isAnyLocalAddress()
-                ? InterfaceAddresses.own().stream().filter(IpAddress::v4).toList()
-                : List.of(IpAddress.of(socket.getInetAddress().getAddress()));
-        boolean alone = own.stream().allMatch(IpAddress::isLoopback);
-        return own.stream()
-                .filter(address -> alone || !address.isLoopback())
-                .map(address -> "http://" + (address.v4() ? address.toString() : "[" + address + "]") + ":"
-                        + socket.getLocalPort())
-                .toList();
-    }
-
-    /**
-     * Starts the server and announces its URLs to the rooms.
-     *
-     * @param site the pages, which receive only GET requests
-     * @throws LocalServer.PortTaken if the port is in use
-     */
     public static WebDoor open(BrowserRooms rooms, Settings settings, Site site) throws IOException {
-        long together = HeapBudgets.PROCESS.limitBytes(HeapBudgets.Use.MESSAGES);
-        return open(rooms, settings, site, new MemoryBudget(WAITING_BYTES_MAX, together));
+        var converted =
+                new RoomServer.Settings(settings.host(), settings.port(), settings.origins(), settings.refused());
+        return new WebDoor(RoomServer.open(rooms, converted, site));
     }
 
-    static WebDoor open(BrowserRooms rooms, Settings settings, Site site, MemoryBudget backlog) throws IOException {
-        ServerSocket socket = ListeningSocket.open(settings.host(), settings.port());
-        WebDoor opened = new WebDoor(socket, settings, rooms, site, backlog);
-        rooms.listening(opened.addresses, true);
-        opened.server.start("room server", opened.new Requests());
-        return opened;
+    public long refusals() {
+        return server.refusals();
     }
 
-    /** Returns the bound port. */
     public int port() {
         return server.port();
     }
 
-    /** Returns the number of rejected requests and connections. */
-    public long refusals() {
-        return refusals.get();
-    }
-
-    private static void pause() {
-        try {
-            Thread.sleep(10);
-        } catch (InterruptedException e) {
-            Thread.currentThread().interrupt();
-        }
-    }
-
-    private void refused(String why) {
-        refusals.incrementAndGet();
-        settings.refused().accept(why);
-    }
-
-    private final class Requests implements HttpServer.Handler {
-        @Override
-        public void handle(HttpExchange exchange) throws IOException, HttpException {
-            exchange.requireNoBody();
-            RequestTarget target = RoomPassword.merge(exchange, RequestTarget.parse(exchange.target()));
-            String refusal = originPolicy.refusal(exchange, target);
-            if (!refusal.isEmpty()) {
-                refused(refusal);
-                respond(exchange, WebAnswer.refusal(403, refusal));
-            } else if (exchange.hasHeader("upgrade")) {
-                upgrade(exchange, target);
-            } else if (exchange.method().equals("OPTIONS") && exchange.hasHeader("access-control-request-method")) {
-                exchange.respond(200, PREFLIGHT_HEADERS, new byte[0]);
-            } else {
-                respond(exchange, page(exchange, target));
-            }
-        }
-
-        @Override
-        public void rejected(String reason) {
-            refused(reason);
-        }
-
-        @Override
-        public void overloaded() {
-            refused("more than " + CONNECTIONS_MAX + " connections");
-        }
-    }
-
-    private void upgrade(HttpExchange exchange, RequestTarget target) throws IOException, HttpException {
-        String subprotocol = RoomPassword.confirmation(exchange).orElse(WsHandshake.subprotocol(exchange.head()));
-        WebSocketConnection connection =
-                WebSocketConnection.forRequest(exchange, subprotocol, MESSAGE_BYTES_MAX, backlog);
-        connections.add(connection);
-        try (connection) {
-            if (!server.isListening()) {
-                connection.dismiss(GOING_AWAY, "this peer is leaving");
-            }
-            visit(connection, exchange, target);
-        } finally {
-            connections.remove(connection);
-        }
-    }
-
-    // ---- pages
-
-    private WebAnswer page(HttpExchange request, RequestTarget target) {
-        if (!request.method().equals("GET") && !request.method().equals("HEAD")) {
-            return WebAnswer.refusal(405, "only GET and HEAD are served");
-        }
-        try {
-            return site.answer(new WebRequest("GET", target.path(), target.query(), ""));
-        } catch (RuntimeException e) {
-            return WebAnswer.refusal(500, "internal error: " + e.getClass().getSimpleName());
-        }
-    }
-
-    private static void respond(HttpExchange request, WebAnswer answer) throws IOException {
-        if (!(answer instanceof WebAnswer.Content(int status, String type, byte[] body))) {
-            throw new IllegalStateException("this server does not support server-sent events");
-        }
-        Map<String, String> headers = new LinkedHashMap<>(HEADERS);
-        headers.put("Content-Type", type);
-        request.respond(status, headers, body);
-    }
-
-    // ---- rooms
-
-    /** A connected browser. It also forwards rejections to the callback in the settings. */
-    private final class BrowserConnection implements Browser {
-        private final WebSocketConnection connection;
-        private final String who;
-
-        BrowserConnection(WebSocketConnection connection, String room) {
-            this.connection = connection;
-            who = room.isEmpty() ? "a browser at the signalling" : "a browser in the room \"" + room + "\"";
-        }
-
-        @Override
-        public void send(Bytes message) {
-            connection.send(message.shared());
-        }
-
-        @Override
-        public void send(String text) {
-            connection.send(text);
-        }
-
-        @Override
-        public void dismiss(int code, String why) {
-            if (code != GOING_AWAY) {
-                refused(why);
-            }
-            connection.dismiss(code, why);
-        }
-
-        @Override
-        public void refused(String why) {
-            WebDoor.this.refused(who + ": " + why);
-        }
-    }
-
-    private void visit(WebSocketConnection connection, HttpExchange request, RequestTarget target) throws IOException {
-        String room = target.path().substring(1);
-        String password = target.query().getOrDefault("password", "");
-        BrowserConnection browser = new BrowserConnection(connection, room);
-        boolean signals = room.isEmpty();
-        Optional<Visit> signalling = signals ? rooms.signal(password, browser) : Optional.empty();
-        if (signals && signalling.isEmpty()) {
-            // The upgrade is refused, because y-webrtc reconnects without backoff after a connection that was open.
-            String why = "the password is missing or wrong; give it as in ws://HOST:PORT/?password=SECRET";
-            browser.refused(why);
-            respond(request, WebAnswer.refusal(403, why));
-            return;
-        }
-        connection.start();
-        RateLimiter limiter = new RateLimiter();
-        Visit visit = signalling.orElseGet(() -> enter(room, password, browser));
-        try {
-            connection.read(
-                    new WebSocketConnection.Listener() {
-                        @Override
-                        public void binary(byte[] message) {
-                            limiter.acquire();
-                            visit.said(Bytes.wrap(message));
-                        }
-
-                        @Override
-                        public void text(String message) {
-                            limiter.acquire();
-                            visit.said(message);
-                        }
-
-                        @Override
-                        public void refused(int code, String why) {
-                            browser.dismiss(code == TOO_BIG ? TOO_BIG_FINAL : code, why);
-                        }
-                    },
-                    PING_INTERVAL_MS);
-        } finally {
-            if (connection.isDropped()) {
-                refused(browser.who + " reads too slowly");
-                visit.tooSlow();
-            }
-            visit.left();
-        }
-    }
-
-    /**
-     * Enters a room on a platform thread. Deriving a room's key takes 100 ms, which would block a virtual thread's
-     * carrier.
-     */
-    private Visit enter(String room, String password, Browser browser) {
-        return CompletableFuture.supplyAsync(() -> rooms.enter(room, password, browser), entering)
-                .join();
-    }
-
-    /** Throttles a client that exceeds the message rate. TCP backpressure holds back the rest. */
-    private static final class RateLimiter {
-        private long secondNs = System.nanoTime();
-        private int count;
-
-        void acquire() {
-            long past = System.nanoTime() - secondNs;
-            if (past >= 1_000_000_000L) {
-                secondNs += past;
-                count = 0;
-            } else if (++count > MESSAGES_PER_SECOND_MAX) {
-                pause();
-            }
-        }
-    }
-
-    /** Frees the port and disconnects all browsers. The rooms stay open. */
     @Override
     public void close() {
-        rooms.listening(addresses, false);
-        server.stopListening();
-        for (WebSocketConnection connection : List.copyOf(connections)) {
-            connection.dismiss(GOING_AWAY, "this peer is leaving");
-        }
+        server.close();
     }
 }

@@ -20,11 +20,17 @@ public record WebRequest(String method, String path, Map<String, String> query, 
      * Returns a numeric parameter, clamped to {@code min} and {@code max}, or {@code otherwise} if it is missing or not
      * a number.
      */
-    public long number(String name, long min, long max, long otherwise) {
+    public long numericParameter(String name, long min, long max, long otherwise) {
         String text = query.getOrDefault(name, "");
         if (!text.matches("-?[0-9]{1,18}")) {
             return otherwise;
         }
         return Math.clamp(Long.parseLong(text), min, max);
+    }
+
+    /** @deprecated Use {@link #numericParameter}. */
+    @Deprecated
+    public long number(String name, long min, long max, long otherwise) {
+        return numericParameter(name, min, max, otherwise);
     }
 }

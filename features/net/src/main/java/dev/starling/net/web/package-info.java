@@ -4,7 +4,7 @@
  * <ul>
  *   <li>{@link dev.starling.net.web.LocalServer} listens on loopback only. It checks the host, the origin, the token and the sizes of
  *       each request before a {@link dev.starling.net.web.Site} sees it ({@code docs/adr/0024-local-page.md}).
- *   <li>{@link dev.starling.net.web.WebDoor} serves rooms to browsers, and {@link dev.starling.net.web.MailboxDoor} is a magic-wormhole
+ *   <li>{@link dev.starling.net.web.RoomServer} serves rooms to browsers, and {@link dev.starling.net.web.MailboxWebServer} is a magic-wormhole
  *       mailbox server. Other machines can reach both. Neither has TLS.
  *   <li>{@link dev.starling.net.web.TextClient} is a WebSocket client.
  * </ul>

@@ -45,13 +45,14 @@ class WebDoorTest {
     private final List<String> refused = new CopyOnWriteArrayList<>();
     private final HttpClient http = HttpClient.newHttpClient();
     private Peer peer;
-    private WebDoor door;
+    private RoomServer door;
 
     @BeforeEach
     void open() throws IOException {
         peer = world.peer(options -> options.srp(false).listen("/ip4/127.0.0.1/tcp/0"));
-        WebDoor.Settings settings = new WebDoor.Settings("127.0.0.1", 0, Set.of("https://example.org"), refused::add);
-        door = WebDoor.open(
+        RoomServer.Settings settings =
+                new RoomServer.Settings("127.0.0.1", 0, Set.of("https://example.org"), refused::add);
+        door = RoomServer.open(
                 BrowserRooms.on(peer),
                 settings,
                 request -> new WebAnswer.Content(
@@ -193,8 +194,8 @@ class WebDoorTest {
         door.close();
         MemoryBudget backlog = new MemoryBudget(64 << 20, 20 << 20);
         BrowserRooms rooms = BrowserRooms.on(peer);
-        WebDoor.Settings settings = new WebDoor.Settings("127.0.0.1", 0, Set.of(), refused::add);
-        door = WebDoor.open(rooms, settings, request -> WebAnswer.refusal(404, ""), backlog);
+        RoomServer.Settings settings = new RoomServer.Settings("127.0.0.1", 0, Set.of(), refused::add);
+        door = RoomServer.open(rooms, settings, request -> WebAnswer.refusal(404, ""), backlog);
         Client reader = new Client();
         connect("/busy", reader);
         try (OpenDocument busy = Documents.on(peer).open("busy", "busy");

@@ -59,7 +59,7 @@ final class DatagramPort implements AutoCloseable {
         this.accepted = accepted;
         this.found = found;
         byte[] seed = Hashes.sha256(world.newIdentity().peerId().bytes().toArray());
-        datagrams = world.datagrams();
+        datagrams = world.newDatagramDriver();
         DhtMachine table = new DhtMachine(Bytes.of(seed, 0, 20), Bytes.of(seed), privateAddresses);
         run = datagrams.open(new DatagramJob<>(
                 "torrents", new TorrentPort(table, dht), List.of(at), DATAGRAM_BYTES_MAX, this::onEvent, broken -> {}));

@@ -35,9 +35,10 @@ final class DialRace {
             startUtp();
             failed();
         });
-        links.home()
-                .execute(
-                        () -> links.home().timer(this::startUtp).at(links.home().nowNs() + TCP_HEAD_START.toNanos()));
+        links.hostLoop()
+                .execute(() -> links.hostLoop()
+                        .timer(this::startUtp)
+                        .at(links.hostLoop().nowNs() + TCP_HEAD_START.toNanos()));
     }
 
     private void startUtp() {

@@ -218,7 +218,7 @@ public final class Torrent implements AutoCloseable {
     }
 
     /** Returns how many bytes of valid pieces were already there at the start; 0 until {@link #checked} completes. */
-    public long keptBytes() {
+    public long resumedBytes() {
         return keptBytes;
     }
 
@@ -234,7 +234,7 @@ public final class Torrent implements AutoCloseable {
      *
      * @param own whether the user named them, which exempts them from the filter for private addresses
      */
-    public void found(List<Endpoint> peers, boolean own) {
+    public void addPeers(List<Endpoint> peers, boolean own) {
         run.submitUnbounded(new TorrentInput.Found(peers, own));
     }
 
@@ -476,12 +476,12 @@ public final class Torrent implements AutoCloseable {
      * Returns the metadata. It fails with PROTOCOL if the metadata from peers is invalid, and with UNSUPPORTED for a
      * v2-only magnet link.
      */
-    public Pending<Metainfo> described() {
+    public Pending<Metainfo> whenMetadataKnown() {
         return described;
     }
 
     /** Returns the number of valid pieces that were present at the start, once they have been verified. */
-    public Pending<Integer> checked() {
+    public Pending<Integer> whenInitialCheckDone() {
         return checked;
     }
 
@@ -497,12 +497,12 @@ public final class Torrent implements AutoCloseable {
      * Returns a result that fails with the reason when the torrent cannot continue. That can also happen while seeding,
      * if a file changes.
      */
-    public Pending<String> over() {
+    public Pending<String> whenFailed() {
         return over;
     }
 
     /** Returns a result that completes when a tracker has responded or failed, or at once if there is no tracker. */
-    public Pending<Boolean> known() {
+    public Pending<Boolean> whenFirstAnnounced() {
         return announced;
     }
 
@@ -531,7 +531,7 @@ public final class Torrent implements AutoCloseable {
     }
 
     /** Returns the metadata, if it is known. */
-    public Optional<Metainfo> torrent() {
+    public Optional<Metainfo> metainfo() {
         return Optional.ofNullable(torrent);
     }
 
@@ -549,5 +549,47 @@ public final class Torrent implements AutoCloseable {
         if (files != null) {
             files.close();
         }
+    }
+
+    /** @deprecated Use {@link #resumedBytes}. */
+    @Deprecated
+    public long keptBytes() {
+        return resumedBytes();
+    }
+
+    /** @deprecated Use {@link #addPeers}. */
+    @Deprecated
+    public void found(List<Endpoint> peers, boolean own) {
+        addPeers(peers, own);
+    }
+
+    /** @deprecated Use {@link #whenMetadataKnown}. */
+    @Deprecated
+    public Pending<Metainfo> described() {
+        return whenMetadataKnown();
+    }
+
+    /** @deprecated Use {@link #whenInitialCheckDone}. */
+    @Deprecated
+    public Pending<Integer> checked() {
+        return whenInitialCheckDone();
+    }
+
+    /** @deprecated Use {@link #whenFailed}. */
+    @Deprecated
+    public Pending<String> over() {
+        return whenFailed();
+    }
+
+    /** @deprecated Use {@link #whenFirstAnnounced}. */
+    @Deprecated
+    public Pending<Boolean> known() {
+        return whenFirstAnnounced();
+    }
+
+    /** @deprecated Use {@link #metainfo}. */
+    @Deprecated
+    public Optional<Metainfo> torrent() {
+        return metainfo();
     }
 }

@@ -56,7 +56,7 @@ public final class TorrentClient implements AutoCloseable {
         random = new SplittableRandom(ByteBuffer.wrap(secret).getLong());
         peerId = Bytes.concat(Bytes.utf8(PROGRAM), Bytes.of(secret, 8, PEER_ID_BYTES - PROGRAM.length()));
         from = own(listen);
-        links = world.links();
+        links = world.newLinkDriver();
         backlogs = HeapBudgets.of(links).get(HeapBudgets.Use.BACKLOGS);
         try {
             listening = links.listen(listen, link -> PeerLink.accepted(link, backlogs, new InboundHandshake()))
@@ -70,7 +70,7 @@ public final class TorrentClient implements AutoCloseable {
                     new Endpoint(from, listening.port()),
                     config.dht(),
                     config.privateAddresses(),
-                    links.home(),
+                    links.hostLoop(),
                     link -> PeerLink.accepted(link, backlogs, new InboundHandshake()),
                     this::found);
             trackers = new TrackerClient(world, links, from, random.nextInt(), config.privateAddresses());
@@ -100,7 +100,7 @@ public final class TorrentClient implements AutoCloseable {
     }
 
     /** Returns the address on which the client listens. */
-    public Endpoint listening() {
+    public Endpoint listenAddress() {
         return listening;
     }
 
@@ -112,7 +112,7 @@ public final class TorrentClient implements AutoCloseable {
     public Torrent add(Metainfo torrent, Function<Metainfo, Store.Part> opens) {
         Torrent made = add(torrent.infoHash(), opens, _ -> new BitSet(), torrent.trackers());
         // The announce reports the bytes left, which are known only after the check.
-        made.checked().onValue(_ -> trackers.begin(made));
+        made.whenInitialCheckDone().onValue(_ -> trackers.begin(made));
         made.describe(torrent);
         return made;
     }
@@ -141,7 +141,7 @@ public final class TorrentClient implements AutoCloseable {
         made.addWebSeeds(webSeeds);
         trackers.begin(made);
         // The link's author named these peers, not the user, so the address filter applies.
-        made.found(magnet.peers(), false);
+        made.addPeers(magnet.peers(), false);
         if (config.dht()) {
             port.seek(magnet.infoHash(), 0);
         }
@@ -163,7 +163,7 @@ public final class TorrentClient implements AutoCloseable {
         trackers.register(made, infoHash, peerId, config.port(), named);
         if (config.dht()) {
             // Only the metadata shows whether a torrent is private and must stay out of the DHT.
-            made.described().onValue(known -> {
+            made.whenMetadataKnown().onValue(known -> {
                 if (known.secret()) {
                     port.forget(infoHash);
                 } else {
@@ -184,7 +184,7 @@ public final class TorrentClient implements AutoCloseable {
      */
     public List<TorrentSource> sources(Torrent torrent) {
         List<TorrentSource> all = new ArrayList<>(trackers.sources(torrent));
-        boolean used = config.dht() && !torrent.torrent().map(Metainfo::secret).orElse(false);
+        boolean used = config.dht() && !torrent.metainfo().map(Metainfo::secret).orElse(false);
         all.add(new TorrentSource(
                 "DHT", "", used ? dhtNodes() + " nodes answered the last search" : "not used", false));
         all.addAll(torrent.sources());
@@ -203,24 +203,24 @@ public final class TorrentClient implements AutoCloseable {
 
         @Override
         public void node(Endpoint at) {
-            meet(List.of(at));
+            addDhtBootstrap(List.of(at));
         }
 
         @Override
         public byte[] fetch(String address, long begin, int bytes) {
-            return links.fetch(trackers.request(UrlText.toUri(address), bytes).part(begin, bytes));
+            return links.fetch(trackers.request(UrlText.toUri(address), bytes).withRange(begin, bytes));
         }
     };
 
     private void found(Bytes infoHash, List<Endpoint> peers) {
         Torrent torrent = torrents.get(infoHash);
         if (torrent != null) {
-            torrent.found(peers, false);
+            torrent.addPeers(peers, false);
         }
     }
 
     /** Adds bootstrap nodes for the DHT. It has no effect unless the configuration enables the DHT. */
-    public void meet(List<Endpoint> nodes) {
+    public void addDhtBootstrap(List<Endpoint> nodes) {
         if (config.dht()) {
             port.addNodes(nodes);
         }
@@ -229,7 +229,7 @@ public final class TorrentClient implements AutoCloseable {
     /**
      * Makes the DHT node read-only: it still queries, but does not respond and is not added to routing tables (BEP 43).
      */
-    public void onlyReadDht() {
+    public void makeDhtReadOnly() {
         port.setReadOnly();
     }
 
@@ -344,5 +344,23 @@ public final class TorrentClient implements AutoCloseable {
         torrents.values().forEach(Torrent::close);
         port.close();
         links.close();
+    }
+
+    /** @deprecated Use {@link #listenAddress}. */
+    @Deprecated
+    public Endpoint listening() {
+        return listenAddress();
+    }
+
+    /** @deprecated Use {@link #addDhtBootstrap}. */
+    @Deprecated
+    public void meet(List<Endpoint> nodes) {
+        addDhtBootstrap(nodes);
+    }
+
+    /** @deprecated Use {@link #makeDhtReadOnly}. */
+    @Deprecated
+    public void onlyReadDht() {
+        makeDhtReadOnly();
     }
 }

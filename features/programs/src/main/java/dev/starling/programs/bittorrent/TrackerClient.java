@@ -159,7 +159,7 @@ final class TrackerClient implements AutoCloseable {
             return;
         }
         Torrent.Progress progress = torrent.progress();
-        long bytes = torrent.torrent().map(known -> known.bytes()).orElse(progress.haveBytes() + 1);
+        long bytes = torrent.metainfo().map(known -> known.bytes()).orElse(progress.haveBytes() + 1);
         Announce announce = new Announce(
                 one.infoHash(),
                 one.peerId(),
@@ -177,7 +177,7 @@ final class TrackerClient implements AutoCloseable {
                     .put(
                             ask.tracker(),
                             source(ask.tracker(), reply.status(reply.named().size()), false));
-            torrent.found(answer.peers(), false);
+            torrent.addPeers(answer.peers(), false);
             one.run().submit(new Announcer.Input.Answered(ask.tracker(), answer.intervalSeconds()));
             if (!reply.named().isEmpty() && ask.event() != Announce.Event.STOPPED) {
                 String status = reply.status(resolve(torrent, reply.named()));
@@ -197,7 +197,7 @@ final class TrackerClient implements AutoCloseable {
                 .map(peer -> HostLookup.start(world, links, peer.host(), peer.port()))
                 .toList();
         lookups.forEach(lookup -> lookup.onValue(found ->
-                torrent.found(found.stream().limit(ADDRESSES_PER_NAME_MAX).toList(), false)));
+                torrent.addPeers(found.stream().limit(ADDRESSES_PER_NAME_MAX).toList(), false)));
         return (int) lookups.stream()
                 .filter(lookup ->
                         !lookup.await(HostLookup.TIMEOUT).orElse(List.of()).isEmpty())
@@ -241,7 +241,7 @@ final class TrackerClient implements AutoCloseable {
 
     /** Returns a request, with the address filter, for a URL from a torrent. */
     WebQuestion request(URI address, int bytesMax) {
-        return new WebQuestion(address, allowed, bytesMax, from.isAny() ? Optional.empty() : Optional.of(from));
+        return new WebQuestion(address, allowed, bytesMax, from.isWildcard() ? Optional.empty() : Optional.of(from));
     }
 
     /**
@@ -249,8 +249,8 @@ final class TrackerClient implements AutoCloseable {
      * network.
      */
     private static boolean isPublic(IpAddress named) {
-        IpAddress ip = named.leadsTo();
-        return !(ip.isPrivate() || ip.isLoopback() || ip.isAny() || ip.isMulticastOrReserved());
+        IpAddress ip = named.unwrapIpv4();
+        return !(ip.isPrivate() || ip.isLoopback() || ip.isWildcard() || ip.isMulticastOrReserved());
     }
 
     private void awaitFinalAnnounces(Duration until) {

@@ -55,8 +55,8 @@ public final class TrackerServer implements AutoCloseable {
         this.world = world;
         byte[] secret = Hashes.sha256(world.newIdentity().peerId().bytes().toArray());
         random = new SplittableRandom(ByteBuffer.wrap(secret).getLong());
-        links = world.links();
-        datagrams = world.datagrams();
+        links = world.newLinkDriver();
+        datagrams = world.newDatagramDriver();
         try {
             at = links.listen(Multiaddr.of(listen, "tcp"), link -> ByteLink.begin(link, new HttpRequestHandler()))
                     .addresses()
@@ -88,7 +88,7 @@ public final class TrackerServer implements AutoCloseable {
     }
 
     /** Returns the address on which the tracker listens. */
-    public Endpoint listening() {
+    public Endpoint listenAddress() {
         return at;
     }
 
@@ -183,5 +183,11 @@ public final class TrackerServer implements AutoCloseable {
         udp.close();
         datagrams.close();
         links.close();
+    }
+
+    /** @deprecated Use {@link #listenAddress}. */
+    @Deprecated
+    public Endpoint listening() {
+        return listenAddress();
     }
 }

@@ -67,7 +67,7 @@ final class UdpTrackers implements AutoCloseable {
         this.from = from;
         this.key = key;
         this.allowed = allowed;
-        datagrams = world.datagrams();
+        datagrams = world.newDatagramDriver();
         ownFamily = open(from);
     }
 
@@ -87,7 +87,7 @@ final class UdpTrackers implements AutoCloseable {
         if (tracker.v4() == from.v4()) {
             return ownFamily;
         }
-        if (!from.isAny()) {
+        if (!from.isWildcard()) {
             throw new PeerException(
                     PeerException.Code.UNREACHABLE,
                     tracker + " cannot be reached from " + from

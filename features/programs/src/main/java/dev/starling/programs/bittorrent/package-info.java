@@ -14,9 +14,9 @@
  *     int pieceBytes = TorrentMaker.pieceBytes(files.listing().bytes());
  *     var trackers = List.of(List.of("udp://tracker.example.org:6969"));
  *     var metainfo = TorrentMaker.make(files, pieceBytes, trackers, false, bytesRead -> {});
- *     Torrent torrent = client.add(metainfo, known -> GivenPart.of(folder, files.listing(), known.pieces()));
+ *     Torrent torrent = client.add(metainfo, known -> SeededFiles.of(folder, files.listing(), known.pieces()));
  *     System.out.println(metainfo.magnet());
- *     torrent.over().await(Duration.ofHours(1));
+ *     torrent.whenFailed().await(Duration.ofHours(1));
  * }
  * }</pre>
  *

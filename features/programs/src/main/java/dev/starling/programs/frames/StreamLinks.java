@@ -248,7 +248,8 @@ public final class StreamLinks implements AutoCloseable {
                 stream.write(hello);
                 return stream;
             } catch (PeerException closing) {
-                Stream stream = peer.connectAnew(List.of(address), CONNECT).open(protocol);
+                Stream stream =
+                        peer.dialNewConnection(List.of(address), CONNECT).open(protocol);
                 stream.write(hello);
                 return stream;
             }

@@ -78,8 +78,8 @@ final class PushConnections {
         if (before != null) {
             before.unreachable("a newer request to the same peer replaced this one");
         }
-        links.home().execute(() -> {
-            LinkLoop.Timer timer = links.home().timer(() -> {
+        links.hostLoop().execute(() -> {
+            LinkLoop.Timer timer = links.hostLoop().timer(() -> {
                 if (waiting.remove(servent, caller)) {
                     caller.unreachable(hit.address()
                             + (permitted.test(hit.address()) || hit.firewalled()
@@ -91,7 +91,7 @@ final class PushConnections {
                                     : ""));
                 }
             });
-            timer.at(links.home().nowNs() + TIMEOUT.toNanos());
+            timer.at(links.hostLoop().nowNs() + TIMEOUT.toNanos());
         });
         ask.accept(index);
     }

@@ -84,7 +84,7 @@ public final class Servent implements AutoCloseable {
      */
     public record Settings(Multiaddr listen, boolean modern, boolean nearby, boolean firewalled, Duration pause) {
         private boolean isEverywhere() {
-            return listen.endpoint().map(at -> at.ip().isAny()).orElse(false);
+            return listen.endpoint().map(at -> at.ip().isWildcard()).orElse(false);
         }
 
         /** Returns the settings of a protocol 0.4 servent on a trusted network. */
@@ -197,8 +197,8 @@ public final class Servent implements AutoCloseable {
         this.listener = listener;
         degree = settings.modern && role == Role.ULTRAPEER ? Degree.MODERN : Degree.of(role);
         this.files = files;
-        links = world.links();
-        again = links.home().timer(this::seek);
+        links = world.newLinkDriver();
+        again = links.hostLoop().timer(this::seek);
         address = links.listen(
                         settings.listen,
                         link -> ByteLink.begin(link, ServentLink.inbound(new ConnectionOwner(Optional.empty()))))
@@ -271,8 +271,8 @@ public final class Servent implements AutoCloseable {
 
     /** Tests whether an address from an untrusted source may be dialed. */
     private boolean mayConnect(Endpoint other) {
-        IpAddress ip = other.ip().leadsTo();
-        if (ip.isAny() || ip.isMulticastOrReserved() || other.port() == 0 || other.equals(advertised)) {
+        IpAddress ip = other.ip().unwrapIpv4();
+        if (ip.isWildcard() || ip.isMulticastOrReserved() || other.port() == 0 || other.equals(advertised)) {
             return false;
         }
         // A neighbour on the local network relays addresses from the whole internet, so only its own is trusted.
@@ -315,7 +315,7 @@ public final class Servent implements AutoCloseable {
 
     /** Connects to neighbours, now and whenever there are too few. */
     public void join() {
-        links.home().execute(this::seek);
+        links.hostLoop().execute(this::seek);
     }
 
     /**
@@ -336,9 +336,9 @@ public final class Servent implements AutoCloseable {
         List<Endpoint> chosen = new ArrayList<>();
         synchronized (this) {
             while (!closed && neighbours.size() + dialing < degree.wanted()) {
-                Optional<Endpoint> next = hosts.next(links.home().random());
+                Optional<Endpoint> next = hosts.next(links.hostLoop().random());
                 if (next.isEmpty()) {
-                    again.at(links.home().nowNs() + AGAIN.toNanos());
+                    again.at(links.hostLoop().nowNs() + AGAIN.toNanos());
                     break;
                 }
                 dialing++;
@@ -362,11 +362,11 @@ public final class Servent implements AutoCloseable {
             hosts.left(other);
         }
         listener.refused(other, why);
-        links.home().execute(() -> {
+        links.hostLoop().execute(() -> {
             if (settings.pause.isZero()) {
                 seek();
             } else {
-                again.at(links.home().nowNs() + settings.pause.toNanos());
+                again.at(links.hostLoop().nowNs() + settings.pause.toNanos());
             }
         });
     }
@@ -478,7 +478,7 @@ public final class Servent implements AutoCloseable {
                     listener.lost(gone.contact());
                 }
                 run.submitUnbounded(new OverlayInput.LinkDown<>(from.get()));
-                links.home().execute(Servent.this::seek);
+                links.hostLoop().execute(Servent.this::seek);
             } else {
                 dialed.ifPresent(other -> over(other, refusal));
             }

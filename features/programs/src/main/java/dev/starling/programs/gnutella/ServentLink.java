@@ -176,7 +176,9 @@ final class ServentLink {
         }
 
         private void handle(ByteLink link, LayerInput input) {
-            machine.handle(input, new LoopEnv<LayerOutput<Agreed>>(link.loop(), output -> perform(link, output)).now());
+            machine.handle(
+                    input,
+                    new LoopEnv<LayerOutput<Agreed>>(link.loop(), output -> perform(link, output)).refreshTime());
             if (timer != null) {
                 timer.at(failed ? link.loop().nowNs() + LINGER.toNanos() : machine.deadlineNs());
             }

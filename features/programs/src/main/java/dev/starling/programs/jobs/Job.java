@@ -108,7 +108,7 @@ public final class Job implements AutoCloseable {
         steps = new MessageQueue<>(host);
         machine = new JobMachine(options.rules(), units.count(), directory);
         view = new JobView(machine, units.count(), directory::nameOf);
-        run = new LoopRunner<>(host.home(), machine, new OverlayInput.Tick<>(), this::perform);
+        run = new LoopRunner<>(host.eventLoop(), machine, new OverlayInput.Tick<>(), this::perform);
         executor = new UnitExecutor(host, programs);
     }
 
@@ -127,7 +127,7 @@ public final class Job implements AutoCloseable {
      * @param workers the workers of the {@link SettledUnit}
      * @throws IllegalArgumentException if the answer is malformed
      */
-    public void recall(int unit, String answer, Iterable<String> workers) {
+    public void restoreSettled(int unit, String answer, Iterable<String> workers) {
         List<Integer> who = new ArrayList<>();
         workers.forEach(worker -> who.add(directory.numberOf(worker)));
         synchronized (lock) {
@@ -138,12 +138,12 @@ public final class Job implements AutoCloseable {
 
     /**
      * Restores a note from {@link JobUnits#unsettled} after a restart. Notes must be passed in their order, and before
-     * {@link #distrust}.
+     * {@link #restoreBan}.
      */
-    public void recallUnsettled(int unit, String note) {
+    public void restoreUnsettled(int unit, String note) {
         UnitNote before = UnitNote.of(note, options.limits());
         if (before == null) {
-            host.count("work-stale-note");
+            host.incrementCounter("work-stale-note");
             return;
         }
         int worker = directory.numberOf(before.worker());
@@ -155,14 +155,14 @@ public final class Job implements AutoCloseable {
      * Restores the ban of a worker that was caught before a restart. It must be called after the settled units are
      * restored.
      */
-    public void distrust(String worker) {
+    public void restoreBan(String worker) {
         run.submit(new OverlayInput.Command<>(new WorkCommand.Distrust(directory.numberOf(worker))));
     }
 
     /** Starts the job on this machine and for volunteers. It must be called once, and does not block. */
     public void begin() {
         begun = true;
-        host.apart("results", this::runCallbacks);
+        host.spawn("results", this::runCallbacks);
         if (units.count() == 0) {
             steps.put(this::finish);
         }
@@ -251,7 +251,7 @@ public final class Job implements AutoCloseable {
                 }
             }
         } catch (IllegalArgumentException malformed) {
-            host.count("work-nonsense");
+            host.incrementCounter("work-nonsense");
             frames.reset();
         } catch (PeerException gone) {
             frames.reset();
@@ -356,7 +356,7 @@ public final class Job implements AutoCloseable {
     private void helper(int worker, long credit) {
         synchronized (lock) {
             JobStatus.Helper before = helpers.get(worker);
-            boolean trusted = host.home().inLoop() ? machine.trusts(worker) : before != null && before.trusted();
+            boolean trusted = host.eventLoop().inLoop() ? machine.trusts(worker) : before != null && before.trusted();
             helpers.put(
                     worker,
                     new JobStatus.Helper(
@@ -365,7 +365,7 @@ public final class Job implements AutoCloseable {
                             Math.max(credit, before == null ? 0 : before.credit()),
                             trusted,
                             before != null && before.caught()));
-            if (host.home().inLoop()) {
+            if (host.eventLoop().inLoop()) {
                 computations = machine.computations();
             }
         }
@@ -523,8 +523,8 @@ public final class Job implements AutoCloseable {
      *
      * @param places the number of cells; several units share a cell if there are more units
      */
-    public Optional<JobPicture> picture(int places) {
-        return onLoop(() -> view.picture(status(), places, host.home().nowNs()));
+    public Optional<JobPicture> snapshot(int places) {
+        return onLoop(() -> view.picture(status(), places, host.eventLoop().nowNs()));
     }
 
     /**
@@ -532,14 +532,14 @@ public final class Job implements AutoCloseable {
      *
      * @throws IndexOutOfBoundsException if there is no such unit
      */
-    public Optional<JobPicture.Closely> closely(int unit) {
+    public Optional<JobPicture.Closely> unitDetails(int unit) {
         Objects.checkIndex(unit, units.count());
         return onLoop(() -> view.closely(unit, problems.getOrDefault(unit, "")));
     }
 
     private <T> Optional<T> onLoop(Supplier<T> look) {
         Pending<T> seen = host.pending();
-        host.home().execute(() -> seen.complete(look.get()));
+        host.eventLoop().execute(() -> seen.complete(look.get()));
         return seen.await(SNAPSHOT_TIMEOUT);
     }
 
@@ -569,5 +569,35 @@ public final class Job implements AutoCloseable {
     public void close() {
         run.close();
         release();
+    }
+
+    /** @deprecated Use {@link #restoreSettled}. */
+    @Deprecated
+    public void recall(int unit, String answer, Iterable<String> workers) {
+        restoreSettled(unit, answer, workers);
+    }
+
+    /** @deprecated Use {@link #restoreUnsettled}. */
+    @Deprecated
+    public void recallUnsettled(int unit, String note) {
+        restoreUnsettled(unit, note);
+    }
+
+    /** @deprecated Use {@link #restoreBan}. */
+    @Deprecated
+    public void distrust(String worker) {
+        restoreBan(worker);
+    }
+
+    /** @deprecated Use {@link #snapshot}. */
+    @Deprecated
+    public Optional<JobPicture> picture(int places) {
+        return snapshot(places);
+    }
+
+    /** @deprecated Use {@link #unitDetails}. */
+    @Deprecated
+    public Optional<JobPicture.Closely> closely(int unit) {
+        return unitDetails(unit);
     }
 }

@@ -21,7 +21,7 @@ public record JobPicture(JobStatus status, int each, List<Stage> stages, List<He
     }
 
     /** Tests whether results await confirmation while no worker is computing. */
-    public boolean lacksOpinions() {
+    public boolean needsConfirmingWorkers() {
         return held.isEmpty() && (stages.contains(Stage.ANSWERED) || stages.contains(Stage.DISPUTED));
     }
 
@@ -66,4 +66,10 @@ public record JobPicture(JobStatus status, int each, List<Stage> stages, List<He
      * @param accepted whether it matches the accepted result; empty while none is accepted
      */
     public record Said(String worker, Optional<Boolean> accepted) {}
+
+    /** @deprecated Use {@link #needsConfirmingWorkers}. */
+    @Deprecated
+    public boolean lacksOpinions() {
+        return needsConfirmingWorkers();
+    }
 }

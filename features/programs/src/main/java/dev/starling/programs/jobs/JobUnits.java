@@ -31,7 +31,7 @@ public interface JobUnits {
     /**
      * Reports that a worker has leased a unit or returned an unconfirmed result.
      *
-     * @param note a token without spaces for {@link Job#recallUnsettled} after a restart; it is obsolete once the unit
+     * @param note a token without spaces for {@link Job#restoreUnsettled} after a restart; it is obsolete once the unit
      *     is settled or its input changes
      */
     default void unsettled(int unit, String note) throws IOException {}

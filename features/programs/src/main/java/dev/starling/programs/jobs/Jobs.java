@@ -53,14 +53,14 @@ public final class Jobs implements AutoCloseable {
      */
     public static Jobs on(Peer peer, Programs programs) {
         ProtocolHost host = ProtocolHost.of(peer);
-        Optional<Registration> present = host.joined(Registration.class);
+        Optional<Registration> present = host.findProtocol(Registration.class);
         if (present.isPresent()) {
             return present.get().jobs();
         }
         Jobs made = new Jobs(peer, host, programs);
         made.memberships.add(peer.handle(PROTOCOL, made::serve));
         made.memberships.add(host.add(new Registration(made)));
-        host.apart("calls for helpers", made::announce);
+        host.spawn("calls for helpers", made::announce);
         return made;
     }
 

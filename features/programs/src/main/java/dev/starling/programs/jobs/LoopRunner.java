@@ -45,7 +45,7 @@ final class LoopRunner<I, O> {
         if (closed) {
             return;
         }
-        machine.handle(input, env.now());
+        machine.handle(input, env.refreshTime());
         for (O output = outputs.poll(); output != null; output = outputs.poll()) {
             performed.accept(output);
         }

@@ -17,7 +17,7 @@ public record SettledUnit(int unit, Outcome outcome, List<String> workers) {
         workers = List.copyOf(workers);
     }
 
-    /** Returns the result's digest and fuel in the form that {@link Job#recall} takes. */
+    /** Returns the result's digest and fuel in the form that {@link Job#restoreSettled} takes. */
     public String answer() {
         Answer answer = UnitExecutor.answer(outcome);
         return answer.digest().hex() + ":" + answer.fuel();

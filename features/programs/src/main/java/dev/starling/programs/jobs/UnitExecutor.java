@@ -82,7 +82,7 @@ final class UnitExecutor implements AutoCloseable {
     UnitExecutor(ProtocolHost host, Programs programs) {
         this.host = host;
         this.programs = programs;
-        run = new LoopRunner<>(host.home(), new WorkerMachine(), new OverlayInput.Tick<>(), this::perform);
+        run = new LoopRunner<>(host.eventLoop(), new WorkerMachine(), new OverlayInput.Tick<>(), this::perform);
     }
 
     /** Sets the number of concurrent units. With 0, all units are returned to their submitters. */
@@ -115,7 +115,7 @@ final class UnitExecutor implements AutoCloseable {
     /** Removes a job that is over, with all its state. */
     void leave(int number) {
         run.submit(new OverlayInput.Command<>(new WorkCommand.Over(number)));
-        host.home().execute(() -> {
+        host.eventLoop().execute(() -> {
             jobs.remove(number);
             closeIdle(slot -> slot.job() == number);
         });
@@ -167,7 +167,7 @@ final class UnitExecutor implements AutoCloseable {
                 Task task = new Task(e.submitter(), e.unit());
                 Execution execution = new Execution();
                 busy.put(task, execution);
-                host.apart("computes", () -> compute(task, execution));
+                host.spawn("computes", () -> compute(task, execution));
             }
             case WorkEvent.Stop e -> over(new Task(e.submitter(), e.unit()), false);
             case WorkEvent.Credited e -> over(new Task(e.submitter(), e.unit()), true);

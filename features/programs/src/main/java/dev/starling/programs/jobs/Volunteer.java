@@ -89,12 +89,12 @@ public final class Volunteer implements AutoCloseable {
     }
 
     /** Returns the number of running units. */
-    public int running() {
+    public int runningUnits() {
         return executor.running();
     }
 
     /** Returns the jobs that this volunteer knows. */
-    public List<Employment> employments() {
+    public List<Employment> jobs() {
         synchronized (jobs) {
             return jobs.values().stream().map(RemoteJob::employment).toList();
         }
@@ -114,7 +114,7 @@ public final class Volunteer implements AutoCloseable {
         @Override
         public void identified(HostConnection connection, Identified identify) {
             if (identify.message().protocols().contains(Jobs.PROTOCOL) && serving.add(connection.remote())) {
-                host.apart("volunteers", () -> serveSubmitter(connection.remote()));
+                host.spawn("volunteers", () -> serveSubmitter(connection.remote()));
             }
         }
     }
@@ -125,7 +125,7 @@ public final class Volunteer implements AutoCloseable {
                 // Opening a stream connects the peer, and identify then does the rest.
                 peer.open(from, Jobs.PROTOCOL).close();
             } catch (PeerException unreachable) {
-                host.count("work-unreachable");
+                host.incrementCounter("work-unreachable");
             }
         });
     }
@@ -169,7 +169,7 @@ public final class Volunteer implements AutoCloseable {
             RemoteJob job = job(submitter, begin, frames);
             return job != null && job.readFrames(frames);
         } catch (IllegalArgumentException malformed) {
-            host.count("work-nonsense");
+            host.incrementCounter("work-nonsense");
             frames.reset();
             return false;
         } finally {
@@ -334,7 +334,7 @@ public final class Volunteer implements AutoCloseable {
         @Override
         public void refused(String why) {
             refused = why;
-            host.home().execute(() -> listener.accept(employment()));
+            host.eventLoop().execute(() -> listener.accept(employment()));
         }
 
         @Override
@@ -391,5 +391,17 @@ public final class Volunteer implements AutoCloseable {
         }
         topic.close();
         executor.close();
+    }
+
+    /** @deprecated Use {@link #runningUnits}. */
+    @Deprecated
+    public int running() {
+        return runningUnits();
+    }
+
+    /** @deprecated Use {@link #jobs()}. */
+    @Deprecated
+    public List<Employment> employments() {
+        return jobs();
     }
 }

@@ -42,21 +42,21 @@ final class WorkCodec {
                         BEGIN,
                         out.text(1, f.name())
                                 .bytes(2, f.program())
-                                .number(3, f.units())
-                                .number(4, f.limits().fuel())
-                                .number(5, f.limits().memoryBytes())
-                                .number(6, f.limits().outputBytes())
+                                .varint(3, f.units())
+                                .varint(4, f.limits().fuel())
+                                .varint(5, f.limits().memoryBytes())
+                                .varint(6, f.limits().outputBytes())
                                 .text(7, f.edition()));
             case WorkFrame.ProgramRequest f -> frame(WANT, out);
             case WorkFrame.Program f -> frame(PROGRAM, out.bytes(1, f.bytes()));
-            case WorkFrame.Lease f -> frame(LEASE, out.number(1, f.unit()).bytes(2, f.input()));
+            case WorkFrame.Lease f -> frame(LEASE, out.varint(1, f.unit()).bytes(2, f.input()));
             case WorkFrame.Result f ->
                 frame(
                         RESULT,
-                        out.number(1, f.unit())
-                                .number(2, f.outcome().kind().ordinal())
-                                .number(3, Integer.toUnsignedLong(f.outcome().code()))
-                                .number(4, f.outcome().fuel())
+                        out.varint(1, f.unit())
+                                .varint(2, f.outcome().kind().ordinal())
+                                .varint(3, Integer.toUnsignedLong(f.outcome().code()))
+                                .varint(4, f.outcome().fuel())
                                 .bytes(5, f.outcome().output())
                                 .text(6, shortened(f.outcome().said())));
             case WorkFrame.Control f -> encode(f.message(), out);
@@ -71,14 +71,14 @@ final class WorkCodec {
     private static byte[] encode(WorkMessage message, ProtoWriter out) {
         return switch (message) {
             case WorkMessage.Here m -> {
-                out.number(1, m.room());
-                m.held().forEach(unit -> out.number(2, unit));
+                out.varint(1, m.room());
+                m.held().forEach(unit -> out.varint(2, unit));
                 yield frame(HERE, out);
             }
             case WorkMessage.Return m ->
-                frame(RETURN, out.number(1, m.unit()).number(2, m.why().ordinal()));
-            case WorkMessage.Drop m -> frame(DROP, out.number(1, m.unit()));
-            case WorkMessage.Thanks m -> frame(THANKS, out.number(1, m.unit()).number(2, m.credit()));
+                frame(RETURN, out.varint(1, m.unit()).varint(2, m.why().ordinal()));
+            case WorkMessage.Drop m -> frame(DROP, out.varint(1, m.unit()));
+            case WorkMessage.Thanks m -> frame(THANKS, out.varint(1, m.unit()).varint(2, m.credit()));
             case WorkMessage.Lease m ->
                 throw new IllegalArgumentException("a lease must be encoded together with its input");
             case WorkMessage.Result m -> throw new IllegalArgumentException("a result is sent without this encoding");
@@ -147,11 +147,11 @@ final class WorkCodec {
                             throw new IllegalArgumentException(
                                     "a job protocol message lists more than " + HELD_MAX + " work units");
                         }
-                        held.add(small(in.number()));
+                        held.add(small(in.varint()));
                     }
                     default -> {
                         if (field <= numbers.length && type != PROGRAM && type != WANT) {
-                            numbers[field - 1] = in.number();
+                            numbers[field - 1] = in.varint();
                         } else {
                             in.skip();
                         }

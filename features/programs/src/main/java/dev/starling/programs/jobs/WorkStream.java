@@ -26,7 +26,7 @@ final class WorkStream implements AutoCloseable {
     WorkStream(ProtocolHost host, Stream stream) {
         this.stream = stream;
         waiting = new MessageQueue<>(host);
-        host.apart("work with " + stream.connection().remote(), this::write);
+        host.spawn("work with " + stream.connection().remote(), this::write);
     }
 
     void send(WorkFrame frame) {

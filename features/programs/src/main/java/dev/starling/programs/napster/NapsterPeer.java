@@ -121,7 +121,7 @@ public final class NapsterPeer implements AutoCloseable {
         this.traffic = traffic;
         this.listener = listener;
         this.tunes = List.copyOf(tunes);
-        links = world.links();
+        links = world.newLinkDriver();
         transfers = new NapsterTransfers(links, self, server, files, this::send);
         port = links.listen(self.listen, link -> ByteLink.begin(link, transfers.inbound()))
                 .addresses()

@@ -49,7 +49,7 @@ public final class NapsterServerRunner implements AutoCloseable {
         NapsterServer server = new NapsterServer(NapsterConfig.DEFAULT, this::addressOf);
         run = new MachineRunner<>(world, server, new OverlayInput.Tick<>(), random, this::perform);
         run.start("napster server");
-        links = world.links();
+        links = world.newLinkDriver();
         address = links.listen(listen, this::taken)
                 .addresses()
                 .getFirst()

@@ -75,13 +75,13 @@ final class NapsterTransfers {
             if (before != null) {
                 before.caller.unreachable("a newer request for the same file replaced this one");
             }
-            links.home().execute(() -> {
-                LinkLoop.Timer timer = links.home().timer(() -> {
+            links.hostLoop().execute(() -> {
+                LinkLoop.Timer timer = links.hostLoop().timer(() -> {
                     if (wanted.remove(key(nick, file), mine)) {
                         caller.unreachable(nick + " does not answer");
                     }
                 });
-                timer.at(links.home().nowNs() + TIMEOUT.toNanos());
+                timer.at(links.hostLoop().nowNs() + TIMEOUT.toNanos());
             });
             ask.run();
         };
@@ -165,10 +165,10 @@ final class NapsterTransfers {
      * local server to loopback.
      */
     private boolean mayConnect(Endpoint other) {
-        IpAddress ip = other.ip().leadsTo();
+        IpAddress ip = other.ip().unwrapIpv4();
         boolean near = ip.isPrivate() || ip.isLoopback();
         boolean serverNear = server.ip().isLoopback() || (server.ip().isPrivate() && !ip.isLoopback());
-        return !ip.isAny() && !ip.isMulticastOrReserved() && (!near || serverNear || self.nearby());
+        return !ip.isWildcard() && !ip.isMulticastOrReserved() && (!near || serverNear || self.nearby());
     }
 
     /** Returns the handler for an inbound connection, which requests or delivers a file. */

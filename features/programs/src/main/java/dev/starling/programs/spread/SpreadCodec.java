@@ -55,12 +55,12 @@ final class SpreadCodec {
         return switch (message) {
             case HyParViewMessage.Join m -> frame(JOIN, new ProtoWriter());
             case HyParViewMessage.ForwardJoin m ->
-                frame(FORWARD_JOIN, peers(new ProtoWriter().number(2, m.ttl()), 4, m.peer()));
+                frame(FORWARD_JOIN, peers(new ProtoWriter().varint(2, m.ttl()), 4, m.peer()));
             case HyParViewMessage.Neighbor m -> frame(NEIGHBOR, new ProtoWriter().bool(2, m.high()));
             case HyParViewMessage.NeighborReply m -> frame(NEIGHBOR_REPLY, new ProtoWriter().bool(2, m.accepted()));
             case HyParViewMessage.Disconnect m -> frame(DISCONNECT, new ProtoWriter().bool(2, m.leaving()));
             case HyParViewMessage.Shuffle m ->
-                frame(SHUFFLE, peers(peers(new ProtoWriter().number(2, m.ttl()), 4, m.origin()), 5, m.peers()));
+                frame(SHUFFLE, peers(peers(new ProtoWriter().varint(2, m.ttl()), 4, m.origin()), 5, m.peers()));
             case HyParViewMessage.ShuffleReply m -> frame(SHUFFLE_REPLY, peers(new ProtoWriter(), 5, m.peers()));
             case HyParViewMessage.KeepAlive m -> frame(KEEP_ALIVE, new ProtoWriter());
         };
@@ -83,9 +83,9 @@ final class SpreadCodec {
                         GRAFT,
                         new ProtoWriter()
                                 .fixed64(1, m.id())
-                                .number(2, m.grafts())
+                                .varint(2, m.grafts())
                                 .bool(6, m.wanted()));
-            case PlumtreeMessage.Prune m -> frame(PRUNE, new ProtoWriter().number(2, m.grafts()));
+            case PlumtreeMessage.Prune m -> frame(PRUNE, new ProtoWriter().varint(2, m.grafts()));
         };
     }
 
@@ -94,7 +94,7 @@ final class SpreadCodec {
     }
 
     private static ProtoWriter item(Item item, int hops) {
-        return new ProtoWriter().fixed64(1, item.id()).number(2, hops).bytes(3, item.payload());
+        return new ProtoWriter().fixed64(1, item.id()).varint(2, hops).bytes(3, item.payload());
     }
 
     private static ProtoWriter ids(long[] ids) {
@@ -108,7 +108,7 @@ final class SpreadCodec {
     private static ProtoWriter announced(PlumtreeMessage.IHave message) {
         ProtoWriter out = new ProtoWriter();
         for (int i = 0; i < message.ids().length; i++) {
-            out.fixed64(1, message.ids()[i]).number(2, message.hops()[i]);
+            out.fixed64(1, message.ids()[i]).varint(2, message.hops()[i]);
         }
         return out;
     }
@@ -165,11 +165,11 @@ final class SpreadCodec {
             while (in.next()) {
                 switch (in.field()) {
                     case 1 -> ids.add(in.fixed64());
-                    case 2 -> numbers.add(small(in.number()));
+                    case 2 -> numbers.add(small(in.varint()));
                     case 3 -> payloads.add(in.bytes(PAYLOAD_BYTES_MAX));
                     case 4 -> peer.add(peer(in));
                     case 5 -> peers.add(peer(in));
-                    case 6 -> wanted = in.number() != 0;
+                    case 6 -> wanted = in.varint() != 0;
                     default -> in.skip();
                 }
                 if (numbers.size() > IDS_MAX || ids.size() > IDS_MAX || peers.size() > PEERS_MAX) {

@@ -92,7 +92,8 @@ final class DownloadHandler implements ByteLink.Handler {
     }
 
     private void handle(ByteLink link, TransferInput input) {
-        client.machine().handle(input, new LoopEnv<TransferOutput>(link.loop(), output -> perform(link, output)).now());
+        client.machine()
+                .handle(input, new LoopEnv<TransferOutput>(link.loop(), output -> perform(link, output)).refreshTime());
     }
 
     private void perform(ByteLink link, TransferOutput output) {

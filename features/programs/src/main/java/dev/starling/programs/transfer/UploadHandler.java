@@ -97,7 +97,7 @@ public final class UploadHandler implements ByteLink.Handler {
     }
 
     private void handle(ByteLink link, TransferInput input) {
-        machine.handle(input, new LoopEnv<TransferOutput>(link.loop(), output -> perform(link, output)).now());
+        machine.handle(input, new LoopEnv<TransferOutput>(link.loop(), output -> perform(link, output)).refreshTime());
     }
 
     private void perform(ByteLink link, TransferOutput output) {

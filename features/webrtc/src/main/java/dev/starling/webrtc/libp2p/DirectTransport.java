@@ -76,7 +76,7 @@ final class DirectTransport implements Transport {
         }
         Server server = new Server(sockets.listen(endpoint), certificate, acceptor);
         server.loop.execute(server::start);
-        if (endpoint.ip().isAny()) {
+        if (endpoint.ip().isWildcard()) {
             sockets.awaitNetworks();
         }
         return server;
@@ -140,7 +140,7 @@ final class DirectTransport implements Transport {
 
         @Override
         public boolean changes() {
-            return loop.ip().isAny();
+            return loop.ip().isWildcard();
         }
 
         @Override
@@ -241,7 +241,7 @@ final class DirectTransport implements Transport {
 
         @Override
         public void failed(String code, String reason) {
-            host.home().execute(() -> {
+            host.eventLoop().execute(() -> {
                 if (!cancelled) {
                     failure.failed(code, "cannot connect to " + address + ": " + reason);
                 }

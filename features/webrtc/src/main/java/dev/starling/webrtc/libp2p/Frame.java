@@ -63,7 +63,7 @@ record Frame(int flag, Bytes data, long limit) {
         if (!data.isEmpty()) {
             frame.bytes(2, data);
         }
-        byte[] body = frame.number(LIMIT_FIELD, limit).toArray();
+        byte[] body = frame.varint(LIMIT_FIELD, limit).toArray();
         byte[] prefix = Varint.encode(body.length);
         return ByteBuffer.allocate(prefix.length + body.length)
                 .put(prefix)
@@ -83,12 +83,12 @@ record Frame(int flag, Bytes data, long limit) {
         ProtoReader in = ProtoReader.of(encoded);
         while (in.next()) {
             if (in.field() == 1) {
-                long value = in.number();
+                long value = in.varint();
                 flag = value >= FIN && value <= FIN_ACK ? (int) value : NONE;
             } else if (in.field() == 2) {
                 data = in.bytes(BYTES_MAX);
             } else if (in.field() == LIMIT_FIELD) {
-                limit = in.number();
+                limit = in.varint();
             } else {
                 in.skip();
             }

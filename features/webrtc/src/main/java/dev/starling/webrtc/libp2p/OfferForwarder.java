@@ -77,7 +77,7 @@ final class OfferForwarder {
             PeerId peer = PeerId.parse(label);
             // The newest connection is the one that a restarted peer uses.
             return host.connections().reversed().stream()
-                    .filter(connection -> connection.remote().equals(peer) && connection.speaks(PROTOCOL))
+                    .filter(connection -> connection.remote().equals(peer) && connection.supportsProtocol(PROTOCOL))
                     .findFirst();
         } catch (IllegalArgumentException notAPeerId) {
             return Optional.empty();

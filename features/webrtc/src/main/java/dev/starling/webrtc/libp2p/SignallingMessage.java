@@ -33,7 +33,7 @@ record SignallingMessage(long type, String data) {
         ProtoReader in = ProtoReader.of(encoded);
         while (in.next()) {
             switch (in.field()) {
-                case 1 -> type = in.number();
+                case 1 -> type = in.varint();
                 case 2 -> data = in.text(BYTES_MAX);
                 default -> in.skip();
             }
@@ -53,6 +53,6 @@ record SignallingMessage(long type, String data) {
 
     ByteBuffer framed() {
         return LengthPrefixed.framed(
-                new ProtoWriter().number(1, type).text(2, data).toBytes());
+                new ProtoWriter().varint(1, type).text(2, data).toBytes());
     }
 }

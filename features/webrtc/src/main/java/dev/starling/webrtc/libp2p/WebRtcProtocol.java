@@ -96,7 +96,7 @@ public final class WebRtcProtocol implements HostProtocol {
         // An offer makes this host send checks to the addresses in it. A public host has no need to do that.
         if (!connection.relayed()
                 && on.host().addresses().stream().noneMatch(address -> address.has(MultiaddrProtocol.WEBRTC))) {
-            on.host().count("webrtc-negotiation-refused");
+            on.host().incrementCounter("webrtc-negotiation-refused");
             return Optional.empty();
         }
         SocketLoop loop = on.sockets().shared(bind);
@@ -123,10 +123,10 @@ public final class WebRtcProtocol implements HostProtocol {
         if (!connection.relayed() || !connection.outbound()) {
             return;
         }
-        boolean wanted = requested.remove(connection.remote()) || !connection.speaks(HOLE_PUNCHING);
+        boolean wanted = requested.remove(connection.remote()) || !connection.supportsProtocol(HOLE_PUNCHING);
         boolean direct = joined().host().connections().stream()
                 .anyMatch(other -> other.remote().equals(connection.remote()) && !other.relayed());
-        if (wanted && !direct && connection.speaks(Negotiation.PROTOCOL)) {
+        if (wanted && !direct && connection.supportsProtocol(Negotiation.PROTOCOL)) {
             connection
                     .loop()
                     .execute(() -> negotiate(connection, true)
@@ -149,7 +149,7 @@ public final class WebRtcProtocol implements HostProtocol {
     @Override
     public void hostChanged() {
         ProtocolHost host = joined().host();
-        host.reachedAt(
+        host.setExternalAddresses(
                 "webrtc",
                 host.addresses().stream()
                         .filter(address -> address.components().getLast().protocol() == MultiaddrProtocol.P2P_CIRCUIT)
@@ -168,7 +168,7 @@ public final class WebRtcProtocol implements HostProtocol {
         @Override
         public boolean dials(Multiaddr address) {
             return WebRtcAddresses.circuit(address)
-                    .filter(joined().host()::dials)
+                    .filter(joined().host()::canDial)
                     .isPresent();
         }
 
@@ -185,7 +185,7 @@ public final class WebRtcProtocol implements HostProtocol {
                 address.peerId().ifPresent(requested::add);
                 return connected.accepted(link);
             };
-            return joined().host().dialPlainly(WebRtcAddresses.circuit(address).orElseThrow(), marking, failure);
+            return joined().host().dialRaw(WebRtcAddresses.circuit(address).orElseThrow(), marking, failure);
         }
     }
 }

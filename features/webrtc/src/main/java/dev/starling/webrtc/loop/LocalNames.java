@@ -44,7 +44,7 @@ final class LocalNames implements MdnsResolver.Listener {
 
     private boolean isServed(LocalNetwork network) {
         IpAddress bound = loop.ip();
-        if (bound.isAny()) {
+        if (bound.isWildcard()) {
             return network.v4() || !bound.v4();
         }
         return network.subnets().stream().anyMatch(subnet -> subnet.own().equals(bound));

@@ -175,7 +175,7 @@ public final class SocketLoop implements LinkLoop {
     /** Passes a bug to the world, which logs it or fails the simulation, while the other sessions continue. */
     void report(Throwable failure) {
         count("internal-error");
-        host.home().execute(() -> {
+        host.eventLoop().execute(() -> {
             throw new IllegalStateException("a task on the WebRTC event loop threw an exception", failure);
         });
     }
@@ -289,7 +289,7 @@ public final class SocketLoop implements LinkLoop {
 
     /** Increments the host's counter {@code webrtc-NAME}. */
     public void count(String name) {
-        host.count("webrtc-" + name);
+        host.incrementCounter("webrtc-" + name);
     }
 
     @Override
@@ -316,12 +316,12 @@ public final class SocketLoop implements LinkLoop {
 
     @Override
     public long nowNs() {
-        return host.home().nowNs();
+        return host.eventLoop().nowNs();
     }
 
     @Override
     public long epochMs() {
-        return host.home().epochMs();
+        return host.eventLoop().epochMs();
     }
 
     @Override

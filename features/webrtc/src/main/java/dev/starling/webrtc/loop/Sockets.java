@@ -104,7 +104,7 @@ public final class Sockets {
 
     /** Returns the addresses at which a socket receives. For a wildcard, the last one is the loopback address. */
     public List<Endpoint> expand(Endpoint bound) {
-        if (!bound.ip().isAny()) {
+        if (!bound.ip().isWildcard()) {
             return List.of(bound);
         }
         List<Endpoint> all = new ArrayList<>();

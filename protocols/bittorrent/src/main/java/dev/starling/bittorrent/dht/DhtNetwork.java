@@ -294,9 +294,9 @@ final class DhtNetwork {
     }
 
     private boolean isAcceptable(Endpoint at) {
-        IpAddress ip = at.ip().leadsTo();
+        IpAddress ip = at.ip().unwrapIpv4();
         return at.port() > 0
-                && !ip.isAny()
+                && !ip.isWildcard()
                 && !ip.isMulticastOrReserved()
                 && (privateAddresses || !(ip.isPrivate() || ip.isLoopback()));
     }

@@ -49,7 +49,7 @@ final class PeerAddresses {
      * @param own whether the user named it
      */
     void found(Endpoint at, boolean own) {
-        if (at.port() == 0 || at.ip().isAny() || at.ip().isMulticastOrReserved() || (!own && !isAcceptable(at))) {
+        if (at.port() == 0 || at.ip().isWildcard() || at.ip().isMulticastOrReserved() || (!own && !isAcceptable(at))) {
             return;
         }
         if (known.size() >= KNOWN_MAX && !known.containsKey(at)) {
@@ -65,7 +65,7 @@ final class PeerAddresses {
     }
 
     private boolean isAcceptable(Endpoint at) {
-        IpAddress ip = at.ip().leadsTo();
+        IpAddress ip = at.ip().unwrapIpv4();
         return privateAddresses || (at.port() >= PORT_MIN && !ip.isPrivate() && !ip.isLoopback());
     }
 

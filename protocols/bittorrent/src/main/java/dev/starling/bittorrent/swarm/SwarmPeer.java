@@ -101,11 +101,13 @@ final class SwarmPeer implements Slots.Candidate {
         this.dialed = dialed;
         this.handshake = handshake;
         // Peers on loopback share an address, and a web seed has none, so they are identified by peer id.
-        IpAddress ip = at.ip().leadsTo();
-        webSeed = at.port() == 0 && at.ip().isAny();
+        IpAddress ip = at.ip().unwrapIpv4();
+        webSeed = at.port() == 0 && at.ip().isWildcard();
         addressKey = webSeed
                 ? "web seed " + handshake.peerId().hex()
-                : ip.isLoopback() || ip.isAny() ? handshake.peerId().hex() : (ip.v4() ? ip : ip.prefix()).toString();
+                : ip.isLoopback() || ip.isWildcard()
+                        ? handshake.peerId().hex()
+                        : (ip.v4() ? ip : ip.prefix()).toString();
         if (webSeed) {
             requestsMax = WEB_SEED_REQUESTS_MAX;
         }

@@ -99,10 +99,10 @@ public record IpnsRecord(String value, long sequence, Instant until, long ttlNs)
             switch (in.field()) {
                 case 1 -> value = in.bytes(BYTES_MAX);
                 case 2 -> signature = in.bytes(BYTES_MAX);
-                case 3 -> type = in.number();
+                case 3 -> type = in.varint();
                 case 4 -> validity = in.bytes(BYTES_MAX);
-                case 5 -> sequence = in.number();
-                case 6 -> ttlNs = in.number();
+                case 5 -> sequence = in.varint();
+                case 6 -> ttlNs = in.varint();
                 default -> in.skip();
             }
         }

@@ -69,7 +69,7 @@ public final class KadCodec {
     }
 
     private static ProtoWriter write(KadMessage message, int peers, int addresses) {
-        ProtoWriter out = new ProtoWriter().number(1, message.type().ordinal()).bytes(2, message.key());
+        ProtoWriter out = new ProtoWriter().varint(1, message.type().ordinal()).bytes(2, message.key());
         message.record().ifPresent(record -> {
             ProtoWriter inner = new ProtoWriter().bytes(1, record.key()).bytes(2, record.value());
             if (!record.received().isEmpty()) {
@@ -114,7 +114,7 @@ public final class KadCodec {
         ProtoReader in = ProtoReader.of(encoded);
         while (in.next()) {
             switch (in.field()) {
-                case 1 -> type = in.number();
+                case 1 -> type = in.varint();
                 case 2 -> key = in.bytes(KEY_BYTES_MAX);
                 case 3 -> record = Optional.of(record(in.message()));
                 case 8 -> peer(in.message(), closer);

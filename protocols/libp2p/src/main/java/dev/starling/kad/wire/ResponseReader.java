@@ -130,7 +130,7 @@ final class ResponseReader {
 
     private void endNumber(long value) {
         if (others.take(Long.BYTES)) {
-            retained.number(field, value);
+            retained.varint(field, value);
         }
         state = State.TAG;
     }

@@ -34,8 +34,8 @@ public final class DestinationFilter {
         boolean foreignLoopback = ip.isLoopback()
                 && local != null
                 && !local.ip().isLoopback()
-                && !local.ip().isAny();
-        return to.port() > 0 && !ip.isAny() && !ip.isMulticastOrReserved() && !foreignLoopback;
+                && !local.ip().isWildcard();
+        return to.port() > 0 && !ip.isWildcard() && !ip.isMulticastOrReserved() && !foreignLoopback;
     }
 
     /**

@@ -69,7 +69,7 @@ final class DefaultPeer implements Peer, ProtocolHost.Composable {
         this.options = options;
         this.driver = driver;
         id = identity.srpId();
-        srp = options.withSrp() ? new SrpHost(identity, label(), options, driver) : null;
+        srp = options.isSrpEnabled() ? new SrpHost(identity, label(), options, driver) : null;
     }
 
     /** Returns the SRP host, if that protocol is enabled. */
@@ -96,6 +96,7 @@ final class DefaultPeer implements Peer, ProtocolHost.Composable {
         return identity;
     }
 
+    @Deprecated
     @Override
     public Bytes id() {
         return id;
@@ -106,11 +107,13 @@ final class DefaultPeer implements Peer, ProtocolHost.Composable {
         return options.label().isEmpty() ? id.hex().substring(0, LABEL_DIGITS) : options.label();
     }
 
+    @Deprecated
     @Override
     public Endpoint localEndpoint() {
         return srp().localEndpoint();
     }
 
+    @Deprecated
     @Override
     public Pending<Reachability> ready() {
         SrpHost present = srp;
@@ -122,16 +125,19 @@ final class DefaultPeer implements Peer, ProtocolHost.Composable {
         return never;
     }
 
+    @Deprecated
     @Override
     public void introduce(Endpoint endpoint) {
         srp().introduce(endpoint);
     }
 
+    @Deprecated
     @Override
     public Cluster cluster(ClusterKeys keys) {
-        return srp().cluster(keys);
+        return (Cluster) srp().cluster(keys);
     }
 
+    @Deprecated
     @Override
     public Subscription onPacket(Consumer<Message> handler) {
         Objects.requireNonNull(handler, "handler");
@@ -148,7 +154,7 @@ final class DefaultPeer implements Peer, ProtocolHost.Composable {
      */
     private Libp2pHost startedHost() {
         Libp2pHost host = host();
-        if (!listening.get() && !options.streamBootstrap().isEmpty() && listening.compareAndSet(false, true)) {
+        if (!listening.get() && !options.libp2pBootstrap().isEmpty() && listening.compareAndSet(false, true)) {
             host.listen();
         }
         return host;
@@ -229,12 +235,15 @@ final class DefaultPeer implements Peer, ProtocolHost.Composable {
 
     @Override
     public Connection connect(List<Multiaddr> addresses, Duration timeout) {
-        return startedHost().connect(Addresses.common(addresses), Addresses.places(addresses), false, timeout);
+        return startedHost()
+                .connect(Addresses.commonPeerId(addresses), Addresses.filterDialable(addresses), false, timeout);
     }
 
+    @Deprecated
     @Override
     public Connection connectAnew(List<Multiaddr> addresses, Duration timeout) {
-        return startedHost().connect(Addresses.common(addresses), Addresses.places(addresses), true, timeout);
+        return startedHost()
+                .connect(Addresses.commonPeerId(addresses), Addresses.filterDialable(addresses), true, timeout);
     }
 
     @Override
@@ -288,11 +297,13 @@ final class DefaultPeer implements Peer, ProtocolHost.Composable {
         return new PeerStatus("unknown", List.of(), counters, 0, 0);
     }
 
+    @Deprecated
     @Override
     public Optional<PeerStatus.Link> link(Bytes peerId) {
         return withSrp().flatMap(present -> present.link(peerId));
     }
 
+    @Deprecated
     @Override
     public boolean awaitLinks(int count, Duration timeout) {
         return srp().awaitLinks(count, timeout);

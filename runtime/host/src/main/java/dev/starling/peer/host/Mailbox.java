@@ -28,7 +28,7 @@ public final class Mailbox<T> implements Inbox<T> {
     private final Consumer<? super Mailbox<T>> onClose;
     private final Deque<T> queue = new ArrayDeque<>();
     private long queuedBytes;
-    /** The extra capacity for messages added with {@link #keep}, which lasts until the queue is empty. */
+    /** The extra capacity for messages added with {@link #putWithoutLimit}, which lasts until the queue is empty. */
     private int extraCapacity;
 
     private long dropped;
@@ -83,7 +83,7 @@ public final class Mailbox<T> implements Inbox<T> {
      * Queues a message that is never dropped and does not count towards the limit on the number of messages. The caller
      * must bound the number of such messages.
      */
-    public void keep(T message) {
+    public void putWithoutLimit(T message) {
         synchronized (queue) {
             if (closed) {
                 return;
@@ -153,5 +153,11 @@ public final class Mailbox<T> implements Inbox<T> {
         }
         waitPoint.signal();
         onClose.accept(this);
+    }
+
+    /** @deprecated Use {@link #putWithoutLimit}. */
+    @Deprecated
+    public void keep(T message) {
+        putWithoutLimit(message);
     }
 }

@@ -38,7 +38,7 @@ public final class PeerHost {
      * @throws PeerException with {@code UNSUPPORTED} if the options have an SRP bootstrap peer but disable SRP
      */
     public PeerHost(Identity identity, PeerOptions options, WorldDriver driver) {
-        if (!options.withSrp() && !options.bootstrapEndpoints().isEmpty()) {
+        if (!options.isSrpEnabled() && !options.bootstrapEndpoints().isEmpty()) {
             throw new PeerException(
                     PeerException.Code.UNSUPPORTED,
                     options.bootstrapEndpoints().getFirst()
@@ -46,7 +46,7 @@ public final class PeerHost {
                             + " address or the option srp(false)");
         }
         this.driver = driver;
-        options.unusedAddress()
+        options.ignoredSrpAddress()
                 .ifPresent(address -> driver.warn(
                         "this peer is not listening at " + address,
                         new PeerException(

@@ -38,7 +38,7 @@ final class TracedConnection implements Connection {
 
     private Stream openTraced(Function<String[], Stream> opener, String... protocols) {
         Traced span = Traced.begin(tracing, label, "stream " + protocols[0], Kind.CLIENT)
-                .with("remote", connection.remote().toString());
+                .attribute("remote", connection.remote().toString());
         if (!span.recording()) {
             return opener.apply(protocols);
         }
@@ -55,7 +55,7 @@ final class TracedConnection implements Connection {
         Traced negotiation = Traced.begin(tracing, label, "negotiate", Kind.INTERNAL);
         Stream stream = negotiation.within(() -> {
             Stream opened = opener.apply(offer(protocols));
-            negotiation.with("protocol", opened.protocol());
+            negotiation.attribute("protocol", opened.protocol());
             return opened;
         });
         if (!stream.protocol().equals(TracedProtocol.ID)) {
@@ -122,9 +122,10 @@ final class TracedConnection implements Connection {
         return connection.outbound();
     }
 
+    @Deprecated
     @Override
     public Optional<RelayLimit> limit() {
-        return connection.limit();
+        return connection.relayLimit();
     }
 
     @Override
@@ -147,9 +148,10 @@ final class TracedConnection implements Connection {
         return connection.identified();
     }
 
+    @Deprecated
     @Override
     public int streams() {
-        return connection.streams();
+        return connection.streamCount();
     }
 
     @Override

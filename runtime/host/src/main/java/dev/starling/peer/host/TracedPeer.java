@@ -102,7 +102,7 @@ final class TracedPeer implements Peer, ProtocolHost.Composable {
         // A stream without a trace context starts a new trace, which is sampled at this peer's own rate.
         TraceContext within = parent == null ? tracing.newTrace() : parent;
         Traced span = Traced.begin(tracing, within, peer.label(), stream.protocol(), Kind.SERVER)
-                .with("remote", stream.connection().remote().toString());
+                .attribute("remote", stream.connection().remote().toString());
         try {
             span.in(() -> {
                 handler.serve(stream);
@@ -118,7 +118,8 @@ final class TracedPeer implements Peer, ProtocolHost.Composable {
 
     private Connection dial(Supplier<Connection> connecting, List<Multiaddr> addresses) {
         List<Long> before = numbers();
-        Traced span = Traced.begin(tracing, peer.label(), "dial", Kind.CLIENT).with("addresses", addresses.toString());
+        Traced span =
+                Traced.begin(tracing, peer.label(), "dial", Kind.CLIENT).attribute("addresses", addresses.toString());
         Connection connection;
         try {
             connection = span.in(connecting::get);
@@ -129,9 +130,9 @@ final class TracedPeer implements Peer, ProtocolHost.Composable {
         }
         // A reused connection was not dialed, so it produces no span.
         if (!before.contains(connection.number())) {
-            span.with("remote", connection.remote().toString())
-                    .with("security", connection.security())
-                    .with("muxer", connection.muxer())
+            span.attribute("remote", connection.remote().toString())
+                    .attribute("security", connection.security())
+                    .attribute("muxer", connection.muxer())
                     .end();
         }
         return traced(connection);
@@ -146,9 +147,10 @@ final class TracedPeer implements Peer, ProtocolHost.Composable {
         return dial(() -> peer.connect(addresses, timeout), addresses);
     }
 
+    @Deprecated
     @Override
     public Connection connectAnew(List<Multiaddr> addresses, Duration timeout) {
-        return dial(() -> peer.connectAnew(addresses, timeout), addresses);
+        return dial(() -> peer.dialNewConnection(addresses, timeout), addresses);
     }
 
     @Override
@@ -160,7 +162,7 @@ final class TracedPeer implements Peer, ProtocolHost.Composable {
             return traced(known.get()).open(protocols);
         }
         Traced span = Traced.begin(tracing, peer.label(), "dial and open", Kind.CLIENT)
-                .with("remote", remote.toString());
+                .attribute("remote", remote.toString());
         return span.within(() -> peer.open(remote, protocols));
     }
 
@@ -179,9 +181,10 @@ final class TracedPeer implements Peer, ProtocolHost.Composable {
         return peer.identity();
     }
 
+    @Deprecated
     @Override
     public Bytes id() {
-        return peer.id();
+        return peer.srpId();
     }
 
     @Override
@@ -189,30 +192,35 @@ final class TracedPeer implements Peer, ProtocolHost.Composable {
         return peer.label();
     }
 
+    @Deprecated
     @Override
     public Endpoint localEndpoint() {
-        return peer.localEndpoint();
+        return peer.srpEndpoint();
     }
 
+    @Deprecated
     @Override
     public Pending<Reachability> ready() {
-        return peer.ready();
+        return peer.natDetection();
     }
 
+    @Deprecated
     @Override
     public void introduce(Endpoint endpoint) {
-        peer.introduce(endpoint);
+        peer.addSrpBootstrap(endpoint);
     }
 
+    @Deprecated
     @Override
     public Cluster cluster(ClusterKeys keys) {
         return peer.cluster(keys);
     }
 
+    @Deprecated
     @Override
     public Subscription onPacket(Consumer<Message> handler) {
         Objects.requireNonNull(handler, "handler");
-        return peer.onPacket(handler);
+        return peer.onGroupMessage(handler);
     }
 
     @Override
@@ -246,14 +254,16 @@ final class TracedPeer implements Peer, ProtocolHost.Composable {
         return peer.status();
     }
 
+    @Deprecated
     @Override
     public Optional<PeerStatus.Link> link(Bytes peerId) {
-        return peer.link(peerId);
+        return peer.srpLink(peerId);
     }
 
+    @Deprecated
     @Override
     public boolean awaitLinks(int count, Duration timeout) {
-        return peer.awaitLinks(count, timeout);
+        return peer.awaitSrpLinks(count, timeout);
     }
 
     @Override

@@ -11,7 +11,7 @@ public interface Journal {
     /** The bytes that a store may need for each entry, in addition to its content. */
     int ENTRY_OVERHEAD_BYTES = 12;
 
-    /** Implemented by a {@code Shelf} that offers a journal without size limits. */
+    /** Implemented by a {@code ProtocolStore} that offers a journal without size limits. */
     interface Source {
         Journal journal();
     }

@@ -1,5 +1,5 @@
 /**
- * Defines append-only journals, which Starling's own stores offer in addition to the records of a {@code Shelf}. This
+ * Defines append-only journals, which Starling's own stores offer in addition to the records of a {@code ProtocolStore}. This
  * package is not public API.
  */
 @NullMarked

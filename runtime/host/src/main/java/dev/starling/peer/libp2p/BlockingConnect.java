@@ -102,7 +102,7 @@ final class BlockingConnect implements ConnectRequests.Callback {
         Set<Multiaddr> addresses = new LinkedHashSet<>();
         attempts.forEach(attempt -> addresses.add(attempt.address()));
         peer.ifPresent(id ->
-                addresses.addAll(book.addresses(id, host.transports().home().nowNs())));
+                addresses.addAll(book.addresses(id, host.transports().hostLoop().nowNs())));
         if (!attempts.isEmpty() && attempts.stream().allMatch(BlockingConnect::isSilentQuicDial)) {
             parts.add(
                     "QUIC needs UDP, which a firewall may block: allow UDP to that port, or use the peer's TCP address");

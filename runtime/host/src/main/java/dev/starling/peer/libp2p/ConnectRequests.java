@@ -121,7 +121,7 @@ final class ConnectRequests {
             Predicate<PeerId> connected,
             Predicate<Multiaddr> configured,
             Runnable rejected) {
-        home = links.home();
+        home = links.hostLoop();
         resolver = new NameResolver(links);
         this.book = book;
         this.tokens = tokens;

@@ -8,12 +8,14 @@ import dev.starling.identity.Identity;
 import dev.starling.peer.PeerException;
 import dev.starling.peer.PeerStore;
 import dev.starling.peer.Pending;
+import dev.starling.peer.ProtocolStore;
 import dev.starling.peer.Shelf;
 import dev.starling.peer.Subscription;
 import dev.starling.peer.bootstrap.BootstrapStatus;
 import dev.starling.peer.flow.HeapBudgets;
 import dev.starling.peer.host.Mailbox;
 import dev.starling.peer.host.WorldDriver;
+import dev.starling.peer.journal.ShelfAdapter;
 import dev.starling.peer.link.DatagramDriver;
 import dev.starling.peer.link.Dialing;
 import dev.starling.peer.link.LinkAcceptor;
@@ -58,6 +60,7 @@ record DefaultProtocolHost(
         return host.add(protocol);
     }
 
+    @Deprecated
     @Override
     public <T extends HostProtocol> Optional<T> joined(Class<T> kind) {
         return host.protocols().joined(kind);
@@ -70,6 +73,7 @@ record DefaultProtocolHost(
                 .toList();
     }
 
+    @Deprecated
     @Override
     public List<Multiaddr> bound() {
         return host.hostAddresses().bound();
@@ -80,11 +84,13 @@ record DefaultProtocolHost(
         return host.addressesFor(observed);
     }
 
+    @Deprecated
     @Override
     public void reachedAt(String source, List<Multiaddr> addresses) {
         home.execute(() -> host.hostAddresses().setFromSource(source, addresses));
     }
 
+    @Deprecated
     @Override
     public List<DatagramDoor> doors() {
         return host.mappableSockets();
@@ -95,11 +101,13 @@ record DefaultProtocolHost(
         host.tag(peer, reason, 0, wanted);
     }
 
+    @Deprecated
     @Override
     public void prefer(PeerId peer, String reason, int weight) {
         host.tag(peer, reason, weight, false);
     }
 
+    @Deprecated
     @Override
     public boolean beginsWith(PeerId peer) {
         return swarm.bootstrap().includes(peer);
@@ -115,16 +123,19 @@ record DefaultProtocolHost(
         return host.bootstrap();
     }
 
+    @Deprecated
     @Override
     public boolean hasApproached(IpAddress ip) {
         return links.hasContacted(ip);
     }
 
+    @Deprecated
     @Override
     public boolean dials(Multiaddr address) {
         return links.dials(address);
     }
 
+    @Deprecated
     @Override
     public boolean prepares(Multiaddr address) {
         if (!links.dials(address)) {
@@ -151,6 +162,7 @@ record DefaultProtocolHost(
                 Optional.of(peer), addresses, Optional.of(source), false, timeout.toNanos(), adapt(answer)));
     }
 
+    @Deprecated
     @Override
     public void connectAt(Multiaddr to, Duration timeout, Answer answer) {
         submit(Optional.empty(), List.of(to), true, timeout, answer);
@@ -166,6 +178,7 @@ record DefaultProtocolHost(
                 answer);
     }
 
+    @Deprecated
     @Override
     public void connectFrom(int port, PeerId peer, Multiaddr to, Duration timeout, Answer answer) {
         connectFrom(new TransportRegistry.SourcePort.Port(port), peer, List.of(to), timeout, answer);
@@ -212,6 +225,7 @@ record DefaultProtocolHost(
         };
     }
 
+    @Deprecated
     @Override
     public void tryOut(PeerId peer, Multiaddr address, Duration timeout, Answer answer) {
         home.execute(() -> swarm.dialBack(peer, address, timeout, new Answer() {
@@ -227,6 +241,7 @@ record DefaultProtocolHost(
         }));
     }
 
+    @Deprecated
     @Override
     public Dialing meet(Multiaddr address, Dialing.Failure failure) {
         return links.meet(address, swarm::incoming, failure);
@@ -237,6 +252,7 @@ record DefaultProtocolHost(
         return links.listen(address, swarm::incoming);
     }
 
+    @Deprecated
     @Override
     public void apart(String name, Runnable task) {
         driver.spawn(name, () -> guarded(task));
@@ -248,6 +264,7 @@ record DefaultProtocolHost(
         host.failures().report(handler, cause);
     }
 
+    @Deprecated
     @Override
     public Dialing dialPlainly(Multiaddr address, LinkAcceptor connected, Dialing.Failure failure) {
         return NameResolver.hasDnsName(address)
@@ -255,6 +272,7 @@ record DefaultProtocolHost(
                 : links.dialFromAnyPort(address, connected, failure);
     }
 
+    @Deprecated
     @Override
     public Listening listenPlainly(Multiaddr address, LinkAcceptor acceptor) {
         return links.listen(address, acceptor);
@@ -266,11 +284,12 @@ record DefaultProtocolHost(
         return ProxyDialer.of(links).dialThroughProxy(host, port, allowed, connected, failure);
     }
 
+    @Deprecated
     @Override
     public TextLink converse(URI server, TextLink.Handler handler) {
         return TextStreams.isUrl(server)
-                ? TextStreams.converse(this, server, handler)
-                : links.converse(server, handler);
+                ? TextStreams.connect(this, server, handler)
+                : links.openWebSocket(server, handler);
     }
 
     @Override
@@ -284,6 +303,7 @@ record DefaultProtocolHost(
         return swarm::incoming;
     }
 
+    @Deprecated
     @Override
     public void book(Consumer<? super PeerBook> use) {
         home.execute(() -> guarded(() -> swarm.useBook(use)));
@@ -299,8 +319,15 @@ record DefaultProtocolHost(
     }
 
     @Override
+    public ProtocolStore protocolStore(String name) {
+        return host.protocolStore(name);
+    }
+
+    @Deprecated
+    @Override
     public Shelf shelf(String name) {
-        return host.shelf(name);
+        ProtocolStore store = protocolStore(name);
+        return store instanceof Shelf released ? released : new ShelfAdapter(store);
     }
 
     @Override
@@ -327,6 +354,7 @@ record DefaultProtocolHost(
         return new Mailbox<>(driver, name, handler, bytesOf, closed);
     }
 
+    @Deprecated
     @Override
     public void count(String name) {
         host.count(name);

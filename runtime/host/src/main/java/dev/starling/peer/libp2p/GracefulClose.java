@@ -82,12 +82,12 @@ final class GracefulClose {
     }
 
     private void updateDeadline() {
-        Traffic traffic = connection.traffic();
+        Traffic traffic = connection.activityMonitor();
         if (deliveryExpected || listeners.applications().stream().anyMatch(GracefulClose::needsDelivery)) {
             awaitedUntilNs = Env.NEVER;
             lastReceiveCount = -1;
-        } else if (traffic.signs() != lastReceiveCount) {
-            lastReceiveCount = traffic.signs();
+        } else if (traffic.receiveCount() != lastReceiveCount) {
+            lastReceiveCount = traffic.receiveCount();
             long queued = Math.min(QUEUED_BYTES_COUNTED_MAX, listeners.waitingBytes() + machine.waitingBytes());
             long inFlight = Math.max(traffic.unansweredBytes(), queued);
             awaitedUntilNs = connection.loop().nowNs() + SILENCE_NS + BYTE_NS * inFlight;

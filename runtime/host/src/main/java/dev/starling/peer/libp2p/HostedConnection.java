@@ -19,9 +19,9 @@ import dev.starling.peer.link.LinkHandler;
 import dev.starling.peer.link.LinkLoop;
 import dev.starling.peer.link.LoopEnv;
 import dev.starling.peer.link.SecuredLink;
+import dev.starling.peer.protocol.CircuitQuota;
 import dev.starling.peer.protocol.HostConnection;
 import dev.starling.peer.protocol.OpenedStream;
-import dev.starling.peer.protocol.Ration;
 import dev.starling.peer.protocol.StreamLink;
 import dev.starling.peer.protocol.StreamUse;
 import dev.starling.peer.protocol.Traffic;
@@ -66,7 +66,7 @@ final class HostedConnection implements HostConnection, LinkHandler {
     private final ConnectionStreams streams;
     private final IdentifyPushState pushState;
     private final RemoteIdentifyState remoteIdentify;
-    private final @Nullable Ration quota;
+    private final @Nullable CircuitQuota quota;
     private volatile @Nullable Secured secured;
     private volatile String muxer = "";
 
@@ -102,7 +102,7 @@ final class HostedConnection implements HostConnection, LinkHandler {
         deadlineTimer = new DeadlineTimer(link.loop(), machine::deadlineNs, () -> feed(new ConnectionInput.Tick()));
         remoteIdentify = new RemoteIdentifyState(host.waitPoint());
         pushState = new IdentifyPushState(host.selfVersion());
-        quota = link instanceof StreamLink<?> carried ? carried.ration() : null;
+        quota = link instanceof StreamLink<?> carried ? carried.quota() : null;
         // Suspend reading until the upgrade begins.
         link.reading(false);
     }
@@ -142,7 +142,7 @@ final class HostedConnection implements HostConnection, LinkHandler {
         handling = true;
         try {
             for (ConnectionInput next = input; next != null; next = later.poll()) {
-                machine.handle(next, env.now());
+                machine.handle(next, env.refreshTime());
             }
         } finally {
             handling = false;
@@ -211,7 +211,7 @@ final class HostedConnection implements HostConnection, LinkHandler {
     @Override
     public void received(ByteBuffer data) {
         inBatch = true;
-        traffic().heard();
+        activityMonitor().recordReceive();
         feed(new ConnectionInput.FromBelow(data));
     }
 
@@ -268,7 +268,7 @@ final class HostedConnection implements HostConnection, LinkHandler {
                     lifecycle.secured(this);
                     // From then on, new requests get another connection. This one stays open because hole punching uses
                     // it.
-                    limit().ifPresent(limit -> limit.nearlyReached().onValue(message -> lifecycle.closing(this)));
+                    relayLimit().ifPresent(limit -> limit.nearlyReached().onValue(message -> lifecycle.closing(this)));
                 }
             }
             case ConnectionOutput.Opened(long token, long stream, String protocol) ->
@@ -277,7 +277,7 @@ final class HostedConnection implements HostConnection, LinkHandler {
                 streams.refused(token, code, reason);
             case ConnectionOutput.Accepted(long stream, String protocol) -> streams.accepted(stream, protocol);
             case ConnectionOutput.Data(long stream, ByteBuffer data) -> {
-                traffic().heard();
+                activityMonitor().recordReceive();
                 streams.data(stream, data);
             }
             case ConnectionOutput.Finished(long stream) -> streams.use(stream, StreamListener::finished);
@@ -313,7 +313,7 @@ final class HostedConnection implements HostConnection, LinkHandler {
      * @throws PeerException if the write would exceed the relay's limit
      */
     void beforeWrite(int bytes) {
-        traffic().used();
+        activityMonitor().recordApplicationWrite();
         if (quota != null) {
             quota.take(bytes);
         }
@@ -361,6 +361,7 @@ final class HostedConnection implements HostConnection, LinkHandler {
         loop().execute(() -> streams.listeners.applications().forEach(HostedStream::interruptReaders));
     }
 
+    @Deprecated
     @Override
     public Traffic traffic() {
         return writer.traffic;
@@ -435,6 +436,7 @@ final class HostedConnection implements HostConnection, LinkHandler {
         return streams.count();
     }
 
+    @Deprecated
     @Override
     public boolean speaks(String protocol) {
         return remoteIdentify.speaks(protocol);
@@ -477,6 +479,7 @@ final class HostedConnection implements HostConnection, LinkHandler {
         return outbound;
     }
 
+    @Deprecated
     @Override
     public Optional<RelayLimit> limit() {
         return quota != null && quota.isLimited() ? Optional.of(quota) : Optional.empty();
@@ -543,6 +546,7 @@ final class HostedConnection implements HostConnection, LinkHandler {
         return host.protocols().joined(PingService.class).orElseThrow().ping(this, timeout);
     }
 
+    @Deprecated
     @Override
     public int streams() {
         return streams.count();

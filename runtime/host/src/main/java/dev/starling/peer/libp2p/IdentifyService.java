@@ -110,7 +110,9 @@ final class IdentifyService implements HostProtocol {
     private void pushIfChanged(HostedConnection connection) {
         IdentifyPushState pushState = connection.pushState();
         int now = self.version();
-        if (pushState.pushing || pushState.version == now || !connection.speaks(IdentifyMessage.PUSH_PROTOCOL)) {
+        if (pushState.pushing
+                || pushState.version == now
+                || !connection.supportsProtocol(IdentifyMessage.PUSH_PROTOCOL)) {
             return;
         }
         pushState.pushing = true;

@@ -9,7 +9,7 @@ import dev.starling.peer.PathDelay;
 import dev.starling.peer.PeerException;
 import dev.starling.peer.PeerStore;
 import dev.starling.peer.Pending;
-import dev.starling.peer.Shelf;
+import dev.starling.peer.ProtocolStore;
 import dev.starling.peer.StreamHandler;
 import dev.starling.peer.Subscription;
 import dev.starling.peer.flow.HeapBudgets;
@@ -66,7 +66,7 @@ public final class Libp2pHost implements AutoCloseable {
     private final DefaultProtocolHost protocolHost;
     private final List<Consumer<? super ConnectionEvent>> listeners = new CopyOnWriteArrayList<>();
     private final Map<String, Long> counts = new ConcurrentHashMap<>();
-    private final Map<String, Shelf> shelves = new ConcurrentHashMap<>();
+    private final Map<String, ProtocolStore> protocolStores = new ConcurrentHashMap<>();
 
     private final HostAddresses hostAddresses;
     private final LocalIdentifyInfo self;
@@ -97,28 +97,30 @@ public final class Libp2pHost implements AutoCloseable {
         budgets = HeapBudgets.of(world);
         links = new TransportRegistry(
                 delay == null ? world : new DelayedLinkDriver(world, delay), this::protocolFailed);
-        listeners.addAll(options.peerOptions().listeners());
-        hostAddresses = new HostAddresses(links.home(), options.peerOptions().announced(), this::addressesChanged);
+        listeners.addAll(options.peerOptions().connectionListeners());
+        hostAddresses =
+                new HostAddresses(links.hostLoop(), options.peerOptions().announced(), this::addressesChanged);
         credentials = new HandshakeCredentials(options.identity(), verified);
         self = new LocalIdentifyInfo(options.identity(), options.agent());
         changed = driver.waitPoint();
-        failures = new FailureReporter(driver, links.home()::nowNs);
+        failures = new FailureReporter(driver, links.hostLoop()::nowNs);
         handlers = new StreamHandlerRunner(driver, failures, this::count);
         swarm = new SwarmDriver(this, links, options);
-        protocols = new ProtocolRegistry(links, links.home()::execute, this::protocolFailed);
-        protocolHost = new DefaultProtocolHost(this, options.identity(), links.home(), links, driver, swarm);
-        BuiltInProtocols.of(self, records, links.home(), driver)
+        protocols = new ProtocolRegistry(links, links.hostLoop()::execute, this::protocolFailed);
+        protocolHost = new DefaultProtocolHost(this, options.identity(), links.hostLoop(), links, driver, swarm);
+        BuiltInProtocols.of(self, records, links.hostLoop(), driver)
                 .forEach(protocol -> protocols.add(protocol, protocolHost));
         options.peerOptions().protocols().forEach(protocol -> protocols.add(protocol, protocolHost));
-        options.peerOptions().brought().forEach(this::addBuiltIn);
+        options.peerOptions().createBuiltInProtocols().forEach(this::addBuiltIn);
         protocolsChanged();
         PeerStore store = options.peerOptions().store();
         if (store != null) {
-            swarm.restore(store.book());
-            protocolHost.book(links::markRestoredContacted);
+            swarm.restore(store.loadPeerBook());
+            protocolHost.withPeerBook(links::markRestoredContacted);
         }
         // A host without listeners also has an (empty) peer record, which supersedes its older records at other peers.
-        links.home().execute(() -> self.addresses(List.of(), links.home().epochMs()));
+        links.hostLoop()
+                .execute(() -> self.addresses(List.of(), links.hostLoop().epochMs()));
     }
 
     /** Adds a built-in protocol, unless the application has registered its own handler for the same id. */
@@ -150,17 +152,17 @@ public final class Libp2pHost implements AutoCloseable {
      * @throws PeerException if an address cannot be bound; earlier addresses stay bound until {@link #close}
      */
     public void listen() {
-        for (Multiaddr address : options.peerOptions().streamAddresses()) {
+        for (Multiaddr address : options.peerOptions().libp2pListenAddresses()) {
             hostAddresses.add(links.listen(address, swarm::incoming));
         }
         if (driver.links() instanceof OnDemandListener world) {
             ListenerSetup.of(options.peerOptions(), world).forEach(optional -> listenIfPossible(optional, world));
         } else {
-            options.peerOptions().defaultStreamAddresses().forEach(this::listenIfPossible);
+            options.peerOptions().defaultLibp2pListenAddresses().forEach(this::listenIfPossible);
         }
         hostAddresses.bind();
         List<Multiaddr> bound = hostAddresses.bound();
-        links.home().execute(() -> {
+        links.hostLoop().execute(() -> {
             hostAddresses.begin();
             swarm.begin(bound);
         });
@@ -197,13 +199,13 @@ public final class Libp2pHost implements AutoCloseable {
 
     /** Starts the protocols for a peer that needs them only to map ports. {@link #listen} may follow later. */
     public void startWithoutListening() {
-        links.home().execute(hostAddresses::begin);
+        links.hostLoop().execute(hostAddresses::begin);
     }
 
     /** Implements {@link dev.starling.peer.Peer#awaitReachable}. */
     public boolean awaitReachable(Duration timeout) {
         Pending<Boolean> reachable = protocolHost.pending();
-        links.home().execute(() -> pollReachable(reachable));
+        links.hostLoop().execute(() -> pollReachable(reachable));
         try {
             return reachable.await(timeout).orElse(false);
         } finally {
@@ -220,13 +222,15 @@ public final class Libp2pHost implements AutoCloseable {
         } else if (protocols.makeReachable()) {
             reachable.complete(true);
         } else if (!reachable.isDone()) {
-            links.home().timer(() -> pollReachable(reachable)).at(links.home().nowNs() + REACHABLE_POLL_NS);
+            links.hostLoop()
+                    .timer(() -> pollReachable(reachable))
+                    .at(links.hostLoop().nowNs() + REACHABLE_POLL_NS);
         }
     }
 
     /** Propagates a change of this host's addresses. Runs on the host's event loop. */
     private void addressesChanged() {
-        self.addresses(hostAddresses.advertised(), links.home().epochMs());
+        self.addresses(hostAddresses.advertised(), links.hostLoop().epochMs());
         swarm.listens(hostAddresses.bound());
         LocalDiscovery activeDiscovery = discovery;
         if (activeDiscovery != null) {
@@ -272,9 +276,10 @@ public final class Libp2pHost implements AutoCloseable {
     }
 
     /** Returns the storage area with the given name, which is the same object each time, even without a store. */
-    Shelf shelf(String name) {
+    ProtocolStore protocolStore(String name) {
         PeerStore store = options.peerOptions().store();
-        return shelves.computeIfAbsent(name, key -> store == null ? Shelf.inMemory() : store.shelf(key));
+        return protocolStores.computeIfAbsent(
+                name, key -> store == null ? ProtocolStore.inMemory() : store.protocolStore(key));
     }
 
     Subscription add(HostProtocol protocol) {
@@ -302,7 +307,7 @@ public final class Libp2pHost implements AutoCloseable {
 
     private void protocolsChanged() {
         self.protocols(protocols.ids());
-        links.home().execute(protocols::hostChanged);
+        links.hostLoop().execute(protocols::hostChanged);
     }
 
     /** Adds a listener that receives all events in order on the host's event loop and must not block. */
@@ -381,7 +386,7 @@ public final class Libp2pHost implements AutoCloseable {
         List<Pending<Boolean>> cleanups = protocols.leave();
         new GracefulShutdown(swarm, handlers, changed).run();
         cleanups.forEach(cleanup -> Uninterrupted.get(() -> cleanup.await(CLEANUP_TIMEOUT)));
-        links.home().execute(() -> {
+        links.hostLoop().execute(() -> {
             hostAddresses.stop();
             protocols.end();
         });
@@ -543,10 +548,10 @@ public final class Libp2pHost implements AutoCloseable {
         if (listeners.isEmpty()) {
             return;
         }
-        if (links.home().inLoop()) {
+        if (links.hostLoop().inLoop()) {
             listeners.forEach(listener -> publishEvent(listener, event));
         } else {
-            links.home().execute(() -> listeners.forEach(listener -> publishEvent(listener, event)));
+            links.hostLoop().execute(() -> listeners.forEach(listener -> publishEvent(listener, event)));
         }
     }
 
@@ -570,6 +575,6 @@ public final class Libp2pHost implements AutoCloseable {
     }
 
     List<Multiaddr> bootstrap() {
-        return options.peerOptions().streamBootstrap();
+        return options.peerOptions().libp2pBootstrap();
     }
 }

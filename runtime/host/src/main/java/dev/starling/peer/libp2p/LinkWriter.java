@@ -42,9 +42,9 @@ final class LinkWriter {
     /** Records an input before the connection's machine receives it. */
     void beforeInput(ConnectionInput input) {
         if (input instanceof ConnectionInput.Write(long stream, ByteBuffer data, int headroomBytes)) {
-            traffic.wrote(data.remaining());
+            traffic.recordWrite(data.remaining());
         } else if (input instanceof ConnectionInput.Open) {
-            traffic.wrote(0);
+            traffic.recordWrite(0);
         }
     }
 

@@ -16,7 +16,7 @@ final class ListenerSetup {
     /** Returns the default listeners, extended by IPv6 and QUIC, and those of the application. TCP precedes QUIC. */
     static List<OptionalListeners> of(PeerOptions options, OnDemandListener world) {
         List<OptionalListeners> all = new ArrayList<>();
-        List<Multiaddr> defaults = new ArrayList<>(options.defaultStreamAddresses());
+        List<Multiaddr> defaults = new ArrayList<>(options.defaultLibp2pListenAddresses());
         for (Multiaddr address : List.copyOf(defaults)) {
             address.endpoint().ifPresent(at -> defaults.addAll(OptionalListeners.beside(at, 0)));
         }

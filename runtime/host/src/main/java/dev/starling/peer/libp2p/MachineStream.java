@@ -242,7 +242,7 @@ final class MachineStream<R> implements StreamListener, OpenedStream {
     private void handle(LayerInput input) {
         handling = true;
         try {
-            machine.handle(input, env.now());
+            machine.handle(input, env.refreshTime());
         } finally {
             handling = false;
         }

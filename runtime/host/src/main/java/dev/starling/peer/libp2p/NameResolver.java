@@ -31,7 +31,7 @@ final class NameResolver {
 
     NameResolver(LinkDriver links) {
         this.links = links;
-        home = links.home();
+        home = links.hostLoop();
     }
 
     static boolean hasDnsName(Multiaddr address) {

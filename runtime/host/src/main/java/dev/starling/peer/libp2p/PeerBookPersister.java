@@ -49,7 +49,7 @@ final class PeerBookPersister {
         try {
             book.restore(snapshot, home.nowNs(), home.epochMs());
         } catch (IllegalArgumentException e) {
-            from.bookUnusable(String.valueOf(e.getMessage()));
+            from.reportCorruptPeerBook(String.valueOf(e.getMessage()));
         }
     }
 
@@ -68,7 +68,7 @@ final class PeerBookPersister {
             changed = false;
             timer.at(Env.NEVER);
             writes++;
-            to.book(book.snapshot(home.nowNs(), home.epochMs(), BYTES_MAX));
+            to.savePeerBook(book.snapshot(home.nowNs(), home.epochMs(), BYTES_MAX));
         }
     }
 

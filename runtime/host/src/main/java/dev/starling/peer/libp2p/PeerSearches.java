@@ -242,6 +242,7 @@ final class PeerSearches {
             }
         }
 
+        @Deprecated
         @Override
         public Runnable looking() {
             activeLookups++;

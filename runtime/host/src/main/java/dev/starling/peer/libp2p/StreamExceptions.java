@@ -3,7 +3,7 @@ package dev.starling.peer.libp2p;
 import dev.starling.mux.ErrorCodes;
 import dev.starling.peer.PeerException;
 import dev.starling.peer.PeerException.Code;
-import dev.starling.peer.protocol.Ration;
+import dev.starling.peer.protocol.CircuitQuota;
 import dev.starling.retry.Timeouts;
 import dev.starling.swarm.ConnectionOutput.WasReset;
 import java.time.Duration;
@@ -48,7 +48,7 @@ final class StreamExceptions {
                     Code.PROTOCOL, stream.connection().remote() + " does not support " + stream.protocol());
         }
         // A peer whose write exceeds the relay's limit can signal that only by a reset.
-        String limit = stream.connection().limit().orElse(null) instanceof Ration ration
+        String limit = stream.connection().relayLimit().orElse(null) instanceof CircuitQuota ration
                 ? "; " + ration.text() + ", which may be the reason"
                 : "";
         return new PeerException(Code.RESET, "the stream for " + stream.protocol() + " " + describe(code) + limit);

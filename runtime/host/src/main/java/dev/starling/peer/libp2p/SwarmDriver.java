@@ -91,7 +91,7 @@ final class SwarmDriver implements ConnectionLifecycleListener {
     SwarmDriver(Libp2pHost host, TransportRegistry links, HostOptions options) {
         this.host = host;
         this.links = links;
-        home = links.home();
+        home = links.hostLoop();
         machine = new SwarmMachine(
                 options.identity().peerId(), options.peerOptions().swarm(), book, links::dials);
         gate = host::gatePermits;
@@ -113,9 +113,9 @@ final class SwarmDriver implements ConnectionLifecycleListener {
                 peer -> established(peer) != null,
                 this::requestConnection);
         bootstrap = new BootstrapDialer(
-                options.peerOptions().streamBootstrap(),
-                options.peerOptions().bootstrapBelow(),
-                options.peerOptions().bootstrapNews(),
+                options.peerOptions().libp2pBootstrap(),
+                options.peerOptions().bootstrapRedialThreshold(),
+                options.peerOptions().wrongBootstrapListener(),
                 new BootstrapDialer.HostServices(
                         home,
                         requests.resolver(),
@@ -137,7 +137,7 @@ final class SwarmDriver implements ConnectionLifecycleListener {
         handling = true;
         try {
             for (SwarmInput next = later.poll(); next != null; next = later.poll()) {
-                machine.handle(next, env.now());
+                machine.handle(next, env.refreshTime());
             }
         } finally {
             handling = false;

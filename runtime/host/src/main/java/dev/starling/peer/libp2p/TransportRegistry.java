@@ -99,9 +99,10 @@ final class TransportRegistry implements LinkDriver, ProxyDialer {
         return Optional.empty();
     }
 
+    @Deprecated
     @Override
     public LinkLoop home() {
-        return world.home();
+        return world.hostLoop();
     }
 
     @Override
@@ -133,7 +134,7 @@ final class TransportRegistry implements LinkDriver, ProxyDialer {
         Optional<Transport> other = protocolTransport(address);
         if (other.isPresent()) {
             // The failure callback must never run inside this call, whatever the transport does.
-            Dialing.Failure later = (code, reason) -> home().execute(() -> failure.failed(code, reason));
+            Dialing.Failure later = (code, reason) -> hostLoop().execute(() -> failure.failed(code, reason));
             try {
                 return trusted
                         ? other.get().dial(address, connected, later)
@@ -173,7 +174,7 @@ final class TransportRegistry implements LinkDriver, ProxyDialer {
      * as those peers send traffic.
      */
     void markRestoredContacted(PeerBook restored) {
-        long nowNs = home().nowNs();
+        long nowNs = hostLoop().nowNs();
         restored.peers().forEach(peer -> restored.addresses(peer, nowNs).forEach(this::markContacted));
     }
 
@@ -264,9 +265,10 @@ final class TransportRegistry implements LinkDriver, ProxyDialer {
         return world.fetch(request);
     }
 
+    @Deprecated
     @Override
     public TextLink converse(URI server, TextLink.Handler handler) {
-        return world.converse(server, handler);
+        return world.openWebSocket(server, handler);
     }
 
     @Override

@@ -16,6 +16,12 @@ import java.util.function.Consumer;
  */
 public interface LinkDriver extends Transport, AutoCloseable {
     /** Returns the host's event loop, on which the peer manages its connections and runs its protocols. */
+    default LinkLoop hostLoop() {
+        return home();
+    }
+
+    /** @deprecated Use {@link #hostLoop}. */
+    @Deprecated
     LinkLoop home();
 
     /**
@@ -51,8 +57,9 @@ public interface LinkDriver extends Transport, AutoCloseable {
      *     problems
      */
     default Resolving resolve(Multiaddr address, Consumer<? super DnsaddrOutput.Done> answer) {
-        home().execute(() -> answer.accept(
-                new DnsaddrOutput.Done(List.of(), List.of(address + ": this world cannot resolve host names"))));
+        hostLoop()
+                .execute(() -> answer.accept(new DnsaddrOutput.Done(
+                        List.of(), List.of(address + ": this world cannot resolve host names"))));
         return () -> {};
     }
 
@@ -64,6 +71,12 @@ public interface LinkDriver extends Transport, AutoCloseable {
      * @throws dev.starling.peer.PeerException with {@code UNSUPPORTED} if the world has no WebSocket servers, or
      *     {@code BAD_ADDRESS}
      */
+    default TextLink openWebSocket(URI server, TextLink.Handler handler) {
+        return converse(server, handler);
+    }
+
+    /** @deprecated Use {@link #openWebSocket}. */
+    @Deprecated
     default TextLink converse(URI server, TextLink.Handler handler) {
         throw new PeerException(
                 PeerException.Code.UNSUPPORTED,

@@ -25,7 +25,7 @@ public final class LoopEnv<O> implements Env<O> {
      * Reads the loop's clock and returns this environment. Call this before each {@code handle}, during which the time
      * stays constant.
      */
-    public LoopEnv<O> now() {
+    public LoopEnv<O> refreshTime() {
         nowNs = loop.nowNs();
         return this;
     }
@@ -53,5 +53,11 @@ public final class LoopEnv<O> implements Env<O> {
     @Override
     public void out(O output) {
         sink.accept(output);
+    }
+
+    /** @deprecated Use {@link #refreshTime}. */
+    @Deprecated
+    public LoopEnv<O> now() {
+        return refreshTime();
     }
 }

@@ -23,7 +23,13 @@ public record WebQuestion(
     }
 
     /** Returns a copy that requests {@code bytes} bytes starting at the given offset. */
-    public WebQuestion part(long offset, int bytes) {
+    public WebQuestion withRange(long offset, int bytes) {
         return new WebQuestion(address, mayBeAsked, bytes, from, OptionalLong.of(offset));
+    }
+
+    /** @deprecated Use {@link #withRange}. */
+    @Deprecated
+    public WebQuestion part(long offset, int bytes) {
+        return withRange(offset, bytes);
     }
 }

@@ -10,7 +10,7 @@
  *
  * <p><b>Threading.</b> Every link belongs to one {@link dev.starling.peer.link.LinkLoop}. Its methods must be called on
  * that event loop, and its acceptor and handler are called there. Each peer also has the host's event loop,
- * {@link dev.starling.peer.link.LinkDriver#home()}, which may differ from the loops of its links. A datagram machine
+ * {@link dev.starling.peer.link.LinkDriver#hostLoop()}, which may differ from the loops of its links. A datagram machine
  * runs on the event loop of its {@link dev.starling.peer.link.DatagramRun}. No code on an event loop may block.
  *
  * <p><b>Extension API.</b> It is for authors of protocols, transports and tools.

@@ -39,7 +39,7 @@ public record OptionalListeners(List<Multiaddr> addresses, Consumer<String> fail
     }
 
     private static Optional<IpAddress> ipv6(IpAddress ip) {
-        if (ip.v4() && ip.isAny()) {
+        if (ip.v4() && ip.isWildcard()) {
             return Optional.of(IpAddress.parse("::"));
         }
         return ip.equals(IpAddress.parse("127.0.0.1")) ? Optional.of(IpAddress.parse("::1")) : Optional.empty();

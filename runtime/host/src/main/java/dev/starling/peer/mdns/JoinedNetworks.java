@@ -93,7 +93,7 @@ final class JoinedNetworks {
         List<Multiaddr> all = new ArrayList<>();
         for (Multiaddr address : addresses) {
             IpAddress ip = address.endpoint().map(Endpoint::ip).orElse(null);
-            if (ip == null || !ip.isAny()) {
+            if (ip == null || !ip.isWildcard()) {
                 all.add(address);
                 continue;
             }

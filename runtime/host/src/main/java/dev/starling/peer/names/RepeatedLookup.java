@@ -37,7 +37,7 @@ public final class RepeatedLookup {
     public static RepeatedLookup start(
             LinkDriver links, Multiaddr name, Consumer<List<Endpoint>> results, Consumer<PeerException> firstFailure) {
         RepeatedLookup lookup = new RepeatedLookup(links, name, results, firstFailure);
-        links.home().execute(lookup::resolve);
+        links.hostLoop().execute(lookup::resolve);
         return lookup;
     }
 
@@ -64,7 +64,7 @@ public final class RepeatedLookup {
                 firstFailure.accept(
                         new PeerException(PeerException.Code.NOT_FOUND, String.join("; ", answer.problems())));
             }
-            LinkLoop home = links.home();
+            LinkLoop home = links.hostLoop();
             home.timer(this::resolve).at(home.nowNs() + BACKOFF.jitteredDelayNs(failures, home.random()));
         }
         results.accept(found);

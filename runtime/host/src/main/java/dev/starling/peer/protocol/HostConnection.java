@@ -13,6 +13,12 @@ public interface HostConnection extends Connection {
     LinkLoop loop();
 
     /** Returns the activity monitor of this connection. May be called from any thread. */
+    default Traffic activityMonitor() {
+        return traffic();
+    }
+
+    /** @deprecated Use {@link #activityMonitor}. */
+    @Deprecated
     Traffic traffic();
 
     /**
@@ -25,6 +31,12 @@ public interface HostConnection extends Connection {
      * Returns whether the remote peer has announced support for this protocol id through identify. May be called from
      * any thread.
      */
+    default boolean supportsProtocol(String protocol) {
+        return speaks(protocol);
+    }
+
+    /** @deprecated Use {@link #supportsProtocol}. */
+    @Deprecated
     boolean speaks(String protocol);
 
     /**

@@ -28,7 +28,7 @@ public interface HostProtocol {
     /**
      * Returns additional transports, which take precedence over those of the world. Called once, before {@link #begin},
      * on the thread that adds the protocol. Their links must belong to the event loop of the connection that carries
-     * them, or to {@link ProtocolHost#home()}.
+     * them, or to {@link ProtocolHost#eventLoop()}.
      */
     default List<Transport> transports(ProtocolHost host) {
         return List.of();

@@ -33,6 +33,12 @@ public interface PeerSearch {
      *
      * @return a task to run on the host's event loop when the lookup has finished
      */
+    default Runnable beginLookup() {
+        return looking();
+    }
+
+    /** @deprecated Use {@link #beginLookup}. */
+    @Deprecated
     Runnable looking();
 
     /** Returns whether the search has succeeded, failed or been cancelled. */

@@ -27,7 +27,7 @@ public final class StreamLink<R> implements Link, StreamUse.Result<R> {
     private final Failure failure;
     private @Nullable OpenedStream stream;
     private @Nullable LinkHandler handler;
-    private @Nullable Ration ration;
+    private @Nullable CircuitQuota quota;
     private int sentBytes;
 
     /**
@@ -56,14 +56,14 @@ public final class StreamLink<R> implements Link, StreamUse.Result<R> {
     /**
      * Counts this link's traffic against a circuit quota, and returns this link. Call this before the stream is opened.
      */
-    public StreamLink<R> rationed(Ration quota) {
-        ration = quota;
+    public StreamLink<R> withQuota(CircuitQuota quota) {
+        this.quota = quota;
         return this;
     }
 
     /** Returns the circuit quota, or null if the link has no quota. */
-    public @Nullable Ration ration() {
-        return ration;
+    public @Nullable CircuitQuota quota() {
+        return quota;
     }
 
     // ---- the stream ----
@@ -127,7 +127,7 @@ public final class StreamLink<R> implements Link, StreamUse.Result<R> {
         loop.execute(() -> {
             LinkHandler user = handler;
             handler = null;
-            count(Ration::end);
+            count(CircuitQuota::end);
             if (user == null) {
                 failure.failed(code, reason);
             } else {
@@ -136,8 +136,8 @@ public final class StreamLink<R> implements Link, StreamUse.Result<R> {
         });
     }
 
-    private void count(Consumer<Ration> use) {
-        Ration quota = ration;
+    private void count(Consumer<CircuitQuota> use) {
+        CircuitQuota quota = this.quota;
         if (quota != null) {
             use.accept(quota);
         }
@@ -196,5 +196,17 @@ public final class StreamLink<R> implements Link, StreamUse.Result<R> {
     @Override
     public void reading(boolean wanted) {
         use(open -> open.reading(wanted));
+    }
+
+    /** @deprecated Use {@link #withQuota}. */
+    @Deprecated
+    public StreamLink<R> rationed(Ration quota) {
+        return withQuota(quota);
+    }
+
+    /** @deprecated Use {@link #quota}. */
+    @Deprecated
+    public @Nullable Ration ration() {
+        return quota instanceof Ration released ? released : null;
     }
 }

@@ -16,7 +16,7 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * Carries text messages over a libp2p stream instead of a WebSocket, so that a {@link TextServer} such as a mailbox server can be reached
- * wherever its peer can. The server's URL is {@code libp2p://PEER-ID/PROTOCOL-ID}, and {@link ProtocolHost#converse} accepts it.
+ * wherever its peer can. The server's URL is {@code libp2p://PEER-ID/PROTOCOL-ID}, and {@link ProtocolHost#openWebSocket} accepts it.
  */
 public final class TextStreams {
     private static final String SCHEME = "libp2p";
@@ -55,7 +55,7 @@ public final class TextStreams {
      *
      * @throws PeerException with {@code BAD_ADDRESS} if the URL contains no peer id
      */
-    public static TextLink converse(ProtocolHost host, URI server, TextLink.Handler handler) {
+    public static TextLink connect(ProtocolHost host, URI server, TextLink.Handler handler) {
         PeerId peer;
         try {
             peer = PeerId.parse(String.valueOf(server.getAuthority()));
@@ -66,7 +66,7 @@ public final class TextStreams {
                             + " does not contain a peer id; expected libp2p://PEER-ID/PROTOCOL-ID with the id of the server's peer",
                     e);
         }
-        Client client = new Client(host.home(), server.getPath(), handler);
+        Client client = new Client(host.eventLoop(), server.getPath(), handler);
         host.connect(peer, List.of(), CONNECT_TIMEOUT, client);
         return client;
     }
@@ -210,5 +210,11 @@ public final class TextStreams {
             closed = true;
             loop.execute(this::finish);
         }
+    }
+
+    /** @deprecated Use {@link #connect}. */
+    @Deprecated
+    public static TextLink converse(ProtocolHost host, URI server, TextLink.Handler handler) {
+        return connect(host, server, handler);
     }
 }

@@ -43,17 +43,17 @@ public final class Traffic {
      * data. It runs on the connection's event loop at most once per second. Silence alone does not prove a failure,
      * because the remote peer may be busy or idle.
      */
-    public void watch(Runnable quiet) {
+    public void onSilence(Runnable quiet) {
         onSilence = quiet;
         timer = loop.timer(this::onTimer);
     }
 
     /**
      * Sets a callback that runs on the connection's event loop whenever nothing has been received for {@code idleNs}
-     * nanoseconds. It replaces any earlier callback, and requires an earlier call of {@link #watch}.
+     * nanoseconds. It replaces any earlier callback, and requires an earlier call of {@link #onSilence}.
      */
     public void whenIdle(long idleNs, Runnable idle) {
-        neverIdle();
+        removeIdleCallback();
         if (onSilence == null) {
             return;
         }
@@ -69,14 +69,14 @@ public final class Traffic {
     }
 
     /** Removes the callback of {@link #whenIdle}. */
-    public void neverIdle() {
+    public void removeIdleCallback() {
         if (idleTimer != null) {
             idleTimer.at(Env.NEVER);
         }
     }
 
     /** Records that data was received. */
-    public void heard() {
+    public void recordReceive() {
         receiveCount++;
         unansweredBytes = 0;
         if (onSilence != null) {
@@ -86,7 +86,7 @@ public final class Traffic {
     }
 
     /** Records that data was written. */
-    public void wrote(int bytes) {
+    public void recordWrite(int bytes) {
         unansweredBytes += bytes;
         if (onSilence != null) {
             silenceDetector.asked(loop.nowNs());
@@ -116,7 +116,7 @@ public final class Traffic {
     /** Stops monitoring because the connection has closed. */
     public void end() {
         LinkLoop.Timer present = timer;
-        neverIdle();
+        removeIdleCallback();
         onSilence = null;
         timer = null;
         if (present != null) {
@@ -125,12 +125,12 @@ public final class Traffic {
     }
 
     /** Records the round-trip time of a probe, in nanoseconds. May be called from any thread. */
-    public void answeredAfter(long ns) {
+    public void recordRoundTrip(long ns) {
         rttNs = Math.max(1, ns);
     }
 
     /** Returns whether a round-trip time has been recorded. May be called from any thread. */
-    public boolean isMeasured() {
+    public boolean hasRoundTripTime() {
         return rttNs > 0;
     }
 
@@ -139,20 +139,20 @@ public final class Traffic {
      *
      * @param usualNs the current typical round-trip time of other connections
      */
-    public long patienceNs(long usualNs) {
-        long leastNs = isMeasured() ? PROBE_TIMEOUT_MIN_NS : used ? SILENCE_NS : FIRST_PROBE_TIMEOUT_NS;
+    public long probeTimeoutNs(long usualNs) {
+        long leastNs = hasRoundTripTime() ? PROBE_TIMEOUT_MIN_NS : used ? SILENCE_NS : FIRST_PROBE_TIMEOUT_NS;
         return Math.max(leastNs, RTT_FACTOR * Math.max(rttNs, usualNs));
     }
 
     /** Records that an application has written to the connection. May be called from any thread. */
-    public void used() {
+    public void recordApplicationWrite() {
         if (!used) {
             used = true;
         }
     }
 
     /** Returns the number of times that data was received. */
-    public long signs() {
+    public long receiveCount() {
         return receiveCount;
     }
 
@@ -174,5 +174,59 @@ public final class Traffic {
     /** Sets the value of {@link #isSilent}. May be called from any thread. */
     public void silent(boolean value) {
         silent = value;
+    }
+
+    /** @deprecated Use {@link #onSilence(Runnable)}. */
+    @Deprecated
+    public void watch(Runnable quiet) {
+        onSilence(quiet);
+    }
+
+    /** @deprecated Use {@link #removeIdleCallback}. */
+    @Deprecated
+    public void neverIdle() {
+        removeIdleCallback();
+    }
+
+    /** @deprecated Use {@link #recordReceive}. */
+    @Deprecated
+    public void heard() {
+        recordReceive();
+    }
+
+    /** @deprecated Use {@link #recordWrite}. */
+    @Deprecated
+    public void wrote(int bytes) {
+        recordWrite(bytes);
+    }
+
+    /** @deprecated Use {@link #recordRoundTrip}. */
+    @Deprecated
+    public void answeredAfter(long ns) {
+        recordRoundTrip(ns);
+    }
+
+    /** @deprecated Use {@link #hasRoundTripTime}. */
+    @Deprecated
+    public boolean isMeasured() {
+        return hasRoundTripTime();
+    }
+
+    /** @deprecated Use {@link #probeTimeoutNs}. */
+    @Deprecated
+    public long patienceNs(long usualNs) {
+        return probeTimeoutNs(usualNs);
+    }
+
+    /** @deprecated Use {@link #recordApplicationWrite}. */
+    @Deprecated
+    public void used() {
+        recordApplicationWrite();
+    }
+
+    /** @deprecated Use {@link #receiveCount()}. */
+    @Deprecated
+    public long signs() {
+        return receiveCount();
     }
 }

@@ -14,11 +14,11 @@
  * </pre>
  *
  * <p><b>Threading.</b> A protocol's callbacks run on the host's event loop,
- * {@link dev.starling.peer.protocol.ProtocolHost#home()}, unless they state otherwise. A stream's state machine and its
+ * {@link dev.starling.peer.protocol.ProtocolHost#eventLoop()}, unless they state otherwise. A stream's state machine and its
  * callbacks run on the connection's event loop, {@link dev.starling.peer.protocol.HostConnection#loop()}, which may be
  * a different thread. State that is confined to one loop needs no locks; pass work between loops with
  * {@link dev.starling.peer.link.LinkLoop#execute}. No code on an event loop may block. Use
- * {@link dev.starling.peer.protocol.ProtocolHost#apart} or {@link dev.starling.peer.protocol.ProtocolHost#inbox} for
+ * {@link dev.starling.peer.protocol.ProtocolHost#spawn} or {@link dev.starling.peer.protocol.ProtocolHost#inbox} for
  * blocking work.
  *
  * <p><b>Extension API.</b> It is for authors of protocols, transports and tools.

@@ -85,9 +85,9 @@ final class CausalSubscription implements Subscription {
     private void release(long tick) {
         droppedAtTick.set(-1);
         while (!waiting.isEmpty() && waiting.getFirst().untilTick() <= tick) {
-            order.release(waiting.removeFirst().packetId());
+            order.skipPredecessor(waiting.removeFirst().packetId());
         }
-        if (order.waiting() == 0) {
+        if (order.bufferedCount() == 0) {
             waiting.clear();
             hasWaiting = false;
         }
@@ -99,13 +99,13 @@ final class CausalSubscription implements Subscription {
 
     /** Queues an unread message from the backlog. It is never dropped, because it is already in memory. */
     void putBacklog(Message message) {
-        tasks.keep(new Task(0, () -> take(message)));
+        tasks.putWithoutLimit(new Task(0, () -> take(message)));
     }
 
     private void take(Message message) {
         Bytes id = message.packetId();
         order.accept(message);
-        if (order.waits(id) && sizes.putIfAbsent(id, message.payload().length()) == null) {
+        if (order.isBuffered(id) && sizes.putIfAbsent(id, message.payload().length()) == null) {
             waitingBytes += message.payload().length();
             waiting.add(new Waiting(id, ticks.get() + TICKS_PER_TIMEOUT + 1));
             hasWaiting = true;
@@ -113,19 +113,19 @@ final class CausalSubscription implements Subscription {
         }
         while (!waiting.isEmpty()
                 && (waitingBytes > WAITING_BYTES_MAX
-                        || !order.waits(waiting.getFirst().packetId()))) {
-            order.release(waiting.removeFirst().packetId());
+                        || !order.isBuffered(waiting.getFirst().packetId()))) {
+            order.skipPredecessor(waiting.removeFirst().packetId());
         }
     }
 
     /** Marks earlier messages as delivered, so that no message waits for them. Called once. */
     void assumeDelivered(List<Bytes> packetIds) {
-        tasks.keep(new Task(0, () -> packetIds.forEach(order::assume)));
+        tasks.putWithoutLimit(new Task(0, () -> packetIds.forEach(order::markDelivered)));
     }
 
     /** Marks this peer's own message as delivered. */
     void published(Bytes packetId) {
-        tasks.put(new Task(0, () -> order.assume(packetId)));
+        tasks.put(new Task(0, () -> order.markDelivered(packetId)));
     }
 
     @Override

@@ -2,7 +2,7 @@ package dev.starling.peer.srp;
 
 import dev.starling.core.Bytes;
 import dev.starling.peer.Message;
-import dev.starling.peer.Shelf;
+import dev.starling.peer.ProtocolStore;
 import dev.starling.srp.SrpEvent;
 import dev.starling.srp.SrpPacket;
 import java.util.HashMap;
@@ -33,10 +33,10 @@ final class DeliveryLog {
     /** The unread messages from earlier runs that have been decrypted, oldest first, for later subscriptions. */
     private final Map<Bytes, Message> decrypted = new LinkedHashMap<>(0);
     /** Null if the peer has no store. */
-    private @Nullable Shelf shelf;
+    private @Nullable ProtocolStore shelf;
 
     /** Loads the log and returns the ids of those restored packets that earlier runs left unread. */
-    synchronized Set<Bytes> open(Shelf store, List<SrpPacket> restored) {
+    synchronized Set<Bytes> open(ProtocolStore store, List<SrpPacket> restored) {
         shelf = store;
         restored.stream().filter(packet -> packet.index() <= 0).forEach(packet -> carriedOver.add(packet.packetId()));
         carriedOver.forEach(id -> stored.put(id, false));
@@ -47,10 +47,10 @@ final class DeliveryLog {
                 store.remove(id);
             }
         }
-        if (store.whole().isEmpty()) {
+        if (store.readBlob().isEmpty()) {
             carriedOver.forEach(this::markRead);
             carriedOver.clear();
-            store.whole(INITIALIZED);
+            store.writeBlob(INITIALIZED);
         }
         return Set.copyOf(carriedOver);
     }

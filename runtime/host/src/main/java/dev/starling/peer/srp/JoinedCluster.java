@@ -5,6 +5,7 @@ import dev.starling.peer.Answer;
 import dev.starling.peer.Cluster;
 import dev.starling.peer.Message;
 import dev.starling.peer.PeerException;
+import dev.starling.peer.PeerGroup;
 import dev.starling.peer.Pending;
 import dev.starling.peer.Publication;
 import dev.starling.peer.PublishOptions;
@@ -29,7 +30,8 @@ import java.util.function.Function;
 import java.util.function.Predicate;
 import java.util.stream.Stream;
 
-/** The implementation of {@link Cluster} for one group that a peer has joined. */
+/** The implementation of {@link PeerGroup} for one group that a peer has joined. */
+@SuppressWarnings("deprecation") // Peer.cluster returns the released interface.
 final class JoinedCluster implements Cluster {
     private static final int ID_BYTES = 32;
     private static final int FETCHES_MAX = 4096;
@@ -114,7 +116,7 @@ final class JoinedCluster implements Cluster {
                 },
                 messages::remove);
         synchronized (deliveryLock) {
-            backlog(wanted).forEach(mailbox::keep);
+            backlog(wanted).forEach(mailbox::putWithoutLimit);
             messages.add(mailbox);
         }
         return mailbox;
@@ -239,6 +241,7 @@ final class JoinedCluster implements Cluster {
         return peer.label() + " " + what;
     }
 
+    @Deprecated
     @Override
     public Pending<Boolean> stream(Bytes peerId, String event, byte[] message) {
         long token = peer.nextToken();
@@ -254,6 +257,7 @@ final class JoinedCluster implements Cluster {
         return sent;
     }
 
+    @Deprecated
     @Override
     public Subscription onStream(Consumer<StreamMessage> handler) {
         Objects.requireNonNull(handler, "handler");
@@ -310,7 +314,7 @@ final class JoinedCluster implements Cluster {
     void delivered(Message message) {
         synchronized (deliveryLock) {
             if (peer.deliveryLog().isCarriedOver(message)) {
-                messages.forEach(mailbox -> mailbox.keep(message));
+                messages.forEach(mailbox -> mailbox.putWithoutLimit(message));
                 ordered.forEach(subscription -> subscription.putBacklog(message));
             } else {
                 if (isRotation(message)

@@ -6,13 +6,13 @@ import dev.starling.core.DatagramOutput;
 import dev.starling.core.Endpoint;
 import dev.starling.core.Machine;
 import dev.starling.identity.Identity;
-import dev.starling.peer.Cluster;
 import dev.starling.peer.DatagramTap;
 import dev.starling.peer.Message;
 import dev.starling.peer.PathDelay;
 import dev.starling.peer.Peer.Publish;
 import dev.starling.peer.Peer.Reachability;
 import dev.starling.peer.PeerException;
+import dev.starling.peer.PeerGroup;
 import dev.starling.peer.PeerOptions;
 import dev.starling.peer.PeerStatus;
 import dev.starling.peer.PeerStore;
@@ -94,7 +94,7 @@ public final class SrpHost {
                 new SrpMachine.Setup(
                         identity,
                         options.clusterId().isEmpty() ? SrpPacket.UNSET : options.clusterId(),
-                        options.isIndexed()),
+                        options.isSrpBootstrapNode()),
                 options.srp());
         persister = new SrpStatePersister(machine, store);
         spans = options.tracing().on() ? new PacketTracer(options.tracing(), label, identity.srpId()) : null;
@@ -167,8 +167,8 @@ public final class SrpHost {
         if (store != null) {
             SrpState state = store.load();
             run().command(new SrpCommand.Restore(state));
-            if (!options.isIndexed()) {
-                Set<Bytes> ids = deliveryLog.open(store.shelf(DeliveryLog.STORE_NAME), state.packets());
+            if (!options.isSrpBootstrapNode()) {
+                Set<Bytes> ids = deliveryLog.open(store.protocolStore(DeliveryLog.STORE_NAME), state.packets());
                 if (!ids.isEmpty()) {
                     withMachine(srp -> srp.unread(ids));
                 }
@@ -259,7 +259,7 @@ public final class SrpHost {
     }
 
     /** Joins a group, or returns it if it is already joined. */
-    public Cluster cluster(ClusterKeys keys) {
+    public PeerGroup cluster(ClusterKeys keys) {
         synchronized (clusters) {
             JoinedCluster known = clusters.get(idOf(keys));
             if (known != null) {

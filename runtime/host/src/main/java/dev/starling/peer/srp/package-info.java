@@ -3,7 +3,7 @@
  * uses nothing from this package.
  *
  * <pre>
- *   Peer.cluster ─► JoinedCluster ─► SrpHost ── commands ──► SrpMachine on two UDP sockets of the world
+ *   Peer.joinGroup ─► JoinedCluster ─► SrpHost ── commands ──► SrpMachine on two UDP sockets of the world
  *   subscribers ◄── Mailbox ◄────────── " ◄──── events ─────     "
  * </pre>
  */

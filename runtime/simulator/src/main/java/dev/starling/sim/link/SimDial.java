@@ -65,7 +65,7 @@ public final class SimDial implements Dialing, TcpConnection.DialListener {
 
     /** Returns whether an IP address can be dialed. Simulated hosts have only IPv4. */
     private static boolean reachable(IpAddress ip) {
-        return !ip.isAny() && (ip.v4() || ip.isLoopback());
+        return !ip.isWildcard() && (ip.v4() || ip.isLoopback());
     }
 
     @Override

@@ -136,11 +136,13 @@ public final class SimLinkDriver implements LinkDriver {
         return counts;
     }
 
+    @Deprecated
     @Override
     public LinkLoop home() {
         return loop;
     }
 
+    @Deprecated
     @Override
     public TextLink converse(URI server, TextLink.Handler handler) {
         return environment.texts().converse(loop, server, handler);
@@ -161,7 +163,7 @@ public final class SimLinkDriver implements LinkDriver {
                         PeerException.Code.BAD_ADDRESS,
                         "cannot listen on " + address + ": " + unsupportedReason(address)));
         IpAddress ip = wanted.endpoint().ip();
-        boolean all = ip.isAny() || ip.equals(IpAddress.parse("::"));
+        boolean all = ip.isWildcard() || ip.equals(IpAddress.parse("::"));
         if (!all && !ip.isLoopback() && !ip.equals(environment.ip())) {
             throw cannotBind(
                     address, "the host's address is " + environment.ip() + "; listen on that address or on 0.0.0.0");

@@ -15,7 +15,7 @@ record QuicListener(QuicTransport transport, QuicSocket socket, QuicAddress want
         int port = socket.channel.localAddress() == null
                 ? wanted.port()
                 : socket.channel.localAddress().getPort();
-        if (!wanted.ip().isAny()) {
+        if (!wanted.ip().isWildcard()) {
             return List.of(wanted.at(wanted.ip(), port).multiaddr());
         }
         return InterfaceAddresses.own().stream()
@@ -26,7 +26,7 @@ record QuicListener(QuicTransport transport, QuicSocket socket, QuicAddress want
 
     @Override
     public boolean changes() {
-        return wanted.ip().isAny();
+        return wanted.ip().isWildcard();
     }
 
     /** Stops accepting. Accepted connections keep using the port, so it is released when the last one closes. */

@@ -385,7 +385,7 @@ final class QuicSocket {
         }
         QuicAddress own = QuicAddress.of(bound);
         return own.family() == to.family()
-                && (own.ip().isAny() || SourceRoutes.OF_THIS_MACHINE.canReach(bound.getAddress(), to.socket()));
+                && (own.ip().isWildcard() || SourceRoutes.OF_THIS_MACHINE.canReach(bound.getAddress(), to.socket()));
     }
 
     /** Returns the local address of a connection. For a wildcard socket, it is the source address of the route. */

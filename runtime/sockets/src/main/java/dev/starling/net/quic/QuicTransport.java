@@ -115,7 +115,7 @@ public final class QuicTransport implements Transport, AutoCloseable {
     }
 
     LinkLoop home() {
-        return links.home();
+        return links.hostLoop();
     }
 
     void failed(String text, Throwable cause) {
@@ -153,7 +153,7 @@ public final class QuicTransport implements Transport, AutoCloseable {
             Thread.ofPlatform().daemon().name("starling-quic-load").start(() -> {
                 try {
                     require(QuicLibrary.load());
-                    tls.complete(new QuicTls(identity, links.home()));
+                    tls.complete(new QuicTls(identity, links.hostLoop()));
                 } catch (RuntimeException | LinkageError e) {
                     tls.completeExceptionally(e);
                 }
@@ -194,7 +194,7 @@ public final class QuicTransport implements Transport, AutoCloseable {
     }
 
     private static boolean canBeDialed(QuicAddress to) {
-        return to.port() != 0 && !to.ip().isAny();
+        return to.port() != 0 && !to.ip().isWildcard();
     }
 
     private static QuicAddress address(Multiaddr address) {

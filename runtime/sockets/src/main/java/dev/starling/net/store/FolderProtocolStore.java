@@ -2,6 +2,7 @@ package dev.starling.net.store;
 
 import dev.starling.core.Bytes;
 import dev.starling.identity.Hashes;
+import dev.starling.peer.ProtocolStore;
 import dev.starling.peer.Shelf;
 import dev.starling.peer.journal.Journal;
 import java.io.IOException;
@@ -19,6 +20,7 @@ import org.jspecify.annotations.Nullable;
  * The persistent store of one protocol, in its own folder: a snapshot file {@code whole}, records in a
  * {@link SegmentLog}, and a {@link FileJournal}. Any thread may change it, and the store's thread writes it.
  */
+@SuppressWarnings("deprecation") // PeerStore.shelf returns the released interface.
 final class FolderProtocolStore implements Shelf, Journal.Source {
     private static final String WHOLE = "whole";
     private static final byte[] HEAD = "starling shelf 1\n".getBytes(StandardCharsets.US_ASCII);
@@ -84,7 +86,7 @@ final class FolderProtocolStore implements Shelf, Journal.Source {
     private Bytes readWhole(Consumer<? super String> warnings) throws IOException {
         byte[] bytes;
         try {
-            bytes = file.read(WHOLE_BYTES_MAX + 1024);
+            bytes = file.read(BLOB_BYTES_MAX + 1024);
         } catch (NoSuchFileException firstRun) {
             return Bytes.EMPTY;
         }
@@ -112,6 +114,7 @@ final class FolderProtocolStore implements Shelf, Journal.Source {
         return List.copyOf(loadedRecords);
     }
 
+    @Deprecated
     @Override
     public Bytes whole() {
         return snapshot;
@@ -119,7 +122,7 @@ final class FolderProtocolStore implements Shelf, Journal.Source {
 
     @Override
     public void add(Bytes record) {
-        change(Shelf.checked(record), true);
+        change(ProtocolStore.requireValidRecord(record), true);
     }
 
     @Override
@@ -149,11 +152,12 @@ final class FolderProtocolStore implements Shelf, Journal.Source {
         }
     }
 
+    @Deprecated
     @Override
     public void whole(Bytes content) {
         lock.lock();
         try {
-            pendingSnapshot = Shelf.checkedWhole(content);
+            pendingSnapshot = ProtocolStore.requireValidBlob(content);
             snapshot = content;
         } finally {
             lock.unlock();

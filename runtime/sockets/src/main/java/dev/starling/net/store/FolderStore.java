@@ -133,12 +133,14 @@ public final class FolderStore implements PeerStore {
         }
     }
 
+    @Deprecated
     @Override
     public Bytes book() {
         opened.join();
         return writer.book(); // It does not change after opening.
     }
 
+    @Deprecated
     @Override
     public void bookUnusable(String reason) {
         lock.lock();
@@ -150,6 +152,7 @@ public final class FolderStore implements PeerStore {
         }
     }
 
+    @Deprecated
     @Override
     public void book(Bytes snapshot) {
         lock.lock();
@@ -161,6 +164,7 @@ public final class FolderStore implements PeerStore {
         }
     }
 
+    @Deprecated
     @Override
     public Shelf shelf(String name) {
         if (!SHELF.matcher(name).matches()) {
@@ -180,6 +184,7 @@ public final class FolderStore implements PeerStore {
         });
     }
 
+    @Deprecated
     @Override
     public void putAway(String name) {
         shelves.computeIfPresent(name, (key, shelf) -> {

@@ -35,7 +35,7 @@ record ProxyTunnel(ProxySettings proxies, HttpUrl destination) {
     private static boolean isLocal(String host) {
         try {
             IpAddress ip = IpAddress.parse(host);
-            return ip.isLoopback() || ip.isAny() || ip.isPrivate();
+            return ip.isLoopback() || ip.isWildcard() || ip.isPrivate();
         } catch (IllegalArgumentException name) {
             return host.matches("((.*\\.)?localhost|.*\\.local)\\.?");
         }

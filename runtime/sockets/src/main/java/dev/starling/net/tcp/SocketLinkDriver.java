@@ -112,6 +112,7 @@ public final class SocketLinkDriver
         return view;
     }
 
+    @Deprecated
     @Override
     public DriverLoop home() {
         return home;
@@ -233,7 +234,7 @@ public final class SocketLinkDriver
     }
 
     private static boolean canBeDialed(TcpAddress to) {
-        return to.port() != 0 && !to.ip().isAny();
+        return to.port() != 0 && !to.ip().isWildcard();
     }
 
     @Override

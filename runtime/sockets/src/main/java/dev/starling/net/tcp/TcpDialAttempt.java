@@ -194,7 +194,7 @@ final class TcpDialAttempt implements Dialing, ChannelFutureListener {
             return;
         }
         driver.counts().dialFailed(fault);
-        driver.home().execute(() -> {
+        driver.hostLoop().execute(() -> {
             if (state.compareAndSet(State.FAILING, State.OVER)) {
                 failure.failed(fault.code, "cannot connect to " + address + ": " + reason);
             }

@@ -40,7 +40,7 @@ final class TcpListener extends ChannelInboundHandlerAdapter implements Listenin
         int port = channel.localAddress() == null
                 ? wanted.port()
                 : channel.localAddress().getPort();
-        if (!wanted.ip().isAny()) {
+        if (!wanted.ip().isWildcard()) {
             return List.of(wanted.at(wanted.ip(), port).multiaddr());
         }
         return InterfaceAddresses.own().stream()
@@ -51,7 +51,7 @@ final class TcpListener extends ChannelInboundHandlerAdapter implements Listenin
 
     @Override
     public boolean changes() {
-        return wanted.ip().isAny();
+        return wanted.ip().isWildcard();
     }
 
     @Override

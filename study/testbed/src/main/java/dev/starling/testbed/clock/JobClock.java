@@ -47,7 +47,7 @@ public final class JobClock implements AutoCloseable {
     public synchronized void start() {
         if (real && !running) {
             // The driver opens no socket, and ends with the world.
-            LinkLoop loop = world.links().home();
+            LinkLoop loop = world.newLinkDriver().hostLoop();
             start(() -> {
                 Pending<Boolean> reached = world.pending();
                 loop.execute(() -> reached.complete(true));

@@ -57,10 +57,10 @@ final class DelayedWorld implements World {
         Peer peer = world.peer(identity, set -> {
             options.accept(set);
             set.pathDelay(new Path(number));
-            datagrams[0] = set.withSrp();
+            datagrams[0] = set.isSrpEnabled();
         });
         if (datagrams[0]) {
-            numbers.put(peer.localEndpoint(), number);
+            numbers.put(peer.srpEndpoint(), number);
         }
         peer.addresses().stream()
                 .map(Multiaddr::endpoint)
@@ -70,9 +70,10 @@ final class DelayedWorld implements World {
     }
 
     /** Returns the link driver without delays, because the compared job uses only peers. */
+    @Deprecated
     @Override
     public LinkDriver links() {
-        return world.links();
+        return world.newLinkDriver();
     }
 
     @Override

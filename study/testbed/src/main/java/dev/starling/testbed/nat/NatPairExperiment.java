@@ -7,7 +7,7 @@ import dev.starling.peer.Peer;
 import dev.starling.peer.PeerException;
 import dev.starling.peer.PeerOptions;
 import dev.starling.peer.PeerStatus;
-import dev.starling.reach.Paths;
+import dev.starling.reach.Connectivity;
 import dev.starling.reach.RelayService;
 import dev.starling.relay.CircuitLimit;
 import dev.starling.relay.RelayLimits;
@@ -158,7 +158,7 @@ public final class NatPairExperiment {
         return new Outcome(
                 Optional.of(connected),
                 direct,
-                Paths.of(other, direct(other, first).orElse(first)).code(),
+                Connectivity.pathKind(other, direct(other, first).orElse(first)).code(),
                 probes);
     }
 
@@ -193,17 +193,17 @@ public final class NatPairExperiment {
     }
 
     private Outcome packets() {
-        Peer seedOne = world.peer(options -> options.indexed(true).listen("0.0.0.0:9001"));
-        Peer seedTwo = world.peer(options -> options.indexed(true).listen("0.0.0.0:9002"));
-        List<String> seeds = List.of(
-                seedOne.localEndpoint().toString(), seedTwo.localEndpoint().toString());
+        Peer seedOne = world.peer(options -> options.srpBootstrapNode(true).listen("0.0.0.0:9001"));
+        Peer seedTwo = world.peer(options -> options.srpBootstrapNode(true).listen("0.0.0.0:9002"));
+        List<String> seeds =
+                List.of(seedOne.srpEndpoint().toString(), seedTwo.srpEndpoint().toString());
         Peer one = member(called, seeds);
-        until(() -> one.ready().isDone(), world.elapsed(), BEGINNING);
-        one.cluster("pair", "of two");
+        until(() -> one.natDetection().isDone(), world.elapsed(), BEGINNING);
+        one.joinGroup("pair", "of two");
         world.run(Duration.ofSeconds(1));
         Duration asked = world.elapsed();
         Peer other = member(caller, seeds);
-        other.cluster("pair", "of two");
+        other.joinGroup("pair", "of two");
         Optional<Duration> connected = until(() -> link(other, one).isPresent(), asked, TIMEOUT);
         Optional<Duration> direct = until(
                 () -> link(other, one).map(PeerStatus.Link::path).orElse("").equals("direct"), asked, TIMEOUT);
@@ -213,7 +213,7 @@ public final class NatPairExperiment {
 
     private static Optional<PeerStatus.Link> link(Peer from, Peer to) {
         return from.status().links().stream()
-                .filter(link -> link.peerId().equals(to.id()))
+                .filter(link -> link.peerId().equals(to.srpId()))
                 .findFirst();
     }
 }

@@ -1,8 +1,8 @@
 package dev.starling.testbed.nat;
 
-import dev.starling.peer.Cluster;
 import dev.starling.peer.Peer;
 import dev.starling.peer.PeerException;
+import dev.starling.peer.PeerGroup;
 import dev.starling.peer.PeerOptions;
 import dev.starling.peer.Stream;
 import dev.starling.reach.RelayService;
@@ -154,20 +154,20 @@ public final class NatRebindingExperiment {
         List<String> seeds = new ArrayList<>();
         for (int port = 9001; port <= 9002; port++) {
             String at = "0.0.0.0:" + port;
-            seeds.add(world.peer(options -> options.indexed(true).listen(at))
-                    .localEndpoint()
+            seeds.add(world.peer(options -> options.srpBootstrapNode(true).listen(at))
+                    .srpEndpoint()
                     .toString());
         }
         List<Peer> homes = new ArrayList<>();
         for (int i = 0; i < 2; i++) {
             kind.next(world);
             Peer home = world.peer(options -> options.bootstrap(seeds));
-            until(() -> home.ready().isDone());
+            until(() -> home.natDetection().isDone());
             homes.add(home);
         }
-        Cluster hears = homes.getFirst().cluster("group", "of two");
+        PeerGroup hears = homes.getFirst().joinGroup("group", "of two");
         hears.subscribe(message -> receiveTimes.add(world.elapsed()));
-        Cluster speaks = homes.getLast().cluster("group", "of two");
+        PeerGroup speaks = homes.getLast().joinGroup("group", "of two");
         world.run(BEGINNING);
         repeatedly("speaks", () -> speaks.publish(new byte[] {1}));
         return asks ? homes.getLast() : homes.getFirst();

@@ -30,7 +30,7 @@ public record NatRouter(NatKind nat, boolean webOnly) {
     public NatRouter {
         if (webOnly && nat != NatKind.BLOCKED) {
             throw new IllegalArgumentException(
-                    "a web-only router must block UDP, so its NAT type cannot be " + nat.word());
+                    "a web-only router must block UDP, so its NAT type cannot be " + nat.label());
         }
     }
 
@@ -50,7 +50,7 @@ public record NatRouter(NatKind nat, boolean webOnly) {
     }
     /** Returns the name used in options and tables. */
     public String word() {
-        return webOnly ? WEB_ONLY : nat.word();
+        return webOnly ? WEB_ONLY : nat.label();
     }
 
     /** Returns the port on which a relay must listen to serve a host behind this router. */
@@ -62,7 +62,7 @@ public record NatRouter(NatKind nat, boolean webOnly) {
     void next(SimulatedWorld world) {
         world.nextNat(nat);
         if (webOnly) {
-            world.nextLetsOutTcp(Set.of(HTTP, HTTPS));
+            world.nextAllowedTcpPorts(Set.of(HTTP, HTTPS));
         }
     }
 }

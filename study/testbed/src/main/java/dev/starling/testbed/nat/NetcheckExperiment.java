@@ -41,7 +41,7 @@ final class NetcheckExperiment {
      * restrictive.
      */
     private static boolean isKind(Kind found, NatKind kind) {
-        return kind.word().equals(found.word()) || kind.word().endsWith("+" + found.word());
+        return kind.label().equals(found.word()) || kind.label().endsWith("+" + found.word());
     }
 
     private static Endpoint reflector(Simulator simulator) {

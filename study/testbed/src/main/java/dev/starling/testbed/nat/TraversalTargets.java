@@ -165,7 +165,7 @@ public final class TraversalTargets {
         List<Outcome> all = new ArrayList<>();
         seeds(count).forEach(seed -> {
             all.add(NatPairExperiment.run(transport, caller, called, LATENCY, seed));
-            progress.at(caller.word() + " to " + called.word(), all.size(), count);
+            progress.at(caller.label() + " to " + called.label(), all.size(), count);
         });
         return all;
     }

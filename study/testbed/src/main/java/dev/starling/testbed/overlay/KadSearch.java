@@ -2,7 +2,7 @@ package dev.starling.testbed.overlay;
 
 import dev.starling.core.Bytes;
 import dev.starling.dht.Dht;
-import dev.starling.dht.Quest;
+import dev.starling.dht.DhtQuery;
 import dev.starling.encoding.Multiaddr;
 import dev.starling.encoding.PeerId;
 import dev.starling.kad.KadNews;
@@ -66,7 +66,7 @@ final class KadSearch {
         PeerId peer = hosts.peer(wanted).peerId();
         KadSearch search =
                 new KadSearch(number, requester, wanted, "peer " + wanted, peer.bytes(), hosts, world, arrivals);
-        search.follow(dht.findPeer(peer));
+        search.follow(dht.findAddresses(peer));
         return search;
     }
 
@@ -81,7 +81,7 @@ final class KadSearch {
             DeliveryStats arrivals) {
         KadSearch search =
                 new KadSearch(number, requester, provider, "content of peer " + provider, key, hosts, world, arrivals);
-        search.follow(dht.providers(key, 1));
+        search.follow(dht.findProviders(key, 1));
         return search;
     }
 
@@ -90,8 +90,8 @@ final class KadSearch {
         return (key.first() >>> 11) / PLACES;
     }
 
-    private void follow(Quest<?> quest) {
-        quest.onNews(this::onEvent);
+    private void follow(DhtQuery<?> quest) {
+        quest.onEvent(this::onEvent);
     }
 
     /** Handles a query event on the requester's event loop. */

@@ -67,7 +67,7 @@ final class KademliaOverlay implements RunningOverlay {
     @Override
     public int add() {
         int number = hosts.open();
-        members.put(number, Dht.on(hosts.peer(number), DhtOptions.nearby().config(CONFIG)));
+        members.put(number, Dht.on(hosts.peer(number), DhtOptions.anyLocalDht().config(CONFIG)));
         return number;
     }
 
@@ -144,7 +144,10 @@ final class KademliaOverlay implements RunningOverlay {
     }
 
     private void provide(Content content) {
-        member(content.provider).provide(content.key).result().onValue(keepers -> provided.put(content.key, content));
+        member(content.provider)
+                .startProviding(content.key)
+                .result()
+                .onValue(keepers -> provided.put(content.key, content));
     }
 
     /** Returns a random content key. */

@@ -65,7 +65,7 @@ final class BenchmarkPeer
         ready = reachable;
         Endpoint any = new Endpoint(IpAddress.LOOPBACK, 0);
         target = any;
-        run = world.datagrams()
+        run = world.newDatagramDriver()
                 .open(new DatagramJob<>(
                         "bench",
                         this,

@@ -93,7 +93,7 @@ final class SimulatedSrpPeer {
         bornNs = simulator.nowNs();
         node = beside == null
                 ? simulator.add(new Driven(), nat, this::onEvent)
-                : simulator.addBeside(beside.node, new Driven(), this::onEvent);
+                : simulator.addInSameLan(beside.node, new Driven(), this::onEvent);
     }
 
     void open() {

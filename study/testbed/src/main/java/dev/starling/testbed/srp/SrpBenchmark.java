@@ -276,13 +276,13 @@ public final class SrpBenchmark {
     private void memory() {
         progress.at("memory", 0, 2);
         try (World world = meters.worlds().get()) {
-            String seed = world.peer(options -> options.indexed(true).listen("127.0.0.1:0"))
-                    .localEndpoint()
+            String seed = world.peer(options -> options.srpBootstrapNode(true).listen("127.0.0.1:0"))
+                    .srpEndpoint()
                     .toString();
             long before = meters.liveHeapBytes().getAsLong();
             for (int i = 0; i < LIVE_PEERS; i++) {
                 Peer peer = world.peer(options -> options.listen("127.0.0.1:0").bootstrap(seed));
-                peer.cluster(SimulatedSrpNetwork.SUBSCRIBERS);
+                peer.joinGroup(SimulatedSrpNetwork.SUBSCRIBERS);
             }
             world.sleep(Duration.ofSeconds(12));
             double each = (meters.liveHeapBytes().getAsLong() - before) / 1000.0 / LIVE_PEERS;

@@ -80,18 +80,18 @@ public final class JobPage implements AutoCloseable {
     }
 
     private static WebAnswer notFound() {
-        return WebAnswer.refusal(404, "there is no such page");
+        return WebAnswer.error(404, "there is no such page");
     }
 
     private WebAnswer unitDetails(int unit) {
         if (unit >= shown.count()) {
-            return WebAnswer.refusal(404, "there is no input " + unit + "; there are " + shown.count());
+            return WebAnswer.error(404, "there is no input " + unit + "; there are " + shown.count());
         }
         return shown.job()
-                .closely(unit)
+                .unitDetails(unit)
                 .map(seen ->
                         WebAnswer.json(JobJson.unitDetails(seen, shown.names().apply(unit))))
-                .orElseGet(() -> WebAnswer.refusal(503, "the job has ended"));
+                .orElseGet(() -> WebAnswer.error(503, "the job has ended"));
     }
 
     private void join(EventStream reader) {
@@ -101,7 +101,7 @@ public final class JobPage implements AutoCloseable {
 
     private Optional<byte[]> picture(boolean over) {
         return shown.job()
-                .picture(PLACES)
+                .snapshot(PLACES)
                 .map(picture -> JobJson.event(shown.title(), shown.invitation(), picture, shown.names(), over));
     }
 

@@ -87,7 +87,7 @@ public final class OverlayPage implements Onlooker, AutoCloseable {
     }
 
     private static WebAnswer notFound() {
-        return WebAnswer.refusal(404, "there is no such page");
+        return WebAnswer.error(404, "there is no such page");
     }
 
     @Override

@@ -74,9 +74,9 @@ public final class OverlayStage implements Onlooker, AutoCloseable {
     /** Returns the completed rounds, starting at the requested one. */
     WebAnswer rounds(WebRequest request) {
         try {
-            return WebAnswer.json(history.from(request.number("from", 0, Integer.MAX_VALUE, 0)));
+            return WebAnswer.json(history.from(request.numericParameter("from", 0, Integer.MAX_VALUE, 0)));
         } catch (IllegalArgumentException e) {
-            return WebAnswer.refusal(400, String.valueOf(e.getMessage()));
+            return WebAnswer.error(400, String.valueOf(e.getMessage()));
         }
     }
 
@@ -150,15 +150,15 @@ public final class OverlayStage implements Onlooker, AutoCloseable {
             }
             return result(true, answer);
         } catch (IllegalArgumentException e) {
-            return WebAnswer.refusal(400, String.valueOf(e.getMessage()));
+            return WebAnswer.error(400, String.valueOf(e.getMessage()));
         } catch (ExecutionException e) {
             Throwable why = e.getCause() == null ? e : e.getCause();
             return result(false, String.valueOf(why.getMessage()));
         } catch (TimeoutException e) {
-            return WebAnswer.refusal(504, "not done within " + CONTROL_SECONDS_MAX + " s");
+            return WebAnswer.error(504, "not done within " + CONTROL_SECONDS_MAX + " s");
         } catch (InterruptedException e) {
             Thread.currentThread().interrupt();
-            return WebAnswer.refusal(503, "the testbed has ended");
+            return WebAnswer.error(503, "the testbed has ended");
         }
     }
 

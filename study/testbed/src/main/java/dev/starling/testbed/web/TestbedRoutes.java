@@ -74,7 +74,7 @@ final class TestbedRoutes implements Site {
             }
             return request.method().equals("POST") ? change(request) : read(request);
         } catch (IllegalArgumentException e) {
-            return WebAnswer.refusal(400, String.valueOf(e.getMessage()));
+            return WebAnswer.error(400, String.valueOf(e.getMessage()));
         }
     }
 
@@ -83,7 +83,7 @@ final class TestbedRoutes implements Site {
     }
 
     private static WebAnswer notFound() {
-        return WebAnswer.refusal(404, "there is no such page");
+        return WebAnswer.error(404, "there is no such page");
     }
 
     private WebAnswer read(WebRequest request) {
@@ -92,12 +92,13 @@ final class TestbedRoutes implements Site {
             case "/api/events" -> new WebAnswer.Events(feed::join);
             case "/api/overview" -> WebAnswer.json(feed.fullState());
             case "/api/history" ->
-                WebAnswer.json(HistoryJson.of(shown.testbed().log(), request.number("from", 0, Long.MAX_VALUE, 0), (int)
-                        request.number("most", 1, HISTORY_MAX, HISTORY_MAX)));
+                WebAnswer.json(HistoryJson.of(
+                        shown.testbed().log(), request.numericParameter("from", 0, Long.MAX_VALUE, 0), (int)
+                                request.numericParameter("most", 1, HISTORY_MAX, HISTORY_MAX)));
             case "/api/scenarios" ->
                 WebAnswer.json(ScenariosJson.with(shown.runs().scenario()));
             case "/api/checks" -> checks(shown.runs());
-            case "/api/answer" -> answerOf(request.number("number", 0, Long.MAX_VALUE, 0));
+            case "/api/answer" -> answerOf(request.numericParameter("number", 0, Long.MAX_VALUE, 0));
             case "/api/snapshots" ->
                 WebAnswer.json(SourcesJson.snapshots(shown.snapshots().snapshots()));
             case "/api/traces" ->
@@ -108,7 +109,7 @@ final class TestbedRoutes implements Site {
                 shown.runs()
                         .file()
                         .map(TestbedRoutes::share)
-                        .orElseGet(() -> WebAnswer.refusal(404, "this run is not recorded"));
+                        .orElseGet(() -> WebAnswer.error(404, "this run is not recorded"));
             default -> readOne(shown, request.path());
         };
     }
@@ -125,7 +126,7 @@ final class TestbedRoutes implements Site {
                     .spans(id)
                     .or(() -> feed.trees().spans(id))
                     .map(spans -> WebAnswer.json(SourcesJson.spans(id, spans)))
-                    .orElseGet(() -> WebAnswer.refusal(404, "there is no trace " + id + " any more"));
+                    .orElseGet(() -> WebAnswer.error(404, "there is no trace " + id + " any more"));
         }
         return notFound();
     }
@@ -143,8 +144,9 @@ final class TestbedRoutes implements Site {
 
     private static OverlayPicture spread(WebRequest request) {
         OverlayKind kind = OverlayKind.parse(request.query().getOrDefault("overlay", "plumtree"));
-        int peers = (int) request.number("peers", OverlaySettings.PEERS_MIN, OneMessage.PEERS_MAX, SPREAD_PEERS);
-        return OneMessage.through(kind, peers, request.number("seed", 0, Long.MAX_VALUE, 1));
+        int peers =
+                (int) request.numericParameter("peers", OverlaySettings.PEERS_MIN, OneMessage.PEERS_MAX, SPREAD_PEERS);
+        return OneMessage.through(kind, peers, request.numericParameter("seed", 0, Long.MAX_VALUE, 1));
     }
 
     private static WebAnswer share(String file) {
@@ -168,8 +170,8 @@ final class TestbedRoutes implements Site {
         return within(asked, ASK_SECONDS_MAX)
                 .<WebAnswer>map(answer -> answer.<WebAnswer>map(peer ->
                                 WebAnswer.json(SourcesJson.peer(peer.row(), peer.counters(), peer.neighbours())))
-                        .orElseGet(() -> WebAnswer.refusal(404, "there is no peer " + number)))
-                .orElseGet(() -> WebAnswer.refusal(503, "the testbed is busy; try again"));
+                        .orElseGet(() -> WebAnswer.error(404, "there is no peer " + number)))
+                .orElseGet(() -> WebAnswer.error(503, "the testbed is busy; try again"));
     }
 
     private WebAnswer change(WebRequest request) {
@@ -179,7 +181,7 @@ final class TestbedRoutes implements Site {
                 String command = JsonBytes.field(request.body(), "command");
                 yield within(shown.testbed().now(command), CONTROL_SECONDS_MAX)
                         .map(TestbedRoutes::answered)
-                        .orElseGet(() -> WebAnswer.refusal(
+                        .orElseGet(() -> WebAnswer.error(
                                 504,
                                 "not done within " + CONTROL_SECONDS_MAX
                                         + " s; a paused testbed runs the command after resume"));
@@ -195,7 +197,7 @@ final class TestbedRoutes implements Site {
                 String seed = JsonBytes.field(request.body(), "seed");
                 yield seed.matches("-?[0-9]{1,18}")
                         ? begun(shown.runs().again(Long.parseLong(seed)))
-                        : WebAnswer.refusal(400, "the seed must be a whole number of at most 18 digits, not " + seed);
+                        : WebAnswer.error(400, "the seed must be a whole number of at most 18 digits, not " + seed);
             }
             default -> notFound();
         };
@@ -208,7 +210,7 @@ final class TestbedRoutes implements Site {
                         .map(TestbedRoutes::answered)
                         .orElseGet(() ->
                                 WebAnswer.json(JsonBytes.object(json -> json.writeNumberProperty("underWay", number)))))
-                .orElseGet(() -> WebAnswer.refusal(404, "there is no command " + number + " any more"));
+                .orElseGet(() -> WebAnswer.error(404, "there is no command " + number + " any more"));
     }
 
     private static WebAnswer checks(Runs runs) {
@@ -222,12 +224,12 @@ final class TestbedRoutes implements Site {
         return ControlText.parse("speed " + speed) instanceof Control.Speed(double factor)
                 ? within(shown.testbed().pace(factor), ASK_SECONDS_MAX)
                         .map(TestbedRoutes::answered)
-                        .orElseGet(() -> WebAnswer.refusal(503, "the testbed is busy; try again"))
-                : WebAnswer.refusal(400, "invalid speed: " + speed + "; expected a positive number or max");
+                        .orElseGet(() -> WebAnswer.error(503, "the testbed is busy; try again"))
+                : WebAnswer.error(400, "invalid speed: " + speed + "; expected a positive number or max");
     }
 
     private static WebAnswer begun(Optional<String> whyNot) {
-        return whyNot.map(why -> WebAnswer.refusal(400, why))
+        return whyNot.map(why -> WebAnswer.error(400, why))
                 .orElseGet(() -> WebAnswer.json(JsonBytes.object(json -> json.writeBooleanProperty("ok", true))));
     }
 

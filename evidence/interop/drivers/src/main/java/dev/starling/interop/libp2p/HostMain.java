@@ -61,7 +61,7 @@ public final class HostMain {
         try (RealWorld world = RealWorld.open(Lines::error)) {
             if (options.has("pem")) {
                 Path pem = Path.of(options.get("pem").asString());
-                world.certificate(pem, null).trust(pem);
+                world.certificate(pem, null).trustCertificates(pem);
             }
             try (Peer peer = open(world, options)) {
                 new HostMain(world, peer).run(options.path("quiet").asBoolean(false));
@@ -256,7 +256,7 @@ public final class HostMain {
         for (int i = 0; i < command.path("dialers").asInt(1); i++) {
             threads.add(Thread.ofVirtual().start(() -> {
                 while (begun.getAndIncrement() < count) {
-                    peer.connectAnew(to, PATIENCE).close();
+                    peer.dialNewConnection(to, PATIENCE).close();
                 }
             }));
         }
@@ -267,7 +267,8 @@ public final class HostMain {
     }
 
     private Map<String, Object> status() {
-        int streams = peer.connections().stream().mapToInt(Connection::streams).sum();
+        int streams =
+                peer.connections().stream().mapToInt(Connection::streamCount).sum();
         Runtime runtime = Runtime.getRuntime();
         return Lines.of(
                 "connections",

@@ -60,7 +60,7 @@ public final class KadMain {
             set.srp(false).listen("/ip4/127.0.0.1/tcp/0");
             options.path("bootstrap").forEach(address -> set.bootstrap(address.asString()));
         });
-        return new Host(peer, Dht.on(peer, DhtOptions.nearby().validator("interop", new Anything())));
+        return new Host(peer, Dht.on(peer, DhtOptions.anyLocalDht().validator("interop", new Anything())));
     }
 
     /** What the checks put is as good as anything else. */
@@ -123,22 +123,23 @@ public final class KadMain {
             case "findPeer" -> {
                 PeerId wanted = PeerId.parse(command.get("peer").asString());
                 yield Lines.of(
-                        "addrs", texts(dht.findPeer(wanted).await(PATIENCE).addresses()));
+                        "addrs", texts(dht.findAddresses(wanted).await(PATIENCE).addresses()));
             }
             case "provide" ->
                 Lines.of(
-                        "holders", dht.provide(content(command)).await(PATIENCE).size());
+                        "holders",
+                        dht.startProviding(content(command)).await(PATIENCE).size());
             case "providers" ->
                 Lines.of(
                         "peerIds",
-                        dht.providers(content(command), 1).await(PATIENCE).stream()
+                        dht.findProviders(content(command), 1).await(PATIENCE).stream()
                                 .map(KadPeer::id)
                                 .map(PeerId::toString)
                                 .toList());
             case "put" ->
                 Lines.of(
                         "holders",
-                        dht.put(
+                        dht.putValue(
                                         Bytes.utf8(command.get("key").asString()),
                                         Bytes.utf8(command.get("value").asString()))
                                 .await(PATIENCE)
@@ -146,17 +147,17 @@ public final class KadMain {
             case "get" ->
                 Lines.of(
                         "value",
-                        dht.get(Bytes.utf8(command.get("key").asString()))
+                        dht.getValue(Bytes.utf8(command.get("key").asString()))
                                 .await(PATIENCE)
                                 .text());
             case "publish" -> {
-                dht.publish(command.get("value").asString()).await(PATIENCE);
+                dht.publishName(command.get("value").asString()).await(PATIENCE);
                 yield Lines.of("name", IpnsName.text(host.peer.peerId()));
             }
             case "resolve" ->
                 Lines.of(
                         "value",
-                        dht.resolve(IpnsName.parse(command.get("name").asString()))
+                        dht.resolveName(IpnsName.parse(command.get("name").asString()))
                                 .await(PATIENCE));
             case "problems" -> Lines.of("problems", problems());
             default -> throw new IllegalArgumentException("unknown command " + command);

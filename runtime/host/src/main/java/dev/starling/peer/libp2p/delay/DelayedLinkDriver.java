@@ -26,9 +26,10 @@ import java.util.function.Predicate;
 
 /** A link driver decorator that delays the inbound bytes of its links. Connection setup is not delayed. */
 public record DelayedLinkDriver(LinkDriver links, PathDelay delay) implements LinkDriver, ProxyDialer {
+    @Deprecated
     @Override
     public LinkLoop home() {
-        return links.home();
+        return links.hostLoop();
     }
 
     @Override
@@ -104,9 +105,10 @@ public record DelayedLinkDriver(LinkDriver links, PathDelay delay) implements Li
         return links.fetch(request);
     }
 
+    @Deprecated
     @Override
     public TextLink converse(URI server, TextLink.Handler handler) {
-        return links.converse(server, handler);
+        return links.openWebSocket(server, handler);
     }
 
     @Override
