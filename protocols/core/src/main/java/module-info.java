@@ -26,4 +26,21 @@ module dev.starling.core {
             dev.starling.transfer;
     exports dev.starling.tables;
     exports dev.starling.text;
+    exports dev.starling.util to
+            dev.starling.apps,
+            dev.starling.bittorrent,
+            dev.starling.documents,
+            dev.starling.host,
+            dev.starling.ipfs,
+            dev.starling.lab,
+            dev.starling.libp2p,
+            dev.starling.nat,
+            dev.starling.overlays,
+            dev.starling.programs,
+            dev.starling.simulator,
+            dev.starling.sockets,
+            dev.starling.srp,
+            dev.starling.testbed,
+            dev.starling.trace,
+            dev.starling.transfer;
 }

@@ -1,5 +1,7 @@
 package dev.starling.cli.host;
 
+import static dev.starling.util.Nanos.MS;
+
 import dev.starling.cli.frame.JsonLine;
 import dev.starling.cli.session.HostSession;
 import dev.starling.encoding.PeerId;
@@ -17,8 +19,6 @@ import java.util.concurrent.ConcurrentHashMap;
  * Records when relayed and direct connections to a peer open. A relayed connection is often followed by a direct one.
  */
 final class PathWatch {
-    private static final double NS_PER_MS = 1e6;
-
     private final HostSession session;
     private final Duration began;
     private final Map<PeerId, Duration> relayed = new ConcurrentHashMap<>();
@@ -71,7 +71,7 @@ final class PathWatch {
     }
 
     private static void time(JsonLine line, String name, Optional<Duration> after) {
-        after.ifPresentOrElse(time -> line.with(name, time.toNanos() / NS_PER_MS), () -> line.withNull(name));
+        after.ifPresentOrElse(time -> line.with(name, time.toNanos() / (double) MS), () -> line.withNull(name));
     }
 
     /** Describes the path as text, or returns an empty string if no relay was used. */
@@ -91,7 +91,7 @@ final class PathWatch {
                 : String.format(
                         Locale.ROOT,
                         " through a relay, directly after %.1f ms (%s)",
-                        since.toNanos() / NS_PER_MS,
+                        since.toNanos() / (double) MS,
                         Connectivity.pathKind(session.peer(), best(first)).code());
     }
 }

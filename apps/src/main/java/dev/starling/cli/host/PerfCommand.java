@@ -1,5 +1,8 @@
 package dev.starling.cli.host;
 
+import static dev.starling.util.Nanos.MS;
+import static dev.starling.util.Nanos.SECOND;
+
 import dev.starling.cli.address.NamedPeer;
 import dev.starling.cli.frame.ByteSize;
 import dev.starling.cli.frame.CliCommand;
@@ -41,9 +44,6 @@ import picocli.CommandLine.Parameters;
             "  starling perf /ip4/127.0.0.1/tcp/4001 --upload 0 --download 100MiB --runs 5 --security noise --json"
         })
 public final class PerfCommand extends CliCommand {
-    private static final double NS_PER_SECOND = 1e9;
-    private static final double NS_PER_MS = 1e6;
-
     @Parameters(
             arity = "0..1",
             paramLabel = "PEER",
@@ -182,11 +182,11 @@ public final class PerfCommand extends CliCommand {
     }
 
     private static double seconds(Duration time) {
-        return time.toNanos() / NS_PER_SECOND;
+        return time.toNanos() / (double) SECOND;
     }
 
     private static double ms(Duration time) {
-        return time.toNanos() / NS_PER_MS;
+        return time.toNanos() / (double) MS;
     }
 
     private static double perSecond(long bytes, Duration time) {

@@ -1,5 +1,7 @@
 package dev.starling.cli.host;
 
+import static dev.starling.util.Nanos.MS;
+
 import dev.starling.cli.address.NamedPeer;
 import dev.starling.cli.frame.CliCommand;
 import dev.starling.cli.frame.CommandFailed;
@@ -48,8 +50,6 @@ import picocli.CommandLine.Parameters;
             "  starling ping /ip4/127.0.0.1/tcp/4002/ws -n 100 --interval 10ms --json"
         })
 public final class PingCommand extends CliCommand {
-    private static final double NS_PER_MS = 1e6;
-
     @Parameters(
             arity = "0..1",
             paramLabel = "PEER",
@@ -191,6 +191,6 @@ public final class PingCommand extends CliCommand {
     }
 
     private static double ms(Duration time) {
-        return time.toNanos() / NS_PER_MS;
+        return time.toNanos() / (double) MS;
     }
 }

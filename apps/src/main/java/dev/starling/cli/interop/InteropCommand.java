@@ -1,5 +1,7 @@
 package dev.starling.cli.interop;
 
+import static dev.starling.util.Nanos.MS;
+
 import dev.starling.cli.frame.CliCommand;
 import dev.starling.cli.frame.CommandFailed;
 import dev.starling.cli.frame.Console;
@@ -46,7 +48,6 @@ import picocli.CommandLine.Parameters;
             "  IS_DIALER=true TRANSPORT=ws SECURE_CHANNEL=tls MUXER=yamux TEST_KEY=a5 starling interop perf"
         })
 public final class InteropCommand extends CliCommand {
-    private static final double NS_PER_MS = 1e6;
     private static final double BITS_PER_BYTE = 8;
 
     /** The available tests. */
@@ -226,6 +227,6 @@ public final class InteropCommand extends CliCommand {
     }
 
     private static double ms(Duration time) {
-        return time.toNanos() / NS_PER_MS;
+        return time.toNanos() / (double) MS;
     }
 }

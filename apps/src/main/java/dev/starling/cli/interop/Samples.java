@@ -1,6 +1,7 @@
 package dev.starling.cli.interop;
 
 import dev.starling.cli.frame.JsonLine;
+import dev.starling.util.Statistics;
 import java.util.List;
 import java.util.Locale;
 import java.util.stream.Collectors;
@@ -30,10 +31,8 @@ final class Samples {
 
     /** Returns the quantile for a fraction from 0 to 1. */
     double quantile(double part) {
-        double at = part * (sorted.size() - 1);
-        int below = (int) Math.floor(at);
-        int above = (int) Math.ceil(at);
-        return sorted.get(below) + (sorted.get(above) - sorted.get(below)) * (at - below);
+        return Statistics.interpolatedQuantile(
+                sorted.stream().mapToDouble(value -> value).toArray(), part);
     }
 
     private boolean isOutlier(double value) {

@@ -1,5 +1,7 @@
 package dev.starling.cli.simulate;
 
+import static dev.starling.util.Statistics.mean;
+
 import dev.starling.cli.frame.Console;
 import dev.starling.cli.frame.Durations;
 import dev.starling.cli.frame.FractionConverter;
@@ -12,7 +14,6 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Locale;
 import java.util.function.Supplier;
-import java.util.function.ToDoubleFunction;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
@@ -231,9 +232,5 @@ final class SrpSimulation extends Simulation {
                         100 * late,
                         100 * worst,
                         last));
-    }
-
-    private static double mean(List<SrpExperiment.Run> runs, ToDoubleFunction<SrpExperiment.Run> value) {
-        return runs.stream().mapToDouble(value).average().orElse(Double.NaN);
     }
 }

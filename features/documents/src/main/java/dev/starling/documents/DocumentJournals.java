@@ -1,5 +1,7 @@
 package dev.starling.documents;
 
+import static dev.starling.util.Millis.DAY_MS;
+
 import dev.starling.core.Bytes;
 import dev.starling.peer.PeerStore;
 import dev.starling.peer.ProtocolStore;
@@ -32,8 +34,6 @@ final class DocumentJournals {
     private static final long STEP_BYTES = 128 << 10;
     /** An estimate of the overhead per document: a folder, partly used blocks and record headers. */
     private static final long OVERHEAD_BYTES = 64 << 10;
-
-    private static final long DAY_MS = Duration.ofDays(1).toMillis();
 
     private record Guest(long bytes, long visitedMs) {}
 

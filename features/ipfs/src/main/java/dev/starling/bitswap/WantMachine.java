@@ -1,5 +1,7 @@
 package dev.starling.bitswap;
 
+import static dev.starling.util.Nanos.SECOND;
+
 import dev.starling.bitswap.BitswapMessage.Kind;
 import dev.starling.bitswap.PendingWant.Status;
 import dev.starling.bitswap.WantOutput.Event;
@@ -7,6 +9,7 @@ import dev.starling.core.Bytes;
 import dev.starling.core.Env;
 import dev.starling.core.Machine;
 import dev.starling.encoding.Multihash;
+import dev.starling.util.BoundedMap;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.HashMap;
@@ -22,7 +25,6 @@ import org.jspecify.annotations.Nullable;
  * and an idle provider repeats requests that are overdue at a slower one.
  */
 public final class WantMachine implements Machine<WantInput, WantOutput> {
-    private static final long SECOND = 1_000_000_000L;
     private static final long TICK_NS = SECOND / 4;
     private static final long SEARCH_INTERVAL_MAX_NS = 30 * SECOND;
     private static final long HEDGE_AFTER_MIN_NS = SECOND;
@@ -41,7 +43,7 @@ public final class WantMachine implements Machine<WantInput, WantOutput> {
     private final Map<Long, SessionState> sessions = new LinkedHashMap<>();
     private final Map<Multihash, PendingWant> wants = new HashMap<>();
     /** The sessions of recent wants. A late answer to one of these is not corrupt, and it still reveals a provider. */
-    private final SequencedMap<Bytes, List<Long>> finished = new LinkedHashMap<>();
+    private final SequencedMap<Bytes, List<Long>> finished = BoundedMap.fifo(FINISHED_WANTS_MAX);
 
     private long tickNs = Env.NEVER;
 
@@ -203,9 +205,6 @@ public final class WantMachine implements Machine<WantInput, WantOutput> {
         finished.putLast(
                 want.cid.hash().bytes(),
                 want.sessions.stream().map(session -> session.id).toList());
-        if (finished.size() > FINISHED_WANTS_MAX) {
-            finished.pollFirstEntry();
-        }
     }
 
     // ---- responses

@@ -4,8 +4,8 @@ import dev.starling.encoding.Cid;
 import dev.starling.encoding.Multihash;
 import dev.starling.ipld.Blocks;
 import dev.starling.unixfs.UnixFsCodec;
+import dev.starling.util.BoundedMap;
 import java.nio.ByteBuffer;
-import java.util.LinkedHashMap;
 import java.util.SequencedMap;
 import org.jspecify.annotations.Nullable;
 
@@ -18,13 +18,10 @@ final class WrittenLeaves {
 
     private record Location(Destination.Item file, long offset, int bytes) {}
 
-    private final SequencedMap<Multihash, Location> locations = new LinkedHashMap<>();
+    private final SequencedMap<Multihash, Location> locations = BoundedMap.fifo(LOCATIONS_MAX);
 
     void remember(Cid cid, Destination.Item file, long offset, int bytes) {
         locations.putLast(cid.hash(), new Location(file, offset, bytes));
-        if (locations.size() > LOCATIONS_MAX) {
-            locations.pollFirstEntry();
-        }
     }
 
     /** Returns the content of a leaf that this attempt has written, or null. */

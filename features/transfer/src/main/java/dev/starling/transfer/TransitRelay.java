@@ -1,5 +1,7 @@
 package dev.starling.transfer;
 
+import static dev.starling.util.Nanos.SECOND;
+
 import dev.starling.admission.AllowList;
 import dev.starling.admission.Refusal;
 import dev.starling.admission.ServicePolicy;
@@ -56,8 +58,6 @@ public final class TransitRelay implements AutoCloseable {
 
     /** The same for a partner that has a backlog. The time restarts whenever its socket accepts data. */
     private static final long DRAIN_IDLE_NS = 30_000_000_000L;
-
-    private static final long SECOND_NS = 1_000_000_000L;
 
     private final ProtocolHost host;
     private final ByteBudget memory;
@@ -287,13 +287,13 @@ public final class TransitRelay implements AutoCloseable {
 
         private void pace(int count) {
             long now = link.loop().nowNs();
-            if (now - secondNs >= SECOND_NS) {
+            if (now - secondNs >= SECOND) {
                 secondNs = now;
                 bytes = 0;
             }
             bytes += count;
             monitor.add("bytes", count);
-            long ownNs = bytes >= settings.bytesPerSecond() ? secondNs + SECOND_NS : now;
+            long ownNs = bytes >= settings.bytesPerSecond() ? secondNs + SECOND : now;
             long resumeNs = Math.max(ownNs, totalRate.charge(count, now));
             if (resumeNs > now) {
                 throttled = true;

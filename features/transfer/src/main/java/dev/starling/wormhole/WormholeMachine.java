@@ -1,5 +1,7 @@
 package dev.starling.wormhole;
 
+import static dev.starling.util.Nanos.SECOND;
+
 import dev.starling.core.Bytes;
 import dev.starling.core.Env;
 import dev.starling.core.Machine;
@@ -22,7 +24,6 @@ import org.jspecify.annotations.Nullable;
 public final class WormholeMachine implements Machine<WormholeInput, WormholeOutput> {
     private static final int SIDE_BYTES = 5;
     private static final int ID_BYTES = 2;
-    private static final long SECOND = 1_000_000_000L;
     private static final long FIRST_WAIT_NS = SECOND;
     private static final long WAIT_MAX_NS = 60 * SECOND;
     /** The interval for polling the nameplate of a code that is being reused. */

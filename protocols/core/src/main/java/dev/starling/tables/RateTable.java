@@ -1,5 +1,7 @@
 package dev.starling.tables;
 
+import static dev.starling.util.Nanos.SECOND;
+
 /**
  * A per-key rate limiter: a bounded table with one {@link TokenBucket} for each key, all with the same rate. When the
  * table is full, it first evicts a key whose bucket has refilled, because forgetting that key changes nothing.
@@ -8,7 +10,6 @@ package dev.starling.tables;
  * @param <K> the key type, with value equality; comparable keys withstand deliberately chosen hash collisions
  */
 public final class RateTable<K> {
-    private static final long SECOND = 1_000_000_000L;
     /** A key whose bucket has been full for this long is removed when a new key is added. */
     private static final long IDLE_NS = 30 * SECOND;
 

@@ -1,5 +1,7 @@
 package dev.starling.tables;
 
+import static dev.starling.util.Nanos.SECOND;
+
 import dev.starling.core.Env;
 
 /**
@@ -8,8 +10,6 @@ import dev.starling.core.Env;
  * backwards neither adds nor removes tokens. This class is not thread-safe.
  */
 public final class TokenBucket {
-    private static final long SECOND = 1_000_000_000L;
-
     private final long tokens;
     private final long periodNs;
     private final long burst;

@@ -1,5 +1,7 @@
 package dev.starling.discovery;
 
+import static dev.starling.util.Nanos.MS;
+
 import dev.starling.discovery.wire.DnsName;
 
 /**
@@ -11,8 +13,6 @@ import dev.starling.discovery.wire.DnsName;
  *     accepted. It is off by default, because mDNS is meant for the local link (discovery/mdns.md, Issues)
  */
 public record MdnsConfig(String service, boolean publicAddresses, Timers timers, Limits limits) {
-    private static final long MS = 1_000_000L;
-
     /** The values from the specifications. */
     public static final MdnsConfig DEFAULT = new MdnsConfig("_p2p", false, Timers.DEFAULT, Limits.DEFAULT);
 

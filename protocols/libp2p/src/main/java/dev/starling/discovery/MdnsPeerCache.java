@@ -1,5 +1,7 @@
 package dev.starling.discovery;
 
+import static dev.starling.util.Nanos.SECOND;
+
 import dev.starling.core.Env;
 import dev.starling.core.IpAddress;
 import dev.starling.discovery.wire.DnsName;
@@ -33,7 +35,6 @@ final class MdnsPeerCache {
     /** The socket on which a response arrived, and the sender's IP address. */
     record Source(int socket, IpAddress ip) {}
 
-    private static final long SECOND = 1_000_000_000L;
     /** RFC 6762 §5.2: a record is refreshed at 80, 85, 90 and 95 % of its TTL, plus up to 2 % of jitter. */
     private static final int REFRESHES = 4;
 

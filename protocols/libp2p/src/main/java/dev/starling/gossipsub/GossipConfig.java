@@ -1,5 +1,9 @@
 package dev.starling.gossipsub;
 
+import static dev.starling.util.Nanos.MINUTE;
+import static dev.starling.util.Nanos.MS;
+import static dev.starling.util.Nanos.SECOND;
+
 /**
  * The configuration of GossipSub. Times are in nanoseconds. Unless noted otherwise, the defaults are those of the
  * specification (gossipsub-v1.0.md and v1.1.md, "Parameters"), which go-libp2p, rust-libp2p and js-libp2p also use.
@@ -24,10 +28,6 @@ public record GossipConfig(
         boolean floodPublish,
         boolean exchange,
         boolean testExtension) {
-    private static final long MS = 1_000_000L;
-    private static final long SECOND = 1000 * MS;
-    private static final long MINUTE = 60 * SECOND;
-
     /** The configuration that most of the network uses. */
     public static final GossipConfig DEFAULT = new GossipConfig(
             Mesh.DEFAULT,

@@ -1,5 +1,7 @@
 package dev.starling.gossipsub;
 
+import static dev.starling.util.Nanos.SECOND;
+
 import dev.starling.encoding.PeerId;
 import dev.starling.identify.PeerRecord;
 import dev.starling.identity.SignedEnvelope;
@@ -11,8 +13,6 @@ import java.util.List;
  * Maintains the mesh of each topic. It sends and handles GRAFT and PRUNE, and rebalances the mesh at each heartbeat.
  */
 final class MeshMaintainer {
-    private static final long SECOND = 1_000_000_000L;
-
     private final GossipContext context;
     private final GossipConfig.Mesh config;
     private final PruneBackoffs backOffs;

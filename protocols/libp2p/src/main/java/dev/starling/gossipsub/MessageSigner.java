@@ -1,5 +1,7 @@
 package dev.starling.gossipsub;
 
+import static dev.starling.util.Nanos.MS;
+
 import dev.starling.core.Bytes;
 import dev.starling.encoding.PeerId;
 import dev.starling.identity.Identity;
@@ -13,7 +15,6 @@ import org.jspecify.annotations.Nullable;
 final class MessageSigner {
     private static final Bytes DOMAIN = Bytes.utf8("libp2p-pubsub:");
     private static final int NUMBER_BYTES = 8;
-    private static final long NS_PER_MS = 1_000_000L;
 
     private final Signing signing;
     private final Identity identity;
@@ -38,7 +39,7 @@ final class MessageSigner {
         if (signing == Signing.STRICT_NO_SIGN) {
             return GossipMessage.unsigned(topic, data);
         }
-        seqno = Math.max(seqno + 1, epochMs * NS_PER_MS);
+        seqno = Math.max(seqno + 1, epochMs * MS);
         Bytes written =
                 Bytes.wrap(ByteBuffer.allocate(NUMBER_BYTES).putLong(seqno).array());
         Bytes signature =

@@ -1,5 +1,7 @@
 package dev.starling.gossipsub;
 
+import static dev.starling.util.Nanos.SECOND;
+
 /**
  * The topic-independent peer scoring parameters, P5 to P7 (gossipsub-v1.1.md, "Peer Scoring"). Penalties have negative
  * weights.
@@ -28,8 +30,6 @@ public record PeerScoring(
         double zero,
         long retainNs,
         Thresholds thresholds) {
-    private static final long SECOND = 1_000_000_000L;
-
     /** The values that js-libp2p uses. */
     public static final PeerScoring DEFAULT =
             new PeerScoring(10, 1, -5, 10, -10, 0, 0.2, SECOND, 0.1, 3600 * SECOND, Thresholds.DEFAULT);

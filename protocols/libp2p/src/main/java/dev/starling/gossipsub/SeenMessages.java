@@ -1,5 +1,8 @@
 package dev.starling.gossipsub;
 
+import static dev.starling.util.Millis.DAY_MS;
+import static dev.starling.util.Nanos.MS;
+
 import dev.starling.core.Bytes;
 import dev.starling.tables.ExpiringMap;
 import java.nio.ByteBuffer;
@@ -24,8 +27,6 @@ final class SeenMessages {
     private static final int AUTHORS_MAX = 10_000;
     private static final long AUTHOR_NS = 24 * 3600 * 1_000_000_000L;
 
-    private static final long NS_PER_MS = 1_000_000L;
-    private static final long DAY_MS = 24 * 3600 * 1000L;
     /** Replaces the highest expired sequence number for an author whose numbers do not indicate a message's age. */
     private static final long UNORDERED = -1;
 
@@ -129,8 +130,8 @@ final class SeenMessages {
      * silence an author that restarts with a corrected clock.
      */
     private boolean isTimestamp(Bytes id, long epochMs) {
-        long ageMs = epochMs - number(id) / NS_PER_MS;
-        return ageMs > -ttlNs / NS_PER_MS && ageMs < 365 * DAY_MS;
+        long ageMs = epochMs - number(id) / MS;
+        return ageMs > -ttlNs / MS && ageMs < 365 * DAY_MS;
     }
 
     void expire(long nowNs) {

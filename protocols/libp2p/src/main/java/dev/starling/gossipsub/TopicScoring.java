@@ -1,5 +1,7 @@
 package dev.starling.gossipsub;
 
+import static dev.starling.util.Nanos.SECOND;
+
 /**
  * The scoring parameters of one topic, P1 to P4 (gossipsub-v1.1.md, "Topic Parameters").
  *
@@ -23,8 +25,6 @@ public record TopicScoring(
         Deliveries mesh,
         double ofInvalid,
         double invalidFading) {
-    private static final long SECOND = 1_000_000_000L;
-
     /**
      * Parameters that suit any topic. First deliveries raise a peer's score, and three invalid messages get it
      * graylisted.

@@ -1,5 +1,8 @@
 package dev.starling.kad;
 
+import static dev.starling.util.Nanos.HOUR;
+import static dev.starling.util.Nanos.SECOND;
+
 /**
  * The configuration of a DHT node. Times are in nanoseconds.
  *
@@ -14,9 +17,6 @@ package dev.starling.kad;
  *     "Content provider advertisement")
  */
 public record KadConfig(int closest, Table table, Search search, Store store, long refreshNs, long republishNs) {
-    private static final long SECOND = 1_000_000_000L;
-    private static final long HOUR = 3600 * SECOND;
-
     /** The configuration for the public network. */
     public static final KadConfig DEFAULT =
             new KadConfig(20, Table.DEFAULT, Search.DEFAULT, Store.DEFAULT, 600 * SECOND, 22 * HOUR);

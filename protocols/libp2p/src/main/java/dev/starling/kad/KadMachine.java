@@ -1,5 +1,7 @@
 package dev.starling.kad;
 
+import static dev.starling.util.Nanos.SECOND;
+
 import dev.starling.core.Bytes;
 import dev.starling.core.Deadlines;
 import dev.starling.core.Env;
@@ -47,7 +49,6 @@ public final class KadMachine implements Machine<KadInput, KadOutput> {
      */
     private static final int MEASURED_BUCKETS = 8;
 
-    private static final long SECOND = 1_000_000_000L;
     /** The delay between the first responses and the bootstrap lookup, which gives more peers time to respond. */
     private static final long JOIN_NS = SECOND / 5;
     /** The initial delay before lost peers are contacted again. It doubles with each attempt. */

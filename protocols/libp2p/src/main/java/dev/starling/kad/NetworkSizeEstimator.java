@@ -4,6 +4,7 @@ import dev.starling.core.Bytes;
 import dev.starling.identity.Hashes;
 import dev.starling.kad.wire.KadKey;
 import dev.starling.kad.wire.KadPeer;
+import dev.starling.util.Statistics;
 import java.util.ArrayDeque;
 import java.util.Deque;
 import java.util.List;
@@ -77,11 +78,7 @@ final class NetworkSizeEstimator {
     }
 
     private OptionalDouble median() {
-        return estimates.stream()
-                .mapToDouble(Double::doubleValue)
-                .sorted()
-                .skip(estimates.size() / 2)
-                .findFirst();
+        return estimates.isEmpty() ? OptionalDouble.empty() : OptionalDouble.of(Statistics.median(estimates, n -> n));
     }
 
     /** Returns whether the peers found are closer to the key than is plausible for the estimated network size. */

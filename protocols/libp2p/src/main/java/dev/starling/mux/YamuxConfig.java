@@ -1,5 +1,7 @@
 package dev.starling.mux;
 
+import static dev.starling.util.Nanos.SECOND;
+
 /**
  * The configuration of yamux. Sizes are in bytes and times in nanoseconds. "Spec" refers to {@code yamux/README.md} in
  * libp2p/specs.
@@ -10,8 +12,6 @@ package dev.starling.mux;
  * @param pings the keep-alive and RTT measurement
  */
 public record YamuxConfig(Windows windows, Sending sending, Streams streams, Pings pings) {
-    private static final long SECOND = 1_000_000_000L;
-
     /** The values from the specification. Where it has none, go-yamux's values are used if they are sound. */
     public static final YamuxConfig DEFAULT =
             new YamuxConfig(Windows.DEFAULT, Sending.DEFAULT, Streams.DEFAULT, Pings.DEFAULT);

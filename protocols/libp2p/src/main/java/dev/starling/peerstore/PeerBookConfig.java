@@ -1,5 +1,8 @@
 package dev.starling.peerstore;
 
+import static dev.starling.util.Nanos.HOUR;
+import static dev.starling.util.Nanos.MINUTE;
+
 /**
  * The limits of a {@link PeerBook}. Times are in nanoseconds.
  *
@@ -25,9 +28,6 @@ public record PeerBookConfig(
         int protocolsMax,
         int failuresMax,
         Life life) {
-    private static final long MINUTE = 60_000_000_000L;
-    private static final long HOUR = 60 * MINUTE;
-
     /** Limits that suit a process with a 128 MB heap. */
     public static final PeerBookConfig DEFAULT =
             new PeerBookConfig(10_000, 5_000, 16L << 20, 64 << 10, 500, 64, 1024, 3, Life.DEFAULT);

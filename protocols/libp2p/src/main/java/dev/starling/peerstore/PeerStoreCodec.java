@@ -1,5 +1,7 @@
 package dev.starling.peerstore;
 
+import static dev.starling.util.Nanos.MS;
+
 import dev.starling.core.Bytes;
 import dev.starling.core.IpAddress;
 import dev.starling.encoding.Multiaddr;
@@ -25,7 +27,6 @@ import java.util.Optional;
  */
 final class PeerStoreCodec {
     private static final int VERSION = 1;
-    private static final long MS = 1_000_000L;
     /** The maximum duration, 73 years, which keeps sums from overflowing. */
     private static final long MS_MAX = Long.MAX_VALUE / (4 * MS);
 

@@ -1,5 +1,7 @@
 package dev.starling.relay;
 
+import static dev.starling.util.Nanos.SECOND;
+
 import dev.starling.core.IpAddress;
 import dev.starling.encoding.PeerId;
 import dev.starling.tables.ExpiringMap;
@@ -13,7 +15,6 @@ import java.util.Optional;
  * exhaust the relay's shared resources. This class is not thread-safe.
  */
 public final class RelayBook {
-    private static final long SECOND = 1_000_000_000L;
     /**
      * The rate limit for one peer's reservation requests, as in rust-libp2p: one every two minutes, with a burst of
      * thirty.

@@ -1,5 +1,7 @@
 package dev.starling.rendezvous;
 
+import static dev.starling.util.Nanos.SECOND;
+
 import dev.starling.core.Bytes;
 import dev.starling.encoding.PeerId;
 import dev.starling.identify.PeerRecord;
@@ -21,7 +23,6 @@ import org.jspecify.annotations.Nullable;
  * thread-safe.
  */
 public final class RendezvousBook {
-    private static final long SECOND = 1_000_000_000L;
     /**
      * The bits of a cookie's first eight bytes that hold the registration number. The other bits identify the process
      * run.

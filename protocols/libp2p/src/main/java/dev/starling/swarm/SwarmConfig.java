@@ -1,5 +1,9 @@
 package dev.starling.swarm;
 
+import static dev.starling.util.Nanos.MINUTE;
+import static dev.starling.util.Nanos.MS;
+import static dev.starling.util.Nanos.SECOND;
+
 /**
  * The configuration of the swarm. Times are in nanoseconds. The comparisons refer to go-libp2p and js-libp2p as of mid
  * 2026.
@@ -9,10 +13,6 @@ package dev.starling.swarm;
  * @param connections the limits on established connections, and the trimming policy
  */
 public record SwarmConfig(Dialing dialing, Inbound inbound, Connections connections) {
-    private static final long MS = 1_000_000L;
-    private static final long SECOND = 1000 * MS;
-    private static final long MINUTE = 60 * SECOND;
-
     /** The configuration for a process with a 128 MB heap. */
     public static final SwarmConfig DEFAULT = new SwarmConfig(Dialing.DEFAULT, Inbound.DEFAULT, Connections.DEFAULT);
 

@@ -1,5 +1,8 @@
 package dev.starling.doors;
 
+import static dev.starling.util.Nanos.MS;
+import static dev.starling.util.Nanos.SECOND;
+
 import dev.starling.core.IpAddress;
 
 /**
@@ -31,21 +34,11 @@ public record DoorConfig(
     public static final int LEASE_SECONDS = 7200;
 
     private static final int UPNP_LEASE_SECONDS = 1200;
-    private static final long MILLISECOND = 1_000_000;
-    private static final long SECOND = 1000 * MILLISECOND;
 
     /** Returns the default configuration for the given addresses. */
     public static DoorConfig of(IpAddress router, IpAddress self) {
         return new DoorConfig(
-                router,
-                self,
-                LEASE_SECONDS,
-                UPNP_LEASE_SECONDS,
-                250 * MILLISECOND,
-                4,
-                5 * SECOND,
-                120 * SECOND,
-                300 * SECOND);
+                router, self, LEASE_SECONDS, UPNP_LEASE_SECONDS, 250 * MS, 4, 5 * SECOND, 120 * SECOND, 300 * SECOND);
     }
 
     /** Returns a copy with the given lease in seconds, which is raised to at least 8. */

@@ -1,5 +1,7 @@
 package dev.starling.doors;
 
+import static dev.starling.util.Nanos.SECOND;
+
 import dev.starling.core.Bytes;
 import dev.starling.core.DatagramInput;
 import dev.starling.core.DatagramOutput;
@@ -22,7 +24,6 @@ import org.jspecify.annotations.Nullable;
  * {@link DoorConfig#self}, and only once there is a port to map. Each protocol has at most one request in flight.
  */
 public final class DoorMachine implements Machine<DatagramInput<DoorCommand>, DatagramOutput<DoorEvent>> {
-    private static final long SECOND = 1_000_000_000L;
     /** The minimum interval between renewals (RFC 6887 §11.2.1). */
     private static final long RENEWAL_NS = 4 * SECOND;
     /** The number of transmissions during shutdown, which is low because the caller is waiting. */

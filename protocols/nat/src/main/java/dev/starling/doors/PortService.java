@@ -1,5 +1,7 @@
 package dev.starling.doors;
 
+import static dev.starling.util.Nanos.SECOND;
+
 import dev.starling.core.Endpoint;
 import dev.starling.core.IpAddress;
 import java.util.Optional;
@@ -13,7 +15,6 @@ public final class PortService {
     /** The server port. */
     public static final int PORT = NatPmpCodec.PORT;
 
-    private static final long SECOND = 1_000_000_000L;
     private static final int OTHER_VERSION = 1;
     private static final int REFUSED = 2;
     private static final int ADDRESS_MISMATCH = 12;

@@ -1,11 +1,12 @@
 package dev.starling.doors;
 
+import static dev.starling.util.Nanos.SECOND;
+
 /**
  * Detects router restarts from the epoch in its responses. The router's clock may lag by one eighth of the elapsed time
  * plus two seconds (RFC 6886 §3.6).
  */
 final class RouterEpoch {
-    private static final long SECOND = 1_000_000_000L;
     private static final long GRACE_SECONDS = 2;
 
     private boolean known;

@@ -1,5 +1,7 @@
 package dev.starling.holepunch;
 
+import static dev.starling.util.Nanos.MS;
+
 import dev.starling.core.DatagramOutput;
 import dev.starling.core.Endpoint;
 import dev.starling.core.Env;
@@ -30,7 +32,6 @@ final class NatSampler {
     /** The number of sample sockets. They are numbered from 1, and are reused for probing afterwards. */
     static final int SAMPLES = 16;
 
-    private static final long MS = 1_000_000L;
     private static final StunPatience RETRANSMISSION = new StunPatience(200 * MS, 1, 3, 200 * MS);
     /** The time to wait for further responses after the second one. */
     private static final long SETTLE_NS = 50 * MS;

@@ -1,5 +1,7 @@
 package dev.starling.holepunch;
 
+import static dev.starling.util.Nanos.MS;
+
 /**
  * The configuration of a traversal attempt. Times are in nanoseconds.
  *
@@ -28,8 +30,6 @@ public record PathConfig(
         long blockProbeIntervalNs,
         int paddingBytes,
         long messageNs) {
-    private static final long MS = 1_000_000L;
-
     /** The default configuration. */
     public static final PathConfig DEFAULT =
             new PathConfig(600 * MS, 400 * MS, 4_000 * MS, 1_000 * MS, 50 * MS, 8, MS, 4 * MS / 5, 1_100, 5_000 * MS);

@@ -1,5 +1,7 @@
 package dev.starling.nat;
 
+import static dev.starling.util.Nanos.MS;
+
 import dev.starling.core.Env;
 
 /**
@@ -10,7 +12,6 @@ import dev.starling.core.Env;
  * <pre>heard, asked … → deadlineNs → begins returns true → probe the peer → wasReal, if the path had failed</pre>
  */
 public final class Lull {
-    private static final long MS = 1_000_000L;
     private static final long LONG_AGO = Long.MIN_VALUE / 2;
     /**
      * Traffic counts as steady after {@code FLOWING} consecutive intervals of this length with at least one packet

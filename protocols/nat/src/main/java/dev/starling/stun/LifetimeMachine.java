@@ -1,5 +1,7 @@
 package dev.starling.stun;
 
+import static dev.starling.util.Nanos.SECOND;
+
 import dev.starling.core.DatagramInput;
 import dev.starling.core.DatagramOutput;
 import dev.starling.core.Endpoint;
@@ -25,7 +27,6 @@ public final class LifetimeMachine implements Machine<DatagramInput<Void>, Datag
     /** The maximum number of reflectors queried. Further ones are ignored. */
     public static final int REFLECTORS_MAX = 3;
 
-    private static final long SECOND = 1_000_000_000L;
     /**
      * The idle times tested, mostly just below the common timeouts of 30 s, 1 min and 2 min. The first tests whether a
      * reflector supports the method.

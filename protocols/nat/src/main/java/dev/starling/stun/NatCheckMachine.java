@@ -1,5 +1,7 @@
 package dev.starling.stun;
 
+import static dev.starling.util.Nanos.MS;
+
 import dev.starling.core.DatagramInput;
 import dev.starling.core.DatagramOutput;
 import dev.starling.core.Endpoint;
@@ -39,7 +41,6 @@ public final class NatCheckMachine implements Machine<DatagramInput<Void>, Datag
     /** The maximum number of reflectors. */
     public static final int REFLECTORS_MAX = 16;
 
-    private static final long MS = 1_000_000L;
     private static final int TESTERS = 3;
     private static final int HAIRPIN = 1 + 2 * TESTERS;
     private static final int SAMPLES = HAIRPIN + 2;

@@ -1,5 +1,7 @@
 package dev.starling.stun;
 
+import static dev.starling.util.Nanos.MS;
+
 /**
  * The retransmission schedule of a STUN request over UDP.
  *
@@ -9,8 +11,6 @@ package dev.starling.stun;
  * @param lastNs the time to wait after the last transmission
  */
 public record StunPatience(long firstNs, int growth, int sends, long lastNs) {
-    private static final long MS = 1_000_000L;
-
     /** The schedule of RFC 8489 §6.2.1, which times out after 39.5 s. */
     public static final StunPatience STANDARD = new StunPatience(500 * MS, 2, 7, 8000 * MS);
 

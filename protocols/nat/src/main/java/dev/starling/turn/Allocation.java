@@ -1,5 +1,7 @@
 package dev.starling.turn;
 
+import static dev.starling.util.Nanos.SECOND;
+
 import dev.starling.core.Bytes;
 import dev.starling.core.Endpoint;
 import dev.starling.core.IpAddress;
@@ -9,7 +11,6 @@ import org.jspecify.annotations.Nullable;
 
 /** A TURN allocation: a client's relayed transport address with its permissions and channel bindings (RFC 8656 §5). */
 final class Allocation {
-    private static final long SECOND = 1_000_000_000L;
     private static final long PERMISSION_NS = 300 * SECOND;
     private static final long CHANNEL_NS = 600 * SECOND;
 

@@ -1,5 +1,7 @@
 package dev.starling.turn;
 
+import static dev.starling.util.Nanos.SECOND;
+
 import dev.starling.admission.AllowList;
 import dev.starling.admission.Refusal;
 import dev.starling.core.Bytes;
@@ -23,7 +25,6 @@ import org.jspecify.annotations.Nullable;
  * owns the allocations.
  */
 final class AllocationHandler {
-    private static final long SECOND = 1_000_000_000L;
     private static final int SECONDS_DEFAULT = 600;
     private static final long RESERVED_NS = 30 * SECOND;
     private static final int TOKEN_BYTES = 8;

@@ -1,5 +1,7 @@
 package dev.starling.turn;
 
+import static dev.starling.util.Nanos.SECOND;
+
 import dev.starling.core.Bytes;
 import dev.starling.core.DatagramInput;
 import dev.starling.core.DatagramOutput;
@@ -72,7 +74,6 @@ public final class TurnClientMachine
         record Bind(int tries, Endpoint peer) implements Request {}
     }
 
-    private static final long SECOND = 1_000_000_000L;
     private static final String UNSIGNED = "the server's response is not signed with the password";
     private static final int TRIES = 3;
     private static final int SECONDS_DEFAULT = 600;

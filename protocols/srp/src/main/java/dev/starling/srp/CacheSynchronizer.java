@@ -1,5 +1,7 @@
 package dev.starling.srp;
 
+import static dev.starling.util.Nanos.MS;
+
 import dev.starling.core.Bytes;
 import dev.starling.core.Env;
 import dev.starling.srp.peers.KnownPeer;
@@ -26,7 +28,6 @@ import org.jspecify.annotations.Nullable;
  * queued, and summaries are paced and sent at the priority of pushed packets.
  */
 final class CacheSynchronizer {
-    private static final long MS = 1_000_000L;
     private static final int DEPTH_MAX = 64;
     /** The prefix length from which a summary counts as a request for a single packet and is answered immediately. */
     private static final int DEPTH_SINGLE = 12;

@@ -1,5 +1,7 @@
 package dev.starling.srp;
 
+import static dev.starling.util.Nanos.MS;
+
 import dev.starling.core.Bytes;
 import dev.starling.core.Endpoint;
 import dev.starling.core.Env;
@@ -16,7 +18,6 @@ import org.jspecify.annotations.Nullable;
  * asked by SYNC, because a QUERY would modify their cached packet (§10 S).
  */
 final class GapRepair {
-    private static final long MS = 1_000_000L;
     private static final int ID_LENGTH = 32;
     private static final int GAPS_MAX = 4096;
     private static final int REQUESTS_PER_TICK_MAX = 128;

@@ -1,5 +1,7 @@
 package dev.starling.srp;
 
+import static dev.starling.util.Nanos.SECOND;
+
 import dev.starling.core.Bytes;
 import dev.starling.core.Endpoint;
 import dev.starling.core.Env;
@@ -17,7 +19,6 @@ final class Heartbeats {
     /** In usr2 of a PING between Starling peers, announces that the sender is about to stop. */
     static final Bytes BYE = Bytes.utf8("bye");
 
-    private static final long SECOND = 1_000_000_000L;
     private static final int CHECKS_PER_TICK = 30;
     /** The number of unanswered heartbeats after which a peer is dropped. */
     private static final int UNANSWERED_MAX = 5;

@@ -1,5 +1,7 @@
 package dev.starling.srp;
 
+import static dev.starling.util.Nanos.MS;
+
 import dev.starling.core.Bytes;
 import dev.starling.core.Endpoint;
 import dev.starling.core.Env;
@@ -21,7 +23,6 @@ import java.util.List;
  * the size of the network.
  */
 final class JoinHandler {
-    private static final long MS = 1_000_000L;
     private static final int CLUSTER_ID_LENGTH = 32;
     /**
      * The number of connections to non-indexed peers from which a peer counts as settled and sends JOINs less often.

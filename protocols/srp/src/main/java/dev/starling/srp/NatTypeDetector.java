@@ -1,5 +1,7 @@
 package dev.starling.srp;
 
+import static dev.starling.util.Nanos.MS;
+
 import dev.starling.core.Deadlines;
 import dev.starling.core.Endpoint;
 import dev.starling.core.Env;
@@ -34,7 +36,6 @@ import org.jspecify.annotations.Nullable;
  * reflector.
  */
 final class NatTypeDetector {
-    private static final long MS = 1_000_000L;
     private static final int REFLECTORS = 3;
 
     enum Stage {

@@ -1,5 +1,7 @@
 package dev.starling.srp;
 
+import static dev.starling.util.Nanos.SECOND;
+
 import dev.starling.core.Bytes;
 import dev.starling.core.Endpoint;
 import dev.starling.core.IpAddress;
@@ -28,8 +30,6 @@ import org.jspecify.annotations.Nullable;
  * endpoint is used until it falls silent, so a single forged ping cannot redirect a peer's traffic (§16).
  */
 final class PingHandler {
-    private static final long MS = 1_000_000L;
-    private static final long SECOND = 1000 * MS;
     private static final int PENDING_MAX = 4096;
     private static final int CHALLENGED_MAX = 1024;
     private static final long PENDING_NS = 5 * SECOND;

@@ -1,5 +1,7 @@
 package dev.starling.srp;
 
+import static dev.starling.util.Nanos.MS;
+
 import dev.starling.core.Bytes;
 import dev.starling.core.Env;
 import dev.starling.srp.peers.KnownPeer;
@@ -24,8 +26,6 @@ import org.jspecify.annotations.Nullable;
  * each. A confirmation therefore costs two requests or one per packet, regardless of what else the caches hold.
  */
 final class ReplicationTracker {
-    private static final long MS = 1_000_000L;
-
     /** The maximum number of remembered ids of published packets, which is more than a typical cache holds. */
     private static final int PUBLISHED_IDS_MAX = 32_768;
 

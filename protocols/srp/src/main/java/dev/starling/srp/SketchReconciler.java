@@ -1,5 +1,7 @@
 package dev.starling.srp;
 
+import static dev.starling.util.Nanos.MS;
+
 import dev.starling.core.Bytes;
 import dev.starling.core.Env;
 import dev.starling.srp.peers.KnownPeer;
@@ -30,7 +32,6 @@ import java.util.function.Consumer;
  * <p>The responder is stateless. The initiator stores the symbols until they decode, and requests more if they do not.
  */
 final class SketchReconciler {
-    private static final long MS = 1_000_000L;
     /** The maximum number of symbols. Caches that differ by more than these can decode are compared by summaries. */
     private static final int SYMBOLS_MAX = 16_384;
 

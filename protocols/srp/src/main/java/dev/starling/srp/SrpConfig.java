@@ -1,5 +1,7 @@
 package dev.starling.srp;
 
+import static dev.starling.util.Nanos.MS;
+
 /**
  * All parameters of the protocol. Times are in nanoseconds and sizes in bytes.
  *
@@ -9,8 +11,6 @@ package dev.starling.srp;
  * @param repair the parameters for detecting and recovering missed packets
  */
 public record SrpConfig(Timers timers, Limits limits, Relay relay, Repair repair) {
-    private static final long MS = 1_000_000L;
-
     /** The defaults, which match the reference implementation wherever interoperability depends on them. */
     public static final SrpConfig DEFAULT =
             new SrpConfig(Timers.DEFAULT, Limits.DEFAULT, Relay.DEFAULT, Repair.DEFAULT);

@@ -1,5 +1,7 @@
 package dev.starling.srp;
 
+import static dev.starling.util.Nanos.MS;
+
 import dev.starling.core.Bytes;
 import dev.starling.core.Env;
 import dev.starling.srp.peers.KnownPeer;
@@ -26,7 +28,6 @@ final class SyncPushQueue {
      */
     static final Bytes MARK = Bytes.utf8("starling/h");
 
-    private static final long MS = 1_000_000L;
     private static final int WAITING_MAX = 32_768;
     private static final int OFFERED_MAX = 32_768;
     private static final int AT_ONCE = 2048;

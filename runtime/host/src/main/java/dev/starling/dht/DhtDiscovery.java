@@ -1,5 +1,7 @@
 package dev.starling.dht;
 
+import static dev.starling.util.Nanos.SECOND;
+
 import dev.starling.core.Bytes;
 import dev.starling.encoding.Multiaddr;
 import dev.starling.encoding.Multihash;
@@ -21,7 +23,6 @@ import java.util.function.Consumer;
  * shared name. Runs on the host's event loop.
  */
 final class DhtDiscovery implements Discovery {
-    private static final long SECOND = 1_000_000_000L;
     /**
      * The backoff between lookups. A lookup queries dozens of nodes, and peers that join later find this one
      * anyway.

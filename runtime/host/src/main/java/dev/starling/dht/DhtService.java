@@ -1,5 +1,7 @@
 package dev.starling.dht;
 
+import static dev.starling.util.Nanos.SECOND;
+
 import dev.starling.core.Bytes;
 import dev.starling.core.Env;
 import dev.starling.core.IpAddress;
@@ -47,7 +49,6 @@ import org.jspecify.annotations.Nullable;
  * on the host's event loop.
  */
 final class DhtService implements HostProtocol {
-    private static final long SECOND = 1_000_000_000L;
     /** The interval at which the routing table is persisted and IPNS renewals are checked. */
     private static final long MAINTENANCE_INTERVAL_NS = 10 * SECOND;
 

@@ -1,5 +1,7 @@
 package dev.starling.reach;
 
+import static dev.starling.util.Nanos.SECOND;
+
 import dev.starling.autonat.AutoNatV1Stream;
 import dev.starling.autonat.DialBackResult;
 import dev.starling.autonat.DialBackStream;
@@ -36,7 +38,6 @@ import org.jspecify.annotations.Nullable;
  * Runs on the host's event loop unless a method states otherwise.
  */
 final class AutoNatClient implements HostProtocol {
-    private static final long SECOND = 1_000_000_000L;
     /** The delay before the first request, because a newly connected peer has other work to do. */
     private static final long INITIAL_DELAY_NS = SECOND;
 

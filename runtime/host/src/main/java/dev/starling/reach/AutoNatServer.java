@@ -1,5 +1,7 @@
 package dev.starling.reach;
 
+import static dev.starling.util.Nanos.MINUTE;
+
 import dev.starling.autonat.AutoNatV1Stream;
 import dev.starling.autonat.DialBackOrder;
 import dev.starling.autonat.DialBackResult;
@@ -44,7 +46,6 @@ final class AutoNatServer implements HostProtocol {
     private static final int DIALS_MAX = 4;
 
     private static final Duration V1_DIAL_TIMEOUT = Duration.ofSeconds(5);
-    private static final long MINUTE_NS = 60_000_000_000L;
     private static final int PER_PEER_PER_MINUTE = 12;
     private static final int PER_PEER_CONCURRENT = 2;
     private static final int TOTAL_PER_MINUTE = 60;
@@ -54,10 +55,9 @@ final class AutoNatServer implements HostProtocol {
 
     private volatile @Nullable ProtocolHost host;
     private final RateTable<PeerId> perPeerRate =
-            new RateTable<>(PER_PEER_PER_MINUTE, MINUTE_NS, PER_PEER_PER_MINUTE, PEERS_MAX);
-    private final RateTable<String> totalRate = new RateTable<>(TOTAL_PER_MINUTE, MINUTE_NS, TOTAL_PER_MINUTE, 1);
-    private final RateTable<String> otherIpRate =
-            new RateTable<>(OTHER_IP_PER_MINUTE, MINUTE_NS, OTHER_IP_PER_MINUTE, 1);
+            new RateTable<>(PER_PEER_PER_MINUTE, MINUTE, PER_PEER_PER_MINUTE, PEERS_MAX);
+    private final RateTable<String> totalRate = new RateTable<>(TOTAL_PER_MINUTE, MINUTE, TOTAL_PER_MINUTE, 1);
+    private final RateTable<String> otherIpRate = new RateTable<>(OTHER_IP_PER_MINUTE, MINUTE, OTHER_IP_PER_MINUTE, 1);
     /** The number of requests in progress for each client. */
     private final Map<PeerId, Integer> inFlight = new HashMap<>();
 

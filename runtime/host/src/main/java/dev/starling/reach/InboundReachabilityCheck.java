@@ -1,5 +1,7 @@
 package dev.starling.reach;
 
+import static dev.starling.util.Nanos.SECOND;
+
 import dev.starling.autonat.AutoNatV1Stream;
 import dev.starling.autonat.DialBackResult;
 import dev.starling.autonat.DialRequestClient;
@@ -31,7 +33,6 @@ import org.jspecify.annotations.Nullable;
  * it to dial back. Runs on the host's event loop unless a method states otherwise.
  */
 final class InboundReachabilityCheck implements HostProtocol {
-    private static final long SECOND = 1_000_000_000L;
     /** The interval between requests, which is also the longest that a request takes. */
     private static final long REQUEST_INTERVAL_NS = 20 * SECOND;
 

@@ -1,5 +1,7 @@
 package dev.starling.reach;
 
+import static dev.starling.util.Nanos.MS;
+
 import dev.starling.core.Bytes;
 import dev.starling.core.Env;
 import dev.starling.encoding.Multiaddr;
@@ -33,7 +35,6 @@ import java.util.List;
  * host's event loop unless a method states otherwise.
  */
 final class LivenessProbe {
-    private static final long MS = 1_000_000L;
     /**
      * The minimum silence that proves a failure. A lost packet is retransmitted after 200 ms and again after another
      * 400 ms.

@@ -9,10 +9,10 @@ import dev.starling.peer.Connection.Identified;
 import dev.starling.peer.protocol.HostConnection;
 import dev.starling.peer.protocol.HostProtocol;
 import dev.starling.peer.protocol.ProtocolHost;
+import dev.starling.util.BoundedMap;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.HashMap;
-import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -33,7 +33,7 @@ final class ObservedAddresses implements HostProtocol {
      * The observers of each address, with their network prefixes so that each network counts once. The newest address
      * comes last.
      */
-    private final Map<Multiaddr, Map<PeerId, IpAddress>> observations = new LinkedHashMap<>();
+    private final Map<Multiaddr, Map<PeerId, IpAddress>> observations = BoundedMap.fifo(ADDRESSES_MAX);
 
     @Override
     public void begin(ProtocolHost given) {
@@ -83,9 +83,6 @@ final class ObservedAddresses implements HostProtocol {
             observers.put(peer, network);
         }
         observations.put(address, observers);
-        if (observations.size() > ADDRESSES_MAX) {
-            observations.remove(observations.keySet().iterator().next());
-        }
     }
 
     /** Returns whether a connection uses a local listening port. Any other observed port cannot accept connections. */

@@ -1,5 +1,7 @@
 package dev.starling.reach;
 
+import static dev.starling.util.Nanos.SECOND;
+
 import dev.starling.core.Env;
 import dev.starling.encoding.Multiaddr;
 import dev.starling.encoding.MultiaddrProtocol;
@@ -27,7 +29,6 @@ import org.jspecify.annotations.Nullable;
 final class RelayReservation {
     private static final String TAG = "relay";
     private static final Duration RELAY_DIAL_TIMEOUT = Duration.ofSeconds(15);
-    private static final long SECOND = 1_000_000_000L;
     private static final int ADDRESSES_MAX = 8;
     /** The bounds for a reservation's assumed lifetime, because the relay's clock may be wrong. */
     private static final long SHORTEST_S = 60;

@@ -1,5 +1,7 @@
 package dev.starling.reach;
 
+import static dev.starling.util.Nanos.SECOND;
+
 import dev.starling.admission.Refusal;
 import dev.starling.admission.ServicePolicy;
 import dev.starling.core.Endpoint;
@@ -60,7 +62,6 @@ import org.jspecify.annotations.Nullable;
  * logged to the {@link System.Logger} {@code dev.starling.relay} at the level DEBUG.
  */
 public final class RelayService implements HostProtocol {
-    private static final long SECOND = 1_000_000_000L;
     private static final long CLOSE_TIMEOUT_NS = 5 * SECOND;
     /**
      * The connection manager weight of a client with a reservation, as in go-libp2p. Its connection is trimmed after

@@ -1,5 +1,7 @@
 package dev.starling.topics;
 
+import static dev.starling.util.Nanos.SECOND;
+
 import dev.starling.core.Bytes;
 import dev.starling.core.IpAddress;
 import dev.starling.encoding.Multiaddr;
@@ -30,7 +32,6 @@ import java.util.function.Function;
  */
 final class RendezvousClient implements HostProtocol, Discovery {
     private static final int POINTS_MAX = 4;
-    private static final long SECOND = 1_000_000_000L;
 
     private final ProtocolHost host;
     /** Returns the source that is assumed for the addresses in records received on a connection. */

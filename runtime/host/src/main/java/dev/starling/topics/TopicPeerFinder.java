@@ -1,5 +1,7 @@
 package dev.starling.topics;
 
+import static dev.starling.util.Nanos.SECOND;
+
 import dev.starling.core.Env;
 import dev.starling.encoding.PeerId;
 import dev.starling.peer.PeerException;
@@ -23,7 +25,6 @@ import org.jspecify.annotations.Nullable;
  * results. Runs on the host's event loop.
  */
 final class TopicPeerFinder {
-    private static final long SECOND = 1_000_000_000L;
     private static final Backoff BACKOFF = Backoff.exponential(SECOND, 60 * SECOND);
     private static final Duration DIAL_TIMEOUT = Duration.ofSeconds(30);
     private static final int DIALS_MAX = 16;

@@ -1,5 +1,7 @@
 package dev.starling.trace;
 
+import static dev.starling.util.Statistics.quantile;
+
 import dev.starling.core.SpanRecord;
 import java.util.ArrayList;
 import java.util.LinkedHashMap;
@@ -154,7 +156,7 @@ public final class TraceStore implements SpanSink {
         long[] sorted = hops.build().sorted().toArray();
         int peers = all.stream().mapToInt(trace -> trace.peers().size()).max().orElse(0);
         synchronized (this) {
-            double median = sorted.length == 0 ? Double.NaN : sorted[sorted.length / 2] / 1e6;
+            double median = quantile(sorted, 0.5) / 1e6;
             return new Statistics(all.size(), spans, bytes, dropped, peers, median);
         }
     }

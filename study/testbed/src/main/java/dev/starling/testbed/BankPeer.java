@@ -19,11 +19,11 @@ import dev.starling.snapshot.SnapshotMessage.SnapshotId;
 import dev.starling.snapshot.SnapshotOutput;
 import dev.starling.snapshot.SnapshotReport;
 import dev.starling.testbed.clock.JobClock;
+import dev.starling.util.BoundedMap;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Collection;
 import java.util.HashMap;
-import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -75,14 +75,7 @@ final class BankPeer {
     private final Outputs outputs = new Outputs();
     private final List<Pending<SnapshotReport>> waiting = new ArrayList<>();
     /** The time at which this bank recorded its state for each recent snapshot. */
-    private final Map<String, Long> recorded = new LinkedHashMap<>() {
-        private static final long serialVersionUID = 1;
-
-        @Override
-        protected boolean removeEldestEntry(Map.Entry<String, Long> eldest) {
-            return size() > RECORDED_MAX;
-        }
-    };
+    private final Map<String, Long> recorded = BoundedMap.fifo(RECORDED_MAX);
 
     private @Nullable BankChannels wire;
     private long tickNs = Env.NEVER;

@@ -3,13 +3,14 @@ package dev.starling.testbed;
 import dev.starling.core.Bytes;
 import dev.starling.peer.World;
 import dev.starling.testbed.clock.JobClock;
+import dev.starling.util.BoundedMap;
+import dev.starling.util.Statistics;
 import java.time.Duration;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.BitSet;
 import java.util.Collection;
 import java.util.Deque;
-import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -35,12 +36,7 @@ final class JobStats {
         int of;
     }
 
-    private final Map<Bytes, Receivers> receivers = new LinkedHashMap<>() {
-        @Override
-        protected boolean removeEldestEntry(Map.Entry<Bytes, Receivers> eldest) {
-            return size() > RETAINED_MAX;
-        }
-    };
+    private final Map<Bytes, Receivers> receivers = BoundedMap.fifo(RETAINED_MAX);
 
     private final Deque<Duration> rtts = new ArrayDeque<>();
     private int pongs;
@@ -207,10 +203,6 @@ final class JobStats {
     }
 
     private double median() {
-        if (rtts.isEmpty()) {
-            return Double.NaN;
-        }
-        long[] sorted = rtts.stream().mapToLong(Duration::toNanos).sorted().toArray();
-        return sorted[sorted.length / 2] / 1e6;
+        return Statistics.median(rtts, rtt -> (double) rtt.toNanos()) / 1e6;
     }
 }

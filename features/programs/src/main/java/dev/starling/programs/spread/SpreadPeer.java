@@ -26,8 +26,8 @@ import dev.starling.programs.frames.StreamLinks;
 import dev.starling.tree.plumtree.PlumtreeConfig;
 import dev.starling.tree.plumtree.PlumtreeMachine;
 import dev.starling.tree.plumtree.PlumtreeMessage;
+import dev.starling.util.BoundedMap;
 import java.time.Duration;
-import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
@@ -88,14 +88,7 @@ public final class SpreadPeer implements AutoCloseable {
     private final Duration period;
     private final AtomicBoolean alone = new AtomicBoolean();
     /** The neighbour that first delivered each recent item. */
-    private final Map<Long, Integer> firstSenders = new LinkedHashMap<>() {
-        private static final long serialVersionUID = 1;
-
-        @Override
-        protected boolean removeEldestEntry(Map.Entry<Long, Integer> eldest) {
-            return size() > FIRST_SENDERS_MAX;
-        }
-    };
+    private final Map<Long, Integer> firstSenders = BoundedMap.fifo(FIRST_SENDERS_MAX);
 
     private volatile boolean closed;
 

@@ -1,5 +1,7 @@
 package dev.starling.wormhole.mailbox;
 
+import static dev.starling.util.Millis.SECOND_MS;
+
 import dev.starling.core.Bytes;
 import dev.starling.core.Env;
 import dev.starling.core.Machine;
@@ -21,7 +23,6 @@ public final class MailboxServer implements Machine<MailboxInput, MailboxOutput>
     private static final int NAME_CHARS_MAX = 200;
     private static final int ID_BYTES = 8;
     private static final int NAMEPLATE_MAX = 999_999;
-    private static final double MS = 1_000;
     private static final char[] BASE_32 = "abcdefghijklmnopqrstuvwxyz234567".toCharArray();
 
     /** The state of one client connection. */
@@ -120,7 +121,7 @@ public final class MailboxServer implements Machine<MailboxInput, MailboxOutput>
             long visitor, String type, Map<String, ? extends @Nullable Object> fields, Env<? super MailboxOutput> env) {
         Map<String, @Nullable Object> message = new LinkedHashMap<>(fields);
         message.put("type", type);
-        message.put("server_tx", env.epochMs() / MS);
+        message.put("server_tx", env.epochMs() / (double) SECOND_MS);
         env.out(new MailboxOutput.Send(visitor, JsonValues.write(message)));
     }
 
@@ -388,7 +389,7 @@ public final class MailboxServer implements Machine<MailboxInput, MailboxOutput>
             refusals++;
             throw new RequestException("the message is too large for this server; shorten it, or send it as a file");
         }
-        stored.put("server_rx", env.epochMs() / MS);
+        stored.put("server_rx", env.epochMs() / (double) SECOND_MS);
         box.messages.add(stored);
         box.bytes += length;
         bytes += length;

@@ -1,5 +1,7 @@
 package dev.starling.bittorrent.dht;
 
+import static dev.starling.util.Nanos.SECOND;
+
 import dev.starling.bittorrent.Bencode;
 import dev.starling.bittorrent.Bencoded;
 import dev.starling.bittorrent.PackedPeers;
@@ -23,7 +25,6 @@ import org.jspecify.annotations.Nullable;
 
 /** This node's part in the IPv4 or the IPv6 DHT (BEP 32). */
 final class DhtNetwork {
-    private static final long SECOND = 1_000_000_000L;
     private static final long QUERY_TIMEOUT_NS = 3 * SECOND;
     private static final long REFRESH_INTERVAL_NS = 5 * 60 * SECOND;
     private static final long BOOTSTRAP_INTERVAL_NS = 10 * SECOND;

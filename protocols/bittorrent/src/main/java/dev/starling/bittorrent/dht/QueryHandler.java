@@ -1,5 +1,7 @@
 package dev.starling.bittorrent.dht;
 
+import static dev.starling.util.Nanos.SECOND;
+
 import dev.starling.bittorrent.Bencode;
 import dev.starling.bittorrent.Bencoded;
 import dev.starling.bittorrent.PackedPeers;
@@ -19,7 +21,6 @@ import java.util.random.RandomGenerator;
 
 /** Responds to DHT queries and stores the announced peers. */
 final class QueryHandler {
-    private static final long SECOND = 1_000_000_000L;
     private static final long PEER_LIFETIME_NS = 30 * 60 * SECOND;
     private static final long TOKEN_NS = 5 * 60 * SECOND;
     private static final int SWARMS_MAX = 5_000;

@@ -2,7 +2,7 @@ package dev.starling.bittorrent.dht;
 
 import dev.starling.core.Bytes;
 import dev.starling.core.IpAddress;
-import java.util.LinkedHashMap;
+import dev.starling.util.BoundedMap;
 import java.util.Map;
 import java.util.Optional;
 import java.util.random.RandomGenerator;
@@ -21,7 +21,7 @@ final class SecureNodeId {
     private static final long MASK_V6 = 0x0103070f1f3f7fffL;
     private static final int CHOICE_MAX = 7;
 
-    private final Map<IpAddress, IpAddress> seen = new LinkedHashMap<>();
+    private final Map<IpAddress, IpAddress> seen = BoundedMap.fifo(VOTES_MAX);
 
     /** Returns a random valid id for an address. Its first 21 bits depend on the address and on its last byte. */
     static Bytes of(IpAddress ip, RandomGenerator random) {
@@ -55,9 +55,6 @@ final class SecureNodeId {
     Optional<IpAddress> seen(IpAddress by, IpAddress at) {
         seen.remove(by);
         seen.put(by, at);
-        if (seen.size() > VOTES_MAX) {
-            seen.remove(seen.keySet().iterator().next());
-        }
         long agreeing = seen.values().stream().filter(at::equals).count();
         return agreeing >= AGREEING && 2 * agreeing > seen.size() ? Optional.of(at) : Optional.empty();
     }

@@ -1,5 +1,7 @@
 package dev.starling.bittorrent.swarm;
 
+import static dev.starling.util.Nanos.SECOND;
+
 import dev.starling.bittorrent.Bencode;
 import dev.starling.bittorrent.Bencoded;
 import dev.starling.core.Bytes;
@@ -26,7 +28,6 @@ final class MetadataExchange {
     /** How many times the metadata is served to one peer. A response costs much more than a request. */
     private static final int TIMES_MAX = 3;
 
-    private static final long SECOND = 1_000_000_000L;
     /** The time after which a silent peer is replaced by another. */
     private static final long TIMEOUT_NS = 10 * SECOND;
     /** The delay before a peer that rejected or ignored a request is asked again. */

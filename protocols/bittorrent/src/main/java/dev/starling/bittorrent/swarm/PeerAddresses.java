@@ -1,5 +1,7 @@
 package dev.starling.bittorrent.swarm;
 
+import static dev.starling.util.Nanos.SECOND;
+
 import dev.starling.core.Endpoint;
 import dev.starling.core.IpAddress;
 import java.util.Comparator;
@@ -12,7 +14,6 @@ final class PeerAddresses {
     private static final int KNOWN_MAX = 2_000;
     private static final int FAILURES_MAX = 6;
     private static final int OWN_DOUBLINGS_MAX = 4;
-    private static final long SECOND = 1_000_000_000L;
     private static final long BACKOFF_NS = 15 * SECOND;
     /** The lowest port that is dialed. Untrusted peers could otherwise direct connections at other services. */
     private static final int PORT_MIN = 1024;

@@ -1,5 +1,7 @@
 package dev.starling.bittorrent.swarm;
 
+import static dev.starling.util.Nanos.SECOND;
+
 import dev.starling.bittorrent.Metainfo;
 import dev.starling.bittorrent.wire.WireMessage;
 import dev.starling.core.Bytes;
@@ -18,7 +20,6 @@ import org.jspecify.annotations.Nullable;
 
 /** The state machine that downloads and uploads one torrent. The package documentation gives an overview. */
 public final class TorrentMachine implements Machine<TorrentInput, TorrentOutput> {
-    private static final long SECOND = 1_000_000_000L;
     private static final long ROUND_NS = 10 * SECOND;
     private static final int OPTIMISTIC_ROUNDS = 3;
     private static final int PER_ADDRESS_MAX = 4;

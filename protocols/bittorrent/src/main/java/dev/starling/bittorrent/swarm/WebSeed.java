@@ -1,5 +1,7 @@
 package dev.starling.bittorrent.swarm;
 
+import static dev.starling.util.Nanos.SECOND;
+
 import dev.starling.bittorrent.Metainfo;
 import dev.starling.bittorrent.wire.WireHandshake;
 import dev.starling.bittorrent.wire.WireMessage;
@@ -21,7 +23,6 @@ import java.util.Set;
  * or over the following pieces if they are requested too.
  */
 public final class WebSeed implements Machine<WebSeed.Input, WebSeed.Output> {
-    private static final long SECOND = 1_000_000_000L;
     private static final int RANGE_BYTES_MAX = 4 << 20;
     private static final long BACKOFF_NS = 10 * SECOND;
     private static final int FAILURES_MAX = 5;

@@ -1,5 +1,7 @@
 package dev.starling.bittorrent.tracker;
 
+import static dev.starling.util.Nanos.SECOND;
+
 import dev.starling.core.Env;
 import dev.starling.core.Machine;
 import java.util.ArrayList;
@@ -13,7 +15,6 @@ import java.util.Set;
  * is asked, and the first answer counts.
  */
 public final class Announcer implements Machine<Announcer.Input, Announcer.AnnounceRequest> {
-    private static final long SECOND = 1_000_000_000L;
     private static final int AGAIN_MIN_SECONDS = 60;
     private static final int AGAIN_MAX_SECONDS = 86_400;
     private static final int FAILED_SECONDS = 30;

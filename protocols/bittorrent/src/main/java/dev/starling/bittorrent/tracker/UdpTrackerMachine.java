@@ -1,5 +1,7 @@
 package dev.starling.bittorrent.tracker;
 
+import static dev.starling.util.Nanos.SECOND;
+
 import dev.starling.bittorrent.PackedPeers;
 import dev.starling.core.Bytes;
 import dev.starling.core.DatagramInput;
@@ -26,7 +28,6 @@ public final class UdpTrackerMachine
     static final int ANNOUNCE = 1;
     static final int ERROR = 3;
 
-    private static final long SECOND = 1_000_000_000L;
     /** The first timeout, which doubles with each try. BEP 15 retries for an hour, but there may be other trackers. */
     private static final long TIMEOUT_NS = 15 * SECOND;
 

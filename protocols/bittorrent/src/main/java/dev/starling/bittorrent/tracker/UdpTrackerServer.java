@@ -1,5 +1,7 @@
 package dev.starling.bittorrent.tracker;
 
+import static dev.starling.util.Nanos.MINUTE;
+
 import dev.starling.bittorrent.PackedPeers;
 import dev.starling.core.Bytes;
 import dev.starling.core.DatagramInput;
@@ -15,7 +17,6 @@ import java.nio.ByteBuffer;
  * longer than the request.
  */
 public final class UdpTrackerServer implements Machine<DatagramInput<Void>, DatagramOutput<Void>> {
-    private static final long MINUTE_NS = 60_000_000_000L;
     private static final int HEADER_BYTES = 16;
     private static final int ANNOUNCE_BYTES = 98;
     private static final int SCRAPE = 2;
@@ -50,7 +51,7 @@ public final class UdpTrackerServer implements Machine<DatagramInput<Void>, Data
             long connection = data.getLong();
             int action = data.getInt();
             int number = data.getInt();
-            long minute = env.nowNs() / MINUTE_NS;
+            long minute = env.nowNs() / MINUTE;
             if (action == UdpTrackerMachine.CONNECT && connection == UdpTrackerMachine.PROTOCOL) {
                 byte[] answer = ByteBuffer.allocate(HEADER_BYTES)
                         .putInt(action)

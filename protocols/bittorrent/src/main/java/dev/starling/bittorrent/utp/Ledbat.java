@@ -1,5 +1,7 @@
 package dev.starling.bittorrent.utp;
 
+import static dev.starling.util.Nanos.MINUTE;
+
 /**
  * LEDBAT congestion control (RFC 6817). The window grows while the queuing delay is below 100 ms and shrinks above it.
  */
@@ -7,7 +9,6 @@ final class Ledbat {
     private static final double TARGET_US = 100_000;
     private static final double GROWTH_BYTES = 3_000;
     private static final double WINDOW_MAX = 8 << 20;
-    private static final long MINUTE_NS = 60_000_000_000L;
     private static final int RECENT = 3;
 
     private final int packetBytes;
@@ -38,7 +39,7 @@ final class Ledbat {
      * @param inFlight the bytes in flight before this acknowledgement
      */
     void acked(int bytes, int delayUs, int inFlight, long nowNs) {
-        if (nowNs - minuteNs > MINUTE_NS || minuteNs == Long.MIN_VALUE) {
+        if (nowNs - minuteNs > MINUTE || minuteNs == Long.MIN_VALUE) {
             previousBaseDelay = minuteNs == Long.MIN_VALUE ? delayUs : baseDelay;
             baseDelay = delayUs;
             minuteNs = nowNs;

@@ -1,5 +1,7 @@
 package dev.starling.bittorrent.utp;
 
+import static dev.starling.util.Nanos.MS;
+
 import dev.starling.core.DatagramOutput;
 import dev.starling.core.Endpoint;
 import dev.starling.core.Env;
@@ -30,7 +32,6 @@ final class UtpStream {
 
     private static final int SACK_BYTES_MAX = 64;
     private static final int REORDER_SLOTS = 1_024;
-    private static final long MS = 1_000_000L;
     private static final long DELAYED_ACK_NS = 10 * MS;
     private static final long INITIAL_RTO_NS = 1_000 * MS;
     private static final long RTO_MIN_NS = 500 * MS;

@@ -1,5 +1,7 @@
 package dev.starling.kad.wire;
 
+import static dev.starling.util.Nanos.SECOND;
+
 import dev.starling.core.Bytes;
 import dev.starling.core.Env;
 import dev.starling.core.LayerInput;
@@ -17,7 +19,6 @@ import java.util.Optional;
  * responses that its owner has encoded with {@link #framed}.
  */
 public final class KadStream implements Machine<LayerInput, LayerOutput<Optional<KadMessage>>> {
-    private static final long SECOND = 1_000_000_000L;
     private static final long RESPONSE_TIMEOUT_NS = 10 * SECOND;
     private static final long IDLE_NS = 60 * SECOND;
 

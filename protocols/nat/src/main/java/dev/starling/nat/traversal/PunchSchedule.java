@@ -1,5 +1,7 @@
 package dev.starling.nat.traversal;
 
+import static dev.starling.util.Nanos.MS;
+
 import java.util.ArrayList;
 import java.util.List;
 
@@ -28,7 +30,6 @@ public final class PunchSchedule {
         RELAY
     }
 
-    private static final long MS = 1_000_000L;
     private static final long DURATION_NS = 6_000 * MS;
     private static final long[] PINGS_NS = {0, 500 * MS, 2000 * MS};
 

@@ -1,5 +1,7 @@
 package dev.starling.tree.rstp;
 
+import static dev.starling.util.Nanos.SECOND;
+
 import dev.starling.core.Env;
 import dev.starling.core.Machine;
 import dev.starling.core.OverlayInput;
@@ -19,7 +21,6 @@ import org.jspecify.annotations.Nullable;
 /** The state machine of an RSTP bridge. The package documentation describes the protocol. */
 public final class RstpMachine
         implements Machine<OverlayInput<RstpMessage, Publish>, OverlayOutput<RstpMessage, RstpEvent>> {
-    private static final long SECOND_NS = 1_000_000_000;
     /** The maximum number of transitions per port for one input. Exceeding it indicates a bug. */
     private static final int TRANSITIONS_MAX = 1000;
 
@@ -200,11 +201,11 @@ public final class RstpMachine
             }
             while (port.txCount > 0 && bridge.expired(port.txCountDownNs)) {
                 port.txCount--;
-                port.txCountDownNs += SECOND_NS;
+                port.txCountDownNs += SECOND;
             }
             if (port.newInfo && port.txCount < config.transmitHold()) {
                 if (port.txCount == 0) {
-                    port.txCountDownNs = bridge.nowNs + SECOND_NS;
+                    port.txCountDownNs = bridge.nowNs + SECOND;
                 }
                 port.txCount++;
                 port.newInfo = false;

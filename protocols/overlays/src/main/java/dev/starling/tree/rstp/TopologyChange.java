@@ -1,5 +1,7 @@
 package dev.starling.tree.rstp;
 
+import static dev.starling.util.Nanos.SECOND;
+
 import dev.starling.tree.rstp.Port.Change;
 import dev.starling.tree.rstp.RstpMessage.Role;
 
@@ -8,8 +10,6 @@ import dev.starling.tree.rstp.RstpMessage.Role;
  * addresses, so the change is propagated along the tree.
  */
 final class TopologyChange {
-    private static final long SECOND_NS = 1_000_000_000;
-
     private TopologyChange() {}
 
     /** Makes at most one transition, and returns whether it made one. */
@@ -66,7 +66,7 @@ final class TopologyChange {
     /** Starts the topology change timer unless it is running (§17.21.7). */
     private static void start(Bridge bridge, Port port) {
         if (bridge.expired(port.tcWhileNs)) {
-            port.tcWhileNs = bridge.nowNs + bridge.config.helloNs() + SECOND_NS;
+            port.tcWhileNs = bridge.nowNs + bridge.config.helloNs() + SECOND;
             port.newInfo = true;
         }
     }

@@ -1,5 +1,7 @@
 package dev.starling.srp.cache;
 
+import static dev.starling.util.Nanos.MS;
+
 import dev.starling.core.Bytes;
 import dev.starling.core.IpAddress;
 import dev.starling.srp.sketch.DifferenceEstimator;
@@ -43,7 +45,6 @@ public final class PacketCache<P> {
     /** The divisor of the capacity that limits the local publications that are evicted last. */
     private static final int PUBLISHED_SHARE = 4;
 
-    private static final long MS = 1_000_000L;
     private static final Outcome DUPLICATE = new Outcome.Duplicate();
     private static final Outcome INSERTED = new Outcome.Inserted(List.of());
 

@@ -1,5 +1,8 @@
 package dev.starling.srp.cache;
 
+import static dev.starling.util.Millis.SECOND_MS;
+import static dev.starling.util.Nanos.MS;
+
 /**
  * Computes the lifetime of a PUBLISH packet (docs/protocol/srp.md §4). The frame has no creation time, but the packet
  * id does not cover the ttl. Each Starling peer that passes on a cached packet therefore writes the remaining lifetime
@@ -22,9 +25,6 @@ public final class PacketLifetime {
      * The maximum time for which peers outside a packet's group cache it, unless more than 12 h were requested: 6 h.
      */
     static final long FOREIGN_MAX_MS = DEFAULT_MS;
-
-    private static final long MS = 1_000_000L;
-    private static final long SECOND_MS = 1000;
 
     /**
      * The value from which the ttl of a stored packet is an absolute time in seconds since 1970. No lifetime in

@@ -1,6 +1,7 @@
 package dev.starling.srp.group;
 
 import dev.starling.core.Bytes;
+import dev.starling.util.BoundedMap;
 import java.util.LinkedHashMap;
 import java.util.SequencedMap;
 
@@ -26,7 +27,7 @@ public final class ReplayWindow {
     private static final Expiry UNCHECKED = new Expiry(new FloorKey(Bytes.EMPTY, 0), Long.MIN_VALUE);
 
     private final SequencedMap<Bytes, Expiry> messages = new LinkedHashMap<>();
-    private final SequencedMap<FloorKey, Long> floors = new LinkedHashMap<>();
+    private final SequencedMap<FloorKey, Long> floors = BoundedMap.fifo(FLOORS_MAX);
 
     /** Returns whether the message has expired. */
     public static boolean isExpired(StrictGroupCipher.Content content, long nowMs) {
@@ -61,9 +62,6 @@ public final class ReplayWindow {
             floors.putLast(
                     oldest.floorKey(),
                     Math.max(oldest.endsMs(), floors.getOrDefault(oldest.floorKey(), Long.MIN_VALUE)));
-            if (floors.size() > FLOORS_MAX) {
-                floors.pollFirstEntry();
-            }
         }
     }
 }

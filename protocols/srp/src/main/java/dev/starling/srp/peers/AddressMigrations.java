@@ -1,5 +1,7 @@
 package dev.starling.srp.peers;
 
+import static dev.starling.util.Nanos.SECOND;
+
 import dev.starling.core.Bytes;
 import dev.starling.core.Endpoint;
 import dev.starling.tables.ExpiringMap;
@@ -10,7 +12,6 @@ import dev.starling.tables.ExpiringMap;
  * peer that has really moved misses nothing.
  */
 public final class AddressMigrations {
-    private static final long SECOND = 1_000_000_000L;
     private static final int MAX = 256;
     /** The time for which a validated endpoint must stay silent before another replaces it. */
     private static final long SILENCE_NS = 3 * SECOND;

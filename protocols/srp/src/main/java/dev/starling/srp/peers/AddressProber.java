@@ -1,5 +1,7 @@
 package dev.starling.srp.peers;
 
+import static dev.starling.util.Nanos.SECOND;
+
 import dev.starling.core.Bytes;
 import dev.starling.core.Endpoint;
 import dev.starling.srp.peers.AddressBook.Address;
@@ -15,7 +17,6 @@ import java.util.random.RandomGenerator;
  * address that responds.
  */
 public final class AddressProber {
-    private static final long SECOND = 1_000_000_000L;
     private static final long PROBE_INTERVAL_NS = 60 * SECOND;
     private static final long ISOLATED_INTERVAL_NS = 2 * SECOND;
 

@@ -1,5 +1,7 @@
 package dev.starling.srp.peers;
 
+import static dev.starling.util.Nanos.MS;
+
 import dev.starling.core.Bytes;
 import dev.starling.core.Env;
 import java.util.ArrayList;
@@ -26,7 +28,6 @@ import org.jspecify.annotations.Nullable;
  * while after one has disappeared, the others are asked to confirm whenever they are silent.
  */
 public final class FeederSelector {
-    private static final long MS = 1_000_000L;
     private static final long RETRY_NS = 500 * MS;
     private static final int REQUESTS_MAX = 3;
     private static final long WATCH_NS = 900 * MS;

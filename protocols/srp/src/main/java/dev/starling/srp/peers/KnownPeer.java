@@ -1,5 +1,7 @@
 package dev.starling.srp.peers;
 
+import static dev.starling.util.Nanos.SECOND;
+
 import dev.starling.core.Bytes;
 import dev.starling.core.Endpoint;
 import dev.starling.srp.group.GroupBloomFilter;
@@ -12,7 +14,6 @@ import org.jspecify.annotations.Nullable;
 
 /** The mutable state that this peer holds for another peer. It is an entry of the {@link PeerTable}. */
 public final class KnownPeer {
-    private static final long SECOND = 1_000_000_000L;
     /**
      * The idle heartbeat period in sixteenths of the normal one: 25 s for a heartbeat of 15 s. Some routers drop a NAT
      * mapping after 30 s.

@@ -1,5 +1,7 @@
 package dev.starling.srp.sending;
 
+import static dev.starling.util.Nanos.MS;
+
 /**
  * The congestion controller and pacer for one endpoint (docs/protocol/srp.md §20). Version 6 has no acknowledgements,
  * so pings are interleaved with the data. Each pong yields an RTT sample and, from a Starling peer, the number of
@@ -13,7 +15,6 @@ public final class CongestionController {
     /** The maximum interval between datagrams, so that a silent path is always retried. */
     static final long SLOWEST_NS = 100_000_000L;
 
-    private static final long MS = 1_000_000L;
     private static final int WINDOW_FIRST = 16;
     private static final int WINDOW_MIN = 2;
     private static final int WINDOW_MAX = 4096;

@@ -1,5 +1,7 @@
 package dev.starling.srp.sending;
 
+import static dev.starling.util.Nanos.SECOND;
+
 import dev.starling.core.Bytes;
 import dev.starling.tables.ExpiringMap;
 import java.util.List;
@@ -13,8 +15,6 @@ import java.util.List;
  * one slot for all short-lived ones.
  */
 public final class SeenPackets {
-    private static final long SECOND = 1_000_000_000L;
-
     /**
      * The limit of the short partition, for the ids of all packets other than messages, which last one or two ticks.
      */

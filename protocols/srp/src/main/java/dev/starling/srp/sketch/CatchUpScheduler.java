@@ -1,5 +1,7 @@
 package dev.starling.srp.sketch;
 
+import static dev.starling.util.Nanos.MS;
+
 import dev.starling.core.Bytes;
 import java.util.random.RandomGenerator;
 import org.jspecify.annotations.Nullable;
@@ -11,8 +13,6 @@ import org.jspecify.annotations.Nullable;
  * endlessly.
  */
 public final class CatchUpScheduler {
-    private static final long MS = 1_000_000L;
-
     /** The number of packets that counts as many, both for a neighbour's lead and for a run of pushed packets. */
     private static final int MANY_PACKETS = 32;
 

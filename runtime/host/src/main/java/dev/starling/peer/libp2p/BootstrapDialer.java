@@ -1,5 +1,7 @@
 package dev.starling.peer.libp2p;
 
+import static dev.starling.util.Nanos.SECOND;
+
 import dev.starling.core.Env;
 import dev.starling.encoding.Multiaddr;
 import dev.starling.encoding.MultiaddrProtocol;
@@ -25,7 +27,6 @@ import org.jspecify.annotations.Nullable;
  * the host's event loop.
  */
 final class BootstrapDialer {
-    private static final long SECOND = 1_000_000_000L;
     private static final long INITIAL_BACKOFF_NS = 2 * SECOND;
     private static final long MAX_BACKOFF_NS = 300 * SECOND;
     /** The longest backoff without any connection, when only the bootstrap peers can help. */

@@ -1,5 +1,9 @@
 package dev.starling.peer.protocol;
 
+import static dev.starling.util.Millis.MINUTE_MS;
+import static dev.starling.util.Millis.SECOND_MS;
+import static dev.starling.util.Nanos.SECOND;
+
 import dev.starling.core.Env;
 import dev.starling.peer.PeerException;
 import dev.starling.peer.Pending;
@@ -17,9 +21,6 @@ import java.util.OptionalLong;
  * otherwise.
  */
 public class CircuitQuota implements RelayLimit {
-    private static final long SECOND = 1_000_000_000L;
-    private static final long SECOND_MS = 1000;
-    private static final long MINUTE_MS = 60 * SECOND_MS;
     /** A longer limit is effectively unlimited, and would overflow. */
     private static final long SECONDS_MAX = Integer.MAX_VALUE;
     /** A reserve that lets the last write and the end of its stream arrive before the limit. */

@@ -1,5 +1,7 @@
 package dev.starling.peer.serving;
 
+import static dev.starling.util.Nanos.SECOND;
+
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.LongSupplier;
 
@@ -8,8 +10,6 @@ import java.util.function.LongSupplier;
  * permits it. This class is thread-safe.
  */
 public final class BandwidthLimiter {
-    private static final long SECOND = 1_000_000_000L;
-
     private final LongSupplier bytesPerSecond;
     private final AtomicLong paidNs = new AtomicLong(Long.MIN_VALUE);
     private volatile long lastRate;

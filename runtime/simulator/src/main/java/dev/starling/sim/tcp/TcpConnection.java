@@ -1,5 +1,7 @@
 package dev.starling.sim.tcp;
 
+import static dev.starling.util.Nanos.SECOND;
+
 import dev.starling.core.Endpoint;
 import dev.starling.sim.time.VirtualTime;
 import org.jspecify.annotations.Nullable;
@@ -17,8 +19,6 @@ import org.jspecify.annotations.Nullable;
  * </pre>
  */
 public final class TcpConnection {
-    private static final long SECOND = 1_000_000_000;
-
     /** The callback for the result of a dial. */
     public interface DialListener {
         void connected(TcpConnection connection);

@@ -1,8 +1,8 @@
 package dev.starling.net.quic;
 
+import dev.starling.util.BoundedMap;
 import java.net.InetSocketAddress;
 import java.util.HashMap;
-import java.util.LinkedHashMap;
 import java.util.Map;
 import java.util.SequencedMap;
 
@@ -18,7 +18,7 @@ final class AmplificationGuard {
 
     private static final int CREDIT_BYTES_MAX = 1 << 20;
 
-    private final SequencedMap<InetSocketAddress, Integer> credits = new LinkedHashMap<>();
+    private final SequencedMap<InetSocketAddress, Integer> credits = BoundedMap.fifo(ADDRESSES_MAX);
     /** The addresses from which authentic packets of established connections have come. */
     private final Map<InetSocketAddress, QuicLink> newPaths = new HashMap<>();
 
@@ -32,9 +32,6 @@ final class AmplificationGuard {
 
     void received(InetSocketAddress from, int bytes) {
         credits.putLast(from, Math.min(CREDIT_BYTES_MAX, credits.getOrDefault(from, 0) + FACTOR * bytes));
-        if (credits.size() > ADDRESSES_MAX) {
-            credits.pollFirstEntry();
-        }
     }
 
     /** Pays for a datagram, or returns false if it must not be sent. */

@@ -5,7 +5,7 @@ import dev.starling.identity.CertificateRefused;
 import dev.starling.identity.ProofVerifier;
 import dev.starling.identity.PublicKey;
 import dev.starling.identity.RemoteCertificate;
-import java.util.LinkedHashMap;
+import dev.starling.util.BoundedMap;
 import java.util.Map;
 
 /**
@@ -17,14 +17,7 @@ final class CachingProofVerifier implements ProofVerifier {
 
     private record Signed(PublicKey key, Bytes message, Bytes signature) {}
 
-    private final Map<Signed, Boolean> good = new LinkedHashMap<>() {
-        private static final long serialVersionUID = 1L;
-
-        @Override
-        protected boolean removeEldestEntry(Map.Entry<Signed, Boolean> eldest) {
-            return size() > CACHE_SIZE;
-        }
-    };
+    private final Map<Signed, Boolean> good = BoundedMap.fifo(CACHE_SIZE);
 
     @Override
     public boolean signature(PublicKey key, Bytes message, Bytes signature) {

@@ -1,5 +1,7 @@
 package dev.starling.lab.topics;
 
+import static dev.starling.util.Nanos.SECOND;
+
 import dev.starling.core.Bytes;
 import dev.starling.core.Env;
 import dev.starling.core.Span;
@@ -30,7 +32,6 @@ import java.util.random.RandomGenerator;
 final class TopicNetwork {
     private static final String TOPIC = "topic";
     private static final long EPOCH_MS = 1_800_000_000_000L;
-    private static final long SECOND = 1_000_000_000L;
 
     private final TopicsExperiment.Settings settings;
     private final EventQueue events = new EventQueue();

@@ -1,10 +1,13 @@
 package dev.starling.lab.topics;
 
+import static dev.starling.util.Nanos.MS;
+
 import dev.starling.core.Bytes;
 import dev.starling.gossipsub.GossipCount;
 import dev.starling.lab.OptionRange;
 import dev.starling.sim.crowd.Graph;
 import dev.starling.sim.crowd.Graphs;
+import dev.starling.util.Statistics;
 import java.nio.ByteBuffer;
 import java.time.Duration;
 import java.util.Arrays;
@@ -16,7 +19,6 @@ public final class TopicsExperiment {
     private static final Duration BEFORE = Duration.ofSeconds(5);
 
     private static final Duration AFTER = Duration.ofSeconds(4);
-    private static final double NS_PER_MS = 1e6;
 
     /**
      * The settings of a run.
@@ -133,8 +135,6 @@ public final class TopicsExperiment {
     }
 
     private double ms(double share) {
-        return deliveries == 0
-                ? Double.NaN
-                : delaysNs[(int) Math.min(deliveries - 1L, (long) (share * deliveries))] / NS_PER_MS;
+        return Statistics.quantile(delaysNs, deliveries, share) / MS;
     }
 }

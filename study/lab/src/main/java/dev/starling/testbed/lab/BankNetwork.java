@@ -1,5 +1,7 @@
 package dev.starling.testbed.lab;
 
+import static dev.starling.util.Nanos.MS;
+
 import dev.starling.core.Bytes;
 import dev.starling.core.Env;
 import dev.starling.core.Machine;
@@ -29,7 +31,6 @@ import java.util.random.RandomGenerator;
  */
 final class BankNetwork {
     static final long TOKENS_EACH = 1000;
-    private static final long MS = 1_000_000;
     private static final long TIMEOUT_NS = 200 * MS;
     private static final double DUPLICATION_RATE = 0.05;
 

@@ -1,5 +1,7 @@
 package dev.starling.testbed.lab;
 
+import static dev.starling.util.Millis.MINUTE_MS;
+
 import dev.starling.core.Bytes;
 import dev.starling.encoding.PeerId;
 import dev.starling.kad.KadConfig;
@@ -21,10 +23,9 @@ import java.util.SplittableRandom;
  * @param defended whether nodes widen a query when a key has improbably many close neighbours
  */
 public record EclipseExperiment(int peers, int hostile, boolean defended, int searches) implements Experiment {
-    private static final int MINUTE = 60_000;
-    private static final int JOINING = 5 * MINUTE;
-    private static final int SETTLING = 3 * MINUTE;
-    private static final int SEARCHING = 2 * MINUTE;
+    private static final int JOINING = 5 * MINUTE_MS;
+    private static final int SETTLING = 3 * MINUTE_MS;
+    private static final int SEARCHING = 2 * MINUTE_MS;
     /** The factor by which the attackers are closer to the key than the closest honest node is expected to be. */
     private static final int CLOSER = 16;
 
@@ -63,7 +64,7 @@ public record EclipseExperiment(int peers, int hostile, boolean defended, int se
         if (early) {
             provide(network, key);
         }
-        network.joinGradually(peers, peers + hostile, MINUTE);
+        network.joinGradually(peers, peers + hostile, MINUTE_MS);
         network.runTo(network.tick() + SETTLING);
         if (!early) {
             provide(network, key);
@@ -73,7 +74,7 @@ public record EclipseExperiment(int peers, int hostile, boolean defended, int se
 
     private void provide(KadNetwork network, Bytes key) {
         network.startQuery(honest(network), new KadWish.Provide(key));
-        network.runTo(network.tick() + MINUTE);
+        network.runTo(network.tick() + MINUTE_MS);
     }
 
     /** Generates attacker IDs by brute force until enough are close to the key. */

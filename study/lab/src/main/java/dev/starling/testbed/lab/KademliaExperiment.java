@@ -1,5 +1,9 @@
 package dev.starling.testbed.lab;
 
+import static dev.starling.util.Millis.HOUR_MS;
+import static dev.starling.util.Millis.MINUTE_MS;
+import static dev.starling.util.Millis.SECOND_MS;
+
 import dev.starling.core.Bytes;
 import dev.starling.encoding.PeerId;
 import dev.starling.kad.KadConfig;
@@ -9,6 +13,7 @@ import dev.starling.kad.wire.KadKey;
 import dev.starling.kad.wire.KadPeer;
 import dev.starling.lab.OptionRange;
 import dev.starling.lab.kad.KadNetwork;
+import dev.starling.util.Statistics;
 import java.util.ArrayList;
 import java.util.HashSet;
 import java.util.List;
@@ -34,14 +39,11 @@ import java.util.SplittableRandom;
  * @param searches the number of lookups of each kind
  */
 public record KademliaExperiment(int peers, double churn, int minutes, int searches) implements Experiment {
-    private static final int SECOND = 1000;
-    private static final int MINUTE = 60 * SECOND;
-    private static final int HOUR = 60 * MINUTE;
     /** The warm-up time, after which every bucket of a routing table has been refreshed. */
-    private static final int BEFORE = 20 * MINUTE;
+    private static final int BEFORE = 20 * MINUTE_MS;
 
     /** The time allowed at the end for the slowest lookup to finish. */
-    private static final int LAST = 2 * MINUTE;
+    private static final int LAST = 2 * MINUTE_MS;
 
     public KademliaExperiment {
         OptionRange.atLeast("--peers", peers, 2);
@@ -52,8 +54,8 @@ public record KademliaExperiment(int peers, double churn, int minutes, int searc
 
     @Override
     public Outcome run(long seed) {
-        int length = minutes * MINUTE;
-        int leaving = (int) Math.round(peers * churn * length / HOUR);
+        int length = minutes * MINUTE_MS;
+        int leaving = (int) Math.round(peers * churn * length / HOUR_MS);
         KadNetwork network = new KadNetwork(seed, peers + leaving, List.of(), KadConfig.DEFAULT);
         network.warmUp(peers, BEFORE);
         Tally tally = new Tally(network, new SplittableRandom(seed));
@@ -62,7 +64,7 @@ public record KademliaExperiment(int peers, double churn, int minutes, int searc
         int left = 0;
         int begun = 0;
         while (network.tick() < begin + length) {
-            network.runTo(network.tick() + SECOND);
+            network.runTo(network.tick() + SECOND_MS);
             double share = (double) (network.tick() - begin) / length;
             for (; left < leaving * share; left++) {
                 network.kill(network.randomNode());
@@ -75,7 +77,7 @@ public record KademliaExperiment(int peers, double churn, int minutes, int searc
         }
         double rate = (network.messages() - messages) / (minutes * 60.0) / peers;
         for (int end = network.tick() + LAST; network.tick() < end && !network.isIdle(); ) {
-            network.runTo(network.tick() + SECOND);
+            network.runTo(network.tick() + SECOND_MS);
             tally.take();
         }
         return tally.put(new Outcome(seed)).with("messages", rate);
@@ -101,7 +103,7 @@ public record KademliaExperiment(int peers, double churn, int minutes, int searc
 
         /** Returns a random node that has been online for at least a minute. */
         private int settled() {
-            return network.randomNodeJoinedBefore(network.tick() - MINUTE);
+            return network.randomNodeJoinedBefore(network.tick() - MINUTE_MS);
         }
 
         void begin() {
@@ -159,19 +161,9 @@ public record KademliaExperiment(int peers, double churn, int minutes, int searc
             return outcome.with("found", (double) foundMs.size() / membersSought)
                     .with("closest", (double) closestFound / closestSought)
                     .with("provided", (double) providerMs.size() / providersSought)
-                    .with("foundMs", median(foundMs))
-                    .with("provideMs", median(provideMs))
-                    .with("providerMs", median(providerMs));
-        }
-
-        private static double median(List<Integer> values) {
-            return values.isEmpty()
-                    ? Double.NaN
-                    : values.stream()
-                            .sorted()
-                            .skip(values.size() / 2)
-                            .findFirst()
-                            .orElseThrow();
+                    .with("foundMs", Statistics.median(foundMs, ms -> ms))
+                    .with("provideMs", Statistics.median(provideMs, ms -> ms))
+                    .with("providerMs", Statistics.median(providerMs, ms -> ms));
         }
     }
 }

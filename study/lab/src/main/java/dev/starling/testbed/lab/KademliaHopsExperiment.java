@@ -10,6 +10,7 @@ import dev.starling.sim.crowd.Crowd;
 import dev.starling.sim.crowd.CrowdWatch;
 import dev.starling.sim.crowd.Links;
 import dev.starling.sim.crowd.RunSeeds;
+import dev.starling.util.Statistics;
 import java.util.Arrays;
 import java.util.List;
 import java.util.SplittableRandom;
@@ -74,17 +75,14 @@ public record KademliaHopsExperiment(int peers, int atOnce, int paths, int looku
                 .with("hops", median(hops))
                 .with("rounds", median(rounds))
                 .with("asked", median(asked))
-                .with("hopsMean", Arrays.stream(hops).average().orElse(Double.NaN))
-                .with("roundsMean", Arrays.stream(rounds).average().orElse(Double.NaN))
+                .with("hopsMean", Statistics.mean(hops))
+                .with("roundsMean", Statistics.mean(rounds))
                 .with("hopsExpected", expectedHops(peers, config.closest()))
                 .with("success", (double) found / lookups);
     }
 
     private static double median(double[] values) {
-        double[] sorted = values.clone();
-        Arrays.sort(sorted);
-        int middle = sorted.length / 2;
-        return sorted.length % 2 == 1 ? sorted[middle] : (sorted[middle - 1] + sorted[middle]) / 2;
+        return Statistics.interpolatedQuantile(Arrays.stream(values).sorted().toArray(), 0.5);
     }
 
     private static final class Watch implements CrowdWatch<LookupNode.Frame, Lookup<Integer>> {

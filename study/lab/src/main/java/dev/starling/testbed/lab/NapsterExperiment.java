@@ -15,6 +15,7 @@ import dev.starling.sim.crowd.Crowd;
 import dev.starling.sim.crowd.CrowdWatch;
 import dev.starling.sim.crowd.Links;
 import dev.starling.sim.crowd.RunSeeds;
+import dev.starling.util.Statistics;
 import java.time.Duration;
 import java.util.Arrays;
 import java.util.SplittableRandom;
@@ -227,17 +228,13 @@ public record NapsterExperiment(
                     .with("load", load)
                     .with("waitMs", Arrays.stream(sorted).average().orElse(serviceMs > 0 ? Double.NaN : 0))
                     .with("predictedWaitMs", load < 1 ? serviceMs + load * serviceMs / (2 * (1 - load)) : Double.NaN)
-                    .with("waitP50Ms", percentile(sorted, 50))
-                    .with("waitP99Ms", percentile(sorted, 99))
+                    .with("waitP50Ms", Statistics.percentile(sorted, 50))
+                    .with("waitP99Ms", Statistics.percentile(sorted, 99))
                     .with("latencyMs", latency / answered)
                     .with("queueMax", queueMax)
                     .with("timedOut", (double) timedOut / searches)
                     .with("messages", (double) messages)
                     .with("bytes", (double) bytes);
-        }
-
-        private static double percentile(double[] sorted, int percent) {
-            return sorted.length == 0 ? Double.NaN : sorted[Math.ceilDiv(percent * sorted.length, 100) - 1];
         }
     }
 }

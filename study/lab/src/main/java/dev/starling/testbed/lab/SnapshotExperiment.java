@@ -1,5 +1,7 @@
 package dev.starling.testbed.lab;
 
+import static dev.starling.util.Nanos.MS;
+
 import dev.starling.lab.OptionRange;
 import dev.starling.lab.bank.ChannelContentsChecker;
 import dev.starling.lab.bank.ConservationChecker;
@@ -39,7 +41,6 @@ public record SnapshotExperiment(
         int snapshots,
         int payEveryMs)
         implements Experiment {
-    private static final long MS = 1_000_000;
 
     public SnapshotExperiment {
         OptionRange.between("--peers", peers, 2, 1000);

@@ -1,5 +1,6 @@
 package dev.starling.testbed.lab;
 
+import dev.starling.util.Statistics;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.LinkedHashMap;
@@ -86,7 +87,7 @@ public final class Summary {
         double[] sorted =
                 Arrays.stream(all).filter(n -> !Double.isNaN(n)).sorted().toArray();
         int n = sorted.length;
-        double mean = Arrays.stream(sorted).average().orElse(Double.NaN);
+        double mean = Statistics.mean(sorted);
         double squares = Arrays.stream(sorted).map(x -> (x - mean) * (x - mean)).sum();
         double sd = n == 0 ? Double.NaN : n == 1 ? 0 : Math.sqrt(squares / (n - 1));
         return new Spread(
@@ -94,20 +95,11 @@ public final class Summary {
                 all.length - n,
                 mean,
                 sd,
-                percentile(sorted, 0),
-                percentile(sorted, 50),
-                percentile(sorted, 90),
-                percentile(sorted, 99),
-                percentile(sorted, 100));
-    }
-
-    /** Returns a percentile by the nearest-rank method. */
-    private static double percentile(double[] sorted, int percent) {
-        if (sorted.length == 0) {
-            return Double.NaN;
-        }
-        int rank = Math.ceilDiv(percent * sorted.length, 100);
-        return sorted[Math.max(0, rank - 1)];
+                Statistics.percentile(sorted, 0),
+                Statistics.percentile(sorted, 50),
+                Statistics.percentile(sorted, 90),
+                Statistics.percentile(sorted, 99),
+                Statistics.percentile(sorted, 100));
     }
 
     private static double[] meanRow(List<double[]> rows) {

@@ -10,6 +10,7 @@ import dev.starling.swarming.SwarmingConfig;
 import dev.starling.swarming.SwarmingEvent;
 import dev.starling.swarming.SwarmingMachine;
 import dev.starling.swarming.SwarmingMessage;
+import dev.starling.util.Statistics;
 import java.time.Duration;
 import java.util.Arrays;
 import java.util.BitSet;
@@ -284,14 +285,10 @@ public record SwarmExperiment(
                     .mapToDouble(peer -> (doneAt[peer] - cameAt[peer]) / (double) TICKS_A_SECOND)
                     .sorted()
                     .toArray();
-            outcome.with(name + "Seconds", Arrays.stream(seconds).average().orElse(Double.NaN))
-                    .with(name + "P50", percentile(seconds, 50))
-                    .with(name + "P90", percentile(seconds, 90))
+            outcome.with(name + "Seconds", Statistics.mean(seconds))
+                    .with(name + "P50", Statistics.percentile(seconds, 50))
+                    .with(name + "P90", Statistics.percentile(seconds, 90))
                     .with(name + "Missing", from == to ? Double.NaN : 1 - (double) seconds.length / (to - from));
-        }
-
-        private static double percentile(double[] sorted, int percent) {
-            return sorted.length == 0 ? Double.NaN : sorted[Math.ceilDiv(percent * sorted.length, 100) - 1];
         }
     }
 }

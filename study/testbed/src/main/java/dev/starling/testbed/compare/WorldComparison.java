@@ -7,6 +7,7 @@ import dev.starling.sim.Rule;
 import dev.starling.sim.SimulatedWorld;
 import dev.starling.testbed.MainJob;
 import dev.starling.testbed.Progress;
+import dev.starling.util.Statistics;
 import java.time.Duration;
 import java.util.List;
 
@@ -98,12 +99,12 @@ public record WorldComparison(WorldRun real, WorldRun simulated, long[] added) {
 
     /** Returns the median overhead of the real machine per trip, in milliseconds. */
     public double addedMsP50() {
-        return added[added.length / 2] / 1e6;
+        return Statistics.quantile(added, 0.5) / 1e6;
     }
 
     /** Returns the 90th percentile of the real machine's overhead per trip, in milliseconds. */
     public double addedMsP90() {
-        return added[(int) (0.9 * added.length)] / 1e6;
+        return Statistics.quantile(added, 0.9) / 1e6;
     }
 
     /** Returns the ratio of a simulated percentile to the real one. */

@@ -5,6 +5,7 @@ import dev.starling.testbed.MainJob;
 import dev.starling.testbed.Progress;
 import dev.starling.testbed.observe.Observation;
 import dev.starling.testbed.observe.Watch;
+import dev.starling.util.Statistics;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.HashMap;
@@ -156,8 +157,6 @@ public record WorldRun(
 
     /** Returns the delay quantile in nanoseconds for a fraction from 0 to 1. */
     public double delayNs(double share) {
-        return delaysNs.length == 0
-                ? Double.NaN
-                : delaysNs[(int) Math.min(delaysNs.length - 1, share * delaysNs.length)];
+        return Statistics.quantile(delaysNs, share);
     }
 }

@@ -1,5 +1,7 @@
 package dev.starling.testbed.srp;
 
+import static dev.starling.util.Nanos.SECOND;
+
 import dev.starling.core.Bytes;
 import dev.starling.core.DatagramInput;
 import dev.starling.core.Endpoint;
@@ -140,7 +142,7 @@ final class AttackExperiment {
      * bystander's.
      */
     private void forgeFromNowOn(Endpoint bystander) {
-        network.simulator.at(network.nowNs() + SimulatedSrpNetwork.SECOND / 4, () -> {
+        network.simulator.at(network.nowNs() + SECOND / 4, () -> {
             for (AttackerBehaviour hostile : attackers.values()) {
                 if (!hostile.overheard.isEmpty()) {
                     DatagramInput.Received<SrpCommand> copy = network.pickRandom(hostile.overheard);

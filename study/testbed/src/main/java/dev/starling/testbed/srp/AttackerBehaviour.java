@@ -1,5 +1,7 @@
 package dev.starling.testbed.srp;
 
+import static dev.starling.util.Nanos.SECOND;
+
 import dev.starling.core.Bytes;
 import dev.starling.core.DatagramInput;
 import dev.starling.core.DatagramOutput;
@@ -59,7 +61,7 @@ final class AttackerBehaviour implements SimulatedSrpPeer.Behaviour {
         }
         machine.handle(input, new Tampering(env));
         if (env.nowNs() >= nextNs) {
-            nextNs = env.nowNs() + SimulatedSrpNetwork.SECOND;
+            nextNs = env.nowNs() + SECOND;
             everySecond(machine, env);
         }
     }

@@ -1,5 +1,7 @@
 package dev.starling.testbed.srp;
 
+import static dev.starling.util.Nanos.SECOND;
+
 import dev.starling.core.DatagramInput;
 import dev.starling.core.DatagramOutput;
 import dev.starling.core.Endpoint;
@@ -115,7 +117,7 @@ final class BenchmarkPeer
         run.onLoop(() -> {
             load = datagrams;
             target = to;
-            perNs = perSecond / (double) SimulatedSrpNetwork.SECOND;
+            perNs = perSecond / (double) SECOND;
         });
         // Any input makes the driver read the deadline again.
         command(new SrpCommand.Moved());

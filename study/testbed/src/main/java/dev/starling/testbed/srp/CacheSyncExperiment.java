@@ -1,5 +1,7 @@
 package dev.starling.testbed.srp;
 
+import static dev.starling.util.Nanos.SECOND;
+
 import dev.starling.core.Bytes;
 import dev.starling.sim.Latency;
 import dev.starling.sim.LinkModel;
@@ -75,9 +77,7 @@ final class CacheSyncExperiment {
                 () -> network.seeds.stream().allMatch(each -> each.machine.cachePackets() == PACKETS + differences / 2),
                 limit);
         Sync first = syncs.getFirst();
-        double seconds = equal
-                ? (network.nowNs() - first.atNs()) / (double) SimulatedSrpNetwork.SECOND
-                : Double.POSITIVE_INFINITY;
+        double seconds = equal ? (network.nowNs() - first.atNs()) / (double) SECOND : Double.POSITIVE_INFINITY;
         if (differences == 0) {
             // Wait long enough for a response to arrive.
             network.simulator.run(Duration.ofMillis(100));

@@ -4,6 +4,7 @@ import dev.starling.core.Bytes;
 import dev.starling.sim.Drop;
 import dev.starling.srp.SrpConfig;
 import dev.starling.srp.SrpEvent;
+import dev.starling.util.Statistics;
 import java.time.Duration;
 import java.util.List;
 
@@ -86,9 +87,6 @@ final class LargeMessageExperiment {
     }
 
     private static double mean(SimulatedSrpNetwork network, String counter) {
-        return network.residents.stream()
-                .mapToLong(each -> each.count(counter))
-                .average()
-                .orElse(0);
+        return Statistics.mean(network.residents, each -> (double) each.count(counter));
     }
 }

@@ -2,6 +2,7 @@ package dev.starling.testbed.srp;
 
 import dev.starling.srp.SrpConfig;
 import dev.starling.testbed.Progress;
+import dev.starling.util.Statistics;
 import java.time.Duration;
 import java.util.List;
 
@@ -43,9 +44,8 @@ final class LargeNetworkExperiment {
         SpreadExperiment.Sent message = SpreadExperiment.Sent.by(network, network.pickRandom(subscribers));
         progress.at("spreading a message", 0, 1);
         network.run(WAIT_S);
-        List<Double> delays =
-                message.delaysS(subscribers, network.nowNs()).stream().sorted().toList();
-        return new Result(within(delays, 2.5), within(delays, WAIT_S), delays.get(delays.size() / 2));
+        List<Double> delays = message.delaysS(subscribers, network.nowNs());
+        return new Result(within(delays, 2.5), within(delays, WAIT_S), Statistics.median(delays, delay -> delay));
     }
 
     private static double within(List<Double> delays, double seconds) {

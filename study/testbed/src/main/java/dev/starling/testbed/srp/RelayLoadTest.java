@@ -1,5 +1,7 @@
 package dev.starling.testbed.srp;
 
+import static dev.starling.util.Nanos.SECOND;
+
 import dev.starling.core.Bytes;
 import dev.starling.core.Endpoint;
 import dev.starling.peer.World;
@@ -95,7 +97,7 @@ final class RelayLoadTest implements AutoCloseable {
     }
 
     private static double seconds(Duration time) {
-        return time.toNanos() / (double) SimulatedSrpNetwork.SECOND;
+        return time.toNanos() / (double) SECOND;
     }
 
     /**
@@ -134,9 +136,7 @@ final class RelayLoadTest implements AutoCloseable {
                 .mapToLong(sink -> sink.queryOnLoop(() -> sink.counted))
                 .sum();
         return new Rates(
-                source.queryOnLoop(() -> source.offered),
-                (double) arrived,
-                cpuNs.getAsLong() / (double) SimulatedSrpNetwork.SECOND);
+                source.queryOnLoop(() -> source.offered), (double) arrived, cpuNs.getAsLong() / (double) SECOND);
     }
 
     @Override

@@ -1,5 +1,7 @@
 package dev.starling.testbed.srp;
 
+import static dev.starling.util.Nanos.SECOND;
+
 import dev.starling.identity.Identity;
 import dev.starling.sim.LinkModel;
 import dev.starling.sim.NatKind;
@@ -22,7 +24,6 @@ import org.jspecify.annotations.Nullable;
  * with latencies of 20 to 120 ms and 1 % loss.
  */
 final class SimulatedSrpNetwork {
-    static final long SECOND = 1_000_000_000L;
     static final ClusterKeys SUBSCRIBERS = ClusterKeys.derive("claims", "subscribers");
     /** A group of the same application with a different secret. */
     static final ClusterKeys OTHERS = ClusterKeys.derive("claims", "others");

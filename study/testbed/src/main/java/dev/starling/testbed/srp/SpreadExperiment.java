@@ -1,5 +1,7 @@
 package dev.starling.testbed.srp;
 
+import static dev.starling.util.Nanos.SECOND;
+
 import dev.starling.core.Bytes;
 import dev.starling.srp.SrpConfig;
 import java.util.ArrayList;
@@ -71,10 +73,8 @@ final class SpreadExperiment {
             delays.addAll(own);
             last += own.stream().mapToDouble(delay -> delay).max().orElse(0) / MESSAGES;
         }
-        double inTime = delays.stream()
-                        .filter(delay -> delay * SimulatedSrpNetwork.SECOND <= IN_TIME_NS)
-                        .count()
-                / (double) delays.size();
+        double inTime =
+                delays.stream().filter(delay -> delay * SECOND <= IN_TIME_NS).count() / (double) delays.size();
         return new StableResult(inTime, last, cost / MESSAGES / peers - 1, idle / peers, idleBytes / peers, delays);
     }
 
@@ -88,8 +88,7 @@ final class SpreadExperiment {
         List<Double> delaysS(List<SimulatedSrpPeer> subscribers, long endNs) {
             return subscribers.stream()
                     .filter(subscriber -> subscriber != by)
-                    .map(subscriber -> (subscriber.delivered.getOrDefault(id, endNs + 1) - atNs)
-                            / (double) SimulatedSrpNetwork.SECOND)
+                    .map(subscriber -> (subscriber.delivered.getOrDefault(id, endNs + 1) - atNs) / (double) SECOND)
                     .toList();
         }
     }
@@ -125,7 +124,7 @@ final class SpreadExperiment {
 
     private static List<SimulatedSrpPeer> online(SimulatedSrpNetwork network) {
         return network.subscribers().stream()
-                .filter(subscriber -> network.nowNs() - subscriber.bornNs >= ONLINE_S * SimulatedSrpNetwork.SECOND)
+                .filter(subscriber -> network.nowNs() - subscriber.bornNs >= ONLINE_S * SECOND)
                 .toList();
     }
 

@@ -3,6 +3,8 @@ package dev.starling.testbed.srp;
 import static dev.starling.testbed.srp.Measurement.Target.NONE;
 import static dev.starling.testbed.srp.Measurement.Target.atLeast;
 import static dev.starling.testbed.srp.Measurement.Target.atMost;
+import static dev.starling.util.Nanos.SECOND;
+import static dev.starling.util.Statistics.mean;
 
 import dev.starling.core.Bytes;
 import dev.starling.core.DatagramInput;
@@ -27,7 +29,6 @@ import java.util.List;
 import java.util.function.Consumer;
 import java.util.function.LongSupplier;
 import java.util.function.Supplier;
-import java.util.function.ToDoubleFunction;
 import java.util.stream.IntStream;
 import java.util.stream.LongStream;
 
@@ -106,10 +107,6 @@ public final class SrpBenchmark {
         report("sync-one-round-trip", "100 of 6,000 differ: known in one round trip", once, "%", atLeast(90), SEEDS);
         double seconds = CacheSyncExperiment.run(DIFFERENCES, 1).seconds();
         report("sync-thousand", "1,000 of 6,000 differ, 20 ms apart: simulated", seconds, "s", atMost(1.5), 1);
-    }
-
-    private static <T> double mean(List<T> runs, ToDoubleFunction<T> value) {
-        return runs.stream().mapToDouble(value).average().orElse(Double.NaN);
     }
 
     private void relay() {
@@ -239,9 +236,7 @@ public final class SrpBenchmark {
             boolean inner = X25519.agree(secret, point, shared);
             done += outer && inner && Ed25519.verify(author, message, signature) ? 1 : 0;
         }
-        return done
-                * (double) SimulatedSrpNetwork.SECOND
-                / (meters.threadCpuNs().getAsLong() - before);
+        return done * (double) SECOND / (meters.threadCpuNs().getAsLong() - before);
     }
 
     /** Returns the signed messages per CPU second that one peer validates, caches, relays, decrypts and verifies. */
@@ -268,9 +263,7 @@ public final class SrpBenchmark {
             reader.feed(new DatagramInput.Received<>(SrpMachine.MAIN, from, datagram));
             network.simulator.run(Duration.ofMillis(1));
         }
-        return reader.delivered.size()
-                * (double) SimulatedSrpNetwork.SECOND
-                / (meters.threadCpuNs().getAsLong() - before);
+        return reader.delivered.size() * (double) SECOND / (meters.threadCpuNs().getAsLong() - before);
     }
 
     private void memory() {

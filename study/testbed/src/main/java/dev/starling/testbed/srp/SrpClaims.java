@@ -5,6 +5,7 @@ import static dev.starling.testbed.srp.Measurement.OURS;
 import static dev.starling.testbed.srp.Measurement.Target.NONE;
 import static dev.starling.testbed.srp.Measurement.Target.atLeast;
 import static dev.starling.testbed.srp.Measurement.Target.atMost;
+import static dev.starling.util.Statistics.mean;
 
 import dev.starling.testbed.Progress;
 import java.util.ArrayList;
@@ -14,7 +15,6 @@ import java.util.Set;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.Consumer;
 import java.util.function.LongFunction;
-import java.util.function.ToDoubleFunction;
 import java.util.stream.Collectors;
 import java.util.stream.IntStream;
 import java.util.stream.LongStream;
@@ -167,10 +167,6 @@ public final class SrpClaims {
         Measurement figure = new Measurement(name, what, source, value, unit, aim, runs);
         figures.add(figure);
         listener.accept(figure);
-    }
-
-    private static <T> double mean(List<T> runs, ToDoubleFunction<T> value) {
-        return runs.stream().mapToDouble(value).average().orElse(Double.NaN);
     }
 
     private static String among(int peers) {

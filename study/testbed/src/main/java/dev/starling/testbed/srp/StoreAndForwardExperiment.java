@@ -1,5 +1,7 @@
 package dev.starling.testbed.srp;
 
+import static dev.starling.util.Nanos.SECOND;
+
 import dev.starling.core.Bytes;
 import dev.starling.core.DatagramInput;
 import dev.starling.core.Endpoint;
@@ -157,7 +159,7 @@ final class StoreAndForwardExperiment {
     }
 
     private void after(int seconds, Runnable task) {
-        network.simulator.at(network.nowNs() + seconds * SimulatedSrpNetwork.SECOND, task);
+        network.simulator.at(network.nowNs() + seconds * SECOND, task);
     }
 
     private void startSession(PersistentPeer person, int forS) {

@@ -1,5 +1,6 @@
 package dev.starling.testbed.web;
 
+import dev.starling.util.Statistics;
 import java.util.Arrays;
 
 /** Collects delays and computes their quantiles. The capacity exceeds the number of peers of any testbed. */
@@ -29,13 +30,10 @@ final class DelayQuantiles {
 
     /** Returns a quantile in milliseconds, or NaN if there are no delays. */
     double quantileMs(double share) {
-        if (size == 0) {
-            return Double.NaN;
-        }
         if (!sorted) {
             Arrays.sort(delaysNs, 0, size);
             sorted = true;
         }
-        return delaysNs[(int) Math.min(size - 1L, (long) (share * size))] / 1e6;
+        return Statistics.quantile(delaysNs, size, share) / 1e6;
     }
 }

@@ -1,6 +1,7 @@
 package dev.starling.testbed.web;
 
 import dev.starling.testbed.observe.Observation;
+import dev.starling.util.BoundedMap;
 import java.util.ArrayList;
 import java.util.BitSet;
 import java.util.LinkedHashMap;
@@ -52,14 +53,7 @@ final class DeliveryTracker {
     private final BitSet present = new BitSet();
     private final Map<Integer, Integer> missing = new TreeMap<>();
     private final LinkedHashMap<String, Item> items = new LinkedHashMap<>();
-    private final LinkedHashMap<String, List<Observation.Delivered>> early = new LinkedHashMap<>() {
-        private static final long serialVersionUID = 1;
-
-        @Override
-        protected boolean removeEldestEntry(Map.Entry<String, List<Observation.Delivered>> eldest) {
-            return size() > EARLY_MAX;
-        }
-    };
+    private final LinkedHashMap<String, List<Observation.Delivered>> early = BoundedMap.fifo(EARLY_MAX);
 
     DeliveryTracker() {}
 

@@ -6,6 +6,7 @@ import dev.starling.lab.bank.Transfer;
 import dev.starling.snapshot.SnapshotReport;
 import dev.starling.testbed.SnapshotResult;
 import dev.starling.testbed.live.LiveTestbed;
+import dev.starling.util.Statistics;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Locale;
@@ -37,7 +38,7 @@ public final class JobSnapshots implements SnapshotSource {
                 .mapToLong(Long::longValue)
                 .sorted()
                 .toArray();
-        long medianNs = after.length == 0 ? 0 : after[after.length / 2];
+        long medianNs = after.length == 0 ? 0 : (long) Statistics.quantile(after, 0.5);
         List<PeerState> states = new ArrayList<>();
         List<ChannelState> channels = new ArrayList<>();
         long found = 0;

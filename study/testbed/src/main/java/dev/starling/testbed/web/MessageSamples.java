@@ -1,6 +1,7 @@
 package dev.starling.testbed.web;
 
 import dev.starling.testbed.observe.Observation;
+import dev.starling.util.BoundedMap;
 import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.List;
@@ -20,14 +21,7 @@ final class MessageSamples {
     /** A message from its sending to its arrival or loss. */
     record Flight(int from, int to, String kind, long sentNs, long endNs, boolean lost) {}
 
-    private final LinkedHashMap<Long, Observation.Sent> waiting = new LinkedHashMap<>() {
-        private static final long serialVersionUID = 1;
-
-        @Override
-        protected boolean removeEldestEntry(Map.Entry<Long, Observation.Sent> eldest) {
-            return size() > WAITING_MAX;
-        }
-    };
+    private final LinkedHashMap<Long, Observation.Sent> waiting = BoundedMap.fifo(WAITING_MAX);
     private final Map<String, Integer> taken = new TreeMap<>();
     private final List<Flight> flights = new ArrayList<>();
     private final List<Observation.Obeyed> obeyed = new ArrayList<>();

@@ -3,8 +3,8 @@ package dev.starling.testbed.web;
 import dev.starling.testbed.Topology;
 import dev.starling.testbed.live.Overview;
 import dev.starling.testbed.observe.Observation;
+import dev.starling.util.BoundedMap;
 import java.util.ArrayDeque;
-import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.SortedMap;
@@ -32,14 +32,7 @@ final class ObservationTotals {
     final SortedSet<Topology.Edge> seedLinks = new TreeSet<>();
     final DeliveryTracker items = new DeliveryTracker();
     /** The stopped peers and the times at which they stopped. */
-    final Map<Integer, Long> dead = new LinkedHashMap<>() {
-        private static final long serialVersionUID = 1;
-
-        @Override
-        protected boolean removeEldestEntry(Map.Entry<Integer, Long> eldest) {
-            return size() > DEAD_MAX;
-        }
-    };
+    final Map<Integer, Long> dead = BoundedMap.fifo(DEAD_MAX);
     /** The most recent commands and their results. */
     final ArrayDeque<Observation> asked = new ArrayDeque<>();
 

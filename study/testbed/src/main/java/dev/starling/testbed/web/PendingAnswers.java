@@ -1,6 +1,7 @@
 package dev.starling.testbed.web;
 
 import dev.starling.testbed.live.ControlAnswer;
+import dev.starling.util.BoundedMap;
 import java.util.LinkedHashMap;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
@@ -12,14 +13,11 @@ import java.util.concurrent.CompletableFuture;
 final class PendingAnswers {
     private static final int KEPT_MAX = 1024;
 
-    private final LinkedHashMap<Long, CompletableFuture<ControlAnswer>> answers = new LinkedHashMap<>();
+    private final LinkedHashMap<Long, CompletableFuture<ControlAnswer>> answers = BoundedMap.fifo(KEPT_MAX);
     private long last;
 
     synchronized long add(CompletableFuture<ControlAnswer> answer) {
         answers.put(++last, answer);
-        if (answers.size() > KEPT_MAX) {
-            answers.pollFirstEntry();
-        }
         return last;
     }
 

@@ -2,6 +2,7 @@ package dev.starling.testbed.web;
 
 import dev.starling.testbed.observe.Observation;
 import dev.starling.testbed.observe.ObservationLog;
+import dev.starling.util.BoundedMap;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.BitSet;
@@ -43,7 +44,7 @@ final class PropagationTrees implements TraceSource {
     private static final int EARLY_MAX = 1 << 12;
 
     private final LinkedHashMap<String, Tree> trees = new LinkedHashMap<>();
-    private final LinkedHashMap<Long, Long> sentNs = new LinkedHashMap<>();
+    private final LinkedHashMap<Long, Long> sentNs = BoundedMap.fifo(IN_FLIGHT_MAX);
     /** The send counts of each item, with the most recently sent item last. */
     private final LinkedHashMap<String, Copies> copies = new LinkedHashMap<>(16, 0.75f, true);
 
@@ -188,9 +189,6 @@ final class PropagationTrees implements TraceSource {
         if (observation instanceof Observation.Sent sent && CARRIERS.contains(sent.kind())) {
             sentNs.put(sent.message(), sent.timeNs());
             log.itemOf(sent.message()).ifPresent(item -> copiesOf(item).sent++);
-            if (sentNs.size() > IN_FLIGHT_MAX) {
-                sentNs.pollFirstEntry();
-            }
         } else if (observation instanceof Observation.Received each && CARRIERS.contains(each.kind())) {
             received(each);
         } else if (observation instanceof Observation.Lost lost) {

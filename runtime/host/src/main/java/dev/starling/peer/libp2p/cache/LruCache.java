@@ -1,6 +1,6 @@
 package dev.starling.peer.libp2p.cache;
 
-import java.util.LinkedHashMap;
+import dev.starling.util.BoundedMap;
 import java.util.Map;
 import org.jspecify.annotations.Nullable;
 
@@ -16,12 +16,7 @@ public final class LruCache<K, V> {
 
     /** @param max the maximum number of entries */
     public LruCache(int max) {
-        values = new LinkedHashMap<>(16, 0.75f, true) {
-            @Override
-            protected boolean removeEldestEntry(Map.Entry<K, V> eldest) {
-                return size() > max;
-            }
-        };
+        values = BoundedMap.lru(max);
     }
 
     /** Returns the value for a key, or null if it is not cached. */
