@@ -1,5 +1,6 @@
 package dev.starling.sim;
 
+import dev.starling.peer.PeerException;
 import dev.starling.peer.host.PeerHost;
 import dev.starling.peer.host.WaitPoint;
 import dev.starling.peer.host.WorldDriver;
@@ -72,6 +73,17 @@ final class SimulatedPeerDriver implements WorldDriver {
     public void warn(String what, String why) {
         warnings++;
         System.getLogger("dev.starling.sim").log(System.Logger.Level.DEBUG, what + ": " + why);
+    }
+
+    /** A wrong address is a mistake in the program, not a simulated fault, so its author has to see it. */
+    @Override
+    public void warn(String what, PeerException cause) {
+        warnings++;
+        boolean mistake = cause.code() == PeerException.Code.BAD_ADDRESS;
+        System.getLogger("dev.starling.sim")
+                .log(
+                        mistake ? System.Logger.Level.WARNING : System.Logger.Level.DEBUG,
+                        what + ": " + cause.getMessage());
     }
 
     /** Closes the peer after its queued commands, so that its goodbye messages are sent. */

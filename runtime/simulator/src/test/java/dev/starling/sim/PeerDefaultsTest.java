@@ -54,4 +54,19 @@ class PeerDefaultsTest {
                     .withMessage("listener");
         }
     }
+
+    @Test
+    void a_group_socket_on_loopback_with_a_remote_seed_is_reported_as_on_the_real_network() {
+        try (SimulatedWorld world = SimulatedWorld.seeded(1)) {
+            String seed = world.peer(options -> options.srpBootstrapNode(true).listen("0.0.0.0:9001"))
+                    .srpEndpoint()
+                    .toString();
+            assertThat(world.peer(options -> options.bootstrap(seed)).status().counters())
+                    .doesNotContainKey("net.warnings");
+            assertThat(world.peer(options -> options.listen("127.0.0.1:0").bootstrap(seed))
+                            .status()
+                            .counters())
+                    .containsEntry("net.warnings", 1L);
+        }
+    }
 }

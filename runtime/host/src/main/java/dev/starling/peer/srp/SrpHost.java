@@ -119,12 +119,14 @@ public final class SrpHost {
                         this::onEvent,
                         driver::broken));
         running = run;
-        if (run.local(0).ip().isLoopback()
+        if (listen.ip().isLoopback()
                 && options.bootstrapEndpoints().stream()
                         .anyMatch(peer -> !peer.ip().isLoopback())) {
             driver.warn(
                     "groups cannot reach a bootstrap peer on another machine",
-                    "their socket is bound to " + listen + "; listen on 0.0.0.0 instead");
+                    new PeerException(
+                            PeerException.Code.BAD_ADDRESS,
+                            "their socket is bound to " + listen + "; listen on 0.0.0.0 instead"));
         }
         start();
         run.begin();
