@@ -5,8 +5,8 @@
   <artifactId>starling-parent</artifactId>
   <version>0.1.0-SNAPSHOT</version>
   <packaging>pom</packaging>
-  <name>Starling, all of it</name>
-  <description>A peer-to-peer networking stack for the JVM, and the testbed that proves it.</description>
+  <name>Starling Parent</name>
+  <description>The parent POM of Starling, a peer-to-peer networking stack for the JVM.</description>
   <licenses>
     <license>
       <name>Apache-2.0</name>
@@ -554,8 +554,8 @@
     </profile>
     <profile>
       <!--
-        The launcher's build: main sources only. It does not use maven.test.skip, because that also skips the jars of shared test
-        classes, which other modules declare as dependencies.
+        Main sources only, for the launcher and for installing the library. It does not use maven.test.skip, because that also skips
+        the jars of shared test classes, which other modules declare as dependencies.
       -->
       <id>main-only</id>
       <activation>
@@ -593,6 +593,21 @@
               <execution>
                 <id>default-test</id>
                 <phase>none</phase>
+              </execution>
+            </executions>
+          </plugin>
+          <plugin>
+            <!-- An installation includes the sources. The launcher's build ends before this phase. -->
+            <groupId>org.apache.maven.plugins</groupId>
+            <artifactId>maven-source-plugin</artifactId>
+            <version>3.4.0</version>
+            <executions>
+              <execution>
+                <id>sources</id>
+                <phase>verify</phase>
+                <goals>
+                  <goal>jar-no-fork</goal>
+                </goals>
               </execution>
             </executions>
           </plugin>
@@ -702,8 +717,8 @@
     </profile>
     <profile>
       <!--
-        What a repository of artifacts wants beside the jars, and a list of all that is inside (target/bom.json). Maven itself has to
-        run on the JDK 25, since its javadoc plugin reads our module-info.
+        Reproducible jars with sources, Javadoc and an SBOM, for dist/release. Maven itself must run on the JDK 25, because its Javadoc
+        plugin reads the module descriptors.
       -->
       <id>release</id>
       <build>
@@ -715,6 +730,7 @@
             <executions>
               <execution>
                 <id>sources</id>
+                <phase>package</phase>
                 <goals>
                   <goal>jar-no-fork</goal>
                 </goals>
@@ -729,6 +745,12 @@
               <doclint>all,-missing</doclint>
               <quiet>true</quiet>
               <notimestamp>true</notimestamp>
+              <!-- Links between modules would point below the project's URL, where no Javadoc is hosted. -->
+              <detectOfflineLinks>false</detectOfflineLinks>
+              <additionalJOptions>
+                <jit>-J-XX:TieredStopAtLevel=1</jit>
+                <collector>-J-XX:+UseSerialGC</collector>
+              </additionalJOptions>
             </configuration>
             <executions>
               <execution>

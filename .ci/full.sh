@@ -71,6 +71,5 @@ step 900 env EVIDENCE_BROWSER=firefox evidence/interop/webrtc/run rooms:
 
 part packages
 step 600 evidence/checks/launcher/run
-step 600 examples/run
 step 600 docs/build-site
-step 1200 evidence/checks/package/run
+step 1800 evidence/checks/package/run

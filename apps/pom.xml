@@ -8,6 +8,8 @@
     <relativePath>../pom.xml</relativePath>
   </parent>
   <artifactId>starling-apps</artifactId>
+  <name>Starling Command Line</name>
+  <description>The starling command.</description>
   <properties>
     <surefire.args>-Xmx1g --enable-native-access=ALL-UNNAMED</surefire.args>
     <surefire.forks>${surefire.forks.late}</surefire.forks>

@@ -32,7 +32,7 @@ lock_build() {
 # Follows Maven's log until Maven ends. A terminal gets one updating line; a file or a pipe gets one line per step.
 show_progress() {
   local line step='reading the project' shown='' modules=0 downloads=0
-  local -r module_line='Building ([Ss]tarling[^ ,]*).*\[[0-9]+/([0-9]+)\]'
+  local -r module_line='Building ([Ss]tarling.*) [0-9][^ ]* +\[[0-9]+/([0-9]+)\]'
   while kill -0 "$builder" 2>/dev/null; do
     while IFS= read -r line; do
       [[ $line =~ $module_line ]] && step="module $((++modules)) of ${BASH_REMATCH[2]}: ${BASH_REMATCH[1]}"

@@ -1,12 +1,19 @@
 <?xml version="1.0" encoding="UTF-8"?>
 <project xmlns="http://maven.apache.org/POM/4.0.0" xmlns:xsi="http://www.w3.org/2001/XMLSchema-instance" xsi:schemaLocation="http://maven.apache.org/POM/4.0.0 http://maven.apache.org/xsd/maven-4.0.0.xsd">
   <modelVersion>4.0.0</modelVersion>
-  <!-- No parent: whoever imports it gets the versions of Starling's own modules and nobody else's. -->
+  <!-- The BOM has no parent, so it manages no third-party versions. dist/release publishes the modules that it lists. -->
   <groupId>dev.starling</groupId>
   <artifactId>starling-bom</artifactId>
   <version>0.1.0-SNAPSHOT</version>
   <packaging>pom</packaging>
-  <name>Starling, versions of its modules</name>
+  <name>Starling BOM</name>
+  <description>Manages the versions of all Starling modules.</description>
+  <licenses>
+    <license>
+      <name>Apache-2.0</name>
+      <url>https://www.apache.org/licenses/LICENSE-2.0.txt</url>
+    </license>
+  </licenses>
   <dependencyManagement>
     <dependencies>
       <dependency>
@@ -150,7 +157,7 @@
     <pluginManagement>
       <plugins>
         <plugin>
-          <!-- So that the formatter can be called for all modules at once; here is nothing to format. -->
+          <!-- This entry lets the formatter run on all modules at once. The BOM has nothing to format. -->
           <groupId>com.diffplug.spotless</groupId>
           <artifactId>spotless-maven-plugin</artifactId>
           <version>3.11.0</version>

@@ -7,9 +7,9 @@
     <version>0.1.0-SNAPSHOT</version>
     <relativePath>../../pom.xml</relativePath>
   </parent>
-  <!-- The one dependency that an application names: it brings the real and the simulated world. -->
   <artifactId>starling</artifactId>
   <name>Starling</name>
+  <description>A peer-to-peer networking stack for the JVM. This artifact includes real sockets, the simulator and the main features.</description>
   <properties>
     <maven.compiler.release>21</maven.compiler.release>
   </properties>

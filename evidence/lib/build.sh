@@ -62,9 +62,23 @@ run_driver() {
 # maven ARGUMENT…: runs Maven quietly in ROOT. MVN_ARGS holds further arguments, such as -o.
 # A script may set MAVEN_WRAPPER to a command that starts Maven.
 MAVEN_WRAPPER=(env)
+MAVEN_OPTIONS=(-B -ntp -q)
 maven() {
   # Some Maven versions write a colour reset without a newline even in batch mode, which would prefix the next result line.
   # shellcheck disable=SC2086 # several arguments in one variable
-  (cd "$ROOT" && exec "${MAVEN_WRAPPER[@]}" mvn -B -ntp -q ${MVN_ARGS:-} "$@") 2>&1 | sed $'s/\e\\[0m//g'
+  (cd "$ROOT" && exec "${MAVEN_WRAPPER[@]}" mvn "${MAVEN_OPTIONS[@]}" ${MVN_ARGS:-} "$@") 2>&1 | sed $'s/\e\\[0m//g'
   return "${PIPESTATUS[0]}"
+}
+
+# use_release REPOSITORY
+# Makes later calls of `maven` take Starling only from a repository that dist/release wrote, and sets RELEASE_VERSION. They get a
+# local repository of their own, which links to the user's for all other groups, so that these are not downloaded again.
+use_release() {
+  local shared=$HOME/.m2/repository own=$WORK/local-repository group
+  RELEASE_VERSION=$(ls "$1/dev/starling/starling" 2>/dev/null) || abort "$1 is not a repository that dist/release wrote"
+  mkdir -p "$own/dev" && cp -R "$1/dev/starling" "$own/dev/" || abort "$1 cannot be copied"
+  for group in "$shared"/* "$shared"/dev/*; do
+    [[ ! -d $group || -e $own/${group#"$shared"/} ]] || ln -s "$group" "$own/${group#"$shared"/}"
+  done
+  MAVEN_OPTIONS+=("-Dmaven.repo.local=$own")
 }

@@ -8,6 +8,8 @@
     <relativePath>../../pom.xml</relativePath>
   </parent>
   <artifactId>starling-compute</artifactId>
+  <name>Starling Compute</name>
+  <description>Validates and runs WebAssembly programs in worker processes.</description>
   <dependencies>
     <dependency>
       <groupId>com.dylibso.chicory</groupId>

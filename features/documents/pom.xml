@@ -8,6 +8,8 @@
     <relativePath>../../pom.xml</relativePath>
   </parent>
   <artifactId>starling-documents</artifactId>
+  <name>Starling Documents</name>
+  <description>Shared documents that are compatible with Yjs, and their replication between peers.</description>
   <properties>
     <maven.compiler.release>21</maven.compiler.release>
   </properties>

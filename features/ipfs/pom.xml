@@ -8,6 +8,8 @@
     <relativePath>../../pom.xml</relativePath>
   </parent>
   <artifactId>starling-ipfs</artifactId>
+  <name>Starling IPFS</name>
+  <description>Adds, serves and fetches IPFS content with UnixFS, Bitswap and CAR files.</description>
   <properties>
     <maven.compiler.release>21</maven.compiler.release>
   </properties>

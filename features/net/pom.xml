@@ -8,6 +8,8 @@
     <relativePath>../../pom.xml</relativePath>
   </parent>
   <artifactId>starling-net</artifactId>
+  <name>Starling Files and Servers</name>
+  <description>File storage, web servers, the IPFS gateway and tunnels for peers on real sockets.</description>
   <properties>
     <maven.compiler.release>21</maven.compiler.release>
     <!-- Tests use epoll as the launcher does, and find each buffer that nobody let go. -->

@@ -8,6 +8,8 @@
     <relativePath>../../pom.xml</relativePath>
   </parent>
   <artifactId>starling-programs</artifactId>
+  <name>Starling Programs</name>
+  <description>Torrents, volunteer computing and other applications that run on real or simulated peers.</description>
   <dependencies>
     <dependency>
       <groupId>dev.starling</groupId>

@@ -8,6 +8,8 @@
     <relativePath>../../pom.xml</relativePath>
   </parent>
   <artifactId>starling-services</artifactId>
+  <name>Starling Services</name>
+  <description>RPC, HTTP and socket factories over streams between peers.</description>
   <properties>
     <maven.compiler.release>21</maven.compiler.release>
     <surefire.args>-Xmx1g --enable-native-access=ALL-UNNAMED</surefire.args>

@@ -8,6 +8,8 @@
     <relativePath>../../pom.xml</relativePath>
   </parent>
   <artifactId>starling-transfer</artifactId>
+  <name>Starling File Transfer</name>
+  <description>Resumable file transfer by a short code, compatible with magic-wormhole.</description>
   <properties>
     <maven.compiler.release>21</maven.compiler.release>
     <surefire.forks>2</surefire.forks>

@@ -8,6 +8,8 @@
     <relativePath>../../pom.xml</relativePath>
   </parent>
   <artifactId>starling-webrtc</artifactId>
+  <name>Starling WebRTC</name>
+  <description>WebRTC data channels, and the libp2p transports for browsers.</description>
   <properties>
     <maven.compiler.release>21</maven.compiler.release>
     <surefire.args>-Xmx1g --enable-native-access=ALL-UNNAMED</surefire.args>

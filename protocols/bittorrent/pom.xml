@@ -8,6 +8,8 @@
     <relativePath>../../pom.xml</relativePath>
   </parent>
   <artifactId>starling-bittorrent</artifactId>
+  <name>Starling BitTorrent</name>
+  <description>State machines for BitTorrent: the wire protocol, trackers, the Mainline DHT and uTP.</description>
   <properties>
     <maven.compiler.release>21</maven.compiler.release>
   </properties>

@@ -8,6 +8,8 @@
     <relativePath>../../pom.xml</relativePath>
   </parent>
   <artifactId>starling-core</artifactId>
+  <name>Starling Core</name>
+  <description>Bytes, addresses, multiformats, identities and the state machine interface.</description>
   <properties>
     <maven.compiler.release>21</maven.compiler.release>
     <surefire.forks>2</surefire.forks>

@@ -8,6 +8,8 @@
     <relativePath>../../pom.xml</relativePath>
   </parent>
   <artifactId>starling-libp2p</artifactId>
+  <name>Starling libp2p</name>
+  <description>State machines for libp2p: Noise, TLS, yamux, identify, relays, Kademlia and GossipSub.</description>
   <properties>
     <maven.compiler.release>21</maven.compiler.release>
     <surefire.forks>2</surefire.forks>

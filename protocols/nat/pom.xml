@@ -8,6 +8,8 @@
     <relativePath>../../pom.xml</relativePath>
   </parent>
   <artifactId>starling-nat</artifactId>
+  <name>Starling NAT Traversal</name>
+  <description>State machines for NAT classification, STUN, TURN, UDP hole punching and port mapping.</description>
   <properties>
     <maven.compiler.release>21</maven.compiler.release>
   </properties>

@@ -8,6 +8,8 @@
     <relativePath>../../pom.xml</relativePath>
   </parent>
   <artifactId>starling-overlays</artifactId>
+  <name>Starling Overlays</name>
+  <description>State machines for flooding, gossip, trees, membership, search and swarms.</description>
   <properties>
     <surefire.forks>2</surefire.forks>
   </properties>

@@ -8,6 +8,8 @@
     <relativePath>../../pom.xml</relativePath>
   </parent>
   <artifactId>starling-snapshot</artifactId>
+  <name>Starling Snapshots</name>
+  <description>The Chandy-Lamport and Lai-Yang algorithms for distributed snapshots.</description>
   <properties>
     <maven.compiler.release>21</maven.compiler.release>
   </properties>

@@ -8,6 +8,8 @@
     <relativePath>../../pom.xml</relativePath>
   </parent>
   <artifactId>starling-srp</artifactId>
+  <name>Starling Stream Relay Protocol</name>
+  <description>The codec and state machine of the Stream Relay Protocol, for encrypted group messages.</description>
   <properties>
     <maven.compiler.release>21</maven.compiler.release>
     <surefire.forks>2</surefire.forks>

@@ -8,6 +8,8 @@
     <relativePath>../../pom.xml</relativePath>
   </parent>
   <artifactId>starling-host</artifactId>
+  <name>Starling Host</name>
+  <description>The API for peers, streams, topics and the DHT, on real or simulated networks.</description>
   <properties>
     <maven.compiler.release>21</maven.compiler.release>
     <surefire.forks>2</surefire.forks>

@@ -8,6 +8,8 @@
     <relativePath>../../pom.xml</relativePath>
   </parent>
   <artifactId>starling-micrometer</artifactId>
+  <name>Starling Micrometer Binding</name>
+  <description>Offers a peer's counters as Micrometer meters.</description>
   <properties>
     <maven.compiler.release>21</maven.compiler.release>
   </properties>

@@ -8,6 +8,8 @@
     <relativePath>../../pom.xml</relativePath>
   </parent>
   <artifactId>starling-simulator</artifactId>
+  <name>Starling Simulator</name>
+  <description>A deterministic network simulator with virtual time, NATs, loss, churn and partitions.</description>
   <properties>
     <maven.compiler.release>21</maven.compiler.release>
     <surefire.forks>2</surefire.forks>

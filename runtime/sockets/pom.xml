@@ -8,6 +8,8 @@
     <relativePath>../../pom.xml</relativePath>
   </parent>
   <artifactId>starling-sockets</artifactId>
+  <name>Starling Sockets</name>
+  <description>Runs peers on real TCP, QUIC and WebSocket connections.</description>
   <properties>
     <maven.compiler.release>21</maven.compiler.release>
     <!-- Tests use epoll as the launcher does, and find each buffer that nobody let go. -->

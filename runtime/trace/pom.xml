@@ -8,6 +8,8 @@
     <relativePath>../../pom.xml</relativePath>
   </parent>
   <artifactId>starling-trace</artifactId>
+  <name>Starling Tracing</name>
+  <description>Exporters for tracing spans.</description>
   <dependencies>
     <dependency>
       <groupId>dev.starling</groupId>

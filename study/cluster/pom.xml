@@ -8,6 +8,8 @@
     <relativePath>../../pom.xml</relativePath>
   </parent>
   <artifactId>starling-cluster</artifactId>
+  <name>Starling Cluster</name>
+  <description>Distributes the experiments of the laboratory over several machines.</description>
   <dependencies>
     <dependency>
       <groupId>dev.starling</groupId>

@@ -8,6 +8,8 @@
     <relativePath>../../pom.xml</relativePath>
   </parent>
   <artifactId>starling-lab</artifactId>
+  <name>Starling Laboratory</name>
+  <description>Experiments that compare simulated overlays with published results.</description>
   <properties>
     <surefire.forks>2</surefire.forks>
   </properties>

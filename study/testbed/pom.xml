@@ -8,6 +8,8 @@
     <relativePath>../../pom.xml</relativePath>
   </parent>
   <artifactId>starling-testbed</artifactId>
+  <name>Starling Testbed</name>
+  <description>Networks of real or simulated peers, with controls, invariant checks and a web page.</description>
   <properties>
     <surefire.forks>${surefire.forks.late}</surefire.forks>
   </properties>

@@ -8,6 +8,8 @@
     <relativePath>../../../pom.xml</relativePath>
   </parent>
   <artifactId>starling-peer</artifactId>
+  <name>Starling Peer Aggregate</name>
+  <description>Provides the packages that earlier releases had in starling-peer. It contains no code.</description>
   <properties>
     <maven.compiler.release>21</maven.compiler.release>
   </properties>

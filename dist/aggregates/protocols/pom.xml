@@ -8,6 +8,8 @@
     <relativePath>../../../pom.xml</relativePath>
   </parent>
   <artifactId>starling-protocols</artifactId>
+  <name>Starling Protocols Aggregate</name>
+  <description>Provides the packages that earlier releases had in starling-protocols. It contains no code.</description>
   <properties>
     <maven.compiler.release>21</maven.compiler.release>
   </properties>

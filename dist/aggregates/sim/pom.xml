@@ -8,6 +8,8 @@
     <relativePath>../../../pom.xml</relativePath>
   </parent>
   <artifactId>starling-sim</artifactId>
+  <name>Starling Simulator Aggregate</name>
+  <description>Provides the packages that earlier releases had in starling-sim. It contains no code.</description>
   <properties>
     <maven.compiler.release>21</maven.compiler.release>
   </properties>

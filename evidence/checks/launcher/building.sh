@@ -97,7 +97,7 @@ start_long_build() { # start_long_build flock|perl
 
 edit_during_build() {
   start_long_build flock
-  expect 'a running build shows its progress' eventually err_has 'module 1 of 2: starling-core'
+  expect 'a running build shows its progress' eventually err_has 'module 1 of 2: Starling Core'
   touch "$WORK/clock"
   eventually bash -c 'touch "$1" && [[ $1 -nt $2 ]]' _ "$tree/protocols/core/src/main/java/A.java" "$WORK/clock"
   rm "$box/hold-build"

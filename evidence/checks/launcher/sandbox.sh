@@ -63,7 +63,7 @@ while (($# > 0)); do
 done
 mkdir -p "$app/lib"
 echo "build-$$" >"$app/built.new"
-echo '[INFO] Building starling-core 0.1.0                      [1/2]'
+echo '[INFO] Building Starling Core 0.1.0                      [1/2]'
 echo "build by $JAVA_HOME with $MAVEN_OPTS" >>"$BOX/builds"
 while [[ -e $BOX/hold-build ]]; do sleep 0.05; done
 if [[ -e $BOX/broken ]]; then
