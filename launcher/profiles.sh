@@ -1,8 +1,8 @@
 # shellcheck shell=bash
 # Chooses the AOT cache, the set of jars and the JVM argument files (launcher/jvm/NAME.args) for each kind of command.
 
-# The JVM maps a whole cache before it starts, so each kind of command has its own.
-readonly CACHES='version texts ping quic streams codes files ipfs general'
+# The JVM maps a whole cache before it starts, so commands share one only where that costs them little.
+readonly CACHES='texts short streams files general'
 
 use() { # use CACHE|none JARS ARGUMENT_FILE…
   cache=$1 jars=$2
@@ -18,14 +18,13 @@ select_profile() { # select_profile ARGUMENT…
     shift
   done
   case "${1:-}$arguments" in
-    ' --version ' | ' --version --json ') use version standard short instant ;;
     ' '* | 'help '* | 'inspect '* | 'key '* | 'id '* | 'contacts '* | 'config '* | 'completion '* | *' --help '*) use texts standard short instant ;;
     'ping '* | 'identify '*)
       case $arguments in
-        # The cache for ping does not contain TLS, WebSocket or QUIC.
-        *'/quic'*) use quic host short instant dial jdk-sockets ping quic ;;
+        *'/quic'*) use short host short instant dial jdk-sockets ping quic ;;
+        # The cache `short` does not contain TLS over TCP or the WebSocket transport.
         *' --security tls '* | *'/ws'*) use streams standard short dial native-curves ;;
-        *) use ping host short instant dial jdk-sockets ping ;;
+        *) use short host short instant dial jdk-sockets ping ;;
       esac
       ;;
     'host '*' --perf '*) use streams standard server streams ciphers bulk native-curves ;;
@@ -36,7 +35,7 @@ select_profile() { # select_profile ARGUMENT…
     'expose '*) use streams standard server streams tunnel ciphers native-curves ;;
     'forward '*) use streams standard server streams tunnel ciphers dial native-curves ;;
     'send '* | 'get '* | 'receive '*)
-      use codes host instant streams ciphers
+      use short host instant streams ciphers
       [[ $1 != send ]] && argument_files+=' dial'
       case "$1$arguments" in
         *' --text'*) ;;
@@ -48,8 +47,8 @@ select_profile() { # select_profile ARGUMENT…
       ;;
     'torrent '*' get '*) use files host streams ciphers late-optimization torrent dial ;;
     'torrent '*) use files host streams ciphers late-optimization torrent ;;
-    'ipfs '*' --only-hash '*) use ipfs host streams ciphers late-optimization ipfs ;;
-    'ipfs '*) use ipfs host server streams ciphers late-optimization ipfs dial bulk ;;
+    'ipfs '*' --only-hash '*) use files host streams ciphers late-optimization ipfs ;;
+    'ipfs '*) use files host server streams ciphers late-optimization ipfs dial bulk ;;
     'testbed '*) use general standard testbed native-curves ;;
     'simulate '* | 'lab '*) use general cluster simulation native-curves ;;
     'seed '*) use general metrics server seed ciphers native-curves ;;
@@ -62,21 +61,13 @@ select_profile() { # select_profile ARGUMENT…
   esac
 }
 
-# Chooses the same for the run that trains a cache (dev.starling.cli.Training), and sets `training_argument`.
+# Chooses the same for the run that trains a cache (dev.starling.cli.Training).
 select_training() { # select_training CACHE
-  training_argument=--train
   case $1 in
-    version)
-      use version standard no-profiles
-      training_argument=--version
-      ;;
     texts) use texts standard no-profiles ;;
-    ping) use ping host no-profiles dial jdk-sockets ;;
-    quic) use quic host no-profiles dial jdk-sockets quic ;;
+    short) use short host no-profiles dial jdk-sockets quic bulk transfer ;;
     streams) use streams standard late-optimization ciphers dial bulk ;;
-    codes) use codes host no-profiles dial bulk jdk-sockets transfer ;;
     files) use files host late-optimization ciphers dial bulk ;;
-    ipfs) use ipfs host late-optimization ciphers dial bulk ;;
     general) use general standard ;;
     *) return 1 ;;
   esac

@@ -16,7 +16,7 @@ LAUNCHER = pathlib.Path(STARLING).parent / 'launcher'
 DATA = pathlib.Path('/dev/shm')
 FILE = DATA / 'file'
 RECEIVED = DATA / 'received'
-MEBIBYTES = 1024
+mebibytes = 1024
 
 
 def run(*arguments):
@@ -41,7 +41,7 @@ def serving(field, *arguments):
 
 def make_file():
     if not FILE.exists():
-        FILE.write_bytes(os.urandom(1 << 20) * MEBIBYTES)
+        FILE.write_bytes(os.urandom(1 << 20) * mebibytes)
 
 
 def receive(*arguments):
@@ -67,7 +67,7 @@ def ping():
 def perf():
     def once():
         with serving('addrs', 'host', '--perf', '--listen', '/ip4/127.0.0.1/tcp/0') as addresses:
-            return run('perf', addresses[0], '--upload', f'{MEBIBYTES}MiB', '--download', '0')
+            return run('perf', addresses[0], '--upload', f'{mebibytes}MiB', '--download', '0')
     yield once
 
 
@@ -107,27 +107,33 @@ WORKLOADS = {
 }
 
 
+def profile(command_line, variable):
+    """Returns the words of a variable that the launcher sets for a command."""
+    script = f'. "$1"; select_profile {command_line}; echo {variable}'
+    return subprocess.check_output(['bash', '-c', script, '_', LAUNCHER / 'profiles.sh'], text=True).split()
+
+
 def paragraphs(command_line):
     """Returns the file and the text of each optional paragraph that the launcher uses for a command."""
-    script = f'. "$1"; select_profile {command_line}; echo common $argument_files'
-    names = subprocess.check_output(['bash', '-c', script, '_', LAUNCHER / 'profiles.sh'], text=True).split()
-    files = [LAUNCHER / 'jvm' / f'{name}.args' for name in names]
+    files = [LAUNCHER / 'jvm' / f'{name}.args' for name in ['common', *profile(command_line, '$argument_files')]]
     return [(file, text) for file in files for text in file.read_text().split('\n\n')
             if '\n-' in text and not text.startswith('# Required')]
 
 
 @contextlib.contextmanager
-def without(paragraph):
-    if paragraph is None:
-        yield
-        return
-    file, text = paragraph
+def replaced(file, old, new):
     whole = file.read_text()
-    file.write_text(whole.replace(text, ''))
+    if old not in whole:
+        raise ValueError(f'{file} does not contain {old!r}; update this benchmark')
+    file.write_text(whole.replace(old, new))
     try:
         yield
     finally:
         file.write_text(whole)
+
+
+def without(paragraph):
+    return replaced(*paragraph, '') if paragraph else contextlib.nullcontext()
 
 
 def cpu_seconds():
@@ -135,19 +141,56 @@ def cpu_seconds():
     return usage.ru_utime + usage.ru_stime
 
 
-def measure(name, rounds, only):
-    workload, command_line, runs = WORKLOADS[name]
-    variants = [None, *(paragraph for paragraph in paragraphs(command_line) if only in paragraph[1])]
+def sample(name, rounds, variants, applied):
+    """Runs a workload in each variant, in random order. Returns the samples of wall-clock and CPU time, and their medians."""
+    workload, _, runs = WORKLOADS[name]
     samples = {variant: [] for variant in variants}
     order = random.Random(1)
     with workload() as once:
         once()
         for _ in range(rounds * runs):
             for variant in order.sample(variants, len(variants)):
-                with without(variant):
+                with applied(variant):
                     cpu = cpu_seconds()
                     samples[variant].append((once(), cpu_seconds() - cpu))
-    medians = {variant: [statistics.median(column) for column in zip(*rows)] for variant, rows in samples.items()}
+    return samples, {variant: [statistics.median(column) for column in zip(*rows)] for variant, rows in samples.items()}
+
+
+def forced(assignments):
+    """Overrides the launcher's choice of the cache and the jars."""
+    return replaced(LAUNCHER / 'profiles.sh', 'jars=$2\n', f'jars=$2 {assignments}\n')
+
+
+@contextlib.contextmanager
+def not_prelinked(cache):
+    """Points the launcher to a build whose prelinked jars are the plain ones, and trains the cache for them once."""
+    built, plain = LAUNCHER.parent / 'apps/target/starling', LAUNCHER.parent / 'plain'
+    if not plain.exists():
+        shutil.copytree(built / 'lib', plain / 'prelinked')
+        shutil.copy(built / 'built', plain)
+        shutil.copy(built / 'built', plain / 'prelinked')
+    with replaced(LAUNCHER / 'layout.sh', '$root/apps/target/starling', '$root/plain'):
+        subprocess.run([LAUNCHER / 'train', cache], check=True)
+        yield
+
+
+def measure_caches(name, rounds):
+    cache, = profile(WORKLOADS[name][1], '$cache')
+    variants = {
+        f'its cache ({cache})': contextlib.nullcontext,
+        'the general cache': lambda: forced('cache=general jars=${2/host/standard}'),
+        'no cache': lambda: forced('cache=none'),
+        'its cache, not prelinked': lambda: not_prelinked(cache),
+    }
+    _, medians = sample(name, rounds, list(variants), lambda variant: variants[variant]())
+    print(f'\n{name}: medians of {rounds * WORKLOADS[name][2]} runs')
+    for variant, (wall, cpu) in medians.items():
+        print(f'{wall * 1000:7.0f} ms, CPU {cpu * 1000:6.0f} ms  {variant}', flush=True)
+
+
+def measure(name, rounds, only):
+    variants = [None, *(paragraph for paragraph in paragraphs(WORKLOADS[name][1]) if only in paragraph[1])]
+    samples, medians = sample(name, rounds, variants, without)
     wall, cpu = medians[None]
     times = [row[0] for row in samples[None]]
     print(f'\n{name}: {wall * 1000:.0f} ms ({min(times) * 1000:.0f} to {max(times) * 1000:.0f}), CPU {cpu * 1000:.0f} ms; '
@@ -160,16 +203,24 @@ def measure(name, rounds, only):
 
 
 def main():
+    global mebibytes
     parser = argparse.ArgumentParser(prog='evidence/bench/jvm-options')
     parser.add_argument('--rounds', type=int, default=5)
-    parser.add_argument('--only', default='')
+    parser.add_argument('--mebibytes', type=int, default=mebibytes)
+    mode = parser.add_mutually_exclusive_group()
+    mode.add_argument('--only', default='')
+    mode.add_argument('--caches', action='store_true')
     parser.add_argument('workloads', nargs='*', metavar='WORKLOAD')
     arguments = parser.parse_args()
+    mebibytes = arguments.mebibytes
     for name in arguments.workloads:
         if name not in WORKLOADS:
             parser.error(f'there is no workload "{name}"; choose from {", ".join(WORKLOADS)}')
     for name in arguments.workloads or WORKLOADS:
-        measure(name, arguments.rounds, arguments.only)
+        if arguments.caches:
+            measure_caches(name, arguments.rounds)
+        else:
+            measure(name, arguments.rounds, arguments.only)
 
 
 if __name__ == '__main__':

@@ -24,10 +24,10 @@ background_training() {
   in_box "$tree/starling" --version
   expect 'a cache that is still being written is not used' out_lacks 'AOTCache='
   rm "$box/hold-training"
-  expect 'the first command has the smallest cache trained' trained version
+  expect 'the first command has the smallest cache trained' trained texts
   expect 'and no other' is "$(count trainings)" 1
   with_training "$tree/starling" --version
-  expect 'the next start uses that cache' uses_cache version
+  expect 'the next start uses that cache' uses_cache texts
   expect 'and the prelinked jars' out_has "$app/prelinked/one.jar"
   expect 'and prints nothing about it' err_is_empty
 
@@ -46,7 +46,7 @@ background_training() {
   with_training "$tree/starling" --version
   expect 'a new build does not use the old cache' out_lacks 'AOTCache='
   expect 'a new build does not use the old prelinked jars' out_lacks "$app/prelinked/"
-  trained "$(<"$app/built")-jdk-25.0.3-version"
+  trained "$(<"$app/built")-jdk-25.0.3-texts"
   expect 'the caches of the old build are removed' test -z "$(compgen -G "$app/aot/*-general.aot")"
 
   echo 'another-build' >"$app/built"
@@ -61,7 +61,7 @@ inherited_pipe() {
   with_training bash -c '"$1" x 3>&1 2>&1 | cat' _ "$tree/starling"
   expect 'the trainer does not keep the pipes of its command open' is "$status" 0
   rm "$box/hold-training"
-  trained version
+  trained texts
 }
 
 interrupted_training() {
@@ -74,7 +74,7 @@ interrupted_training() {
   eventually trainers_are_idle
   with_training "$tree/starling" --version
   expect 'a killed training leaves no cache' out_lacks 'AOTCache='
-  expect 'and the next start trains again' trained version
+  expect 'and the next start trains again' trained texts
 }
 
 failed_training() {
@@ -102,15 +102,15 @@ choice_of_cache() {
     expect "starling $command uses the cache '$cache'" uses_cache "$cache"
   done <<'COMMANDS'
 general publish
-version --version
+texts --version
 texts publish --help
-ping --color never ping /ip4/127.0.0.1/tcp/1
-quic ping /ip4/127.0.0.1/udp/1/quic-v1
+short --color never ping /ip4/127.0.0.1/tcp/1
+short ping /ip4/127.0.0.1/udp/1/quic-v1
 streams ping /ip4/127.0.0.1/tcp/1/ws
 streams perf
 files torrent get
-ipfs ipfs get
-codes get
+files ipfs get
+short get
 COMMANDS
 }
 
@@ -127,7 +127,7 @@ installed_copy() {
   expect 'installed: a script does not wait for a cache' out_lacks 'AOTCache='
   expect 'installed: a script starts no trainer' test -z "$(grep 'launcher/train' "$WORK/err")"
   with_training "$(python3 -c 'import sys; print(sys.executable)')" -c 'import pty, sys; pty.spawn(sys.argv[1:])' "$place/starling" get
-  expect 'installed: a command on a terminal has its cache trained in the background' trained codes "$caches"
+  expect 'installed: a command on a terminal has its cache trained in the background' trained short "$caches"
   in_box STARLING_RECORD=1 "$place/starling" x
   expect "installed: caches are in the user's cache folder" out_has "=$caches/1.2-jdk-25.0.3-general.aot>"
   in_box "$place/starling" x

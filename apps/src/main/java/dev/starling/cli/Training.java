@@ -87,12 +87,16 @@ final class Training {
             training.configuration();
             switch (part) {
                 case "texts" -> training.texts();
-                case "ping" -> training.ping(TCP);
-                case "quic" -> training.ping(QUIC);
+                case "short" -> {
+                    training.ping(TCP);
+                    training.ping(QUIC);
+                    training.codes();
+                }
                 case "streams" -> training.hosts(BULK);
-                case "codes" -> training.codes();
-                case "files" -> training.torrents();
-                case "ipfs" -> training.ipfs();
+                case "files" -> {
+                    training.torrents();
+                    training.ipfs();
+                }
                 default -> training.others();
             }
         } catch (InterruptedException e) {
