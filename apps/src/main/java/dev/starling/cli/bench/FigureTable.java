@@ -52,7 +52,7 @@ public final class FigureTable implements Consumer<Measurement> {
     @Override
     public void accept(Measurement figure) {
         progress.clear();
-        String head = begun ? "" : row("claim", "source", "measured", "aim", "runs", "") + "\n";
+        String head = begun ? "" : row("claim", "source", "measured", "target", "runs", "") + "\n";
         begun = true;
         aims += figure.aim().isSet() ? 1 : 0;
         missed += figure.holds() ? 0 : 1;
@@ -89,7 +89,7 @@ public final class FigureTable implements Consumer<Measurement> {
     public boolean end() {
         console.result(
                 () -> JsonLine.event("summary").with("aims", aims).with("missed", missed),
-                () -> (aims - missed) + " of " + aims + " aims are met");
+                () -> (aims - missed) + " of " + aims + " targets are met");
         return missed == 0;
     }
 }

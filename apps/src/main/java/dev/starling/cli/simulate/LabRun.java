@@ -125,12 +125,12 @@ record LabRun(@Nullable Claim claim, Path out, boolean fresh) implements Distrib
                 Summary.Spread spread = finding.measured().get(i);
                 text.append(String.format(
                         Locale.ROOT,
-                        "%n  %-20s %s claimed %.5g, measured %.5g (sd %.2g)",
+                        "%n  %-20s %s claimed %s, measured %s (sd %s)",
                         point.label(),
                         point.number(),
-                        point.claimed(),
-                        spread.mean(),
-                        spread.sd()));
+                        OutcomeFormatter.text(point.claimed()),
+                        OutcomeFormatter.text(spread.mean()),
+                        OutcomeFormatter.text(spread.sd())));
             }
             String note = finding.claim().note();
             return note == null ? text.toString() : text + "\n  " + note;

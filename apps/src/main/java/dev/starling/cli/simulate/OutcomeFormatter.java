@@ -110,9 +110,10 @@ final class OutcomeFormatter {
         return shown.toString();
     }
 
-    private static String text(double number) {
-        if (number == Math.rint(number) && Math.abs(number) < 1e15) {
-            return String.valueOf((long) number);
+    /** Formats a whole number exactly, and any other with at least four significant digits unless it is tiny. */
+    static String text(double number) {
+        if ((number == Math.rint(number) || Math.abs(number) >= 1000) && Math.abs(number) < 1e15) {
+            return String.valueOf(Math.round(number));
         }
         return String.format(Locale.ROOT, Math.abs(number) < 0.01 ? "%.2e" : "%.4g", number);
     }

@@ -25,7 +25,7 @@ class LabCommandTest {
         Map<String, Object> finding = Json.object(
                 Cli.run("lab", "run", "plumtree-cost", "--json").lines().getFirst());
         assertThat(finding).containsEntry("verdict", "holds").containsKeys("claim", "worst", "points");
-        assertThat(Cli.run("lab", "run", "plumtree-cost").out()).contains("plumtree-cost: holds", "measured 4.0060");
+        assertThat(Cli.run("lab", "run", "plumtree-cost").out()).contains("plumtree-cost: holds", "measured 4.006 ");
     }
 
     @Test

@@ -82,17 +82,11 @@ public final class TraversalTargets {
                 matrix.cells().stream().flatMap(cell -> cell.runs().stream()).toList();
         share(
                 "connected",
-                "every pair of kinds: connected",
+                "every pair of NAT types: connected",
                 all,
                 run -> run.connected().isPresent(),
                 100);
-        time(
-                "connected-time",
-                "  the slowest, in 1.5 round trips by way of the relay",
-                all,
-                Outcome::connected,
-                1,
-                150);
+        time("connected-time", "  the slowest, in 1.5 round trips through the relay", all, Outcome::connected, 1, 150);
         List<Outcome> easy = matrix.cells().stream()
                 .filter(cell -> EASY.contains(cell.caller().nat())
                         && EASY.contains(cell.called().nat()))
@@ -142,7 +136,7 @@ public final class TraversalTargets {
             seeds(runs).forEach(seed -> all.add(NetcheckExperiment.isRight(kind, 0.02, seed)));
             progress.at("checks", all.size(), ALL.size() * runs);
         }
-        share("netcheck", "netcheck names the kind, at 2 % loss", all, right -> right, 98);
+        share("netcheck", "netcheck finds the NAT type at 2 % loss", all, right -> right, 98);
     }
 
     private void shares() {
@@ -150,7 +144,7 @@ public final class TraversalTargets {
         double beside = RelayFairnessExperiment.bytesPerSecond(NatMeshExperiment.AS_A_SEED, GREEDY, firstSeed);
         listener.accept(new Figure(
                 "relay-share",
-                "a full relay: of an equal share, beside nine greedy users",
+                "saturated relay: fair share beside nine bulk users",
                 100 * beside / RelayFairnessExperiment.equalShare(GREEDY + 1),
                 50,
                 "%",

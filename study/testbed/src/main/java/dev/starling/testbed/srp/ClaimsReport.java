@@ -22,7 +22,7 @@ public record ClaimsReport(List<Measurement> figures, List<Plot> plots) {
             heartbeat where real ones send forty.</p>
             """;
     private static final String COLUMNS =
-            "<table><tr><th>claim<th>source<th class=n>measured<th class=n>aim<th class=n>runs<th>verdict</tr>\n";
+            "<table><tr><th>claim<th>source<th class=n>measured<th class=n>target<th class=n>runs<th>verdict</tr>\n";
 
     /** Returns whether every target is met. */
     public boolean hold() {

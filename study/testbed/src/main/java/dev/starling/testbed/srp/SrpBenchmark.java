@@ -102,7 +102,7 @@ public final class SrpBenchmark {
                 .mapToObj(seed -> CacheSyncExperiment.run(100, seed))
                 .toList();
         double bytes = mean(hundred, run -> run.bytes() / 100.0);
-        report("sync-difference", "100 of 6,000 differ: on the wire for each", bytes, "B", atMost(30), SEEDS);
+        report("sync-difference", "100 of 6,000 differ: bytes sent per difference", bytes, "B", atMost(30), SEEDS);
         double once = 100 * mean(hundred, run -> run.roundTrips() == 1 ? 1 : 0);
         report("sync-one-round-trip", "100 of 6,000 differ: known in one round trip", once, "%", atLeast(90), SEEDS);
         double seconds = CacheSyncExperiment.run(DIFFERENCES, 1).seconds();
@@ -117,12 +117,18 @@ public final class SrpBenchmark {
                 RelayLoadTest load = new RelayLoadTest(others, relay.local())) {
             LongSupplier cpuNs = () -> relay.queryOnLoop(meters.threadCpuNs()::getAsLong);
             RelayLoadTest.Rates cold = load.offer(FAST, Duration.ZERO, cpuNs);
-            report("relay-cold", "limits lifted, first 3 s: arrive a second", cold.arrived(), "", NONE, 1);
+            report("relay-cold", "no rate limits, first 3 s: copies received per second", cold.arrived(), "", NONE, 1);
             RelayLoadTest.Rates warm = load.offer(FAST, Duration.ofSeconds(8), cpuNs);
-            report("relay-offered", "limits lifted: PUBLISH offered a second", warm.offered(), "", NONE, 1);
-            report("relay-arrived", "limits lifted: copies that arrive a second", warm.arrived(), "", NONE, 1);
+            report("relay-offered", "no rate limits: PUBLISH packets sent per second", warm.offered(), "", NONE, 1);
+            report("relay-arrived", "no rate limits: copies received per second", warm.arrived(), "", NONE, 1);
             double perCpu = warm.arrived() / warm.cpu();
-            report("relay-per-cpu", "limits lifted: the same a second of its thread", perCpu, "", atLeast(3 * FAST), 1);
+            report(
+                    "relay-per-cpu",
+                    "no rate limits: copies per CPU second of the relay",
+                    perCpu,
+                    "",
+                    atLeast(3 * FAST),
+                    1);
         }
         progress.at("relaying", 1, 2);
         SrpConfig.Limits usual = SrpConfig.DEFAULT.limits();
@@ -131,10 +137,16 @@ public final class SrpBenchmark {
         try (World world = meters.worlds().get();
                 BenchmarkPeer relay = new BenchmarkPeer(world, limited, /* indexed= */ true, /* counting= */ false);
                 RelayLoadTest load = new RelayLoadTest(world, relay.local())) {
-            slowly("relay-at-", "usual limits", load);
+            slowly("relay-at-", "default limits", load);
             double peak = load.offer(USUAL, SHORTLY, () -> 0).arrived();
             double share = 100 * load.offer(4 * USUAL, SHORTLY, () -> 0).arrived() / peak;
-            report("relay-overload", "usual limits, four times too much: of the peak", share, "%", atLeast(90), 1);
+            report(
+                    "relay-overload",
+                    "default limits, fourfold overload: share of the peak rate",
+                    share,
+                    "%",
+                    atLeast(90),
+                    1);
         }
     }
 
@@ -143,7 +155,7 @@ public final class SrpBenchmark {
             double arrived = load.offer(rate, SHORTLY, () -> 0).arrived();
             report(
                     name + rate,
-                    who + ", " + Measurement.number(rate) + " offered: arrive a second",
+                    who + ", " + Measurement.number(rate) + " offered: received per second",
                     arrived,
                     "",
                     NONE,
@@ -206,7 +218,7 @@ public final class SrpBenchmark {
             }
             report(
                     "open-" + kind + "-first",
-                    kind + " group: deliveries a CPU-second, first round",
+                    kind + " group: deliveries per CPU second, first round",
                     first,
                     "",
                     NONE,
@@ -215,7 +227,7 @@ public final class SrpBenchmark {
         }
         double most =
                 IntStream.range(0, ROUNDS).mapToDouble(this::curvesAlone).max().orElseThrow();
-        report("open-curves", "ordinary group: its two agreements and one check alone", most, "", NONE, ROUNDS);
+        report("open-curves", "ordinary group: key agreements and verification alone", most, "", NONE, ROUNDS);
     }
 
     /**

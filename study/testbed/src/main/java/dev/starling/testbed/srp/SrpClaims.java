@@ -141,11 +141,11 @@ public final class SrpClaims {
         LargeNetworkExperiment.Result result = LargeNetworkExperiment.run(peers, seed, progress);
         String at = among(peers);
         listener.accept(new Measurement(
-                "flock-in-time", at + "have a message within 2.5 s", OURS, 100 * result.inTime(), "%", atLeast(99), 1));
-        listener.accept(
-                new Measurement("flock-reached", at + "within 5 s", OURS, 100 * result.reached(), "%", NONE, 1));
+                "flock-in-time", at + "delivered within 2.5 s", OURS, 100 * result.inTime(), "%", atLeast(99), 1));
         listener.accept(new Measurement(
-                "flock-median", at + "until half of them have it", OURS, result.medianS(), "s", NONE, 1));
+                "flock-reached", at + "delivered within 5 s", OURS, 100 * result.reached(), "%", NONE, 1));
+        listener.accept(
+                new Measurement("flock-median", at + "median delivery time", OURS, result.medianS(), "s", NONE, 1));
     }
 
     /** Runs a series in parallel. The runs are independent, so the number of threads does not affect the results. */
@@ -193,7 +193,7 @@ public final class SrpClaims {
                     runs);
             report(
                     "last-" + size,
-                    at + "until the last subscriber has it",
+                    at + "time to the last delivery",
                     OURS,
                     mean(all, SpreadExperiment.StableResult::lastS),
                     "s",
@@ -216,7 +216,7 @@ public final class SrpClaims {
                 double ratio = idle / mean(smallest, SpreadExperiment.StableResult::idleDatagrams);
                 report(
                         "idle-ratio-" + size,
-                        at + "idle cost over that of " + plan.peers(),
+                        at + "idle traffic relative to " + plan.peers(),
                         OURS,
                         ratio,
                         "",
@@ -242,7 +242,7 @@ public final class SrpClaims {
         for (int size : plan.sizes()) {
             int runs = Math.max(1, plan.runsAt(size) / CHURN_RARER);
             for (int percent : new int[] {100, 1000}) {
-                String what = among(size) + percent + " % replaced a minute, have it after 5 s";
+                String what = among(size) + "delivered within 5 s at " + percent + " % churn per minute";
                 List<Double> all =
                         series(what, runs, seed -> SpreadExperiment.runWithChurn(size, percent / 100.0, seed));
                 String source = percent == 1000 ? DOCUMENT + ": 50 %" : OURS;
@@ -269,10 +269,7 @@ public final class SrpClaims {
         Plot.Curve crowded = day(
                 "full", full, amidFlood, seed -> StoreAndForwardExperiment.run(flooded, amidFlood, FLOOD_BYTES, seed));
         plots.add(new Plot(
-                "Peers that hold a packet, of those that are there",
-                "hours since it was published",
-                24,
-                List.of(quiet, crowded)));
+                "Online peers that store a packet", "hours since it was published", 24, List.of(quiet, crowded)));
     }
 
     private Plot.Curve day(String name, String at, int packets, LongFunction<StoreAndForwardExperiment.Day> run) {
@@ -287,22 +284,22 @@ public final class SrpClaims {
                 1);
         report(
                 name + "-outlived",
-                at + "copies that outlive their time",
+                at + "copies stored past their expiry",
                 DOCUMENT,
                 (double) day.outlived(),
                 "",
                 atMost(0),
                 1);
+        report(name + "-replication", at + "peers that store a packet", OURS, 100 * day.replication(), "%", NONE, 1);
         report(
-                name + "-replication",
-                at + "peers that hold a packet then",
+                name + "-transmissions",
+                at + "transmissions per packet and peer",
                 OURS,
-                100 * day.replication(),
-                "%",
+                day.transmissions(),
+                "",
                 NONE,
                 1);
-        report(name + "-transmissions", at + "transmissions a packet and peer", OURS, day.transmissions(), "", NONE, 1);
-        report(name + "-fullness", at + "of 16 MB, used then", OURS, 100 * day.fullness(), "%", NONE, 1);
+        report(name + "-fullness", at + "use of the 16 MB cache", OURS, 100 * day.fullness(), "%", NONE, 1);
         List<Plot.Point> points = IntStream.range(0, day.copies().size())
                 .mapToObj(hour -> new Plot.Point(hour + 1, day.copies().get(hour)))
                 .toList();
@@ -316,7 +313,7 @@ public final class SrpClaims {
         String at = "1 MiB to 50 subscribers: ";
         report(
                 "large-reached",
-                at + "have it",
+                at + "delivered",
                 OURS,
                 100 * mean(all, LargeMessageExperiment.Result::reached),
                 "%",
@@ -324,7 +321,7 @@ public final class SrpClaims {
                 runs);
         report(
                 "large-last",
-                at + "until the last one does",
+                at + "time to the last delivery",
                 OURS,
                 mean(all, LargeMessageExperiment.Result::lastS),
                 "s",
@@ -332,7 +329,7 @@ public final class SrpClaims {
                 runs);
         report(
                 "large-word",
-                at + "get a later word before it",
+                at + "a later short message arrives first",
                 OURS,
                 100 * mean(all, LargeMessageExperiment.Result::wordFirst),
                 "%",
@@ -340,7 +337,7 @@ public final class SrpClaims {
                 runs);
         report(
                 "large-copies",
-                at + "copies of a fragment that each gets",
+                at + "copies per fragment and subscriber",
                 OURS,
                 mean(all, LargeMessageExperiment.Result::copies),
                 "",
@@ -348,7 +345,7 @@ public final class SrpClaims {
                 runs);
         report(
                 "large-asked",
-                at + "fragments that each asks for",
+                at + "fragments requested per subscriber",
                 OURS,
                 mean(all, LargeMessageExperiment.Result::asked),
                 "",
@@ -359,11 +356,11 @@ public final class SrpClaims {
 
     private void slowLines(int runs) {
         List<LargeMessageExperiment.Result> all =
-                series("1 MiB, slow lines", runs, seed -> LargeMessageExperiment.run(50, /* slow= */ true, seed));
-        String at = "the same, 8 Mbit/s from each: ";
+                series("1 MiB, slow uplinks", runs, seed -> LargeMessageExperiment.run(50, /* slow= */ true, seed));
+        String at = "1 MiB, 8 Mbit/s uplinks: ";
         report(
                 "slow-reached",
-                at + "have it",
+                at + "delivered",
                 OURS,
                 100 * mean(all, LargeMessageExperiment.Result::reached),
                 "%",
@@ -371,7 +368,7 @@ public final class SrpClaims {
                 runs);
         report(
                 "slow-last",
-                at + "until the last one does",
+                at + "time to the last delivery",
                 OURS,
                 mean(all, LargeMessageExperiment.Result::lastS),
                 "s",
@@ -379,7 +376,7 @@ public final class SrpClaims {
                 runs);
         report(
                 "slow-word",
-                at + "a word meanwhile, to the last",
+                at + "delay of a concurrent short message",
                 OURS,
                 mean(all, LargeMessageExperiment.Result::wordLastS),
                 "s",
@@ -434,7 +431,7 @@ public final class SrpClaims {
                 .orElse(0);
         report(
                 "amplification",
-                "bytes to a bystander for each forged one",
+                "amplification towards a spoofed address",
                 OURS,
                 worst,
                 "",

@@ -52,7 +52,7 @@ public final class KademliaClaims implements ClaimSource {
         return new Claim(
                 "kademlia-churn",
                 "Nodes are found although half of the network leaves in an hour",
-                "the aim of Starling's own network",
+                "Starling",
                 "99 % of the searches",
                 "300 members, 50 % an hour for 10 minutes, as many join",
                 "0.01",
@@ -66,7 +66,7 @@ public final class KademliaClaims implements ClaimSource {
         return new Claim(
                 "kademlia-eclipse",
                 "Twenty nodes with IDs generated close to a key cannot hide the records stored there",
-                "the aim of Starling's own network",
+                "Starling",
                 "95 % of the searches for a provider with the defence",
                 "300 members, 20 hostile ones, half of the searches for what was provided after they came",
                 "0.05",

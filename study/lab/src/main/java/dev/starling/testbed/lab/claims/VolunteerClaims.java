@@ -224,7 +224,7 @@ public final class VolunteerClaims implements ClaimSource {
         return new Claim(
                 "volunteers-churn",
                 "A thousand volunteers, a third of which leave each hour without notice, take 1.3 times as long as without idle time or wasted work",
-                "Starling's aim",
+                "Starling",
                 "time 1.3, computations 1.25 a unit",
                 "1,000 volunteers, 100,000 units of a minute, 30 % go in an hour",
                 "none: a bound",

@@ -3,7 +3,7 @@ import { browserStorage } from './storage.js';
 
 const $ = id => document.getElementById(id);
 const STEPS = [
-  ['network', 'A network, live', 'Each dot is a peer with keys, a cache and a protocol of its own; each line a link between two. Dots on the move are messages. Point at a peer to see what it is, click to look inside.'],
+  ['network', 'A network, live', 'Each dot is a peer with keys, a cache and a protocol of its own; each line a link between two. Moving dots are messages. Point at a peer to see what it is, click to look inside.'],
   ['controls', 'Change something', 'Choose a peer as A and another as B, then ping, publish, kill or add. Each button does the same as the command typed where the testbed was started.'],
   ['log', 'See what came of it', 'Every command and its result appears here, whether it came from this page, the terminal, or a replayed run.'],
   ['time', 'Hold time still', 'In the simulated world time is yours: pause, take a small step, slow it down a hundredfold or let it run as fast as it goes. Real peers do not wait, so there these are off.'],
