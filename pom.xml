@@ -40,6 +40,8 @@
     <module>dist/bom</module>
     <module>runtime/trace</module>
     <module>features/programs</module>
+    <module>features/chat</module>
+    <module>features/node</module>
     <module>study/lab</module>
     <module>study/cluster</module>
     <module>study/testbed</module>
@@ -192,6 +194,16 @@
       <dependency>
         <groupId>dev.starling</groupId>
         <artifactId>starling-webrtc</artifactId>
+        <version>${project.version}</version>
+      </dependency>
+      <dependency>
+        <groupId>dev.starling</groupId>
+        <artifactId>starling-chat</artifactId>
+        <version>${project.version}</version>
+      </dependency>
+      <dependency>
+        <groupId>dev.starling</groupId>
+        <artifactId>starling-node</artifactId>
         <version>${project.version}</version>
       </dependency>
       <dependency>

@@ -37,6 +37,14 @@
       <artifactId>starling-webrtc</artifactId>
     </dependency>
     <dependency>
+      <groupId>dev.starling</groupId>
+      <artifactId>starling-chat</artifactId>
+    </dependency>
+    <dependency>
+      <groupId>dev.starling</groupId>
+      <artifactId>starling-node</artifactId>
+    </dependency>
+    <dependency>
       <!-- No command uses it, but the tutorials take the command's jars as the class path of the whole library. -->
       <groupId>dev.starling</groupId>
       <artifactId>starling-services</artifactId>
@@ -70,15 +78,6 @@
     <dependency>
       <groupId>io.nayuki</groupId>
       <artifactId>qrcodegen</artifactId>
-    </dependency>
-    <dependency>
-      <groupId>io.prometheus</groupId>
-      <artifactId>prometheus-metrics-exposition-textformats</artifactId>
-      <version>${prometheus.version}</version>
-    </dependency>
-    <dependency>
-      <groupId>org.tomlj</groupId>
-      <artifactId>tomlj</artifactId>
     </dependency>
     <dependency>
       <groupId>redis.clients</groupId>

@@ -93,6 +93,16 @@
       </dependency>
       <dependency>
         <groupId>dev.starling</groupId>
+        <artifactId>starling-chat</artifactId>
+        <version>${project.version}</version>
+      </dependency>
+      <dependency>
+        <groupId>dev.starling</groupId>
+        <artifactId>starling-node</artifactId>
+        <version>${project.version}</version>
+      </dependency>
+      <dependency>
+        <groupId>dev.starling</groupId>
         <artifactId>starling-protocols</artifactId>
         <version>${project.version}</version>
       </dependency>

@@ -1,23 +1,22 @@
 /** The {@code starling} command line. */
-@SuppressWarnings("requires-automatic") // Jedis, Conscrypt, Prometheus and TomlJ have no module descriptor yet.
+@SuppressWarnings("requires-automatic") // Jedis and Conscrypt have no module descriptor yet.
 module dev.starling.apps {
     requires static transitive org.jspecify;
+    requires dev.starling.chat;
     requires dev.starling.cluster;
     requires dev.starling.compute;
     requires dev.starling.net;
+    requires dev.starling.node;
     requires dev.starling.testbed;
     requires dev.starling.trace;
     requires dev.starling.webrtc;
     requires info.picocli;
     requires io.nayuki.qrcodegen;
-    requires io.prometheus.metrics.model;
-    requires io.prometheus.writer.text;
     requires java.logging;
     requires jdk.management;
     requires jdk.unsupported;
     requires org.conscrypt;
     requires org.jline.reader;
-    requires org.tomlj;
     requires redis.clients.jedis;
     requires tools.jackson.core;
     requires tools.jackson.databind;

@@ -14,4 +14,6 @@ module dev.starling.net {
             dev.starling.apps;
     exports dev.starling.net.tunnel;
     exports dev.starling.net.web;
+    exports dev.starling.net.torrent to
+            dev.starling.apps;
 }

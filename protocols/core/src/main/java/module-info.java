@@ -11,6 +11,7 @@ module dev.starling.core {
     exports dev.starling.core;
     exports dev.starling.display to
             dev.starling.apps,
+            dev.starling.chat,
             dev.starling.net,
             dev.starling.services,
             dev.starling.sockets;

@@ -13,7 +13,8 @@ module dev.starling.host {
     exports dev.starling.dht;
     exports dev.starling.peer;
     exports dev.starling.peer.bootstrap to
-            dev.starling.apps;
+            dev.starling.apps,
+            dev.starling.chat;
     exports dev.starling.peer.concurrent to
             dev.starling.programs,
             dev.starling.transfer;
@@ -22,6 +23,7 @@ module dev.starling.host {
             dev.starling.micrometer;
     exports dev.starling.peer.flow to
             dev.starling.apps,
+            dev.starling.chat,
             dev.starling.ipfs,
             dev.starling.net,
             dev.starling.programs,
@@ -59,4 +61,7 @@ module dev.starling.host {
             dev.starling.transfer;
     exports dev.starling.reach;
     exports dev.starling.topics;
+    exports dev.starling.netcheck to
+            dev.starling.apps,
+            dev.starling.node;
 }

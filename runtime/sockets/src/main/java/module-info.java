@@ -18,7 +18,8 @@ module dev.starling.sockets {
     exports dev.starling.net;
     exports dev.starling.net.disk to
             dev.starling.apps,
-            dev.starling.net;
+            dev.starling.net,
+            dev.starling.node;
     exports dev.starling.net.http to
             dev.starling.net;
     exports dev.starling.net.socket to

@@ -1,6 +1,6 @@
 package dev.starling.cli.address;
 
-import dev.starling.cli.profile.Contacts;
+import dev.starling.node.profile.Contacts;
 import dev.starling.peer.PeerException;
 import dev.starling.reach.Ticket;
 import java.util.Map;

@@ -1,7 +1,7 @@
 package dev.starling.cli.address;
 
-import dev.starling.cli.profile.Contacts;
 import dev.starling.encoding.Multiaddr;
+import dev.starling.node.profile.Contacts;
 import dev.starling.reach.Ticket;
 import java.util.ArrayList;
 import java.util.List;

@@ -1,7 +1,7 @@
 package dev.starling.cli.address;
 
-import dev.starling.cli.profile.Contacts;
 import dev.starling.encoding.Multiaddr;
+import dev.starling.node.profile.Contacts;
 import dev.starling.peer.PeerException;
 import dev.starling.reach.Ticket;
 import dev.starling.relay.RelayStatus;

@@ -13,10 +13,20 @@ import dev.starling.cli.frame.StopSignal;
 import dev.starling.cli.session.DiscoveryOptions;
 import dev.starling.cli.session.HostSession;
 import dev.starling.cli.session.HostSettings;
-import dev.starling.cli.session.IdentityUse;
 import dev.starling.compute.Limits;
 import dev.starling.compute.ProgramRefused;
 import dev.starling.compute.Worker;
+import dev.starling.display.SizeText;
+import dev.starling.node.jobs.DistributedUnits;
+import dev.starling.node.jobs.FolderUnits;
+import dev.starling.node.jobs.Journal;
+import dev.starling.node.jobs.LineUnits;
+import dev.starling.node.jobs.LocalComputation;
+import dev.starling.node.jobs.ResultFolder;
+import dev.starling.node.jobs.ResultStore;
+import dev.starling.node.jobs.SavedJobAddress;
+import dev.starling.node.jobs.WorkUnits;
+import dev.starling.node.profile.IdentityUse;
 import dev.starling.peer.Peer;
 import dev.starling.peer.PeerException;
 import dev.starling.programs.jobs.Job;
@@ -223,7 +233,19 @@ public final class ComputeCommand extends CliCommand {
         if (local) {
             StopSignal stop = new StopSignal();
             shell().worlds().signalsTo(stop);
-            int exitCode = new LocalComputation(units, stop, report).run(first, parallelism);
+            LocalComputation computation = new LocalComputation(units, report);
+            try {
+                computation.run(first, parallelism, () -> {
+                    stop.within(Duration.ofMillis(50));
+                    stop.check();
+                });
+            } catch (StopSignal.Stopped interrupted) {
+                report.interrupted(computation.computations());
+                throw interrupted;
+            } finally {
+                report.clear();
+            }
+            int exitCode = report.finish(computation.computations(), "");
             SavedJobAddress.delete(given(out, ""));
             return exitCode;
         }
@@ -236,10 +258,15 @@ public final class ComputeCommand extends CliCommand {
                 .limits(limits())
                 .cores(parallelism);
         return runWithVolunteers(
-                console, bytes, copies == null ? options : options.copies(copies), new DistributedUnits(units, report));
+                console,
+                bytes,
+                copies == null ? options : options.copies(copies),
+                new DistributedUnits(units, report),
+                report);
     }
 
-    private int runWithVolunteers(Console console, byte[] program, JobOptions options, DistributedUnits units)
+    private int runWithVolunteers(
+            Console console, byte[] program, JobOptions options, DistributedUnits units, JobReporter report)
             throws IOException {
         Path folder = given(out, "");
         try (HostSession session = session(console, folder);
@@ -270,19 +297,19 @@ public final class ComputeCommand extends CliCommand {
                     company.warnIfUnconnected(session, console);
                     do {
                         if (options.cores() == 0) {
-                            session.await("progress", () -> job.snapshot(1)).ifPresent(units::warnIfStalled);
+                            session.await("progress", () -> job.snapshot(1)).ifPresent(report::warnIfStalled);
                         }
                     } while (!session.await("results", () -> job.await(POLL_INTERVAL)));
                 }
             } catch (StopSignal.Stopped interrupted) {
                 job.suspend();
-                units.interrupted(job.status());
+                report.interrupted(job.status().computations());
                 throw interrupted;
             } catch (PeerException e) {
                 throw new CommandFailed(String.valueOf(e.getMessage()));
             }
             SavedJobAddress.delete(folder);
-            return units.finish(job.status());
+            return report.finish(job.status(), units.unconfirmed());
         }
     }
 
@@ -350,7 +377,7 @@ public final class ComputeCommand extends CliCommand {
         try {
             return new Limits(fuel, memory, Limits.DEFAULT.outputBytes(), Duration.ofDays(1));
         } catch (IllegalArgumentException e) {
-            throw usage("--memory must be at least 64KiB and less than 2GiB, not " + ByteSize.text((double) memory));
+            throw usage("--memory must be at least 64KiB and less than 2GiB, not " + SizeText.of((double) memory));
         }
     }
 

@@ -6,13 +6,24 @@ import dev.starling.cli.frame.JsonLine;
 import dev.starling.cli.frame.Progress;
 import dev.starling.cli.frame.TerminalText;
 import dev.starling.compute.Outcome;
+import dev.starling.node.jobs.ResultStore;
+import dev.starling.node.jobs.UnitListener;
+import dev.starling.programs.jobs.Job;
+import dev.starling.programs.jobs.JobPicture;
+import dev.starling.programs.jobs.JobStatus;
+import dev.starling.programs.jobs.JobStatus.Helper;
 import java.io.IOException;
+import java.util.List;
+import java.util.Locale;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
 
 /** Prints the progress and the summary of a job. Thread-safe. */
-final class JobReporter {
+final class JobReporter implements UnitListener {
     private static final int STDERR_CHARS_MAX = 300;
+
+    /** A single poll may fall between two units, so idleness is reported only after this many. */
+    private static final int IDLE_POLLS = 2;
 
     private final Console console;
     private final Progress progress;
@@ -21,6 +32,9 @@ final class JobReporter {
     private final Set<String> done = ConcurrentHashMap.newKeySet();
     private final Set<String> failed = ConcurrentHashMap.newKeySet();
 
+    private boolean stalled;
+    private long idlePolls;
+
     JobReporter(Console console, Progress progress, ResultStore units) {
         this.console = console;
         this.progress = progress;
@@ -28,28 +42,26 @@ final class JobReporter {
         all = units.names().size();
     }
 
-    Console console() {
-        return console;
-    }
-
-    /** Counts a unit as done. */
-    void done(String unit) {
+    @Override
+    public void done(String unit) {
         failed.remove(unit);
         done.add(unit);
         progress.at("units", done.size(), all);
     }
 
-    /** Counts a unit as pending again. */
-    void undone(String unit) {
+    @Override
+    public void undone(String unit) {
         done.remove(unit);
         failed.remove(unit);
     }
 
-    void failed(String unit, Outcome outcome) {
+    @Override
+    public void failed(String unit, Outcome outcome) {
         failed(unit, reason(outcome));
     }
 
-    void failed(String unit, String reason) {
+    @Override
+    public void failed(String unit, String reason) {
         failed.add(unit);
         if (console.json()) {
             console.out()
@@ -63,9 +75,69 @@ final class JobReporter {
     }
 
     /** Prints a message without garbling the progress line. */
-    void note(String sentence) {
+    @Override
+    public void note(String sentence) {
         progress.clear();
         console.note(sentence);
+    }
+
+    @Override
+    public void givenUp(String unit, String reason) {
+        failed(unit, withRemedy(reason));
+    }
+
+    /** Reports once, until the job moves again, that answers wait for confirmation or that no volunteer is computing. */
+    void warnIfStalled(JobPicture picture) {
+        boolean now = picture.needsConfirmingWorkers();
+        if (now && !stalled) {
+            note(
+                    "results need confirmation, but no other volunteer is available: add one (on the internet, from another network),"
+                            + " or restart with --cores 1, or with --copies 1 if you trust the volunteers");
+        }
+        stalled = now;
+        idlePolls = !now && picture.held().isEmpty() ? idlePolls + 1 : 0;
+        if (idlePolls == IDLE_POLLS) {
+            note(
+                    "no volunteer is computing: none is connected, or each works on another job or pauses because its computer is in use, on"
+                            + " battery or outside its --hours; 'starling volunteer --always' does not pause");
+        }
+    }
+
+    /** Prints the volunteers' contributions and the summary, and returns the exit code. */
+    int finish(JobStatus status, int unconfirmed) throws IOException {
+        List<Helper> helpers = status.workers().stream()
+                .filter(one -> !one.peer().equals(Job.OWN) && (one.credit() > 0 || one.caught()))
+                .toList();
+        if (console.json()) {
+            helpers.forEach(one -> console.out()
+                    .lineNow(JsonLine.event("helper")
+                            .with("peer", one.peer())
+                            .with("credit", one.credit())
+                            .with("caught", one.caught())
+                            .end()));
+        }
+        if (unconfirmed > 0) {
+            note("results computed by only one volunteer: " + unconfirmed + " of " + all
+                    + "; a job with --copies 2 has each one confirmed");
+        }
+        if (status.disputes() > 0) {
+            note("units on which volunteers disagreed: " + status.disputes());
+        }
+        long credit = status.workers().stream().mapToLong(Helper::credit).sum();
+        long theirs = helpers.stream().mapToLong(Helper::credit).sum();
+        return finish(
+                status.computations(),
+                helpers.isEmpty()
+                        ? ""
+                        : String.format(
+                                Locale.ROOT,
+                                "; %d volunteer(s) did %.0f %% of the work, with %.2f computations per unit",
+                                helpers.size(),
+                                100.0 * theirs / Math.max(1, credit),
+                                (double) status.computations()
+                                        / Math.max(
+                                                1,
+                                                status.units() - units.known().size())));
     }
 
     void clear() {
@@ -97,7 +169,7 @@ final class JobReporter {
     }
 
     /** Appends a remedy, if one is known, to the reason why a worker process ended. */
-    static String withRemedy(String reason) {
+    private static String withRemedy(String reason) {
         return reason.endsWith("too little memory") ? reason + "; allow more with --memory" : reason;
     }
 

@@ -9,6 +9,9 @@ import dev.starling.cli.frame.TerminalText;
 import dev.starling.cli.session.DiscoveryOptions;
 import dev.starling.cli.session.HostSession;
 import dev.starling.cli.session.HostSettings;
+import dev.starling.display.SizeText;
+import dev.starling.node.jobs.DailyTimeRange;
+import dev.starling.node.jobs.IdleMonitor;
 import dev.starling.programs.jobs.Employment;
 import dev.starling.programs.jobs.Volunteer;
 import dev.starling.programs.jobs.VolunteerOptions;
@@ -17,8 +20,10 @@ import java.util.List;
 import java.util.Map;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Command;
+import picocli.CommandLine.ITypeConverter;
 import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
+import picocli.CommandLine.TypeConversionException;
 
 /** {@code starling volunteer}. */
 @Command(
@@ -63,7 +68,7 @@ public final class VolunteerCommand extends CliCommand {
             names = "--hours",
             paramLabel = "FROM-TO",
             order = 3,
-            converter = DailyTimeRange.Converter.class,
+            converter = HoursConverter.class,
             description = "Compute only during these hours (local time), such as 22:00-07:00. Default: all day.")
     private @Nullable DailyTimeRange hours;
 
@@ -92,7 +97,7 @@ public final class VolunteerCommand extends CliCommand {
             throw usage("--cores must be from 1 to " + CORES_MAX + ", not " + parallelism);
         }
         if (memory < MEMORY_MIN) {
-            throw usage("--memory must be at least 64KiB, not " + ByteSize.text((double) memory));
+            throw usage("--memory must be at least 64KiB, not " + SizeText.of((double) memory));
         }
         if (always && hours != null) {
             throw usage("--always and --hours cannot be combined: leave out one");
@@ -199,6 +204,17 @@ public final class VolunteerCommand extends CliCommand {
                             .with("credit", credit),
                     () -> done + (done == 1 ? " result" : " results") + " for " + all.size()
                             + (all.size() == 1 ? " job" : " jobs") + ", " + credit + " steps");
+        }
+    }
+
+    static final class HoursConverter implements ITypeConverter<DailyTimeRange> {
+        @Override
+        public DailyTimeRange convert(String text) {
+            try {
+                return DailyTimeRange.parse(text);
+            } catch (IllegalArgumentException e) {
+                throw new TypeConversionException(String.valueOf(e.getMessage()));
+            }
         }
     }
 }

@@ -4,7 +4,7 @@ import dev.starling.text.Sizes;
 import picocli.CommandLine.ITypeConverter;
 import picocli.CommandLine.TypeConversionException;
 
-/** Parses byte counts with {@link Sizes}, and formats them. */
+/** Parses byte counts with {@link Sizes}. */
 public final class ByteSize implements ITypeConverter<Long> {
     ByteSize() {}
 
@@ -15,22 +15,5 @@ public final class ByteSize implements ITypeConverter<Long> {
         } catch (IllegalArgumentException e) {
             throw new TypeConversionException(String.valueOf(e.getMessage()));
         }
-    }
-
-    /** Formats a byte count with a binary unit, such as {@code 1.50 MiB}. */
-    public static String text(double bytes) {
-        String[] units = {"B", "KiB", "MiB", "GiB", "TiB"};
-        int unit = 0;
-        double value = bytes;
-        while (value >= 1024 && unit < units.length - 1) {
-            value /= 1024;
-            unit++;
-        }
-        if (unit == 0) {
-            return Math.round(value) + " B";
-        }
-        // String.format would load the JDK's locale data.
-        long hundredths = Math.round(100 * value);
-        return hundredths / 100 + (hundredths % 100 < 10 ? ".0" : ".") + hundredths % 100 + " " + units[unit];
     }
 }

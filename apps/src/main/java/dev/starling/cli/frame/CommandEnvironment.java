@@ -4,6 +4,7 @@ import dev.starling.core.IpAddress;
 import dev.starling.documents.BrowserRooms;
 import dev.starling.identity.Identity;
 import dev.starling.identity.KeyFormat;
+import dev.starling.node.monitoring.MonitoringEndpoints;
 import dev.starling.peer.PeerException;
 import dev.starling.peer.PeerStore;
 import dev.starling.peer.World;
@@ -88,7 +89,7 @@ public interface CommandEnvironment {
      * @param responses maps a path to its response
      * @throws CommandFailed if the address cannot be bound
      */
-    default WebServer startMonitoring(String host, int port, Function<String, WebServer.Response> responses) {
+    default WebServer startMonitoring(String host, int port, Function<String, MonitoringEndpoints.Response> responses) {
         throw new CommandFailed("an HTTP server needs the real network, not the simulator");
     }
 

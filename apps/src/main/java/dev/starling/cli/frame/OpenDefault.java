@@ -1,7 +1,7 @@
 package dev.starling.cli.frame;
 
 import dev.starling.cli.profile.Configuration;
-import dev.starling.cli.profile.Setting;
+import dev.starling.node.profile.Setting;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;

@@ -1,6 +1,5 @@
 package dev.starling.cli.frame;
 
-import dev.starling.cli.profile.UserFolders;
 import dev.starling.core.IpAddress;
 import dev.starling.documents.BrowserRooms;
 import dev.starling.identity.Identity;
@@ -21,6 +20,8 @@ import dev.starling.net.page.MonitoringServer;
 import dev.starling.net.web.MailboxWebServer;
 import dev.starling.net.web.RoomPage;
 import dev.starling.net.web.RoomServer;
+import dev.starling.node.monitoring.MonitoringEndpoints;
+import dev.starling.node.profile.UserFolders;
 import dev.starling.peer.PeerException;
 import dev.starling.peer.PeerStore;
 import dev.starling.peer.World;
@@ -133,7 +134,7 @@ public final class RealEnvironment implements CommandEnvironment {
     }
 
     @Override
-    public WebServer startMonitoring(String host, int port, Function<String, WebServer.Response> responses) {
+    public WebServer startMonitoring(String host, int port, Function<String, MonitoringEndpoints.Response> responses) {
         try {
             return new OpenMonitoringServer(MonitoringServer.open(
                     host,

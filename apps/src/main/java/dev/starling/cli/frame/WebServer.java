@@ -11,9 +11,6 @@ public interface WebServer extends AutoCloseable {
     @Override
     void close();
 
-    /** A complete response of the monitoring server. */
-    record Response(int status, String contentType, byte[] body) {}
-
     /**
      * The settings of a room server.
      *

@@ -13,9 +13,10 @@ import dev.starling.cli.frame.Progress;
 import dev.starling.cli.frame.Shell;
 import dev.starling.cli.session.HostSession;
 import dev.starling.cli.session.HostSettings;
-import dev.starling.cli.session.IdentityUse;
 import dev.starling.cli.session.PeerLookupOptions;
+import dev.starling.display.SizeText;
 import dev.starling.encoding.Multiaddr;
+import dev.starling.node.profile.IdentityUse;
 import dev.starling.peer.Connection;
 import dev.starling.peer.Perf;
 import java.time.Duration;
@@ -174,11 +175,7 @@ public final class PerfCommand extends CliCommand {
         return bytes == 0
                 ? ""
                 : String.format(
-                        Locale.ROOT,
-                        "%s %s at %s/s, ",
-                        direction,
-                        ByteSize.text((double) bytes),
-                        ByteSize.text(perSecond));
+                        Locale.ROOT, "%s %s at %s/s, ", direction, SizeText.of((double) bytes), SizeText.of(perSecond));
     }
 
     private static double seconds(Duration time) {

@@ -1,16 +1,16 @@
 package dev.starling.cli.identity;
 
-import dev.starling.cli.address.JoinAddresses.Scope;
 import dev.starling.cli.frame.CommandFailed;
 import dev.starling.cli.frame.Shell;
-import dev.starling.cli.profile.RunningCommand;
-import dev.starling.cli.profile.RunningCommands;
-import dev.starling.cli.profile.UserFolders;
-import dev.starling.cli.session.SharedIdentity;
+import dev.starling.cli.session.ProfileIdentity;
 import dev.starling.encoding.Multiaddr;
 import dev.starling.encoding.MultiaddrProtocol;
 import dev.starling.encoding.PeerId;
 import dev.starling.identity.Identity;
+import dev.starling.netcheck.AddressScope;
+import dev.starling.node.profile.RunningCommand;
+import dev.starling.node.profile.RunningCommands;
+import dev.starling.node.profile.UserFolders;
 import dev.starling.reach.Ticket;
 import java.nio.file.Path;
 import java.util.ArrayList;
@@ -34,7 +34,7 @@ final class OwnTicket {
     static Ticket of(Shell shell, @Nullable Path key, List<Multiaddr> bootstrap, List<Multiaddr> announced) {
         Identity identity = key != null
                 ? shell.worlds().keys().read(key, false)
-                : SharedIdentity.stored(shell)
+                : ProfileIdentity.stored(shell)
                         .orElseThrow(() ->
                                 new CommandFailed("this user has no identity yet; create one with 'starling init'"));
         List<Multiaddr> addresses = new ArrayList<>(announced);
@@ -55,11 +55,11 @@ final class OwnTicket {
                 .filter(command -> command.fixed() || (command.primary() && !hasSeed))
                 .flatMap(command -> command.addresses().stream())
                 .filter(address -> address.peerId().filter(id::equals).isPresent())
-                .sorted(Comparator.comparing(Scope::of))
+                .sorted(Comparator.comparing(AddressScope::of))
                 .toList();
-        boolean onlyLoopback = all.stream().allMatch(address -> Scope.of(address) == Scope.THIS_MACHINE);
+        boolean onlyLoopback = all.stream().allMatch(address -> AddressScope.of(address) == AddressScope.THIS_MACHINE);
         return all.stream()
-                .filter(address -> onlyLoopback || Scope.of(address) != Scope.THIS_MACHINE)
+                .filter(address -> onlyLoopback || AddressScope.of(address) != AddressScope.THIS_MACHINE)
                 .limit(RUNNING_ADDRESSES_MAX)
                 .toList();
     }

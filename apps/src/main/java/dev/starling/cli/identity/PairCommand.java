@@ -1,6 +1,5 @@
 package dev.starling.cli.identity;
 
-import dev.starling.cli.address.MailboxUrl;
 import dev.starling.cli.address.StreamAddressConverter;
 import dev.starling.cli.frame.CliCommand;
 import dev.starling.cli.frame.CommandFailed;
@@ -8,16 +7,17 @@ import dev.starling.cli.frame.Console;
 import dev.starling.cli.frame.ExitCode;
 import dev.starling.cli.frame.JsonLine;
 import dev.starling.cli.frame.Shell;
-import dev.starling.cli.profile.Contacts;
-import dev.starling.cli.profile.UserFolders;
 import dev.starling.cli.session.HostSession;
 import dev.starling.cli.session.HostSettings;
-import dev.starling.cli.session.IdentityUse;
 import dev.starling.encoding.Multiaddr;
+import dev.starling.node.profile.Contacts;
+import dev.starling.node.profile.IdentityUse;
+import dev.starling.node.profile.UserFolders;
 import dev.starling.peer.PeerException;
 import dev.starling.reach.Ticket;
 import dev.starling.transfer.TransferOptions;
 import dev.starling.transfer.Transfers;
+import dev.starling.transfer.address.MailboxUrl;
 import dev.starling.wormhole.Code;
 import java.net.URI;
 import java.nio.file.Path;

@@ -1,14 +1,14 @@
 package dev.starling.cli.identity;
 
-import dev.starling.cli.address.JoinAddresses.Scope;
 import dev.starling.cli.profile.Configuration;
-import dev.starling.cli.profile.ServiceDirectory;
-import dev.starling.cli.profile.Setting;
 import dev.starling.cli.profile.SharedKey;
-import dev.starling.cli.profile.TomlFile;
 import dev.starling.encoding.Multiaddr;
+import dev.starling.netcheck.AddressScope;
+import dev.starling.node.profile.Setting;
+import dev.starling.node.profile.TomlFile;
 import dev.starling.peer.Addresses;
 import dev.starling.peer.PeerException;
+import dev.starling.peer.bootstrap.ServiceDirectory;
 import java.util.ArrayList;
 import java.util.EnumMap;
 import java.util.List;
@@ -79,7 +79,7 @@ final class SeedSettings {
     void useAddress(Multiaddr seed) {
         if (!names(seed)) {
             config.set(SharedKey.BOOTSTRAP.key(), List.of(seed.toString()));
-            setIf(SharedKey.PRIVATE, Scope.of(seed) != Scope.INTERNET, true);
+            setIf(SharedKey.PRIVATE, AddressScope.of(seed) != AddressScope.INTERNET, true);
             return;
         }
         if (seed.peerId().isPresent()) {
@@ -89,7 +89,8 @@ final class SeedSettings {
                             .map(entry -> isSame(entry, seed) ? seed.toString() : entry)
                             .toList());
         }
-        if (Scope.of(seed) != Scope.INTERNET && values(SharedKey.PRIVATE).isEmpty()) {
+        if (AddressScope.of(seed) != AddressScope.INTERNET
+                && values(SharedKey.PRIVATE).isEmpty()) {
             config.set(SharedKey.PRIVATE.key(), true);
         }
     }

@@ -1,11 +1,11 @@
 package dev.starling.cli.ipfs;
 
-import dev.starling.cli.frame.ByteSize;
 import dev.starling.cli.frame.CommandFailed;
 import dev.starling.cli.frame.Console;
 import dev.starling.cli.frame.FileErrors;
 import dev.starling.cli.frame.JsonLine;
 import dev.starling.cli.frame.TerminalText;
+import dev.starling.display.SizeText;
 import dev.starling.encoding.Cid;
 import dev.starling.ipfs.IpfsPath;
 import dev.starling.net.disk.StagedFile;
@@ -41,7 +41,7 @@ final class CarOutput {
                             .with("path", file.toString())
                             .with("bytes", bytes),
                     () -> "exported " + root + " to " + TerminalText.inline(file.toString()) + " ("
-                            + ByteSize.text((double) bytes) + ")");
+                            + SizeText.of((double) bytes) + ")");
         } catch (IOException e) {
             throw new CommandFailed("cannot write " + file + ": " + FileErrors.text(e));
         }

@@ -1,6 +1,5 @@
 package dev.starling.cli.ipfs;
 
-import dev.starling.cli.frame.ByteSize;
 import dev.starling.cli.frame.CommandFailed;
 import dev.starling.cli.frame.Console;
 import dev.starling.cli.frame.ExitCode;
@@ -10,6 +9,7 @@ import dev.starling.cli.frame.Shell;
 import dev.starling.cli.frame.TerminalText;
 import dev.starling.cli.transfer.Destination;
 import dev.starling.cli.transfer.TransferProgressLine;
+import dev.starling.display.SizeText;
 import dev.starling.ipfs.GetProgress;
 import dev.starling.ipfs.GetResult;
 import dev.starling.ipfs.IpfsPath;
@@ -73,10 +73,10 @@ final class ContentDownload {
                         .with("keptBytes", end.resumedBytes())
                         .with("leftOut", result.changes().leftOut().size()),
                 () -> "saved " + console.paint().strong(TerminalText.inline(target.toString())) + " ("
-                        + (end.files() == 1 ? "" : end.files() + " files, ") + ByteSize.text((double) end.doneBytes())
+                        + (end.files() == 1 ? "" : end.files() + " files, ") + SizeText.of((double) end.doneBytes())
                         + (end.resumedBytes() == 0
                                 ? ""
-                                : ", of which " + ByteSize.text((double) end.resumedBytes()) + " were there")
+                                : ", of which " + SizeText.of((double) end.resumedBytes()) + " were there")
                         + ")");
         return result.changes().leftOut().isEmpty() ? ExitCode.DONE : ExitCode.FAILED;
     }

@@ -8,11 +8,14 @@ import dev.starling.cli.frame.CommandFailed;
 import dev.starling.cli.frame.Console;
 import dev.starling.cli.frame.ExitCode;
 import dev.starling.cli.frame.Shell;
+import dev.starling.cli.frame.StopSignal;
 import dev.starling.cli.seed.StunOptions;
 import dev.starling.core.Endpoint;
 import dev.starling.encoding.Multiaddr;
 import dev.starling.nat.Lifetime;
 import dev.starling.nat.NatReport;
+import dev.starling.netcheck.NetcheckSession;
+import dev.starling.netcheck.TurnServerCheck;
 import dev.starling.stun.LifetimeMachine;
 import dev.starling.stun.NatCheckMachine;
 import java.util.ArrayList;
@@ -100,7 +103,7 @@ public final class NetcheckCommand extends CliCommand {
             return routerAlone(console);
         }
         List<Endpoint> endpoints = selectReflectors(console);
-        try (NetcheckSession session = NetcheckSession.open(shell(), endpoints)) {
+        try (NetcheckSession session = open(endpoints)) {
             NatReport report = session.runMachine(
                     new NatCheckMachine(endpoints, shell().worlds().ownAddresses()));
             if (!report.udp() && session.reachesByTcp(seeds, /* stun= */ false)) {
@@ -138,7 +141,9 @@ public final class NetcheckCommand extends CliCommand {
                     lifetime,
                     lives,
                     router ? session.testPortMapping() : NetcheckFormatter.UNKNOWN,
-                    Optional.ofNullable(turn).map(session::testTurn));
+                    Optional.ofNullable(turn)
+                            .map(server -> session.testTurn(
+                                    server.at().endpoint(shell().worlds()), server.user(), server.password())));
             console.result(lines::json, () -> lines.text(console.paint()));
             lines.turn()
                     .map(TurnServerCheck.Result::problem)
@@ -152,7 +157,7 @@ public final class NetcheckCommand extends CliCommand {
     }
 
     private int routerAlone(Console console) {
-        try (NetcheckSession session = NetcheckSession.open(shell(), List.of())) {
+        try (NetcheckSession session = open(List.of())) {
             String portMapping = session.testPortMapping();
             console.result(
                     () -> NetcheckFormatter.jsonOfRouter(portMapping),
@@ -215,5 +220,12 @@ public final class NetcheckCommand extends CliCommand {
             throw usage("a reflector's port cannot be 0; give --reflector the port of the STUN server, usually 3478");
         }
         return found.stream().distinct().toList();
+    }
+
+    private NetcheckSession open(List<Endpoint> servers) {
+        StopSignal stop = new StopSignal();
+        shell().worlds().signalsTo(stop);
+        return new NetcheckSession(
+                shell().worlds().open(problem -> stop.because(new CommandFailed(problem))), servers, stop::check);
     }
 }

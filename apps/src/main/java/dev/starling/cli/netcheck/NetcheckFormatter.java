@@ -2,6 +2,7 @@ package dev.starling.cli.netcheck;
 
 import dev.starling.cli.frame.JsonLine;
 import dev.starling.cli.frame.TextStyle;
+import dev.starling.core.Endpoint;
 import dev.starling.core.IpAddress;
 import dev.starling.nat.Allocation;
 import dev.starling.nat.Filtering;
@@ -9,6 +10,7 @@ import dev.starling.nat.Kind;
 import dev.starling.nat.Lifetime;
 import dev.starling.nat.Mapping;
 import dev.starling.nat.NatReport;
+import dev.starling.netcheck.TurnServerCheck;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
@@ -50,7 +52,7 @@ record NetcheckFormatter(
                 .with("portMapping", portMapping)
                 .with("asked", report.asked())
                 .with("answered", report.answered());
-        turn.ifPresent(result -> result.json(line));
+        turn.ifPresent(result -> turnJson(result, line));
         if (measured) {
             seconds(line, "lifetimeAtLeastS", lifetime.map(Lifetime::atLeast));
             seconds(line, "lifetimeLessThanS", lifetime.flatMap(Lifetime::lessThan));
@@ -166,7 +168,7 @@ record NetcheckFormatter(
         }
         lines.add("port mapping       "
                 + (portMapping.equals(UNKNOWN) ? "unknown: the router was not asked (--router)" : portMapping));
-        turn.ifPresent(result -> lines.add("TURN server        " + result.text()));
+        turn.ifPresent(result -> lines.add("TURN server        " + turnText(result)));
         if (measured) {
             lines.add("idle mappings live "
                     + lifetime.map(NetcheckFormatter::describe).orElse("unknown: no reflector could test it"));
@@ -242,5 +244,27 @@ record NetcheckFormatter(
                 + lifetime.lessThan()
                         .map(time -> ", less than " + time.toSeconds() + " s")
                         .orElse("");
+    }
+
+    private static void turnJson(TurnServerCheck.Result result, JsonLine line) {
+        line.within("turn", turn -> {
+            turn.with("works", result.problem().isEmpty());
+            result.relayed().ifPresent(at -> turn.with("relayed", at.toString()));
+            if (result.problem().isEmpty()) {
+                turn.with("ms", result.tookMs());
+            } else {
+                turn.with("error", result.problem());
+            }
+            if (!result.warning().isEmpty()) {
+                turn.with("warning", result.warning());
+            }
+        });
+    }
+
+    private static String turnText(TurnServerCheck.Result result) {
+        return result.problem().isEmpty()
+                ? "allocated " + result.relayed().map(Endpoint::toString).orElse("") + ", and carried a datagram after "
+                        + result.tookMs() + " ms" + (result.warning().isEmpty() ? "" : "; warning: " + result.warning())
+                : "does not work: " + result.problem();
     }
 }

@@ -1,5 +1,6 @@
 package dev.starling.cli.profile;
 
+import dev.starling.node.profile.Setting;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.Map;

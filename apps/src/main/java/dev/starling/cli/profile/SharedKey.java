@@ -1,6 +1,7 @@
 package dev.starling.cli.profile;
 
-import dev.starling.cli.profile.Setting.Source;
+import dev.starling.node.profile.Setting;
+import dev.starling.node.profile.Setting.Source;
 import java.util.Arrays;
 import java.util.List;
 import java.util.Map;

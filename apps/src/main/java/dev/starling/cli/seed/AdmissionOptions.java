@@ -4,7 +4,8 @@ import dev.starling.admission.AllowList;
 import dev.starling.admission.ServicePolicy;
 import dev.starling.cli.frame.ByteSize;
 import dev.starling.cli.frame.CliCommand;
-import dev.starling.cli.profile.Contacts;
+import dev.starling.display.SizeText;
+import dev.starling.node.profile.Contacts;
 import dev.starling.peer.PeerException;
 import dev.starling.reach.Ticket;
 import dev.starling.relay.CircuitLimit;
@@ -311,8 +312,8 @@ final class AdmissionOptions {
 
         long bytes(String suffix, @Nullable Long value, long fallback, long max) {
             if (value != null && (value < BYTES_MIN || value > max)) {
-                throw command.usage(service + suffix + " must be from " + ByteSize.text((double) BYTES_MIN) + " to "
-                        + ByteSize.text((double) max) + ", not " + value + " bytes");
+                throw command.usage(service + suffix + " must be from " + SizeText.of((double) BYTES_MIN) + " to "
+                        + SizeText.of((double) max) + ", not " + value + " bytes");
             }
             return value == null ? fallback : value;
         }

@@ -1,10 +1,10 @@
 package dev.starling.cli.seed;
 
-import dev.starling.cli.operations.Histogram;
 import dev.starling.cli.operations.LogLevel;
 import dev.starling.cli.operations.NodeLog;
-import dev.starling.cli.operations.Scrape;
 import dev.starling.encoding.Multiaddr;
+import dev.starling.node.monitoring.Histogram;
+import dev.starling.node.monitoring.Scrape;
 import dev.starling.peer.Connection;
 import dev.starling.peer.ConnectionEvent;
 import java.time.Duration;

@@ -1,7 +1,7 @@
 package dev.starling.cli.seed;
 
-import dev.starling.cli.profile.Contacts;
-import dev.starling.cli.profile.WatchedContacts;
+import dev.starling.node.profile.Contacts;
+import dev.starling.node.profile.WatchedContacts;
 import dev.starling.reach.Ticket;
 import java.util.List;
 import java.util.Map;

@@ -1,7 +1,7 @@
 package dev.starling.cli.seed;
 
 import com.sun.management.UnixOperatingSystemMXBean;
-import dev.starling.cli.operations.Scrape;
+import dev.starling.node.monitoring.Scrape;
 import java.io.IOException;
 import java.lang.management.ManagementFactory;
 import java.nio.charset.StandardCharsets;

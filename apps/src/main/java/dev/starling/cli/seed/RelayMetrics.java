@@ -1,7 +1,7 @@
 package dev.starling.cli.seed;
 
-import dev.starling.cli.operations.Histogram;
-import dev.starling.cli.operations.Scrape;
+import dev.starling.node.monitoring.Histogram;
+import dev.starling.node.monitoring.Scrape;
 import dev.starling.relay.RelayStatus;
 import java.util.Map;
 

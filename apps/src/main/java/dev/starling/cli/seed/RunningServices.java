@@ -1,7 +1,8 @@
 package dev.starling.cli.seed;
 
-import dev.starling.cli.operations.LoopQuery;
 import dev.starling.dht.Dht;
+import dev.starling.node.monitoring.LoopQuery;
+import dev.starling.node.stun.StunService;
 import dev.starling.peer.Peer;
 import dev.starling.peer.PeerStatus;
 import dev.starling.peer.link.LinkLoop;
@@ -30,7 +31,7 @@ record RunningServices(
         mailboxes.ifPresent(server -> settings.mailbox()
                 .ifPresent(next -> server.configure(next.limits(), next.connections(), next.policy())));
         transit.ifPresent(server -> settings.transit().ifPresent(server::configure));
-        stun.ifPresent(server -> settings.turn().ifPresent(server::configure));
+        stun.ifPresent(server -> settings.turn().ifPresent(turn -> server.configure(turn.limits(), turn.policy())));
     }
 
     /** Reads the status of the peer, which waits for the event loop of the Stream Relay Protocol. */

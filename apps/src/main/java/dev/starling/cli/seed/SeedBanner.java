@@ -1,14 +1,14 @@
 package dev.starling.cli.seed;
 
-import dev.starling.cli.address.JoinAddresses.Scope;
 import dev.starling.cli.frame.CommandEnvironment;
 import dev.starling.cli.frame.JsonLine;
 import dev.starling.cli.frame.TextStyle;
-import dev.starling.cli.profile.ServiceDirectory;
 import dev.starling.core.Endpoint;
 import dev.starling.core.IpAddress;
 import dev.starling.encoding.Multiaddr;
+import dev.starling.netcheck.AddressScope;
 import dev.starling.peer.Peer;
+import dev.starling.peer.bootstrap.ServiceDirectory;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.List;
@@ -162,7 +162,7 @@ record SeedBanner(
         }
         List<Endpoint> found = worlds.ownAddresses().stream()
                 .filter(ip -> ip.v4() == bound.ip().v4())
-                .sorted(Comparator.comparing(Scope::of))
+                .sorted(Comparator.comparing(AddressScope::of))
                 .map(ip -> new Endpoint(ip, bound.port()))
                 .toList();
         return found.isEmpty() ? List.of(bound) : found;

@@ -1,6 +1,5 @@
 package dev.starling.cli.seed;
 
-import dev.starling.cli.address.JoinAddresses.Scope;
 import dev.starling.cli.address.SeedAddressConverter;
 import dev.starling.cli.address.UdpAddress;
 import dev.starling.cli.frame.CliCommand;
@@ -13,7 +12,6 @@ import dev.starling.cli.frame.OpenDefault;
 import dev.starling.cli.frame.Shell;
 import dev.starling.cli.operations.LogLevel;
 import dev.starling.cli.operations.NodeLog;
-import dev.starling.cli.profile.ServiceDirectory;
 import dev.starling.cli.session.PeerSession;
 import dev.starling.cli.session.PeerStatusLine;
 import dev.starling.cli.session.SrpNetworkOptions;
@@ -21,9 +19,12 @@ import dev.starling.core.Endpoint;
 import dev.starling.core.IpAddress;
 import dev.starling.dht.Dht;
 import dev.starling.dht.DhtOptions;
+import dev.starling.netcheck.AddressScope;
+import dev.starling.node.stun.StunService;
 import dev.starling.peer.Peer;
 import dev.starling.peer.PeerException;
 import dev.starling.peer.PeerOptions;
+import dev.starling.peer.bootstrap.ServiceDirectory;
 import dev.starling.peer.protocol.ProtocolHost;
 import dev.starling.reach.RelayService;
 import java.util.List;
@@ -313,7 +314,11 @@ public final class SeedCommand extends CliCommand {
         Optional<StunService> stunService = plan.stun.isEmpty()
                 ? Optional.empty()
                 : Optional.of(new StunService(
-                        session, plan.stun, turnServer.map(TurnOptions.PreparedServer::machine), supervisor.refusals));
+                        session.world(),
+                        session.stop()::because,
+                        plan.stun,
+                        turnServer.map(TurnOptions.PreparedServer::machine),
+                        supervisor.refusals));
         List<Endpoint> reachable = SeedBanner.reachable(peer, plan.announced, shell().worlds());
         WormholeOptions.RunningServers files =
                 wormhole.serve(this, peer, plan.listen, reachable.getFirst(), plan.settings, supervisor.refusals);
@@ -347,7 +352,7 @@ public final class SeedCommand extends CliCommand {
             console.note("all services listen on 127.0.0.1, so only this machine can use them; to serve others, add"
                     + " --listen 0.0.0.0:9001");
         } else if (banner.announced().isEmpty()
-                && Scope.of(banner.reachable().getFirst().ip()) == Scope.LOCAL_NETWORK) {
+                && AddressScope.of(banner.reachable().getFirst().ip()) == AddressScope.LOCAL_NETWORK) {
             console.note(
                     "these addresses are private, so only this network can use them; if a NAT maps a public address to this"
                             + " machine, as on a cloud server, add --announce PUBLIC-ADDRESS");
@@ -359,7 +364,7 @@ public final class SeedCommand extends CliCommand {
             return PeerSession.serving(shell(), console, network, listen, more);
         } catch (PeerException e) {
             if (e.code() == PeerException.Code.CANNOT_BIND
-                    && Scope.of(listen.ip()) == Scope.INTERNET
+                    && AddressScope.of(listen.ip()) == AddressScope.INTERNET
                     && !shell().worlds().ownAddresses().contains(listen.ip())) {
                 throw new CommandFailed(e.getMessage() + "; if a NAT maps this address to the machine, use --listen "
                         + (listen.ip().v4() ? "0.0.0.0:" : "[::]:") + listen.port() + " --announce " + listen.ip());

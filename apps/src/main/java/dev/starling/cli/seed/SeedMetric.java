@@ -1,12 +1,12 @@
 package dev.starling.cli.seed;
 
-import static dev.starling.cli.operations.MetricFamily.Type.COUNTER;
-import static dev.starling.cli.operations.MetricFamily.Type.GAUGE;
-import static dev.starling.cli.operations.MetricFamily.Type.HISTOGRAM;
+import static dev.starling.node.monitoring.MetricFamily.Type.COUNTER;
+import static dev.starling.node.monitoring.MetricFamily.Type.GAUGE;
+import static dev.starling.node.monitoring.MetricFamily.Type.HISTOGRAM;
 
-import dev.starling.cli.operations.Histogram;
-import dev.starling.cli.operations.MetricFamily;
-import dev.starling.cli.operations.Scrape;
+import dev.starling.node.monitoring.Histogram;
+import dev.starling.node.monitoring.MetricFamily;
+import dev.starling.node.monitoring.Scrape;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;

@@ -1,11 +1,12 @@
 package dev.starling.cli.seed;
 
-import dev.starling.cli.operations.Histogram;
-import dev.starling.cli.operations.LoopQuery;
-import dev.starling.cli.operations.MetricFamily;
 import dev.starling.cli.operations.NodeLog;
-import dev.starling.cli.operations.Scrape;
 import dev.starling.dht.Dht;
+import dev.starling.node.monitoring.Histogram;
+import dev.starling.node.monitoring.LoopQuery;
+import dev.starling.node.monitoring.MetricFamily;
+import dev.starling.node.monitoring.Scrape;
+import dev.starling.node.stun.StunService;
 import dev.starling.peer.PeerStatus;
 import dev.starling.peer.counters.CounterCatalog;
 import dev.starling.peer.counters.CounterDefinition;

@@ -5,13 +5,13 @@ import dev.starling.cli.frame.Shell;
 import dev.starling.cli.frame.StopSignal;
 import dev.starling.cli.frame.WebServer;
 import dev.starling.cli.operations.LogLevel;
-import dev.starling.cli.operations.MonitoringEndpoints;
 import dev.starling.cli.operations.NodeLog;
 import dev.starling.cli.operations.RefusalLog;
-import dev.starling.cli.operations.Scrape;
-import dev.starling.cli.operations.ServiceNotifier;
-import dev.starling.cli.profile.WatchedContacts;
 import dev.starling.core.Endpoint;
+import dev.starling.node.monitoring.MonitoringEndpoints;
+import dev.starling.node.monitoring.Scrape;
+import dev.starling.node.monitoring.ServiceNotifier;
+import dev.starling.node.profile.WatchedContacts;
 import dev.starling.peer.PeerException;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -49,8 +49,8 @@ final class SeedSupervisor implements AutoCloseable {
         refusals = new RefusalLog(log);
         metrics = new SeedMetrics(log);
         settings = new LiveSettings(initial, shell.environment(), text -> log.log(LogLevel.WARN, LOGGER, text));
-        notifier = new ServiceNotifier(shell.environment(), log);
-        endpoints = new MonitoringEndpoints(log);
+        notifier = new ServiceNotifier(shell.environment(), message -> log.log(LogLevel.WARN, "systemd", message));
+        endpoints = new MonitoringEndpoints(message -> log.log(LogLevel.ERROR, "metrics", message));
         server = address.map(at -> shell.worlds().startMonitoring(at.ip().toString(), at.port(), endpoints));
         monitoring = server.map(open -> new Endpoint(address.orElseThrow().ip(), open.port()));
         monitoring

@@ -4,7 +4,7 @@ import dev.starling.admission.AllowList;
 import dev.starling.admission.ServicePolicy;
 import dev.starling.cli.operations.LogFormat;
 import dev.starling.cli.operations.LogLevel;
-import dev.starling.cli.profile.Contacts;
+import dev.starling.node.profile.Contacts;
 import dev.starling.relay.RelayLimits;
 import dev.starling.transfer.TransitRelay;
 import dev.starling.turn.TurnLimits;

@@ -14,6 +14,7 @@ import dev.starling.cli.frame.TlsFiles;
 import dev.starling.encoding.Multiaddr;
 import dev.starling.identity.Identity;
 import dev.starling.net.tunnel.Tunnels;
+import dev.starling.node.profile.SharedIdentity;
 import dev.starling.peer.Connection;
 import dev.starling.peer.Peer;
 import dev.starling.peer.PeerException;
@@ -61,7 +62,7 @@ public final class HostSession implements AutoCloseable {
         shell.worlds().signalsTo(stop);
         state = settings.state == null ? null : shell.worlds().state(settings.state, console::note);
         share = settings.identity == null && settings.key == null && state == null
-                ? SharedIdentity.acquire(shell, console, settings)
+                ? ProfileIdentity.acquire(shell, console, settings)
                 : null;
         world = openWorld(shell, console, files, serves, stop, closing);
         try {

@@ -11,6 +11,7 @@ import dev.starling.encoding.Multiaddr;
 import dev.starling.encoding.MultiaddrProtocol;
 import dev.starling.encoding.PeerId;
 import dev.starling.identity.Identity;
+import dev.starling.node.profile.IdentityUse;
 import dev.starling.peer.PeerOptions;
 import dev.starling.peer.listen.OptionalListeners;
 import java.nio.file.Files;
@@ -166,7 +167,7 @@ public final class HostSettings {
     public Optional<PeerId> lastingId(Shell shell) {
         return Optional.ofNullable(key)
                 .map(file -> shell.worlds().keys().read(file, false))
-                .or(() -> state == null ? SharedIdentity.stored(shell) : Optional.empty())
+                .or(() -> state == null ? ProfileIdentity.stored(shell) : Optional.empty())
                 .map(Identity::peerId);
     }
 

@@ -6,13 +6,13 @@ import dev.starling.cli.frame.Console;
 import dev.starling.cli.frame.Shell;
 import dev.starling.cli.frame.StopSignal;
 import dev.starling.cli.frame.TlsFiles;
-import dev.starling.cli.profile.RunningCommands;
-import dev.starling.cli.profile.UserFolders;
 import dev.starling.core.Bytes;
 import dev.starling.core.Endpoint;
 import dev.starling.encoding.Multiaddr;
 import dev.starling.identity.Hashes;
 import dev.starling.identity.Identity;
+import dev.starling.node.profile.RunningCommands;
+import dev.starling.node.profile.UserFolders;
 import dev.starling.peer.Peer;
 import dev.starling.peer.PeerException;
 import dev.starling.peer.PeerOptions;
@@ -98,7 +98,7 @@ public final class PeerSession implements AutoCloseable {
         try {
             Identity identity = claim == null
                     ? shell.worlds().identity(network.key, state, world)
-                    : SharedIdentity.stored(shell)
+                    : ProfileIdentity.stored(shell)
                             .map(own -> serves ? seedIdentity(own) : own)
                             .orElseGet(world::newIdentity);
             Peer peer = world.peer(identity, options -> {

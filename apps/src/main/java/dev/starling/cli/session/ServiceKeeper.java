@@ -2,9 +2,11 @@ package dev.starling.cli.session;
 
 import dev.starling.cli.frame.Console;
 import dev.starling.cli.frame.Shell;
-import dev.starling.cli.profile.Contacts;
-import dev.starling.cli.profile.TunnelDeclaration;
-import dev.starling.cli.profile.WatchedContacts;
+import dev.starling.node.profile.Contacts;
+import dev.starling.node.profile.ExposedServices;
+import dev.starling.node.profile.SharedIdentity;
+import dev.starling.node.profile.TunnelDeclaration;
+import dev.starling.node.profile.WatchedContacts;
 import dev.starling.peer.Peer;
 import dev.starling.peer.PeerException;
 import dev.starling.peer.World;
@@ -117,7 +119,8 @@ public final class ServiceKeeper {
     private void publish(SharedIdentity identity) {
         try {
             identity.publish(
-                    settings,
+                    settings.commandName(),
+                    settings.hasListenAddress(),
                     services.keySet().stream()
                             .flatMap(peer -> peer.addresses().stream())
                             .toList(),

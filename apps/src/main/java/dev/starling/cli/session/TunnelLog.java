@@ -1,13 +1,13 @@
 package dev.starling.cli.session;
 
-import dev.starling.cli.frame.ByteSize;
 import dev.starling.cli.frame.CommandFailed;
 import dev.starling.cli.frame.Console;
 import dev.starling.cli.frame.JsonLine;
 import dev.starling.cli.frame.Output;
 import dev.starling.cli.frame.TerminalText;
-import dev.starling.cli.profile.Contacts;
+import dev.starling.display.SizeText;
 import dev.starling.net.tunnel.TunnelEvent;
+import dev.starling.node.profile.Contacts;
 import java.time.Duration;
 import java.util.Locale;
 import java.util.Optional;
@@ -152,8 +152,8 @@ public final class TunnelLog implements Consumer<TunnelEvent>, AutoCloseable {
                 + switch (event.kind()) {
                     case OPENED -> "connection with " + peer + " opened";
                     case CLOSED ->
-                        "connection with " + peer + " closed; sent " + ByteSize.text((double) event.sentBytes())
-                                + ", received " + ByteSize.text((double) event.receivedBytes());
+                        "connection with " + peer + " closed; sent " + SizeText.of((double) event.sentBytes())
+                                + ", received " + SizeText.of((double) event.receivedBytes());
                     case FAILED -> "connection with " + peer + " failed: " + event.reason();
                     case REFUSED ->
                         "refused " + peer + ", because " + event.reason() + "; to admit it, add --allow " + peer;

@@ -1,8 +1,8 @@
 package dev.starling.cli.sharing;
 
-import dev.starling.cli.frame.ByteSize;
 import dev.starling.cli.frame.JsonLine;
 import dev.starling.cli.frame.TerminalText;
+import dev.starling.display.SizeText;
 import dev.starling.peer.World;
 import dev.starling.programs.transfer.FileDownload;
 import dev.starling.programs.transfer.FoundFile;
@@ -63,7 +63,7 @@ final class SearchResults {
                     found.sha1().ifPresent(sha1 -> line.with("sha1", sha1.hex()));
                     return line;
                 },
-                () -> number + "  " + TerminalText.inline(found.name()) + "  " + ByteSize.text((double) found.bytes())
+                () -> number + "  " + TerminalText.inline(found.name()) + "  " + SizeText.of((double) found.bytes())
                         + "  "
                         + results.paint().faint(TerminalText.inline(found.owner())));
     }

@@ -1,19 +1,19 @@
 package dev.starling.cli.sharing;
 
-import dev.starling.cli.frame.ByteSize;
 import dev.starling.cli.frame.CommandFailed;
 import dev.starling.cli.frame.Console;
 import dev.starling.cli.frame.ExitCode;
 import dev.starling.cli.frame.FileAccess;
 import dev.starling.cli.frame.FileErrors;
 import dev.starling.cli.frame.JsonLine;
-import dev.starling.cli.frame.LineInput;
 import dev.starling.cli.frame.Shell;
 import dev.starling.cli.frame.StopSignal;
 import dev.starling.cli.frame.StoppableCall;
 import dev.starling.cli.frame.TerminalText;
 import dev.starling.cli.transfer.Destination;
 import dev.starling.cli.transfer.TransferProgressLine;
+import dev.starling.display.SizeText;
+import dev.starling.node.input.LineInput;
 import dev.starling.peer.PeerException;
 import dev.starling.peer.World;
 import dev.starling.programs.transfer.Downloads;
@@ -247,7 +247,7 @@ final class SharingSession {
                             findings.sources(found));
                     TransferProgressLine _ = TransferProgressLine.begin(shell, console.json(), fetch::progress)) {
                 if (fetch.kept() > 0) {
-                    console.note("resuming: " + ByteSize.text((double) fetch.kept()) + " are already downloaded");
+                    console.note("resuming: " + SizeText.of((double) fetch.kept()) + " are already downloaded");
                 }
                 String where = StoppableCall.of(
                         world,
@@ -283,8 +283,8 @@ final class SharingSession {
         }
         OptionalLong free = to.store().free();
         if (free.isPresent() && free.getAsLong() < found.bytes()) {
-            throw new CommandFailed(to.target() + " needs " + ByteSize.text((double) found.bytes()) + ", but only "
-                    + ByteSize.text((double) free.getAsLong())
+            throw new CommandFailed(to.target() + " needs " + SizeText.of((double) found.bytes()) + ", but only "
+                    + SizeText.of((double) free.getAsLong())
                     + " are free there; free some space, or choose another path with --output");
         }
         return to;

@@ -1,5 +1,6 @@
 package dev.starling.cli.terminal;
 
+import dev.starling.node.input.Utf8InputStream;
 import java.io.File;
 import java.io.IOException;
 import java.io.InputStream;

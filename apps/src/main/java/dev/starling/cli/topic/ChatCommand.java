@@ -1,6 +1,8 @@
 package dev.starling.cli.topic;
 
-import dev.starling.cli.address.MailboxUrl;
+import dev.starling.chat.ChatConfirmations;
+import dev.starling.chat.ChatFiles;
+import dev.starling.chat.ChatRoom;
 import dev.starling.cli.frame.CliCommand;
 import dev.starling.cli.frame.CommandFailed;
 import dev.starling.cli.frame.Console;
@@ -9,7 +11,6 @@ import dev.starling.cli.frame.ExitCode;
 import dev.starling.cli.frame.FileErrors;
 import dev.starling.cli.frame.JsonLine;
 import dev.starling.cli.frame.LineEditor;
-import dev.starling.cli.frame.LineInput;
 import dev.starling.cli.frame.Output;
 import dev.starling.cli.frame.SecretFile;
 import dev.starling.cli.frame.Shell;
@@ -19,8 +20,10 @@ import dev.starling.cli.session.HostSession;
 import dev.starling.cli.session.HostSettings;
 import dev.starling.documents.Documents;
 import dev.starling.documents.OpenDocument;
+import dev.starling.node.input.LineInput;
 import dev.starling.peer.Connection;
 import dev.starling.peer.PeerException;
+import dev.starling.transfer.address.MailboxUrl;
 import java.io.IOException;
 import java.net.URI;
 import java.nio.file.Files;
@@ -140,15 +143,18 @@ public final class ChatCommand extends CliCommand {
             try (OpenDocument document = Documents.on(session.peer())
                             .onProblem(console::note)
                             .open(roomName, key);
-                    ChatFiles files = new ChatFiles(shell(), console, session, transfers)) {
-                ChatRoom chat = new ChatRoom(document, from, session.peer().peerId());
-                files.forwardFor(chat);
+                    ChatFiles files = new ChatFiles(
+                            session.peer(),
+                            new ChatRoom(document, from, session.peer()),
+                            transfers,
+                            new ChatEnvironment(shell().worlds(), console, into))) {
                 boolean acceptsCommands = commands || shell().worlds().isInteractive();
                 join(session, document, from, !key.equals(roomName), console);
                 if (acceptsCommands) {
                     console.note(Conversation.COMMANDS);
                 }
-                Conversation conversation = new Conversation(shell(), console, roomName, chat, files, acceptsCommands);
+                Conversation conversation =
+                        new Conversation(shell(), console, session, roomName, files, acceptsCommands);
                 conversation.print();
                 document.onChange(byOthers -> {
                     heap.check();
@@ -185,7 +191,7 @@ public final class ChatCommand extends CliCommand {
     private ChatFiles.Settings transfers() {
         Optional<URI> named = mailbox();
         createDownloadFolder();
-        return new ChatFiles.Settings(named, into, settings.timeout());
+        return new ChatFiles.Settings(named, settings.timeout());
     }
 
     private void createDownloadFolder() {
@@ -320,7 +326,7 @@ public final class ChatCommand extends CliCommand {
             ChatConfirmations confirmations,
             ChatFiles files,
             Console console) {
-        int failed = conversation.failed() + files.awaitDownloads();
+        int failed = conversation.failed() + (files.hasDownloads() ? session.await("files", files::awaitDownloads) : 0);
         boolean onlyReads = conversation.sentCount() == 0 && failed == 0 && !files.hasDownloads();
         if (!conversation.isOver() && (files.isOffering() || onlyReads)) {
             session.stop().await();

@@ -1,11 +1,15 @@
 package dev.starling.cli.topic;
 
+import dev.starling.chat.ChatFiles;
+import dev.starling.chat.ChatRoom;
 import dev.starling.cli.frame.CommandFailed;
 import dev.starling.cli.frame.Console;
+import dev.starling.cli.frame.FileAccess;
 import dev.starling.cli.frame.JsonLine;
 import dev.starling.cli.frame.PathConverter;
 import dev.starling.cli.frame.Shell;
 import dev.starling.cli.frame.TerminalText;
+import dev.starling.cli.session.HostSession;
 import dev.starling.peer.PeerException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -14,6 +18,7 @@ import java.time.format.DateTimeFormatter;
 import java.util.List;
 import java.util.Locale;
 import java.util.Optional;
+import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.atomic.AtomicLong;
 import picocli.CommandLine.TypeConversionException;
 
@@ -31,6 +36,8 @@ final class Conversation {
     private final String name;
     private final ChatRoom room;
     private final ChatFiles files;
+    private final HostSession session;
+    private final List<ChatRoom.Offer> offers = new CopyOnWriteArrayList<>();
     /** Whether lines that begin with a slash are commands. Piped input may contain untrusted text. */
     private final boolean commands;
 
@@ -39,11 +46,12 @@ final class Conversation {
     private final AtomicLong sent = new AtomicLong();
     private int failed;
 
-    Conversation(Shell shell, Console console, String name, ChatRoom room, ChatFiles files, boolean commands) {
+    Conversation(Shell shell, Console console, HostSession session, String name, ChatFiles files, boolean commands) {
         this.shell = shell;
         this.console = console;
+        this.session = session;
         this.name = name;
-        this.room = room;
+        room = files.room();
         this.files = files;
         this.commands = commands;
     }
@@ -60,7 +68,7 @@ final class Conversation {
     }
 
     private void print(ChatRoom.Line line) {
-        Optional<Integer> file = line.offer().map(files::offered);
+        Optional<Integer> file = line.offer().map(this::register);
         String text = commands && file.isPresent()
                 ? "offers " + line.offer().orElseThrow().name() + ": /get " + file.get()
                 : line.text();
@@ -127,13 +135,44 @@ final class Conversation {
                 if (argument.isEmpty()) {
                     throw new CommandFailed("specify a file or a folder: /send PATH");
                 }
-                files.offer(path(argument), room);
+                offer(path(argument));
             }
-            case "/get" -> files.download(argument);
+            case "/get" -> files.download(numbered(argument));
             case "/quit", "/exit" -> quit();
             case "/help" -> console.note(COMMANDS);
             default -> throw new CommandFailed("unknown command " + command + ", so nothing was sent: " + COMMANDS);
         }
+    }
+
+    private void offer(Path path) {
+        session.await("the code", () -> {
+            files.offer(() -> {
+                FileAccess.Offer given = shell.worlds().files().offer(List.of(path));
+                given.notes().forEach(console::note);
+                return given.contents();
+            });
+            return true;
+        });
+    }
+
+    /** Returns the number of a new offer for {@code /get}. */
+    private int register(ChatRoom.Offer offer) {
+        offers.add(offer);
+        return offers.size();
+    }
+
+    /** Returns the offer with this number, which may be empty if there is only one offer. */
+    private ChatRoom.Offer numbered(String number) {
+        int wanted = number.isEmpty() && offers.size() == 1
+                ? 1
+                : number.matches("[0-9]{1,9}") ? Integer.parseInt(number) : 0;
+        if (wanted < 1 || wanted > offers.size()) {
+            throw new CommandFailed(
+                    offers.isEmpty()
+                            ? "no file has been offered in this room yet, so /get has nothing to download"
+                            : "/get takes a number from 1 to " + offers.size() + ", not \"" + number + "\"");
+        }
+        return offers.get(wanted - 1);
     }
 
     /** Parses a path literally, or with the quotes or backslashes that a terminal adds to a dragged file. */

@@ -1,5 +1,6 @@
 package dev.starling.cli.topic;
 
+import dev.starling.chat.browser.WebRtcRoom;
 import dev.starling.cli.frame.CliCommand;
 import dev.starling.cli.frame.Console;
 import dev.starling.cli.frame.ExitCode;

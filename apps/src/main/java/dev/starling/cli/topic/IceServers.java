@@ -4,8 +4,6 @@ import dev.starling.cli.address.TurnServerAddress;
 import dev.starling.cli.address.UdpAddress;
 import dev.starling.cli.frame.CliCommand;
 import dev.starling.cli.frame.SecretFile;
-import dev.starling.document.wire.Json;
-import dev.starling.document.wire.Values;
 import dev.starling.turn.TurnUsers;
 import java.nio.file.Path;
 import java.util.ArrayList;
@@ -63,11 +61,10 @@ public final class IceServers {
         }
     }
 
-    /** Returns the servers as the JSON that {@code RTCPeerConnection} accepts. */
-    public String json() {
+    /** Returns the servers as {@code RTCIceServer} objects. */
+    public List<Map<String, Object>> current() {
         long endS = System.currentTimeMillis() / 1000 + VALID_S;
-        return Json.write(
-                Values.of(servers.stream().map(server -> fields(server, endS)).toList()));
+        return servers.stream().map(server -> fields(server, endS)).toList();
     }
 
     private Map<String, Object> fields(String server, long endS) {

@@ -2,9 +2,9 @@ package dev.starling.cli.topic;
 
 import dev.starling.cli.frame.CommandFailed;
 import dev.starling.cli.frame.FileErrors;
-import dev.starling.cli.frame.LineInput;
 import dev.starling.cli.session.HostSession;
 import dev.starling.encoding.PeerId;
+import dev.starling.node.input.LineInput;
 import dev.starling.peer.Connection;
 import dev.starling.peer.PeerException;
 import dev.starling.peer.Pending;

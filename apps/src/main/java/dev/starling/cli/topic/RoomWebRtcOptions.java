@@ -1,5 +1,8 @@
 package dev.starling.cli.topic;
 
+import dev.starling.chat.browser.InvitedBrowsers;
+import dev.starling.chat.browser.WebRtcRoom;
+import dev.starling.chat.browser.YWebRtcMember;
 import dev.starling.cli.frame.CliCommand;
 import dev.starling.cli.frame.CommandFailed;
 import dev.starling.cli.frame.Console;
@@ -8,10 +11,10 @@ import dev.starling.cli.frame.JsonLine;
 import dev.starling.cli.session.HostSession;
 import dev.starling.cli.session.WebRtcSupport;
 import dev.starling.cli.terminal.QrCodeRenderer;
-import dev.starling.document.wire.Json;
 import dev.starling.net.OutputFile;
 import dev.starling.peer.Peer;
 import dev.starling.webrtc.WebRtc;
+import dev.starling.wormhole.json.JsonValues;
 import java.io.IOException;
 import java.net.URI;
 import java.net.URISyntaxException;
@@ -130,19 +133,19 @@ final class RoomWebRtcOptions {
         Peer peer = session.peer();
         if (staticUrl != null) {
             console.note("looking for the seed, which the invitation link has to name");
-            seed = Optional.of(session.await("seed", () -> InvitedBrowsers.Seed.find(room.world, peer, timeout)));
+            seed = Optional.of(session.await("seed", () -> InvitedBrowsers.Seed.find(session.world(), peer, timeout)));
         }
         WebRtc rtc = WebRtcSupport.open(command, peer, urls(iceServers(ice)), trustCandidates);
         if (signalling != null) {
             Optional<URI> server =
                     Optional.of(signalling).filter(url -> !url.isEmpty()).map(URI::create);
-            room.world.spawn("y-webrtc", new YWebRtcMember(room, rtc, peer, server)::run);
+            session.world().spawn("y-webrtc", new YWebRtcMember(room, rtc, peer, server)::run);
         }
         if (staticUrl != null) {
             InvitedBrowsers invited = new InvitedBrowsers(room, peer, seed.orElseThrow());
             invited.serve(rtc, () -> iceServers(ice));
-            print(invited.link(staticUrl), room.name, command, console);
-            if (room.password.isEmpty()) {
+            print(invited.link(staticUrl), room.name(), command, console);
+            if (!room.hasSecret()) {
                 console.note("the room has no secret, so any peer that knows its name can also join without the link;"
                         + " add --secret-file to prevent that");
             }
@@ -151,14 +154,14 @@ final class RoomWebRtcOptions {
 
     /** Returns the servers from {@code --ice} and that of the seed, as {@code RTCIceServer} objects. */
     private List<?> iceServers(IceServers ice) {
-        List<Object> all = new ArrayList<>((List<?>) Objects.requireNonNull(Json.parse(ice.json())));
+        List<Object> all = new ArrayList<>(ice.current());
         seed.flatMap(InvitedBrowsers.Seed::iceServer).ifPresent(all::add);
         return all;
     }
 
     /** Returns the same servers as JSON, so that the visitors of this peer's own page can join calls too. */
     String iceJson(IceServers ice) {
-        return Json.write(iceServers(ice));
+        return JsonValues.write(iceServers(ice));
     }
 
     /** Converts {@code RTCIceServer} objects to the URLs of the command line. */

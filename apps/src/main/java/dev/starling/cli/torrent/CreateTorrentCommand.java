@@ -11,6 +11,7 @@ import dev.starling.cli.frame.FileErrors;
 import dev.starling.cli.frame.Progress;
 import dev.starling.cli.frame.Shell;
 import dev.starling.net.disk.StagedFile;
+import dev.starling.net.torrent.FileMessages;
 import dev.starling.peer.PeerException;
 import dev.starling.peer.http.UrlText;
 import dev.starling.programs.bittorrent.TorrentMaker;
@@ -166,7 +167,7 @@ public final class CreateTorrentCommand extends CliCommand {
                 .map(Listing.Entry::path)
                 .toList();
         if (!executable.isEmpty()) {
-            console.note("the torrent does not record the executable bit of " + TorrentFormatter.firstFiles(executable)
+            console.note("the torrent does not record the executable bit of " + FileMessages.firstFiles(executable)
                     + "; downloaders must set it with chmod +x, or you can share an archive instead");
         }
     }

@@ -1,7 +1,6 @@
 package dev.starling.cli.torrent;
 
 import dev.starling.bittorrent.Metainfo;
-import dev.starling.cli.frame.ByteSize;
 import dev.starling.cli.frame.CliCommand;
 import dev.starling.cli.frame.CommandFailed;
 import dev.starling.cli.frame.Console;
@@ -13,6 +12,12 @@ import dev.starling.cli.frame.StopSignal;
 import dev.starling.cli.frame.TerminalText;
 import dev.starling.cli.transfer.Destination;
 import dev.starling.cli.transfer.TransferProgressLine;
+import dev.starling.display.SizeText;
+import dev.starling.net.torrent.FileMessages;
+import dev.starling.net.torrent.FileSelection;
+import dev.starling.net.torrent.PartialDownloadStore;
+import dev.starling.net.torrent.SelectedFiles;
+import dev.starling.net.torrent.TorrentListing;
 import dev.starling.peer.PeerException;
 import dev.starling.programs.bittorrent.Torrent;
 import dev.starling.programs.bittorrent.TorrentClient;
@@ -47,7 +52,6 @@ import picocli.CommandLine.Parameters;
             "  starling torrent get 'magnet:?xt=urn:btih:c12fe1c06bba254a9dc9f519b335aa7c1367a88a&dn=holiday'"
         })
 public final class GetTorrentCommand extends CliCommand {
-    static final String ELSEWHERE = "; existing files are not overwritten: choose another path with --output";
 
     @Parameters(arity = "0..1", paramLabel = "TORRENT", description = "A torrent file, URL or magnet link.")
     private @Nullable String torrent;
@@ -112,7 +116,7 @@ public final class GetTorrentCommand extends CliCommand {
                 Path taken = there.get();
                 if (taken != null && kept < known.pieces()) {
                     throw new CommandFailed(taken + " exists, and "
-                            + TorrentFormatter.mismatch(known, fetched.verifiedPieces()) + ELSEWHERE);
+                            + FileMessages.mismatch(known, fetched.verifiedPieces()) + FileMessages.ELSEWHERE);
                 }
                 if (kept > 0 && kept < known.pieces()) {
                     console.note("resuming: " + 100L * kept / known.pieces() + " % is already downloaded");
@@ -158,7 +162,7 @@ public final class GetTorrentCommand extends CliCommand {
             return known.bytes();
         }
         console.note("so= in the link selects " + selected.files() + " of "
-                + files.listing().files() + " files, " + ByteSize.text((double) selected.bytes()));
+                + files.listing().files() + " files, " + SizeText.of((double) selected.bytes()));
         return selected.bytes();
     }
 
@@ -203,7 +207,7 @@ public final class GetTorrentCommand extends CliCommand {
         }
         if (to.exists()) {
             if (partial) {
-                throw new PeerException(PeerException.Code.STORAGE, to.target() + " exists" + ELSEWHERE);
+                throw new PeerException(PeerException.Code.STORAGE, to.target() + " exists" + FileMessages.ELSEWHERE);
             }
             return existing(fileAccess, known, to.target(), files, there);
         }
@@ -211,8 +215,8 @@ public final class GetTorrentCommand extends CliCommand {
         if (free.isPresent() && free.getAsLong() < listing.bytes() && !to.hasPartialDownload()) {
             throw new PeerException(
                     PeerException.Code.STORAGE,
-                    to.target() + " needs " + ByteSize.text((double) listing.bytes()) + ", but only "
-                            + ByteSize.text((double) free.getAsLong())
+                    to.target() + " needs " + SizeText.of((double) listing.bytes()) + ", but only "
+                            + SizeText.of((double) free.getAsLong())
                             + " are free there; free some space, or choose another path with --output");
         }
         Store.Part part = to.store(files.links()).part(listing, known.pieceBytes());
@@ -229,7 +233,8 @@ public final class GetTorrentCommand extends CliCommand {
         if (Files.isDirectory(target) != listing.folder()) {
             throw new PeerException(
                     PeerException.Code.STORAGE,
-                    target + " exists, and the torrent is a " + (listing.folder() ? "folder" : "file") + ELSEWHERE);
+                    target + " exists, and the torrent is a " + (listing.folder() ? "folder" : "file")
+                            + FileMessages.ELSEWHERE);
         }
         PartialDownloadStore begun =
                 new PartialDownloadStore(known, target, files, fileAccess.locate(target, files.listing()));
@@ -241,7 +246,7 @@ public final class GetTorrentCommand extends CliCommand {
         try {
             return fileAccess.openExisting(target, listing, known.pieces());
         } catch (PeerException other) {
-            throw new PeerException(other.code(), other.getMessage() + ELSEWHERE, other);
+            throw new PeerException(other.code(), other.getMessage() + FileMessages.ELSEWHERE, other);
         }
     }
 }

@@ -1,7 +1,6 @@
 package dev.starling.cli.torrent;
 
 import dev.starling.bittorrent.Metainfo;
-import dev.starling.cli.frame.ByteSize;
 import dev.starling.cli.frame.CliCommand;
 import dev.starling.cli.frame.CommandFailed;
 import dev.starling.cli.frame.Console;
@@ -10,6 +9,9 @@ import dev.starling.cli.frame.FileAccess;
 import dev.starling.cli.frame.JsonLine;
 import dev.starling.cli.frame.Shell;
 import dev.starling.cli.frame.TerminalText;
+import dev.starling.display.SizeText;
+import dev.starling.net.torrent.FileMessages;
+import dev.starling.net.torrent.TorrentListing;
 import dev.starling.peer.PeerException;
 import dev.starling.programs.bittorrent.Torrent;
 import dev.starling.transfer.Listing;
@@ -110,7 +112,7 @@ public final class SeedTorrentCommand extends CliCommand {
                 long sent = seeded.progress().state().sent();
                 console.result(
                         () -> JsonLine.event("seeded").with("sent", sent),
-                        () -> "uploaded: " + ByteSize.text((double) sent));
+                        () -> "uploaded: " + SizeText.of((double) sent));
             }
             return ExitCode.DONE;
         } catch (PeerException e) {
@@ -127,7 +129,7 @@ public final class SeedTorrentCommand extends CliCommand {
         }
         if (valid < torrent.pieces()) {
             throw new CommandFailed(
-                    "cannot seed " + data + ": " + TorrentFormatter.mismatch(torrent, seeded.verifiedPieces())
+                    "cannot seed " + data + ": " + FileMessages.mismatch(torrent, seeded.verifiedPieces())
                             + "; name an unchanged copy with --files PATH, or create a new torrent");
         }
     }

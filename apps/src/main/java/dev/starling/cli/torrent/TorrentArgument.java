@@ -7,6 +7,7 @@ import dev.starling.cli.frame.CommandFailed;
 import dev.starling.cli.frame.FileErrors;
 import dev.starling.cli.frame.PastedCommand;
 import dev.starling.core.Endpoint;
+import dev.starling.net.torrent.FileSelection;
 import dev.starling.peer.http.UrlText;
 import dev.starling.text.Texts;
 import java.io.File;

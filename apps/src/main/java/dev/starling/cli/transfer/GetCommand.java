@@ -1,6 +1,5 @@
 package dev.starling.cli.transfer;
 
-import dev.starling.cli.frame.ByteSize;
 import dev.starling.cli.frame.CliCommand;
 import dev.starling.cli.frame.CommandFailed;
 import dev.starling.cli.frame.Console;
@@ -14,6 +13,7 @@ import dev.starling.cli.frame.StopSignal;
 import dev.starling.cli.frame.TerminalText;
 import dev.starling.cli.session.HostSession;
 import dev.starling.cli.session.HostSettings;
+import dev.starling.display.SizeText;
 import dev.starling.peer.PeerException;
 import dev.starling.transfer.IncomingTransfer;
 import dev.starling.transfer.Offered;
@@ -218,7 +218,7 @@ public final class GetCommand extends CliCommand {
         requireFreeSpace(getting, files, to);
         String what = TerminalText.inline(files.name())
                 + (files.folder() ? "/: " + files.files() + (files.files() == 1 ? " file, " : " files, ") : ": ")
-                + ByteSize.text((double) files.bytes())
+                + SizeText.of((double) files.bytes())
                 + (files.from().isEmpty() ? "" : " from " + TerminalText.inline(files.from()));
         if (asks && !Prompts.confirm(shell(), what + ". " + question(named, to), true)) {
             getting.refuse(REJECTED);
@@ -294,8 +294,8 @@ public final class GetCommand extends CliCommand {
             throw postponed(
                     getting,
                     "not enough room",
-                    to.target() + " needs " + ByteSize.text((double) files.bytes()) + ", but only "
-                            + ByteSize.text((double) free.getAsLong())
+                    to.target() + " needs " + SizeText.of((double) files.bytes()) + ", but only "
+                            + SizeText.of((double) free.getAsLong())
                             + " are free there; free some space, or choose another path with --output");
         }
     }

@@ -1,6 +1,5 @@
 package dev.starling.cli.transfer;
 
-import dev.starling.cli.frame.ByteSize;
 import dev.starling.cli.frame.CliCommand;
 import dev.starling.cli.frame.Console;
 import dev.starling.cli.frame.ExitCode;
@@ -10,6 +9,7 @@ import dev.starling.cli.frame.PageHost;
 import dev.starling.cli.frame.StopSignal;
 import dev.starling.cli.frame.TerminalText;
 import dev.starling.cli.terminal.QrCodeRenderer;
+import dev.starling.display.SizeText;
 import dev.starling.transfer.Contents;
 import dev.starling.transfer.Listing;
 import dev.starling.wormhole.Code;
@@ -158,7 +158,7 @@ final class PageOptions {
             if (console.json()) {
                 line("given", "name", what, bytes, who);
             } else {
-                console.note(who + " downloaded " + TerminalText.inline(what) + ", " + ByteSize.text((double) bytes));
+                console.note(who + " downloaded " + TerminalText.inline(what) + ", " + SizeText.of((double) bytes));
             }
         }
 
@@ -172,7 +172,7 @@ final class PageOptions {
             if (console.json()) {
                 line("left", "path", where, bytes, who);
             } else {
-                console.note(who + " uploaded " + TerminalText.inline(where) + ", " + ByteSize.text((double) bytes));
+                console.note(who + " uploaded " + TerminalText.inline(where) + ", " + SizeText.of((double) bytes));
             }
         }
 

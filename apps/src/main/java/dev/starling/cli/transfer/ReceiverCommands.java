@@ -1,8 +1,8 @@
 package dev.starling.cli.transfer;
 
-import dev.starling.cli.address.JoinAddresses.Scope;
 import dev.starling.cli.frame.TerminalText;
 import dev.starling.encoding.Multiaddr;
+import dev.starling.netcheck.AddressScope;
 import dev.starling.transfer.TransferOptions;
 import dev.starling.wormhole.Code;
 import dev.starling.wormhole.transit.Hints;
@@ -26,7 +26,7 @@ record ReceiverCommands(Optional<URI> server, Optional<Hints.Place> relay, List<
             command.append(option("--transit-helper", "none"));
         }
         bootstrap.stream()
-                .filter(address -> isReachable(Scope.of(address)))
+                .filter(address -> isReachable(AddressScope.of(address)))
                 .forEach(address -> command.append(option("--bootstrap", address.toString())));
         return command.append(code).toString();
     }
@@ -39,14 +39,14 @@ record ReceiverCommands(Optional<URI> server, Optional<Hints.Place> relay, List<
     private String sharedOptions() {
         return server.map(url -> option("--relay-url", url.toString())).orElse("")
                 + relay.filter(place -> !place.equals(TransferOptions.PUBLIC_RELAY))
-                        .filter(place -> isReachable(Scope.ofHost(place.host())))
+                        .filter(place -> isReachable(AddressScope.ofHost(place.host())))
                         .map(place -> option("--transit-helper", hint(place)))
                         .orElse("");
     }
 
-    private boolean isReachable(Scope scope) {
-        Scope mailbox = server.map(url -> Scope.ofHost(Objects.requireNonNullElse(url.getHost(), "")))
-                .orElse(Scope.INTERNET);
+    private boolean isReachable(AddressScope scope) {
+        AddressScope mailbox = server.map(url -> AddressScope.ofHost(Objects.requireNonNullElse(url.getHost(), "")))
+                .orElse(AddressScope.INTERNET);
         return scope.compareTo(mailbox) <= 0;
     }
 

@@ -1,6 +1,5 @@
 package dev.starling.cli.transfer;
 
-import dev.starling.cli.frame.ByteSize;
 import dev.starling.cli.frame.CliCommand;
 import dev.starling.cli.frame.CommandFailed;
 import dev.starling.cli.frame.Console;
@@ -11,6 +10,7 @@ import dev.starling.cli.frame.Shell;
 import dev.starling.cli.frame.TerminalText;
 import dev.starling.cli.session.HostSession;
 import dev.starling.cli.session.HostSettings;
+import dev.starling.display.SizeText;
 import dev.starling.peer.PeerException;
 import dev.starling.transfer.Listing;
 import dev.starling.transfer.OutgoingTransfer;
@@ -274,6 +274,6 @@ public final class SendCommand extends CliCommand {
 
     private static String size(Listing listing) {
         return (listing.folder() ? listing.files() + (listing.files() == 1 ? " file, " : " files, ") : "")
-                + ByteSize.text((double) listing.bytes());
+                + SizeText.of((double) listing.bytes());
     }
 }

@@ -1,10 +1,10 @@
 package dev.starling.cli.transfer;
 
-import dev.starling.cli.frame.ByteSize;
 import dev.starling.cli.frame.Console;
 import dev.starling.cli.frame.Durations;
 import dev.starling.cli.frame.Progress;
 import dev.starling.cli.frame.Shell;
+import dev.starling.display.SizeText;
 import java.time.Duration;
 import java.util.function.Supplier;
 
@@ -64,10 +64,10 @@ public final class TransferProgressLine implements AutoCloseable {
         StringBuilder text = new StringBuilder()
                 .append(100 * now.done() / now.total())
                 .append(" % of ")
-                .append(ByteSize.text((double) now.total()));
+                .append(SizeText.of((double) now.total()));
         if (rate > 0) {
             long left = Math.round((now.total() - now.done()) / rate);
-            text.append(", ").append(ByteSize.text(rate)).append("/s, ");
+            text.append(", ").append(SizeText.of(rate)).append("/s, ");
             text.append(left == 0 ? "nearly there" : Durations.text(Duration.ofSeconds(left)) + " left");
         }
         if (now.receivers() > 1) {

@@ -1,6 +1,5 @@
 package dev.starling.cli.transfer;
 
-import dev.starling.cli.address.MailboxUrl;
 import dev.starling.cli.address.StreamAddressConverter;
 import dev.starling.cli.frame.CliCommand;
 import dev.starling.cli.frame.Console;
@@ -11,6 +10,7 @@ import dev.starling.encoding.Multiaddr;
 import dev.starling.peer.PeerOptions;
 import dev.starling.text.Texts;
 import dev.starling.transfer.TransferOptions;
+import dev.starling.transfer.address.MailboxUrl;
 import dev.starling.wormhole.transit.Hints;
 import java.net.URI;
 import java.time.Duration;

@@ -2,9 +2,9 @@ package dev.starling.cli.tunnel;
 
 import dev.starling.cli.frame.CommandFailed;
 import dev.starling.cli.profile.Configuration;
-import dev.starling.cli.profile.Setting;
 import dev.starling.net.disk.HomeFolder;
 import dev.starling.net.tunnel.TunnelAddress;
+import dev.starling.node.profile.Setting;
 import dev.starling.peer.PeerException;
 import java.util.LinkedHashMap;
 import java.util.List;

@@ -1,18 +1,18 @@
 package dev.starling.cli.tunnel;
 
-import dev.starling.cli.address.JoinAddresses.Scope;
 import dev.starling.cli.frame.CommandEnvironment;
 import dev.starling.cli.frame.CommandFailed;
 import dev.starling.cli.frame.Console;
 import dev.starling.cli.frame.JsonLine;
 import dev.starling.cli.frame.TerminalText;
-import dev.starling.cli.profile.RunningCommand;
-import dev.starling.cli.profile.TunnelDeclaration;
 import dev.starling.cli.session.DhtMode;
 import dev.starling.cli.session.HostSession;
-import dev.starling.cli.session.SharedIdentity;
 import dev.starling.encoding.Multiaddr;
 import dev.starling.encoding.MultiaddrProtocol;
+import dev.starling.netcheck.AddressScope;
+import dev.starling.node.profile.RunningCommand;
+import dev.starling.node.profile.SharedIdentity;
+import dev.starling.node.profile.TunnelDeclaration;
 import dev.starling.peer.Peer;
 import dev.starling.peer.PeerOptions;
 import dev.starling.peer.bootstrap.BootstrapStatus;
@@ -133,7 +133,7 @@ final class ExposeRun {
                         + ticket + " " + TerminalText.word(first) + " --local 127.0.0.1:0\n"
                         + console.paint().faint("(press Ctrl-C to stop)"));
         if (network.bootstrap().isEmpty()
-                && addresses.stream().allMatch(address -> Scope.of(address) == Scope.THIS_MACHINE)) {
+                && addresses.stream().allMatch(address -> AddressScope.of(address) == AddressScope.THIS_MACHINE)) {
             console.note(
                     "only this machine can connect; for others, run 'starling init', or add --bootstrap or --listen");
         }

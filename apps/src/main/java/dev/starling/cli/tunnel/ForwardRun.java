@@ -10,12 +10,10 @@ import dev.starling.cli.frame.Shell;
 import dev.starling.cli.frame.TerminalText;
 import dev.starling.cli.frame.TlsFiles;
 import dev.starling.cli.host.StreamPipe;
-import dev.starling.cli.profile.Contacts;
 import dev.starling.cli.session.DhtMode;
 import dev.starling.cli.session.HostSession;
 import dev.starling.cli.session.HostSettings;
-import dev.starling.cli.session.IdentityUse;
-import dev.starling.cli.session.SharedIdentity;
+import dev.starling.cli.session.ProfileIdentity;
 import dev.starling.cli.session.TunnelLog;
 import dev.starling.encoding.Multiaddr;
 import dev.starling.encoding.MultiaddrProtocol;
@@ -24,6 +22,8 @@ import dev.starling.net.tunnel.Forwarding;
 import dev.starling.net.tunnel.RemoteService;
 import dev.starling.net.tunnel.TunnelAddress;
 import dev.starling.net.tunnel.Tunnels;
+import dev.starling.node.profile.Contacts;
+import dev.starling.node.profile.IdentityUse;
 import dev.starling.peer.Peer;
 import dev.starling.peer.PeerException;
 import dev.starling.peer.PeerOptions;
@@ -76,7 +76,7 @@ final class ForwardRun implements AutoCloseable {
         timeout = settings.connectTimeout();
         // A state folder serves one process, so its identity needs no delegation.
         principal = indirect && settings.state() == null
-                ? settings.takeKey(shell.worlds()).or(() -> SharedIdentity.stored(shell))
+                ? settings.takeKey(shell.worlds()).or(() -> ProfileIdentity.stored(shell))
                 : Optional.empty();
         if (principal.isPresent()) {
             settings.as(IdentityUse.NONE);

@@ -1,12 +1,12 @@
 package dev.starling.cli.tunnel;
 
-import dev.starling.cli.address.JoinAddresses.Scope;
 import dev.starling.cli.address.StreamAddressConverter;
 import dev.starling.cli.frame.Console;
 import dev.starling.cli.session.HostSettings;
 import dev.starling.cli.session.RouterOptions;
 import dev.starling.encoding.Multiaddr;
 import dev.starling.net.tunnel.Tunnels;
+import dev.starling.netcheck.AddressScope;
 import dev.starling.peer.PeerOptions;
 import java.util.ArrayList;
 import java.util.List;
@@ -69,7 +69,7 @@ final class TunnelHostOptions {
     }
 
     private static boolean isLocal(List<Multiaddr> nodes) {
-        return nodes.stream().allMatch(address -> Scope.of(address) == Scope.THIS_MACHINE);
+        return nodes.stream().allMatch(address -> AddressScope.of(address) == AddressScope.THIS_MACHINE);
     }
 
     /** A larger send buffer lets a connection's thread pass a whole socket read to the event loop at once. */

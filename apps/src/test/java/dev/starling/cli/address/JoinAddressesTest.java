@@ -3,6 +3,7 @@ package dev.starling.cli.address;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.starling.encoding.Multiaddr;
+import dev.starling.netcheck.AddressScope;
 import java.util.List;
 import org.junit.jupiter.api.Test;
 
@@ -17,7 +18,7 @@ final class JoinAddressesTest {
     void a_peer_at_home_repeats_its_public_bootstrap_peer() {
         JoinAddresses join = JoinAddresses.of(List.of(SEED), List.of(HOME, LOOPBACK));
         assertThat(join.options()).isEqualTo("--bootstrap " + SEED);
-        assertThat(join.scope()).isEqualTo(JoinAddresses.Scope.INTERNET);
+        assertThat(join.scope()).isEqualTo(AddressScope.INTERNET);
     }
 
     @Test
@@ -29,7 +30,7 @@ final class JoinAddressesTest {
     @Test
     void without_a_public_address_the_scope_says_who_can_join() {
         assertThat(JoinAddresses.of(List.of(LOOPBACK), List.of(LOOPBACK, HOME)))
-                .isEqualTo(new JoinAddresses(List.of(HOME), JoinAddresses.Scope.LOCAL_NETWORK));
-        assertThat(JoinAddresses.of(List.of(), List.of(LOOPBACK)).scope()).isEqualTo(JoinAddresses.Scope.THIS_MACHINE);
+                .isEqualTo(new JoinAddresses(List.of(HOME), AddressScope.LOCAL_NETWORK));
+        assertThat(JoinAddresses.of(List.of(), List.of(LOOPBACK)).scope()).isEqualTo(AddressScope.THIS_MACHINE);
     }
 }

@@ -3,6 +3,7 @@ package dev.starling.cli.address;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.starling.core.Endpoint;
+import dev.starling.transfer.address.MailboxUrl;
 import org.junit.jupiter.api.Test;
 
 final class PastedServersTest {

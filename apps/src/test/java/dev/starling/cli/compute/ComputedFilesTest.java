@@ -5,8 +5,14 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import dev.starling.cli.Cli;
 import dev.starling.cli.Cli.Result;
-import dev.starling.cli.frame.CommandFailed;
 import dev.starling.compute.Outcome;
+import dev.starling.node.jobs.FolderUnits;
+import dev.starling.node.jobs.Journal;
+import dev.starling.node.jobs.LineLog;
+import dev.starling.node.jobs.ResultFolder;
+import dev.starling.node.jobs.ResultStore;
+import dev.starling.node.jobs.WorkUnits;
+import dev.starling.peer.PeerException;
 import dev.starling.programs.jobs.SettledUnit;
 import java.io.IOException;
 import java.io.RandomAccessFile;
@@ -162,7 +168,7 @@ class ComputedFilesTest {
         WorkUnits units = FolderUnits.of(inputs, out);
         try (ResultFolder first = ResultFolder.open(out, "program", units)) {
             assertThatThrownBy(() -> ResultFolder.open(out, "program", units))
-                    .isInstanceOf(CommandFailed.class)
+                    .isInstanceOf(PeerException.class)
                     .hasMessageContaining("another run writes to " + out);
             assertThat(first).isNotNull();
         }

@@ -2,6 +2,7 @@ package dev.starling.cli.frame;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import dev.starling.node.input.LineInput;
 import java.io.ByteArrayInputStream;
 import java.io.ByteArrayOutputStream;
 import java.io.IOException;

@@ -5,7 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import dev.starling.cli.Cli;
 import dev.starling.cli.Cli.Result;
 import dev.starling.cli.frame.ExitCode;
-import dev.starling.cli.frame.LineInput;
+import dev.starling.node.input.LineInput;
 import dev.starling.srp.SrpInspector;
 import java.io.ByteArrayInputStream;
 import java.nio.charset.StandardCharsets;

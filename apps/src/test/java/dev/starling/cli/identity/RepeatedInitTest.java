@@ -4,11 +4,11 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.starling.cli.Cli;
 import dev.starling.cli.address.SeedAddressConverter;
-import dev.starling.cli.profile.ServiceDirectory;
 import dev.starling.cli.profile.SharedKey;
-import dev.starling.cli.profile.TomlFile;
 import dev.starling.encoding.Multiaddr;
+import dev.starling.node.profile.TomlFile;
 import dev.starling.peer.Addresses;
+import dev.starling.peer.bootstrap.ServiceDirectory;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;

@@ -8,6 +8,7 @@ import dev.starling.cli.Cli.Running;
 import dev.starling.cli.Json;
 import dev.starling.cli.frame.ExitCode;
 import dev.starling.core.Endpoint;
+import dev.starling.netcheck.TurnServerCheck;
 import dev.starling.turn.TurnUsers;
 import java.io.IOException;
 import java.nio.file.Files;

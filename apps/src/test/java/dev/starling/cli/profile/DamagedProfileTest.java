@@ -4,6 +4,12 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.starling.cli.Cli;
+import dev.starling.node.profile.Contacts;
+import dev.starling.node.profile.ProfileFiles;
+import dev.starling.node.profile.RunningCommand;
+import dev.starling.node.profile.RunningCommands;
+import dev.starling.node.profile.UserFolders;
+import dev.starling.node.profile.WatchedContacts;
 import dev.starling.peer.PeerException;
 import java.io.IOException;
 import java.nio.file.DirectoryStream;

@@ -2,6 +2,7 @@ package dev.starling.cli.topic;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import dev.starling.chat.ChatRoom;
 import dev.starling.cli.Cli;
 import dev.starling.cli.Cli.Result;
 import dev.starling.cli.Cli.Running;
@@ -126,7 +127,7 @@ class ChatCommandTest {
                             world.peer(options -> options.srp(false).bootstrap(at)))
                     .open("kitchen", "kitchen");
             assertThat(document.share(Duration.ofSeconds(30))).isTrue();
-            ChatRoom room = new ChatRoom(document, "liar", world.newIdentity().peerId());
+            ChatRoom room = new ChatRoom(document, "liar", world.peer(options -> options.srp(false)));
             ChatRoom.Offer real = room.read().getFirst().offer().orElseThrow();
             room.post(
                     "look",

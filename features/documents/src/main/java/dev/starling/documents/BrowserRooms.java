@@ -17,6 +17,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.atomic.AtomicLong;
+import java.util.concurrent.locks.ReentrantLock;
 import java.util.function.BiFunction;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
@@ -63,7 +64,10 @@ public final class BrowserRooms implements AutoCloseable {
     private final Inbox<Long> idleChecks;
     private final LinkLoop.Timer timer;
 
-    /** Guards the following fields. It also makes rooms open one at a time, because key derivation is expensive. */
+    /** Makes rooms open one at a time, because key derivation is expensive. It is taken before {@link #lock}. */
+    private final ReentrantLock openingLock = new ReentrantLock();
+
+    /** Guards the following fields. */
     private final Object lock = new Object();
 
     private final Map<Key, OpenRoom> rooms = new LinkedHashMap<>();
@@ -119,9 +123,7 @@ public final class BrowserRooms implements AutoCloseable {
         OpenRoom openRoom = null;
         String fault = validate(room, password);
         if (fault.isEmpty()) {
-            synchronized (lock) {
-                openRoom = closed ? null : acquire(new Key(room, password), browser);
-            }
+            openRoom = acquire(new Key(room, password), browser);
         } else {
             refuse(browser, FORBIDDEN, fault, RoomRefusal.MALFORMED);
         }
@@ -221,10 +223,7 @@ public final class BrowserRooms implements AutoCloseable {
         if (!fault.isEmpty()) {
             throw new IllegalArgumentException(fault);
         }
-        synchronized (lock) {
-            OpenRoom openRoom = closed ? null : acquire(new Key(room, password), null);
-            return Optional.ofNullable(openRoom).map(pinned -> pinned.document);
-        }
+        return Optional.ofNullable(acquire(new Key(room, password), null)).map(pinned -> pinned.document);
     }
 
     /** Returns the number of browsers in this peer's rooms. */
@@ -243,30 +242,64 @@ public final class BrowserRooms implements AutoCloseable {
         }
     }
 
-    /** Opens or finds a room and adds one user to it. The caller holds the lock. */
+    /** Opens or finds a room and adds one user to it. Rooms that are open stay usable meanwhile. */
     private @Nullable OpenRoom acquire(Key key, @Nullable Browser browser) {
-        OpenRoom present = rooms.get(key);
-        if (present == null) {
+        OpenRoom present = joinIfOpen(key, browser);
+        if (present != null) {
+            return present;
+        }
+        openingLock.lock();
+        try {
+            present = joinIfOpen(key, browser);
+            return present != null ? present : openAndJoin(key, browser);
+        } finally {
+            openingLock.unlock();
+        }
+    }
+
+    private @Nullable OpenRoom joinIfOpen(Key key, @Nullable Browser browser) {
+        synchronized (lock) {
+            OpenRoom present = rooms.get(key);
+            if (present != null) {
+                present.pinned |= browser == null;
+                announceFallbackUrls(key, present);
+                present.browsers++;
+            }
+            return present;
+        }
+    }
+
+    private @Nullable OpenRoom openAndJoin(Key key, @Nullable Browser browser) {
+        synchronized (lock) {
+            if (closed) {
+                return null;
+            }
             if (rooms.size() >= options.roomsMax() && !evictIdleRoom()) {
                 refuse(browser, TRY_LATER, "this peer has reached its limit of open rooms", RoomRefusal.TOO_MANY);
                 return null;
             }
-            OpenDocument document;
-            try {
-                document = open(key, browser != null).orElse(null);
-            } catch (PeerException over) {
-                refuse(
-                        browser,
-                        TRY_LATER,
-                        "this peer cannot open the room now: " + over.getMessage(),
-                        RoomRefusal.FORBIDDEN);
+        }
+        OpenDocument document;
+        try {
+            document = open(key, browser != null).orElse(null);
+        } catch (PeerException over) {
+            refuse(
+                    browser,
+                    TRY_LATER,
+                    "this peer cannot open the room now: " + over.getMessage(),
+                    RoomRefusal.FORBIDDEN);
+            return null;
+        }
+        if (document == null) {
+            refuse(browser, FORBIDDEN, "the room name or the password is wrong", RoomRefusal.FORBIDDEN);
+            return null;
+        }
+        OpenRoom present = new OpenRoom(document, browser == null ? writtenInKept : written);
+        synchronized (lock) {
+            if (closed) {
+                closeRoom(present);
                 return null;
             }
-            if (document == null) {
-                refuse(browser, FORBIDDEN, "the room name or the password is wrong", RoomRefusal.FORBIDDEN);
-                return null;
-            }
-            present = new OpenRoom(document, browser == null ? writtenInKept : written);
             if (browser != null && !hasMemory(present)) {
                 closeRoom(present);
                 refuse(browser, TRY_LATER, "this peer has reached its memory limit for rooms", RoomRefusal.TOO_MANY);
@@ -274,11 +307,8 @@ public final class BrowserRooms implements AutoCloseable {
             }
             rooms.put(key, present);
             announceUrls(present);
+            return joinIfOpen(key, browser);
         }
-        present.pinned |= browser == null;
-        announceFallbackUrls(key, present);
-        present.browsers++;
-        return present;
     }
 
     private Optional<OpenDocument> open(Key key, boolean forBrowser) {
@@ -318,7 +348,7 @@ public final class BrowserRooms implements AutoCloseable {
 
     /**
      * Schedules the next idle check. The check runs elsewhere, because the event loop must not wait for a room that is
-     * being opened.
+     * being closed.
      */
     private void scheduleIdleCheck() {
         long now = host.eventLoop().nowNs();

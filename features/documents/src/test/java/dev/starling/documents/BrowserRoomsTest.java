@@ -392,4 +392,27 @@ class BrowserRoomsTest {
         assertThat(until(() -> ann.doors.contains("http://there"))).isTrue();
         assertThat(until(() -> ben.doors.contains("http://there"))).isFalse();
     }
+
+    @Test
+    void a_room_that_opens_slowly_does_not_delay_the_browsers_of_other_rooms() {
+        Peer peer = open();
+        Documents documents = Documents.on(peer);
+        BrowserRooms rooms = BrowserRooms.on(
+                peer,
+                options -> options.opening((room, password) -> {
+                    if (room.equals("slow")) {
+                        world.sleep(SOON);
+                    }
+                    return Optional.of(documents.open(room, room));
+                }));
+        new Client(1, rooms, "open", "");
+        world.spawn("slow", () -> new Client(2, rooms, "slow", ""));
+        world.sleep(Duration.ofSeconds(1));
+
+        new Client(3, rooms, "open", "");
+
+        assertThat(rooms.browsers()).isEqualTo(2);
+        world.sleep(SOON);
+        assertThat(rooms.browsers()).isEqualTo(3);
+    }
 }

@@ -16,7 +16,7 @@ final class PurityTest {
     static final Set<Room> ALL_BUT_NET = EnumSet.complementOf(EnumSet.of(Room.NET));
     /** A program reads and writes the files that its user names; the laboratory and the testbed write reports. */
     static final Set<Room> WITHOUT_FILES =
-            EnumSet.complementOf(EnumSet.of(Room.NET, Room.LAB, Room.TESTBED, Room.APPS));
+            EnumSet.complementOf(EnumSet.of(Room.NET, Room.NODE, Room.LAB, Room.TESTBED, Room.APPS));
 
     static Stream<Forbidden> forbiddenToMachines() {
         return Stream.of(Forbidden.CLOCK, Forbidden.OWN_RANDOMNESS, Forbidden.THREADS, Forbidden.IO, Forbidden.LOGGING);

@@ -24,6 +24,10 @@ enum Room {
     TRACE("*"),
     MICROMETER("io.micrometer"),
     PROGRAMS,
+    /** Chat rooms, and rooms for browsers over WebRTC. */
+    CHAT,
+    /** The profile, the files of jobs, and monitoring. */
+    NODE("org.tomlj", "io.prometheus", "com.sun.management", "jdk.management"),
     /** Other people's programs, in a process of their own. */
     COMPUTE("com.dylibso.chicory"),
     /** Its experiments keep the package that they were released in, inside the testbed's. */
@@ -70,13 +74,16 @@ enum Room {
             case CORE, COMPUTE -> EnumSet.noneOf(Room.class);
             case PROTOCOLS, TRACE -> EnumSet.of(CORE);
             case OVERLAYS, PEER -> EnumSet.of(PROTOCOLS, CORE);
-            case NET, SIM, MICROMETER, SERVICES -> EnumSet.of(PEER, PROTOCOLS, CORE);
+            case NET, SIM, MICROMETER, SERVICES, CHAT -> EnumSet.of(PEER, PROTOCOLS, CORE);
             case PROGRAMS -> EnumSet.of(PEER, OVERLAYS, COMPUTE, PROTOCOLS, CORE);
+            case NODE -> EnumSet.of(NET, PROGRAMS, COMPUTE, PEER, PROTOCOLS, CORE);
             case LAB -> EnumSet.of(SIM, OVERLAYS, PROTOCOLS, CORE);
             case CLUSTER -> EnumSet.of(LAB, CORE);
             case TESTBED -> EnumSet.of(PROGRAMS, LAB, SIM, NET, PEER, OVERLAYS, TRACE, PROTOCOLS, CORE);
             // Each world in one class only, which another rule checks.
-            case APPS -> EnumSet.of(PEER, PROGRAMS, COMPUTE, LAB, CLUSTER, TESTBED, TRACE, PROTOCOLS, CORE, NET, SIM);
+            case APPS ->
+                EnumSet.of(
+                        CHAT, NODE, PEER, PROGRAMS, COMPUTE, LAB, CLUSTER, TESTBED, TRACE, PROTOCOLS, CORE, NET, SIM);
         };
     }
 

@@ -1,0 +1,47 @@
+package dev.starling.arch;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+
+import com.tngtech.archunit.lang.ArchRule;
+import java.nio.channels.FileChannel;
+import java.util.EnumSet;
+import java.util.Set;
+import org.junit.jupiter.api.Test;
+
+/** The command line parses options, connects the parts and prints. Protocols and storage are in the modules below it. */
+final class CommandsTest {
+    private static final Set<String> BUILDING_BLOCKS = Set.of(
+            "dev.starling.core.Env",
+            "dev.starling.encoding.LengthPrefixed",
+            "dev.starling.encoding.ProtoReader",
+            "dev.starling.encoding.ProtoWriter",
+            "dev.starling.encoding.Varint",
+            "dev.starling.peer.link.DatagramJob",
+            "dev.starling.peer.link.Link",
+            "dev.starling.peer.link.LinkHandler",
+            "dev.starling.peer.link.TextLink",
+            "dev.starling.webrtc.DataChannel",
+            "java.nio.channels.FileLock");
+
+    private static final Forbidden PROTOCOL_LOGIC = new Forbidden(
+            "implement a protocol or a store",
+            access -> access.getTargetOwner().isEquivalentTo(FileChannel.class)
+                    && access.getName().equals("open"),
+            type -> BUILDING_BLOCKS.contains(type.getName()));
+
+    private static ArchRule rule(String root) {
+        return Rules.avoid(EnumSet.of(Room.APPS), PROTOCOL_LOGIC, root);
+    }
+
+    @Test
+    void commands_implement_no_state_machine_wire_format_link_or_store() {
+        assertThat(BUILDING_BLOCKS).allMatch(name -> name.startsWith("java.") || House.MAIN.contain(name));
+        rule(House.ROOT).check(House.MAIN);
+    }
+
+    @Test
+    void a_command_that_encodes_a_message_is_found() {
+        assertThatThrownBy(() -> rule(House.FIXTURE_ROOT).check(House.FIXTURE)).hasMessageContaining("EncodesMessage");
+    }
+}

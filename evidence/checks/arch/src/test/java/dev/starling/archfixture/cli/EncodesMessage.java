@@ -1,0 +1,10 @@
+package dev.starling.archfixture.cli;
+
+import dev.starling.encoding.ProtoWriter;
+
+/** A command that defines a wire format. */
+final class EncodesMessage {
+    byte[] encode() {
+        return new ProtoWriter().toArray();
+    }
+}

@@ -1,0 +1,142 @@
+package dev.starling.node.jobs;
+
+import dev.starling.net.disk.TemporaryPath;
+import dev.starling.peer.PeerException;
+import java.io.IOException;
+import java.nio.file.FileVisitResult;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.nio.file.SimpleFileVisitor;
+import java.nio.file.StandardCopyOption;
+import java.nio.file.StandardOpenOption;
+import java.nio.file.attribute.BasicFileAttributes;
+import java.util.ArrayList;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+
+/**
+ * Work units from a folder: each file is one input, and its result gets the same name in the result folder.
+ *
+ * @param edition the names, sizes and modification times of the inputs
+ * @param skipped the skipped entries: hidden files and anything that is not a regular file
+ * @param undecodable the relative paths that are not valid UTF-8, by their percent-encoded names
+ */
+public record FolderUnits(
+        Path inputs,
+        Path results,
+        List<String> names,
+        List<String> skipped,
+        String edition,
+        Map<String, Path> undecodable)
+        implements WorkUnits {
+    private static final long INPUT_MAX = 1L << 30;
+
+    /** The JVM puts this character in place of bytes that it cannot decode. */
+    private static final char UNDECODABLE = '\ufffd';
+
+    public static FolderUnits of(Path named, Path results) throws IOException {
+        Path inputs = Files.isSymbolicLink(named) ? named.toRealPath() : named;
+        List<String> names = new ArrayList<>();
+        List<String> others = new ArrayList<>();
+        Map<String, Path> undecodable = new HashMap<>();
+        Files.createDirectories(results);
+        if (Files.isSameFile(inputs, results)) {
+            throw new PeerException(
+                    PeerException.Code.STORAGE,
+                    "results would be written over the inputs, because --out is the folder of --inputs:"
+                            + " name another folder with --out");
+        }
+        Files.walkFileTree(inputs, new SimpleFileVisitor<>() {
+            @Override
+            public FileVisitResult preVisitDirectory(Path folder, BasicFileAttributes attributes) throws IOException {
+                if (Files.isSameFile(folder, results)) {
+                    return FileVisitResult.SKIP_SUBTREE;
+                }
+                if (!folder.equals(inputs) && Files.isHidden(folder)) {
+                    others.add(inputs.relativize(folder).toString());
+                    return FileVisitResult.SKIP_SUBTREE;
+                }
+                return FileVisitResult.CONTINUE;
+            }
+
+            @Override
+            public FileVisitResult visitFile(Path file, BasicFileAttributes attributes) throws IOException {
+                // A symbolic link to a file counts as a file.
+                boolean isInput = Files.isRegularFile(file) && !Files.isHidden(file);
+                Path relative = inputs.relativize(file);
+                String name = relative.toString();
+                if (name.indexOf(UNDECODABLE) >= 0) {
+                    // The leading "./" keeps this name apart from a file whose name really has percent signs.
+                    name = "./" + inputs.toUri().relativize(file.toUri()).getRawPath();
+                    undecodable.put(name, relative);
+                }
+                (isInput ? names : others).add(name);
+                return FileVisitResult.CONTINUE;
+            }
+        });
+        names.sort(null);
+        others.sort(null);
+        StringBuilder edition = new StringBuilder();
+        for (String name : names) {
+            BasicFileAttributes of =
+                    Files.readAttributes(resolve(inputs, name, undecodable), BasicFileAttributes.class);
+            edition.append(of.size())
+                    .append(' ')
+                    .append(of.lastModifiedTime())
+                    .append(' ')
+                    .append(name)
+                    .append('\n');
+        }
+        return new FolderUnits(
+                inputs, results, List.copyOf(names), List.copyOf(others), edition.toString(), Map.copyOf(undecodable));
+    }
+
+    private static Path resolve(Path folder, String name, Map<String, Path> undecodable) {
+        Path exact = undecodable.get(name);
+        return exact == null ? folder.resolve(name) : folder.resolve(exact);
+    }
+
+    @Override
+    public byte[] input(String name) throws IOException {
+        Path file = resolve(inputs, name, undecodable);
+        if (Files.size(file) > INPUT_MAX) {
+            throw new IOException(
+                    "an input may have at most 1 GiB, but this one has " + Files.size(file) + " bytes; split it");
+        }
+        return Files.readAllBytes(file);
+    }
+
+    @Override
+    public void store(String name, byte[] result) throws IOException {
+        Path to = resolve(results, name, undecodable);
+        Files.createDirectories(to.toAbsolutePath().getParent());
+        try (TemporaryPath part = TemporaryPath.in(results)) {
+            Files.write(part.path(), result, StandardOpenOption.CREATE_NEW);
+            Files.move(part.path(), to, StandardCopyOption.ATOMIC_MOVE, StandardCopyOption.REPLACE_EXISTING);
+        }
+    }
+
+    @Override
+    public void forget(String name) throws IOException {
+        Files.deleteIfExists(resolve(results, name, undecodable));
+    }
+
+    @Override
+    public boolean has(String name) {
+        return Files.isRegularFile(resolve(results, name, undecodable));
+    }
+
+    @Override
+    public Optional<Path> foreignFile(String name, Journal journal) {
+        return !journal.hasWritten(name) && has(name)
+                ? Optional.of(resolve(results, name, undecodable))
+                : Optional.empty();
+    }
+
+    @Override
+    public Path journal() {
+        return results.resolve(".starling-compute-log");
+    }
+}

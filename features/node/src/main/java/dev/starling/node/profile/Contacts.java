@@ -1,0 +1,212 @@
+package dev.starling.node.profile;
+
+import dev.starling.encoding.PeerId;
+import dev.starling.net.disk.StagedFile;
+import dev.starling.peer.PeerException;
+import dev.starling.reach.Ticket;
+import dev.starling.text.Texts;
+import java.text.Normalizer;
+import java.util.Collections;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Locale;
+import java.util.Map;
+import java.util.Optional;
+import java.util.SortedMap;
+import java.util.TreeMap;
+import java.util.function.Consumer;
+import java.util.regex.Pattern;
+
+/**
+ * The user's names for other peers, as they were when the file was read. Names are local, and their case is ignored. A damaged entry
+ * names no peer, and does not affect the others.
+ */
+public final class Contacts {
+    /** A name is shorter than any peer id or ticket, and unlike a wormhole code it begins with a letter. */
+    private static final Pattern NAME = Pattern.compile("\\p{L}[\\p{L}\\p{M}\\p{N}_.-]{0,39}");
+
+    private static final String HEADER =
+            "# Starling's contacts: name = \"ticket\". See 'starling contacts --help'.\n\n";
+
+    public static final Contacts NONE = new Contacts(new TreeMap<>(), Map.of());
+
+    private final SortedMap<String, Ticket> byName;
+
+    /** The error message for each damaged entry, by its name. */
+    private final Map<String, String> damaged;
+
+    private Contacts(SortedMap<String, Ticket> byName, Map<String, String> damaged) {
+        this.byName = Collections.unmodifiableSortedMap(byName);
+        this.damaged = damaged;
+    }
+
+    /**
+     * Reads the contacts of the user that the environment describes. There are none without a file.
+     *
+     * @throws PeerException with {@code STORAGE} if the file is unreadable or is not valid TOML
+     */
+    public static Contacts read(Map<String, String> environment) {
+        return UserFolders.of(environment)
+                .map(UserFolders::contactsFile)
+                .filter(ProfileFiles::mayExist)
+                .map(file -> of(TomlFile.read(file)))
+                .orElse(NONE);
+    }
+
+    /** Reads the contacts, or returns none if that fails. The caller's {@link WatchedContacts} reports the failure. */
+    public static Contacts readOrNone(Map<String, String> environment) {
+        try {
+            return read(environment);
+        } catch (PeerException unreadable) {
+            return NONE;
+        }
+    }
+
+    private static Contacts of(TomlFile file) {
+        SortedMap<String, Ticket> all = new TreeMap<>();
+        Map<String, String> damaged = new LinkedHashMap<>();
+        for (Setting entry : file.settings()) {
+            String name = normalize(entry.name());
+            try {
+                if (all.remove(name) != null || damaged.containsKey(name)) {
+                    throw invalid("the name is used twice");
+                }
+                if (!entry.table().isEmpty() || entry.values().size() != 1) {
+                    throw invalid("a contact has the form name = \"ticket\"; a name with a dot needs quotes too");
+                }
+                all.put(checkedName(entry.key()), Ticket.parse(entry.values().getFirst()));
+            } catch (PeerException e) {
+                String commands = entry.table().isEmpty() && isName(name)
+                        ? ", or run 'starling contacts add " + name + " TICKET' or 'starling contacts remove " + name
+                                + "'"
+                        : "";
+                damaged.put(
+                        name,
+                        entry.origin() + ": the contact " + name + " is damaged and has no access (" + e.getMessage()
+                                + "); edit that line" + commands);
+            }
+        }
+        return new Contacts(all, damaged);
+    }
+
+    /** Returns an error message for each damaged entry. */
+    public List<String> problems() {
+        return List.copyOf(damaged.values());
+    }
+
+    private static String normalize(String name) {
+        return Normalizer.normalize(Texts.pasted(name), Normalizer.Form.NFC).toLowerCase(Locale.ROOT);
+    }
+
+    /** Returns whether a text has the form of a name. */
+    public static boolean isName(String text) {
+        return NAME.matcher(normalize(text)).matches();
+    }
+
+    /** Returns a name in its stored form, or throws with {@code BAD_ADDRESS}. */
+    public static String checkedName(String text) {
+        if (!isName(text)) {
+            throw invalid("\"" + text + "\" is not a valid contact name; use a letter followed by up to 39 letters,"
+                    + " digits, '.', '_' or '-', such as laptop");
+        }
+        return normalize(text);
+    }
+
+    private static PeerException invalid(String message) {
+        return new PeerException(PeerException.Code.BAD_ADDRESS, message);
+    }
+
+    public SortedMap<String, Ticket> all() {
+        return byName;
+    }
+
+    public Optional<Ticket> named(String name) {
+        return Optional.ofNullable(byName.get(normalize(name)));
+    }
+
+    /** Returns the name of a peer, if it is a contact. */
+    public Optional<String> nameOf(PeerId peer) {
+        return byName.entrySet().stream()
+                .filter(entry -> entry.getValue().peerId().equals(peer))
+                .map(Map.Entry::getKey)
+                .findFirst();
+    }
+
+    /** Returns the peer that a contact name, a ticket, a peer id or a multiaddr names, or throws with {@code BAD_ADDRESS}. */
+    public Ticket resolve(String text) {
+        return isName(text) ? named(text).orElseThrow(() -> invalid(unknown(text))) : Ticket.parse(text);
+    }
+
+    /** Returns a warning for each name in an allow-list that is unknown or damaged. */
+    public List<String> warningsFor(String list, List<String> entries) {
+        return entries.stream()
+                .filter(entry -> isName(entry) && named(entry).isEmpty())
+                .map(name -> "\"" + name + "\" in " + list + " admits no peer: " + unknown(name))
+                .toList();
+    }
+
+    /** Returns the error message for a name that is not a contact. */
+    public String unknown(String name) {
+        String problem = damaged.get(normalize(name));
+        if (problem != null) {
+            return problem;
+        }
+        return "there is no contact \"" + name + "\""
+                + (byName.isEmpty() || byName.size() > 10
+                        ? ""
+                        : " (there are: " + String.join(", ", byName.keySet()) + ")")
+                + "; add it with 'starling pair " + name + "' or 'starling contacts add " + name + " TICKET'";
+    }
+
+    /**
+     * Adds a contact, updates its addresses, or repairs its damaged entry.
+     *
+     * @param replace whether the name may move to another peer, which then inherits its permissions
+     * @throws PeerException with {@code STORAGE} if the name belongs to another peer and may not move
+     */
+    public static void add(UserFolders folders, String name, Ticket ticket, boolean replace) {
+        change(folders, file -> {
+            Optional<PeerId> before = of(file).named(name).map(Ticket::peerId);
+            if (!replace && before.isPresent() && !before.get().equals(ticket.peerId())) {
+                throw new PeerException(
+                        PeerException.Code.STORAGE,
+                        "the contact " + name + " already exists and is another peer, " + before.get()
+                                + "; choose another name, or add --force to replace it");
+            }
+            List<String> keys = keysIn(file, name);
+            keys.stream().skip(1).forEach(file::remove);
+            file.set(keys.isEmpty() ? checkedName(name) : keys.getFirst(), ticket.toString());
+        });
+    }
+
+    /** Removes a contact, or throws with {@code NOT_FOUND}. */
+    public static void remove(UserFolders folders, String name) {
+        change(folders, file -> {
+            List<String> keys = keysIn(file, name);
+            if (keys.isEmpty()) {
+                throw new PeerException(
+                        PeerException.Code.NOT_FOUND,
+                        "there is no contact \"" + name + "\"; 'starling contacts list' shows the names");
+            }
+            keys.forEach(file::remove);
+        });
+    }
+
+    /** Returns the file's spellings of a name. */
+    private static List<String> keysIn(TomlFile file, String name) {
+        return file.settings().stream()
+                .filter(entry -> entry.table().isEmpty())
+                .map(Setting::key)
+                .filter(key -> normalize(key).equals(normalize(name)))
+                .toList();
+    }
+
+    private static void change(UserFolders folders, Consumer<TomlFile> edit) {
+        UserFolders.create(folders.config());
+        folders.whileLocked("contacts", () -> {
+            TomlFile file = TomlFile.readOr(folders.contactsFile(), HEADER);
+            edit.accept(file);
+            file.write(StagedFile.Access.DEFAULT);
+        });
+    }
+}

@@ -1,0 +1,136 @@
+package dev.starling.node.profile;
+
+import dev.starling.net.FileProblems;
+import dev.starling.peer.PeerException;
+import java.io.IOException;
+import java.nio.channels.FileChannel;
+import java.nio.channels.FileLock;
+import java.nio.file.NoSuchFileException;
+import java.nio.file.Path;
+import java.nio.file.StandardOpenOption;
+import java.time.Duration;
+import java.util.HashSet;
+import java.util.Optional;
+import java.util.Set;
+import org.jspecify.annotations.Nullable;
+
+/** An exclusive lock that the operating system releases when its process ends, also after {@code kill -9}. */
+final class LockFile implements AutoCloseable {
+    private static final Duration WAIT = Duration.ofSeconds(10);
+    private static final long POLL_INTERVAL_MS = 20;
+
+    /** The files that this process has locked. Closing any other descriptor of one would release its POSIX lock. */
+    private static final Set<Path> HELD = new HashSet<>();
+
+    private final Path file;
+    private final FileChannel channel;
+
+    private LockFile(Path file, FileChannel channel) {
+        this.file = file;
+        this.channel = channel;
+    }
+
+    /** Takes the lock, or returns empty if it is held. */
+    static Optional<LockFile> tryLock(Path file) {
+        synchronized (HELD) {
+            if (HELD.contains(file)) {
+                return Optional.empty();
+            }
+            try {
+                FileChannel channel = FileChannel.open(file, StandardOpenOption.CREATE, StandardOpenOption.WRITE);
+                try {
+                    if (channel.tryLock() != null) {
+                        HELD.add(file);
+                        return Optional.of(new LockFile(file, channel));
+                    }
+                    return Optional.empty();
+                } finally {
+                    if (!HELD.contains(file)) {
+                        channel.close();
+                    }
+                }
+            } catch (IOException e) {
+                throw problem("cannot lock " + file + ": " + FileProblems.text(e));
+            }
+        }
+    }
+
+    /** Waits for a lock that others hold only briefly. */
+    static LockFile lock(Path file) {
+        long endNs = System.nanoTime() + WAIT.toNanos();
+        try {
+            for (; System.nanoTime() - endNs < 0; Thread.sleep(POLL_INTERVAL_MS)) {
+                Optional<LockFile> lock = tryLock(file);
+                if (lock.isPresent()) {
+                    return lock.get();
+                }
+            }
+        } catch (InterruptedException e) {
+            Thread.currentThread().interrupt();
+        }
+        throw problem("another starling command does not release " + file + "; end it, and try again");
+    }
+
+    /**
+     * Observes a lock that is taken only once. It keeps its file descriptor, so it also notices the end of the holder while this process
+     * cannot open files.
+     */
+    static final class Probe implements AutoCloseable {
+        private final Path file;
+        private @Nullable FileChannel channel;
+
+        Probe(Path file) {
+            this.file = file;
+        }
+
+        /** Returns whether a running process holds the lock. In doubt, it returns true. */
+        boolean isHeld() {
+            synchronized (HELD) {
+                if (HELD.contains(file)) {
+                    return true;
+                }
+                try {
+                    if (channel == null) {
+                        channel = FileChannel.open(file, StandardOpenOption.READ);
+                    }
+                    try (FileLock shared = channel.tryLock(0, Long.MAX_VALUE, /* shared= */ true)) {
+                        return shared == null;
+                    }
+                } catch (NoSuchFileException gone) {
+                    return false;
+                } catch (IOException unknown) {
+                    return true;
+                }
+            }
+        }
+
+        @Override
+        public void close() {
+            try {
+                if (channel != null) {
+                    channel.close();
+                }
+            } catch (IOException e) {
+                // The descriptor is released in any case.
+            }
+        }
+    }
+
+    private static PeerException problem(String message) {
+        return new PeerException(PeerException.Code.STORAGE, message);
+    }
+
+    @Override
+    public void close() {
+        synchronized (HELD) {
+            try {
+                if (channel.isOpen()) {
+                    HELD.remove(file);
+                    channel.close();
+                }
+            } catch (IOException e) {
+                // The descriptor, and with it the lock, is released in any case.
+            }
+        }
+    }
+}

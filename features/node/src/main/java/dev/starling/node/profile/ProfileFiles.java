@@ -1,0 +1,48 @@
+package dev.starling.node.profile;
+
+import java.io.IOException;
+import java.nio.file.AccessDeniedException;
+import java.nio.file.Files;
+import java.nio.file.LinkOption;
+import java.nio.file.NoSuchFileException;
+import java.nio.file.Path;
+import java.nio.file.attribute.BasicFileAttributes;
+
+/** Distinguishes an optional file of the profile that does not exist from one that cannot be read, whose settings must not be ignored. */
+public final class ProfileFiles {
+    private ProfileFiles() {}
+
+    /**
+     * Returns false only if the user certainly has no such file. After an I/O error, behind a broken link, and in a folder of the user
+     * that cannot be searched, it returns true, so that the read that follows reports the problem.
+     */
+    public static boolean mayExist(Path file) {
+        try {
+            Files.readAttributes(file, BasicFileAttributes.class, LinkOption.NOFOLLOW_LINKS);
+            return true;
+        } catch (IOException e) {
+            Path folder = file.toAbsolutePath().getParent();
+            Path visible = folder;
+            while (visible != null && !Files.exists(visible, LinkOption.NOFOLLOW_LINKS)) {
+                visible = visible.getParent();
+            }
+            if (visible == null || !Files.exists(visible)) {
+                return true;
+            }
+            if (e instanceof AccessDeniedException) {
+                // After su, and in some containers, HOME names the private folder of another user.
+                return visible.equals(folder) || !belongsToAnotherUser(visible);
+            }
+            // Service accounts may have HOME=/dev/null.
+            return !(e instanceof NoSuchFileException) && Files.isDirectory(visible);
+        }
+    }
+
+    private static boolean belongsToAnotherUser(Path folder) {
+        try {
+            return !Files.getOwner(folder).getName().equals(System.getProperty("user.name"));
+        } catch (IOException unknown) {
+            return false;
+        }
+    }
+}

@@ -1,0 +1,146 @@
+package dev.starling.node.profile;
+
+import dev.starling.net.FileProblems;
+import dev.starling.peer.PeerException;
+import java.io.IOException;
+import java.io.Reader;
+import java.nio.file.DirectoryIteratorException;
+import java.nio.file.DirectoryStream;
+import java.nio.file.Files;
+import java.nio.file.NoSuchFileException;
+import java.nio.file.Path;
+import java.nio.file.StandardCopyOption;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.TreeMap;
+import java.util.UUID;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * The folder through which a user's processes share one identity. Each listening process keeps a {@link RunningCommand}
+ * there, beside a lock that proves that it is alive. Exclusive roles are locks too. An instance is thread-safe, and
+ * closing it gives up its record and its roles.
+ */
+public final class RunningCommands implements AutoCloseable {
+    private static final String RECORD = ".record";
+    private static final String ALIVE = ".alive";
+    private static final String NEXT = ".new";
+
+    /** A process creates its lock file a moment before it holds the lock. */
+    private static final Duration LOCKED_WITHIN = Duration.ofMinutes(1);
+
+    private final Path folder;
+    private final List<LockFile> locks = new ArrayList<>();
+    private final Map<String, LockFile.Probe> probes = new HashMap<>();
+    private final Map<String, RunningCommand> records = new TreeMap<>();
+    private @Nullable String ownName;
+    private @Nullable RunningCommand published;
+    private boolean closed;
+
+    public RunningCommands(UserFolders folders) {
+        folder = folders.running();
+    }
+
+    /** Takes a role that only one process can have, and returns false if another has it. */
+    public synchronized boolean claim(String role) {
+        if (closed) {
+            return false;
+        }
+        UserFolders.create(folder);
+        Optional<LockFile> lock = LockFile.tryLock(folder.resolve(role + ".lock"));
+        lock.ifPresent(locks::add);
+        return lock.isPresent();
+    }
+
+    /** Returns the records of the other live processes, and removes those of dead ones. After an I/O error, a live process keeps its last record. */
+    public synchronized List<RunningCommand> others() {
+        discover();
+        Map.copyOf(probes).forEach((name, probe) -> {
+            if (probe.isHeld()) {
+                read(name);
+            } else {
+                probe.close();
+                probes.remove(name);
+                records.remove(name);
+                delete(name);
+            }
+        });
+        return List.copyOf(records.values());
+    }
+
+    private void discover() {
+        try (DirectoryStream<Path> files = Files.newDirectoryStream(folder, "*{" + RECORD + "," + ALIVE + "}")) {
+            for (Path file : files) {
+                String fileName = String.valueOf(file.getFileName());
+                String name = fileName.substring(0, fileName.lastIndexOf('.'));
+                if (!name.equals(ownName) && (fileName.endsWith(RECORD) || isOld(file))) {
+                    probes.computeIfAbsent(name, _ -> new LockFile.Probe(folder.resolve(name + ALIVE)));
+                }
+            }
+        } catch (IOException | DirectoryIteratorException missingOrTemporary) {
+            // The known processes stay, and the next call finds new ones.
+        }
+    }
+
+    private static boolean isOld(Path file) {
+        return System.currentTimeMillis() - file.toFile().lastModified() > LOCKED_WITHIN.toMillis();
+    }
+
+    private void read(String name) {
+        try (Reader text = Files.newBufferedReader(folder.resolve(name + RECORD))) {
+            records.put(name, RunningCommand.decode(text));
+        } catch (NoSuchFileException | IllegalArgumentException | PeerException endedOrOfAnotherRelease) {
+            records.remove(name);
+        } catch (IOException temporary) {
+            // The last record stays, because the tunnels of a process do not change while it runs.
+        }
+    }
+
+    /** Writes this process's record, if it has changed. */
+    public synchronized void publish(RunningCommand record) {
+        if (closed || record.equals(published)) {
+            return;
+        }
+        String name = ownName;
+        if (name == null) {
+            UserFolders.create(folder);
+            name = UUID.randomUUID().toString();
+            locks.add(LockFile.lock(folder.resolve(name + ALIVE)));
+            ownName = name;
+        }
+        try {
+            Path next = Files.writeString(folder.resolve(name + NEXT), record.encode());
+            Files.move(next, folder.resolve(name + RECORD), StandardCopyOption.ATOMIC_MOVE);
+            published = record;
+        } catch (IOException e) {
+            throw new PeerException(
+                    PeerException.Code.STORAGE, "cannot write to " + folder + ": " + FileProblems.text(e), e);
+        }
+    }
+
+    private void delete(String name) {
+        try {
+            Files.deleteIfExists(folder.resolve(name + NEXT));
+            Files.deleteIfExists(folder.resolve(name + RECORD));
+            Files.deleteIfExists(folder.resolve(name + ALIVE));
+        } catch (IOException e) {
+            // A record without a held lock is ignored.
+        }
+    }
+
+    @Override
+    public synchronized void close() {
+        closed = true;
+        locks.forEach(LockFile::close);
+        probes.values().forEach(LockFile.Probe::close);
+        probes.clear();
+        records.clear();
+        if (ownName != null) {
+            delete(ownName);
+        }
+    }
+}

@@ -1,0 +1,123 @@
+package dev.starling.node.profile;
+
+import dev.starling.net.FileProblems;
+import dev.starling.net.disk.HomeFolder;
+import dev.starling.net.disk.OwnerOnly;
+import dev.starling.peer.PeerException;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.InvalidPathException;
+import java.nio.file.Path;
+import java.util.Locale;
+import java.util.Map;
+import java.util.Optional;
+
+/**
+ * The folders of a user's profile. The private key is kept apart from the configuration, which people synchronize
+ * between machines.
+ *
+ * @param config holds the configuration and the contacts
+ * @param data holds the identity and the records of running commands
+ */
+public record UserFolders(Path config, Path data) {
+    /** Names one folder for everything, instead of the platform's folders. */
+    public static final String HOME_VARIABLE = "STARLING_HOME";
+
+    private static final String IDENTITY = "identity.key";
+
+    /** Returns the folders, or empty if the environment names no home folder. */
+    public static Optional<UserFolders> of(Map<String, String> environment) {
+        try {
+            return of(environment, System.getProperty("os.name", ""));
+        } catch (InvalidPathException e) {
+            // The locale cannot encode the folder's name, so init cannot have used it either.
+            return Optional.empty();
+        }
+    }
+
+    public static Optional<UserFolders> of(Map<String, String> environment, String operatingSystem) {
+        String own = environment.getOrDefault(HOME_VARIABLE, "");
+        if (!own.isEmpty()) {
+            // Earlier releases took ~ literally. A profile that they created stays in use, with its identity and its
+            // restrictions.
+            Path literal = Path.of(own);
+            Path folder = (Files.exists(literal.resolve(IDENTITY)) ? literal : HomeFolder.expand(own, environment))
+                    .toAbsolutePath();
+            return Optional.of(new UserFolders(folder, folder));
+        }
+        String system = operatingSystem.toLowerCase(Locale.ROOT);
+        Optional<Path> config = folder(environment, system, "XDG_CONFIG_HOME", ".config", "APPDATA");
+        Optional<Path> data = folder(environment, system, "XDG_DATA_HOME", ".local/share", "LOCALAPPDATA");
+        return config.flatMap(first -> data.map(second -> new UserFolders(first, second)));
+    }
+
+    /** Returns the folders, or throws with {@code STORAGE} if there is no home folder. */
+    public static UserFolders required(Map<String, String> environment) {
+        return of(environment)
+                .orElseThrow(() -> new PeerException(
+                        PeerException.Code.STORAGE,
+                        "there is no folder for the profile (your identity, contacts and configuration),"
+                                + " because HOME is not set or the locale cannot encode it; set HOME or "
+                                + HOME_VARIABLE));
+    }
+
+    private static Optional<Path> folder(
+            Map<String, String> environment, String system, String xdg, String belowHome, String windows) {
+        Optional<Path> named = HomeFolder.variable(environment, xdg).map(base -> base.resolve("starling"));
+        if (named.isPresent()) {
+            return named;
+        }
+        if (system.startsWith("windows")) {
+            return HomeFolder.variable(environment, windows).map(base -> base.resolve("Starling"));
+        }
+        return HomeFolder.variable(environment, "HOME")
+                .map(home -> home.resolve(
+                        system.startsWith("mac") ? "Library/Application Support/Starling" : belowHome + "/starling"));
+    }
+
+    public Path configFile() {
+        return config.resolve("config.toml");
+    }
+
+    public Path contactsFile() {
+        return config.resolve("contacts.toml");
+    }
+
+    public Path identityFile() {
+        return data.resolve(IDENTITY);
+    }
+
+    public Path running() {
+        return data.resolve("running.d");
+    }
+
+    /** Returns whether {@code init} has created an identity. A broken link counts, so that it is reported and not replaced. */
+    public boolean hasIdentity() {
+        return ProfileFiles.mayExist(identityFile());
+    }
+
+    /** Runs a short change while no other process changes the named part of the profile. */
+    public void whileLocked(String part, Runnable change) {
+        create(running());
+        LockFile lock = LockFile.lock(running().resolve(part + ".lock"));
+        try (lock) {
+            change.run();
+        }
+    }
+
+    /** Creates a folder that only its owner can use, unless it exists. */
+    public static void create(Path folder) {
+        try {
+            if (Files.isDirectory(folder)) {
+                return;
+            }
+            Files.createDirectories(folder, OwnerOnly.folder());
+        } catch (IOException e) {
+            throw new PeerException(
+                    PeerException.Code.STORAGE,
+                    "cannot create the folder " + folder + ": " + FileProblems.text(e) + " (" + HOME_VARIABLE
+                            + " names the folder; set it to a writable one)",
+                    e);
+        }
+    }
+}

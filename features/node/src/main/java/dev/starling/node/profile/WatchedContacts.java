@@ -1,0 +1,91 @@
+package dev.starling.node.profile;
+
+import dev.starling.peer.PeerException;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.nio.file.attribute.BasicFileAttributes;
+import java.time.Duration;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.function.Consumer;
+import java.util.function.Supplier;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * The contacts of a long-running command, which are read again when their file changes. While the changed file cannot be read, there are
+ * no contacts, because the change may have been a removal.
+ */
+public final class WatchedContacts {
+    /** How often a command that admits peers by name calls {@link #current}. */
+    public static final Duration POLL_INTERVAL = Duration.ofMillis(500);
+
+    private final Optional<Path> file;
+    private final Supplier<Contacts> reader;
+    private final Consumer<String> notes;
+    private volatile Contacts last = Contacts.NONE;
+    private List<String> reported = List.of();
+
+    /** The version of the file that {@link #last} reflects, or null if the file must be read. */
+    private @Nullable String version;
+
+    /**
+     * Creates an instance without reading the file.
+     *
+     * @param notes receives each problem once, and its end; it must not block
+     */
+    public WatchedContacts(Map<String, String> environment, Consumer<String> notes) {
+        this(UserFolders.of(environment).map(UserFolders::contactsFile), () -> Contacts.read(environment), notes);
+    }
+
+    public WatchedContacts(Optional<Path> file, Supplier<Contacts> reader, Consumer<String> notes) {
+        this.file = file;
+        this.reader = reader;
+        this.notes = notes;
+    }
+
+    /** Returns the result of the last call of {@link #current}. May be called from any thread. */
+    public Contacts last() {
+        return last;
+    }
+
+    /** Returns the contacts that the file has now. */
+    public Contacts current() {
+        String now = file.flatMap(WatchedContacts::version).orElse(null);
+        if (now != null && now.equals(version)) {
+            return last;
+        }
+        try {
+            last = reader.get();
+            version = now;
+            report(last.problems());
+        } catch (RuntimeException | LinkageError | VirtualMachineError e) {
+            // Without memory or file descriptors, even loading a class of the parser can fail.
+            last = Contacts.NONE;
+            boolean invalidContent = e instanceof PeerException && !(e.getCause() instanceof IOException);
+            version = invalidContent ? now : null;
+            report(List.of((e instanceof PeerException ? e.getMessage() : "cannot read the contacts: " + e)
+                    + "; all contacts are refused until the file can be read"));
+        }
+        return last;
+    }
+
+    private void report(List<String> problems) {
+        problems.stream().filter(problem -> !reported.contains(problem)).forEach(notes);
+        if (problems.isEmpty() && !reported.isEmpty()) {
+            notes.accept("the contacts have been read again, and all of them apply");
+        }
+        reported = problems;
+    }
+
+    /** This needs no file descriptor, so a shortage of them does not affect unchanged contacts. */
+    private static Optional<String> version(Path file) {
+        try {
+            BasicFileAttributes attributes = Files.readAttributes(file, BasicFileAttributes.class);
+            return Optional.of(attributes.fileKey() + " " + attributes.lastModifiedTime() + " " + attributes.size());
+        } catch (IOException missingOrUnknown) {
+            return Optional.empty();
+        }
+    }
+}

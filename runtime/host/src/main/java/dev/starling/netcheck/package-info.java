@@ -1,0 +1,5 @@
+/** Probes the local network: its NAT, port mapping, and STUN and TURN servers. This package is not public API. */
+@NullMarked
+package dev.starling.netcheck;
+
+import org.jspecify.annotations.NullMarked;
