@@ -22,7 +22,7 @@ final class ProblemReporter {
                 + " Delete content, or continue in another document"),
         TOO_LONG_FOR_GROUP(
                 "has a change that exceeds a group's limit of 1 MiB, so only peers with a libp2p connection receive it"),
-        FULL("has reached its memory limit (weightMax), so remote"
+        FULL("has reached its memory limit (memoryBytesMax), so remote"
                 + " changes are refused. Delete content, or raise that limit"),
         DAMAGED("was damaged in the store, so some changes are missing until a peer that has them connects");
 
