@@ -82,7 +82,7 @@ final class KeepAlive {
             return;
         }
         quiet = now.recv() == received ? quiet + 1 : 0;
-        if (quiet >= (busy ? 1 : quietMax) && ping()) {
+        if (quiet >= (busy ? 1 : quietMax) && ping(() -> {})) {
             quiet = 0;
             busy = false;
         }
@@ -91,12 +91,12 @@ final class KeepAlive {
         timer.at(loop.nowNs() + (busy ? Math.min(periodNs, BUSY_PERIOD_NS) : periodNs));
     }
 
-    /** Sends a ping, unless the remote peer allows no further stream. */
-    boolean ping() {
+    /** Sends a ping, unless the remote peer allows no further stream. The callback runs once, at any response. */
+    boolean ping(Runnable answered) {
         if (channel.peerAllowedStreams(QuicStreamType.BIDIRECTIONAL) == 0) {
             return false;
         }
-        QuicStreamChannel stream = channel.createStream(QuicStreamType.BIDIRECTIONAL, new ResponseHandler())
+        QuicStreamChannel stream = channel.createStream(QuicStreamType.BIDIRECTIONAL, new ResponseHandler(answered))
                 .getNow();
         if (stream != null) {
             byte[] noise = new byte[PING_BYTES];
@@ -116,9 +116,20 @@ final class KeepAlive {
     private static final class ResponseHandler extends ChannelInboundHandlerAdapter {
         private static final int WHOLE_BYTES = PING_PROPOSAL.length() + PING_BYTES;
         private int bytes;
+        private Runnable answered;
+
+        ResponseHandler(Runnable answered) {
+            this.answered = answered;
+        }
+
+        private void report() {
+            answered.run();
+            answered = () -> {};
+        }
 
         @Override
         public void channelRead(ChannelHandlerContext context, Object message) {
+            report();
             bytes += ((ByteBuf) message).readableBytes();
             ReferenceCountUtil.release(message);
             if (bytes >= WHOLE_BYTES) {
@@ -129,12 +140,14 @@ final class KeepAlive {
         @Override
         public void userEventTriggered(ChannelHandlerContext context, Object event) {
             if (event == ChannelInputShutdownReadComplete.INSTANCE) {
+                report();
                 context.close();
             }
         }
 
         @Override
         public void exceptionCaught(ChannelHandlerContext context, Throwable cause) {
+            report();
             context.close();
         }
     }

@@ -139,6 +139,11 @@ final class QuicLink extends ChannelInboundHandlerAdapter implements SecuredLink
         return remoteAddress;
     }
 
+    /** See {@link KeepAlive#ping}. */
+    boolean probe(Runnable answered) {
+        return keepAlive != null && keepAlive.ping(answered);
+    }
+
     void countStalledStream() {
         socket.transport.streamsStalled.increment();
     }
@@ -331,7 +336,7 @@ final class QuicLink extends ChannelInboundHandlerAdapter implements SecuredLink
     void ping() {
         KeepAlive pinger = keepAlive;
         if (pinger != null) {
-            afterBurst(pinger::ping);
+            afterBurst(() -> pinger.ping(() -> {}));
         }
     }
 

@@ -347,7 +347,7 @@ final class QuicSocket {
     void endOfBurst() {
         flushScheduled = false;
         for (QuicStream next = pendingReads.poll(); next != null; next = pendingReads.poll()) {
-            next.continueReading();
+            next.read(0);
         }
         if (inBurst) {
             inBurst = false;

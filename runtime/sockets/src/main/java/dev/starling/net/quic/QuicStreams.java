@@ -18,10 +18,13 @@ import java.nio.ByteBuffer;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.LinkedHashMap;
+import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.SequencedMap;
+import java.util.SequencedSet;
 import java.util.function.Consumer;
+import java.util.function.LongFunction;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -29,15 +32,15 @@ import org.jspecify.annotations.Nullable;
  * Their events are emitted on the next {@link MuxInput.FromBelow}, whose bytes are only a signal to poll.
  */
 final class QuicStreams implements Multiplexer {
-    final StallDetector stalls;
-    private final QuicLink link;
+    final QuicLink link;
+    /** The code of the reset that was emitted last. */
+    long resetCode;
+
     private final QuicChannel channel;
     private final YamuxConfig.Streams limits;
-    private final YamuxConfig.Windows windows;
-    private final YamuxMachine.Growth growth;
-    private final StreamLimits streamLimits = new StreamLimits();
+    private final LongFunction<ReceiveWindow> windows;
     private final Map<Long, QuicStream> all = new LinkedHashMap<>();
-    private final ArrayDeque<QuicStream> withEvents = new ArrayDeque<>();
+    private final SequencedSet<QuicStream> withEvents = new LinkedHashSet<>();
     /** The inbound streams that have not been announced yet. */
     private final List<QuicStream> unannounced = new ArrayList<>();
 
@@ -45,20 +48,12 @@ final class QuicStreams implements Multiplexer {
     /** The streams that are neither written nor read any more, with the times at which they are reset. */
     private final SequencedMap<Long, Long> lingering = new LinkedHashMap<>();
 
-    private final UnconfirmedFins unconfirmedFins;
-    private final FinNotices notices;
     private final EarlyFinNotices earlyNotices;
-    private final SendCapacity capacity;
     private final SendScheduler scheduler;
-    private final QuiescenceDetector quiescence;
-    private final DeliveryProbe delivery;
-    private final ReadGrace grace = new ReadGrace();
+    private final StalledReaders stalls;
+    private final GracefulClose gracefulClose;
     private int outboundStreams;
     private int abandoned;
-    private long waiting;
-    private long taken;
-    private long undelivered;
-    private long resetCode;
     private boolean used;
     private boolean goingAway;
     private @Nullable RemoteClose remoteClose;
@@ -67,89 +62,44 @@ final class QuicStreams implements Multiplexer {
     QuicStreams(QuicLink link, QuicChannel channel, YamuxConfig config, YamuxMachine.Growth growth) {
         this.link = link;
         this.channel = channel;
-        this.growth = growth;
         limits = config.streams();
-        windows = config.windows();
-        stalls = new StallDetector(link.path());
-        quiescence = new QuiescenceDetector(link.path());
-        capacity = new SendCapacity(channel, link.path());
-        unconfirmedFins = new UnconfirmedFins(capacity, quiescence);
-        delivery = new DeliveryProbe(channel, link, capacity);
-        notices = new FinNotices(channel, link::scheduleNotification);
-        scheduler = new SendScheduler(link, capacity, quiescence, unconfirmedFins, notices);
-        earlyNotices = new EarlyFinNotices(link.theirFirstStream(), options().inboundStreams());
-    }
-
-    QuicOptions options() {
-        return link.options();
+        windows = stream -> new ReceiveWindow(stream, config.windows(), growth);
+        scheduler = new SendScheduler(link, channel);
+        stalls = new StalledReaders(link, all.values());
+        gracefulClose = new GracefulClose(channel, link, scheduler);
+        earlyNotices =
+                new EarlyFinNotices(link.theirFirstStream(), link.options().inboundStreams());
     }
 
     // ---- calls from the streams
 
     void markEvents(QuicStream stream) {
-        if (!stream.hasEvents) {
-            stream.hasEvents = true;
-            withEvents.add(stream);
-        }
+        withEvents.add(stream);
         link.scheduleNotification();
-    }
-
-    void requestRead(QuicStream stream) {
-        stream.readRequested = true;
-        link.requestRead(stream);
     }
 
     /** Opens a stream's window for bytes that were read or discarded. Other implementations have only QUIC's own flow control. */
     void consumed(QuicStream stream, int bytes) {
-        if (notices.isRemoteStarling()
-                && stream.window.consume(bytes, link.loop().nowNs(), quiescence::rttNs)) {
-            streamLimits.announce(stream.number, stream.window.limit());
+        if (scheduler.notices.isRemoteStarling()
+                && stream.in.window.consume(bytes, link.loop().nowNs(), scheduler.quiescence::rttNs)) {
+            scheduler.limits.announce(stream.number, stream.in.window.limit());
             link.scheduleNotification();
         }
     }
 
-    long initialSendLimit() {
-        return streamLimits.remoteInitialLimit();
-    }
-
-    void written(int bytes) {
-        waiting += bytes;
-    }
-
-    /**
-     * Accounts for bytes that have left the send buffer.
-     *
-     * @param asWanted whether they were sent or discarded on purpose
-     */
-    void taken(int bytes, boolean asWanted) {
-        waiting -= bytes;
-        if (asWanted) {
-            taken += bytes;
-        } else {
-            undelivered += bytes;
-        }
-    }
-
-    void resetBy(long code) {
-        resetCode = code;
-    }
-
-    void abandoned() {
-        abandoned++;
-    }
-
-    void gone(QuicStream stream) {
+    void gone(QuicStream stream, boolean clean) {
+        abandoned += clean ? 0 : 1;
         if (all.remove(stream.number) != null && stream.isOurs()) {
             outboundStreams--;
         }
-        stream.window.release();
-        if (stream.hasRemoteEnded()) {
-            streamLimits.forget(stream.number);
-        } else if (notices.isRemoteStarling()) {
-            streamLimits.announce(stream.number, StreamLimits.RESET);
+        stream.in.window.release();
+        if (stream.in.hasEnded()) {
+            scheduler.limits.forget(stream.number);
+        } else if (scheduler.notices.isRemoteStarling()) {
+            scheduler.limits.announce(stream.number, StreamLimits.RESET);
         }
         lingering.remove(stream.number);
-        scheduler.remove(stream);
+        scheduler.remove(stream.out);
         link.scheduleNotification();
     }
 
@@ -165,31 +115,25 @@ final class QuicStreams implements Multiplexer {
 
     /** Handles a notice from the remote peer. */
     void notice(long id, long value) {
-        if (id >= 0) {
-            endsAt(id, value);
-            return;
-        }
-        streamLimits.received(id, value, all);
-        link.scheduleNotification();
-    }
-
-    private void endsAt(long stream, long bytes) {
-        QuicStream one = all.get(stream);
-        if (one == null) {
-            earlyNotices.endsAt(stream, bytes);
+        QuicStream stream = all.get(id);
+        if (id < 0) {
+            scheduler.limits.received(id, value, all);
+            link.scheduleNotification();
+        } else if (stream == null) {
+            earlyNotices.endsAt(id, value);
         } else {
-            one.endsAt(bytes);
+            stream.endsAt(value);
         }
     }
 
     private QuicStream prepare(QuicStreamChannel stream) {
-        QuicStream made =
-                new QuicStream(this, scheduler, stream, new ReceiveWindow(stream.streamId(), windows, growth));
+        QuicStream made = new QuicStream(this, scheduler, stream, windows.apply(stream.streamId()));
         stream.config()
                 .setAllowHalfClosure(true)
                 .setAutoRead(false)
                 .setRecvByteBufAllocator(() -> new ReadDeferringAllocator(
-                        (RecvByteBufAllocator.ExtendedHandle) QuicSocket.READ_BUFFERS.newHandle(), made::beforeRead));
+                        (RecvByteBufAllocator.ExtendedHandle) QuicSocket.READ_BUFFERS.newHandle(),
+                        made.out::beforeRead));
         stream.pipeline().addLast(made);
         all.put(made.number, made);
         return made;
@@ -202,9 +146,9 @@ final class QuicStreams implements Multiplexer {
     }
 
     private void sendLimits(long nowNs) {
-        if (used && !closed && notices.isRemoteStarling()) {
-            streamLimits.adaptTo(all.size());
-            notices.sendLimits(streamLimits, nowNs);
+        if (used && !closed && scheduler.notices.isRemoteStarling()) {
+            scheduler.limits.adaptTo(all.size());
+            scheduler.notices.sendLimits(scheduler.limits, nowNs);
         }
     }
 
@@ -229,12 +173,12 @@ final class QuicStreams implements Multiplexer {
 
     /** Takes all received data from quiche, because the connection is ending. */
     void readAll() {
-        all.values().forEach(QuicStream::readAll);
+        all.values().forEach(stream -> stream.read(Long.MAX_VALUE));
     }
 
     void dropData() {
         all.values().forEach(QuicStream::release);
-        unconfirmedFins.clear();
+        scheduler.unconfirmedFins.clear();
     }
 
     void release() {
@@ -247,7 +191,7 @@ final class QuicStreams implements Multiplexer {
     @Override
     public void handle(MuxInput input, Env<? super MuxOutput> env) {
         if (closed) {
-            ClosedMultiplexer.handle(input, env);
+            refuse(input, env);
             return;
         }
         switch (input) {
@@ -259,27 +203,34 @@ final class QuicStreams implements Multiplexer {
             }
             case MuxInput.EndBelow() -> close(MuxEnd.ENDED_BELOW, "the connection has ended", env);
             case MuxInput.Open(long token) -> open(token, env);
-            case MuxInput.Write write -> write(write.stream(), write.data());
-            case MuxInput.Finish(long stream) -> use(stream, QuicStream::finish);
+            case MuxInput.Write write -> {
+                use(write.stream(), one -> one.out.write(write.data()));
+                write.data().position(write.data().limit());
+            }
+            case MuxInput.Finish(long stream) -> use(stream, one -> one.out.finish());
             case MuxInput.StopReading(long stream) -> use(stream, QuicStream::stopReading);
             case MuxInput.Reset(long stream) -> {
                 use(stream, QuicStream::reset);
                 env.out(new MuxOutput.Gone(stream));
             }
             case MuxInput.Consumed(long stream, int bytes) -> use(stream, one -> one.consumed(bytes));
-            case MuxInput.Ping(long token) -> env.out(new MuxOutput.Pong(token, quiescence.rttNs()));
+            case MuxInput.Ping(long token) -> env.out(new MuxOutput.Pong(token, scheduler.quiescence.rttNs()));
             case MuxInput.GoAway(MuxCode code) -> goAway(code, env);
             case MuxInput.Tick() -> tick(env);
         }
         closeIfDone(env);
     }
 
-    private void write(long stream, ByteBuffer data) {
-        QuicStream one = all.get(stream);
-        if (one == null) {
+    /** Refuses or discards an input after the connection has closed. */
+    private static void refuse(MuxInput input, Env<? super MuxOutput> env) {
+        if (input instanceof MuxInput.Open(long token)) {
+            env.out(new MuxOutput.Refused(token, MuxOutput.Refusal.CLOSED));
+        } else if (input instanceof MuxInput.Ping(long token)) {
+            env.out(new MuxOutput.Refused(token, MuxOutput.Refusal.CLOSED));
+        } else if (input instanceof MuxInput.Write write) {
+            write.data().position(write.data().limit());
+        } else if (input instanceof MuxInput.FromBelow(ByteBuffer data)) {
             data.position(data.limit());
-        } else {
-            one.write(data);
         }
     }
 
@@ -293,14 +244,14 @@ final class QuicStreams implements Multiplexer {
     private void emitEvents(Env<? super MuxOutput> env) {
         for (QuicStream stream : unannounced) {
             env.out(new MuxOutput.Accepted(stream.number));
-            env.out(new MuxOutput.Writable(stream.number, options().unsentBytes()));
+            env.out(new MuxOutput.Writable(stream.number, link.options().unsentBytes()));
         }
         unannounced.clear();
-        for (QuicStream next = withEvents.poll(); next != null && !closed; next = withEvents.poll()) {
-            next.hasEvents = false;
+        while (!withEvents.isEmpty() && !closed) {
+            QuicStream next = withEvents.removeFirst();
             next.emitEvents(env);
-            // A Starling peer still reads what it has received after the connection has closed.
-            grace.update(next.number, notices.isRemoteStarling() ? 0 : next.unansweredBytes(), env.nowNs());
+            gracefulClose.update(next, env.nowNs());
+            stalls.watch(next, env.nowNs());
             if (next.isAbandoned()) {
                 lingering.putIfAbsent(next.number, env.nowNs() + limits.lingerNs());
             }
@@ -329,7 +280,7 @@ final class QuicStreams implements Multiplexer {
         if (!used) {
             used = true;
             link.confirm();
-            link.ownResetToken().ifPresent(token -> notices.addResetToken(token, nowNs));
+            link.ownResetToken().ifPresent(token -> scheduler.notices.addResetToken(token, nowNs));
             sendLimits(nowNs);
         }
     }
@@ -347,9 +298,8 @@ final class QuicStreams implements Multiplexer {
             }
             QuicStream one = prepare(stream);
             outboundStreams++;
-            stalls.streamOpened(env.nowNs());
             env.out(new MuxOutput.Opened(tokens.remove(), one.number));
-            env.out(new MuxOutput.Writable(one.number, options().unsentBytes()));
+            env.out(new MuxOutput.Writable(one.number, link.options().unsentBytes()));
         }
     }
 
@@ -366,16 +316,7 @@ final class QuicStreams implements Multiplexer {
 
     private void tick(Env<? super MuxOutput> env) {
         scheduler.tick(env.nowNs());
-        stalls.poll(all.values(), env.nowNs()).ifPresent(blocking -> {
-            link.countStalledStream();
-            resetCode = 0;
-            env.out(new MuxOutput.WasReset(blocking.number));
-            blocking.reset();
-            env.out(new MuxOutput.Gone(blocking.number));
-        });
-        if (env.nowNs() >= notices.deadlineNs()) {
-            notices.send(env.nowNs());
-        }
+        stalls.tick(env.nowNs());
         while (!lingering.isEmpty() && lingering.firstEntry().getValue() <= env.nowNs()) {
             long stream = lingering.pollFirstEntry().getKey();
             use(stream, QuicStream::reset);
@@ -383,37 +324,22 @@ final class QuicStreams implements Multiplexer {
         }
     }
 
-    /**
-     * Closes the connection when that is due. QUIC discards data in flight on close, so a graceful close waits until it
-     * has been acknowledged.
-     */
     private void closeIfDone(Env<? super MuxOutput> env) {
-        if (abandoned > 2 * options().abandonedMax() && !closed) {
+        if (abandoned > 2 * link.options().abandonedMax() && !closed) {
             // The remote peer keeps one stream open and continues to abandon others.
             close(
                     MuxEnd.CLOSED_HERE,
-                    "more than " + 2 * options().abandonedMax() + " of its streams were given up",
+                    "more than " + 2 * link.options().abandonedMax() + " of its streams were given up",
                     env);
-        } else if (abandoned > options().abandonedMax() && !goingAway) {
+        } else if (abandoned > link.options().abandonedMax() && !goingAway) {
             goingAway = true;
             env.out(new MuxOutput.GoneAway());
         }
-        if (goingAway && !closed) {
-            notices.send(env.nowNs());
+        if (goingAway
+                && !closed
+                && gracefulClose.isDue(all.values().stream().allMatch(QuicStream::isAbandoned), env.nowNs())) {
+            close(MuxEnd.NORMAL, "no stream is left after going away", env);
         }
-        boolean read = goingAway && grace.isOver(env.nowNs());
-        if (goingAway && !closed && waiting == 0 && isUnused() && notices.isEmpty()) {
-            boolean settled = unconfirmedFins.isEmpty() && quiescence.isSettled(env.nowNs());
-            if ((delivery.isDelivered(capacity.submittedBytes() + notices.batchesSent()) || settled) && read) {
-                close(MuxEnd.NORMAL, "no stream is left after going away", env);
-            } else {
-                link.markBlocked();
-            }
-        }
-    }
-
-    private boolean isUnused() {
-        return all.values().stream().allMatch(QuicStream::isAbandoned);
     }
 
     private void close(MuxEnd end, String reason, Env<? super MuxOutput> env) {
@@ -429,9 +355,8 @@ final class QuicStreams implements Multiplexer {
             return Env.NEVER;
         }
         long linger = lingering.isEmpty() ? Env.NEVER : lingering.firstEntry().getValue();
-
-        long again = Math.min(Math.min(notices.deadlineNs(), grace.deadlineNs()), stalls.deadlineNs());
-        return Math.min(Math.min(scheduler.deadlineNs(), linger), Math.min(quiescence.deadlineNs(), again));
+        return Math.min(
+                Math.min(scheduler.deadlineNs(), linger), Math.min(gracefulClose.deadlineNs(), stalls.deadlineNs()));
     }
 
     // ---- delivery state
@@ -448,22 +373,22 @@ final class QuicStreams implements Multiplexer {
 
     @Override
     public long undeliveredBytes() {
-        return undelivered;
+        return scheduler.undeliveredBytes;
     }
 
     @Override
     public long unarrivedBytes() {
-        return closed ? 0 : waiting + (quiescence.isSettled() ? 0 : taken);
+        return closed ? 0 : waitingBytes() + (scheduler.quiescence.isSettled() ? 0 : takenBytes());
     }
 
     @Override
     public long takenBytes() {
-        return taken;
+        return scheduler.takenBytes;
     }
 
     @Override
     public long waitingBytes() {
-        return waiting;
+        return scheduler.waitingBytes;
     }
 
     /** Returns 0, because each stream has its own flow control. */

@@ -2,10 +2,11 @@ package dev.starling.net.quic;
 
 import dev.starling.core.Env;
 import io.netty.handler.codec.quic.DefaultQuicStreamFrame;
-import java.util.ArrayDeque;
+import io.netty.handler.codec.quic.QuicChannel;
 import java.util.ArrayList;
 import java.util.LinkedHashSet;
 import java.util.List;
+import java.util.SequencedSet;
 import java.util.Set;
 
 /** Divides the send capacity of a connection among the data and the FINs of its streams. Confined to the connection's event loop. */
@@ -21,23 +22,29 @@ final class SendScheduler {
 
     private static final int TURN_BYTES_MIN = 16 << 10;
 
+    final StreamLimits limits = new StreamLimits();
+    final SendCapacity capacity;
+    final QuiescenceDetector quiescence;
+    final UnconfirmedFins unconfirmedFins;
+    final FinNotices notices;
+    // The written bytes of all streams: still buffered, sent or discarded on purpose, and lost.
+    long waitingBytes;
+    long takenBytes;
+    long undeliveredBytes;
+
     private final QuicLink link;
-    private final SendCapacity capacity;
-    private final QuiescenceDetector quiescence;
-    private final UnconfirmedFins unconfirmedFins;
-    private final FinNotices notices;
     /** The streams that were written to or finished since the last {@link #flush}. */
-    private final ArrayDeque<QuicStream> outputs = new ArrayDeque<>();
+    private final SequencedSet<SendingPart> outputs = new LinkedHashSet<>();
 
     /** The streams whose bare FIN waits until quiche can send it immediately. */
-    private final List<QuicStream> waitingFins = new ArrayList<>();
+    private final List<SendingPart> waitingFins = new ArrayList<>();
 
     private final RepeatableFin end = new RepeatableFin();
 
     private boolean congested;
 
     /** The streams that have data but no send capacity. */
-    private final Set<QuicStream> blocked = new LinkedHashSet<>();
+    private final Set<SendingPart> blocked = new LinkedHashSet<>();
 
     private long stuckNs;
 
@@ -46,28 +53,27 @@ final class SendScheduler {
     /** The bytes passed to quiche that it has not accepted yet. */
     private long unacceptedBytes;
 
-    SendScheduler(
-            QuicLink link,
-            SendCapacity capacity,
-            QuiescenceDetector quiescence,
-            UnconfirmedFins unconfirmedFins,
-            FinNotices notices) {
+    SendScheduler(QuicLink link, QuicChannel channel) {
         this.link = link;
-        this.capacity = capacity;
-        this.quiescence = quiescence;
-        this.unconfirmedFins = unconfirmedFins;
-        this.notices = notices;
+        capacity = new SendCapacity(channel, link.path());
+        quiescence = new QuiescenceDetector(link.path());
+        unconfirmedFins = new UnconfirmedFins(capacity, quiescence);
+        notices = new FinNotices(channel, link::scheduleNotification);
     }
 
-    void pushSoon(QuicStream stream) {
-        if (!stream.hasOutput) {
-            stream.hasOutput = true;
-            outputs.add(stream);
-        }
+    /** Accounts for bytes that have left a send buffer. */
+    void dequeued(int bytes, boolean asWanted) {
+        waitingBytes -= bytes;
+        takenBytes += asWanted ? bytes : 0;
+        undeliveredBytes += asWanted ? 0 : bytes;
+    }
+
+    void pushSoon(SendingPart stream) {
+        outputs.add(stream);
     }
 
     /** Sends a FIN after all of a stream's data has been sent. It needs a packet of its own, which may be lost. */
-    void sendBareFin(QuicStream stream) {
+    void sendBareFin(SendingPart stream) {
         if (congested || unacceptedBytes > 0 || !blocked.isEmpty() || !hasSentAll(stream.reportedCapacity())) {
             if (blocked.isEmpty() && waitingFins.isEmpty()) {
                 stuckNs = link.loop().nowNs() + STUCK_NS;
@@ -79,18 +85,14 @@ final class SendScheduler {
         }
     }
 
-    private void sendFin(QuicStream stream) {
-        if (stream.finWrites() == 0) {
-            notices.add(stream.number, stream.sentBytes(), link.loop().nowNs());
+    private void sendFin(SendingPart part) {
+        if (part.finWrites == 0) {
+            notices.add(part.stream.number, part.sentBytes(), link.loop().nowNs());
             link.scheduleNotification();
         }
-        PacketSender.PendingFins waiting = link.sender()
-                .sendFinRepeatedly(
-                        link.remote(),
-                        quiescence.rttNs(),
-                        () -> unconfirmedFins.send(stream, link.loop().nowNs()));
-        congested = waiting != null;
-        stream.setPendingFin(waiting);
+        Runnable send = () -> unconfirmedFins.send(part, link.loop().nowNs());
+        part.pendingFin = link.sender().sendFinRepeatedly(link.remote(), quiescence.rttNs(), send);
+        congested = part.pendingFin != null;
     }
 
     private void repeatUnconfirmedFins() {
@@ -131,7 +133,7 @@ final class SendScheduler {
     }
 
     /** Marks a stream as blocked until a packet arrives. */
-    void markBlocked(QuicStream stream, long nowNs) {
+    void markBlocked(SendingPart stream, long nowNs) {
         if (blocked.isEmpty()) {
             stuckNs = nowNs + STUCK_NS;
         }
@@ -170,9 +172,8 @@ final class SendScheduler {
     void flush(long nowNs) {
         long givenBefore = submittedBytes;
         long sentBefore = link.sender().bytes();
-        for (QuicStream next = outputs.poll(); next != null; next = outputs.poll()) {
-            next.hasOutput = false;
-            push(next, turnBytes(), nowNs);
+        while (!outputs.isEmpty()) {
+            push(outputs.removeFirst(), turnBytes(), nowNs);
         }
         if (submittedBytes > givenBefore && !link.isAnswering()) {
             congested = link.sender().bytes() - sentBefore < submittedBytes - givenBefore;
@@ -184,7 +185,7 @@ final class SendScheduler {
         stuckNs = nowNs + STUCK_NS;
         if (!waitingFins.isEmpty()) {
             // A stream with a stalled reader is not probed, because its write would block all others.
-            QuicStream asked = blocked.stream()
+            SendingPart asked = blocked.stream()
                     .filter(one -> one.reportedCapacity() > 0)
                     .findFirst()
                     .orElse(waitingFins.getFirst());
@@ -203,12 +204,12 @@ final class SendScheduler {
     }
 
     private void pushBlocked(boolean bulk, long nowNs) {
-        List<QuicStream> again =
+        List<SendingPart> again =
                 blocked.stream().filter(one -> one.hasBulkOutput() == bulk).toList();
         int turn = turnBytes();
-        List<QuicStream> served = new ArrayList<>();
+        List<SendingPart> served = new ArrayList<>();
         again.forEach(blocked::remove);
-        for (QuicStream stream : again) {
+        for (SendingPart stream : again) {
             long before = stream.sentBytes();
             push(stream, turn, nowNs);
             // A single byte is only a probe.
@@ -217,7 +218,7 @@ final class SendScheduler {
             }
         }
         // The streams that got no capacity are first in the next round.
-        for (QuicStream stream : served) {
+        for (SendingPart stream : served) {
             if (blocked.remove(stream)) {
                 blocked.add(stream);
             }
@@ -229,7 +230,7 @@ final class SendScheduler {
     }
 
     /** Bulk data waits for the FINs. quiche accepts more than it can send, and a FIN fits only when that backlog is gone. */
-    private void push(QuicStream stream, int turnBytes, long nowNs) {
+    private void push(SendingPart stream, int turnBytes, long nowNs) {
         if (!waitingFins.isEmpty() && stream.hasBulkOutput()) {
             markBlocked(stream, nowNs);
         } else {
@@ -249,13 +250,17 @@ final class SendScheduler {
         if (nowNs >= unconfirmedFins.deadlineNs()) {
             link.afterBurst(this::repeatUnconfirmedFins);
         }
+        if (nowNs >= notices.deadlineNs()) {
+            notices.send(nowNs);
+        }
     }
 
     long deadlineNs() {
-        return Math.min(isBlocked() ? stuckNs : Env.NEVER, unconfirmedFins.deadlineNs());
+        return Math.min(
+                isBlocked() ? stuckNs : Env.NEVER, Math.min(unconfirmedFins.deadlineNs(), notices.deadlineNs()));
     }
 
-    void remove(QuicStream stream) {
+    void remove(SendingPart stream) {
         blocked.remove(stream);
     }
 

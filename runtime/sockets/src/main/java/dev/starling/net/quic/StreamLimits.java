@@ -68,7 +68,7 @@ final class StreamLimits {
         if (id == INITIAL_LIMIT_ID) {
             remoteInitialLimit = limit;
         } else if (stream != null) {
-            stream.updateSendLimit(limit);
+            stream.out.updateSendLimit(limit);
         }
     }
 

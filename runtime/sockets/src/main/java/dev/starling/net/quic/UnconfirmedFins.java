@@ -38,7 +38,7 @@ final class UnconfirmedFins {
      * @param lost the connection's count of lost packets when the FIN was sent; if it is unchanged at the deadline, the
      *     FIN has arrived
      */
-    private record PendingFin(QuicStream stream, long untilNs, long lost) {}
+    private record PendingFin(SendingPart stream, long untilNs, long lost) {}
 
     private final SendCapacity sendRoom;
     private final QuiescenceDetector settling;
@@ -50,15 +50,15 @@ final class UnconfirmedFins {
     }
 
     /** Sends a stream's FIN. The caller ensures that packets are sent within the call. */
-    void send(QuicStream stream, long nowNs) {
+    void send(SendingPart stream, long nowNs) {
         boolean left = stream.sendFin();
-        int times = stream.finWrites();
+        int times = stream.finWrites;
         if (!stream.hasChannel() || times >= TIMES_MAX) {
             stream.confirmFin();
             return;
         }
         long lost = sendRoom.lostPackets();
-        boolean lossy = lost != stream.lostBefore();
+        boolean lossy = lost != stream.lostBefore;
         if (left && (!lossy || times >= TIMES_WITH_LOSS)) {
             long waitNs = settling.probeTimeoutNs() * (lossy ? WAIT_FACTOR_WITH_LOSS : 1);
             all.add(new PendingFin(stream, nowNs + waitNs, lost));
@@ -78,8 +78,8 @@ final class UnconfirmedFins {
     }
 
     /** Removes and returns the streams whose FIN must be repeated. */
-    List<QuicStream> pollDue(long nowNs) {
-        List<QuicStream> again = new ArrayList<>();
+    List<SendingPart> pollDue(long nowNs) {
+        List<SendingPart> again = new ArrayList<>();
         for (PendingFin next = all.peek(); next != null && next.untilNs() <= nowNs; next = all.peek()) {
             all.remove();
             if (next.lost() == sendRoom.lostPackets()) {

@@ -1,7 +1,6 @@
 package dev.starling.net.quic;
 
 import static org.assertj.core.api.Assertions.assertThat;
-import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import dev.starling.encoding.Multiaddr;
 import dev.starling.encoding.PeerId;
@@ -9,8 +8,6 @@ import dev.starling.peer.Connection;
 import dev.starling.peer.ConnectionEvent;
 import dev.starling.peer.Peer;
 import dev.starling.peer.PeerException;
-import dev.starling.testing.Eventually;
-import io.netty.buffer.Unpooled;
 import io.netty.handler.codec.quic.QuicChannel;
 import io.netty.handler.codec.quic.QuicStreamChannel;
 import io.netty.handler.codec.quic.QuicStreamType;
@@ -161,36 +158,5 @@ class OtherStacksTest {
         assertThat(devices.keySet().stream()
                         .filter(own -> exits.canReach(NetUtil.createInetAddressFromIpAddressString(own), far)))
                 .containsExactlyInAnyOrder("192.168.1.5", "192.168.1.6");
-    }
-
-    @Test
-    @Tag("slow")
-    void stalled_readers_that_block_a_new_stream_are_reset() throws Exception {
-        CompletableFuture<Connection> accepted = new CompletableFuture<>();
-        CompletableFuture<Boolean> served = new CompletableFuture<>();
-        peer.handle("/stall", stream -> {
-            accepted.complete(stream.connection());
-            served.get();
-        });
-        peer.handle("/fresh", stream -> served.complete(true));
-        try (RawPeer raw = new RawPeer()) {
-            QuicChannel connection = raw.dial(QuicPeers.port(peer));
-            for (int i = 0; i < 32; i++) {
-                QuicStreamChannel stream = RawPeer.open(connection, QuicStreamType.BIDIRECTIONAL);
-                stream.writeAndFlush(Unpooled.wrappedBuffer(Arrays.copyOf(RawPeer.beginning("/stall"), 2 << 20)));
-            }
-            Connection inbound = accepted.get();
-            Eventually.holds(SOON, () -> {
-                assertThatThrownBy(() -> inbound.open(Duration.ofSeconds(7), "/a", "/b"))
-                        .isInstanceOf(PeerException.class);
-                return peers.stalled(peer) > 0;
-            });
-
-            RawPeer.open(connection, QuicStreamType.BIDIRECTIONAL)
-                    .writeAndFlush(Unpooled.wrappedBuffer(RawPeer.beginning("/fresh")));
-            assertThat(served).succeedsWithin(SOON);
-        } finally {
-            served.complete(false);
-        }
     }
 }

@@ -177,6 +177,10 @@ final class RawPeer implements AutoCloseable {
     }
 
     QuicChannel dial(int port) throws Exception {
+        return dial(port, new Deaf());
+    }
+
+    QuicChannel dial(int port, ChannelHandler streams) throws Exception {
         bind(set(
                         new QuicClientCodecBuilder(),
                         QuicSslContextBuilder.forClient()
@@ -185,7 +189,7 @@ final class RawPeer implements AutoCloseable {
                 .build());
         return QuicChannel.newBootstrap(socket)
                 .handler(new Deaf())
-                .streamHandler(new Deaf())
+                .streamHandler(streams)
                 .remoteAddress(new InetSocketAddress(HERE, port))
                 .connect()
                 .get();
