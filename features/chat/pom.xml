@@ -12,6 +12,7 @@
   <description>Chat rooms with file transfer, and rooms that browsers join by WebRTC. It has no public API.</description>
   <properties>
     <maven.compiler.release>21</maven.compiler.release>
+    <surefire.args>-Xmx1g --enable-native-access=ALL-UNNAMED</surefire.args>
   </properties>
   <dependencies>
     <dependency>
@@ -29,6 +30,17 @@
     <dependency>
       <groupId>dev.starling</groupId>
       <artifactId>starling-simulator</artifactId>
+      <scope>test</scope>
+    </dependency>
+    <dependency>
+      <groupId>dev.starling</groupId>
+      <artifactId>starling-sockets</artifactId>
+      <scope>test</scope>
+    </dependency>
+    <dependency>
+      <groupId>dev.starling</groupId>
+      <artifactId>starling-core</artifactId>
+      <type>test-jar</type>
       <scope>test</scope>
     </dependency>
   </dependencies>

@@ -158,7 +158,8 @@ public final class CursorsCommand extends CliCommand {
                             session.peer(),
                             options -> options.secretResolver((name, given) -> open(documents, name, given, password))
                                     .signallingPasswords(given -> isAuthorized(given, password))
-                                    .memoryBytesMax(HeapBudgets.PROCESS.limitBytes(HeapBudgets.Use.CONTENT)));
+                                    // The limit applies once to the permanent rooms and once to the others.
+                                    .memoryBytesMax(HeapBudgets.PROCESS.limitBytes(HeapBudgets.Use.DOCUMENTS) / 2));
                     WebServer server = shell().worlds()
                             .startServer(
                                     rooms,

@@ -120,7 +120,7 @@ public final class IpfsOptions {
 
     BlockStore openStore(HeapBudgets budgets) {
         return store == null
-                ? BlockStore.inMemory(Math.min(MEMORY_BYTES, budgets.limitBytes(HeapBudgets.Use.CONTENT)))
+                ? BlockStore.inMemory(Math.min(MEMORY_BYTES, budgets.limitBytes(HeapBudgets.Use.BLOCK_CACHE)))
                 : store;
     }
 

@@ -2,6 +2,7 @@ package dev.starling.transfer;
 
 import dev.starling.encoding.ProtoReader;
 import dev.starling.encoding.ProtoWriter;
+import java.nio.ByteBuffer;
 import java.util.AbstractList;
 import java.util.ArrayList;
 import java.util.List;
@@ -126,12 +127,12 @@ public record Listing(String name, boolean folder, List<Entry> entries) {
      *
      * @throws IllegalArgumentException if it is invalid or exceeds a limit
      */
-    static Listing decode(byte[] message) {
+    static Listing decode(ByteBuffer message) {
         String name = "";
         boolean folder = false;
         List<Entry> entries = new ArrayList<>();
         long bytes = 0;
-        ProtoReader reader = ProtoReader.of(message);
+        ProtoReader reader = ProtoReader.wrap(message);
         while (reader.next()) {
             switch (reader.field()) {
                 case 1 -> name = reader.text(PATH_BYTES_MAX);
@@ -159,8 +160,8 @@ public record Listing(String name, boolean folder, List<Entry> entries) {
     }
 
     /** Returns the mode of the top folder in an encoded listing, or 0 if the sender did not include it. */
-    static int folderMode(byte[] message) {
-        ProtoReader reader = ProtoReader.of(message);
+    static int folderMode(ByteBuffer message) {
+        ProtoReader reader = ProtoReader.wrap(message);
         while (reader.next()) {
             if (reader.field() == 4) {
                 return (int) reader.varint() & 0777;

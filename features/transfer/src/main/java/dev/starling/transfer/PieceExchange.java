@@ -23,6 +23,7 @@ final class PieceExchange {
     static final String PROTOCOL = "/starling/transfer/piece/1.0.0";
     private static final Duration CONNECT_TIMEOUT = Duration.ofSeconds(5);
     private static final Duration RESPONSE_TIMEOUT = Duration.ofSeconds(20);
+    private static final int COPY_BYTES = 64 << 10;
 
     private final Peer peer;
     private final Map<Bytes, LocalPieces> held = new ConcurrentHashMap<>();
@@ -76,9 +77,13 @@ final class PieceExchange {
                 stream.reset();
                 return;
             }
-            byte[] content = new byte[of.listing.bytesOf(piece)];
-            of.part.read((long) piece * of.listing.pieceBytes(), content, 0, content.length);
-            stream.write(content);
+            int bytes = of.listing.bytesOf(piece);
+            byte[] slice = new byte[Math.min(bytes, COPY_BYTES)];
+            for (int at = 0; at < bytes; at += slice.length) {
+                int count = Math.min(slice.length, bytes - at);
+                of.part.read((long) piece * of.listing.pieceBytes() + at, slice, 0, count);
+                stream.write(slice, 0, count);
+            }
         }
     }
 

@@ -6,12 +6,12 @@ import dev.starling.encoding.PeerId;
 import dev.starling.encoding.ProtoReader;
 import dev.starling.identity.Hashes;
 import dev.starling.peer.PeerException;
+import dev.starling.peer.flow.ByteBudget;
 import dev.starling.peer.protocol.ProtocolHost;
 import java.io.ByteArrayOutputStream;
 import java.nio.BufferUnderflowException;
 import java.nio.ByteBuffer;
 import java.util.ArrayList;
-import java.util.Arrays;
 import java.util.BitSet;
 import java.util.List;
 import java.util.concurrent.atomic.AtomicInteger;
@@ -72,14 +72,19 @@ final class PieceReceiver {
      * @throws PeerException if the transfer fails; the received pieces are kept for the next attempt
      */
     String receive(Pipe pipe, Offered.Files offered) {
-        TransferFraming wire = new TransferFraming(pipe);
-        byte[] first = wire.read(TransferFraming.LISTING).rest();
-        if (first.length < ID_BYTES) {
+        try (ByteBudget.Lease memory = TransferFraming.lease(host)) {
+            return receive(new TransferFraming(pipe, memory), offered);
+        }
+    }
+
+    private String receive(TransferFraming wire, Offered.Files offered) {
+        ByteBuffer first = wire.read(TransferFraming.LISTING).body().slice();
+        if (first.remaining() < ID_BYTES) {
             throw new PeerException(
                     PeerException.Code.PROTOCOL,
                     "the sender's list of files is too short; ask the sender to send it again");
         }
-        Bytes id = Bytes.of(first, 0, ID_BYTES);
+        Bytes id = Bytes.of(first.array(), first.arrayOffset(), ID_BYTES);
         Listing listing = decoded(first, Listing::decode);
         int folderMode = decoded(first, Listing::folderMode);
         if (!listing.name().equals(offered.name()) || listing.folder() != offered.folder()) {
@@ -122,18 +127,18 @@ final class PieceReceiver {
             part.reportChanges(options.notes());
             try {
                 wire.write(TransferFraming.DONE, new byte[0]);
-                pipe.close();
+                wire.pipe().close();
             } catch (PeerException senderGone) {
                 // The data is saved, even though the confirmation failed.
-                pipe.abort();
+                wire.pipe().abort();
             }
             return where;
         }
     }
 
-    private static <T> T decoded(byte[] message, Function<byte[], T> decoder) {
+    private static <T> T decoded(ByteBuffer message, Function<ByteBuffer, T> decoder) {
         try {
-            return decoder.apply(Arrays.copyOfRange(message, ID_BYTES, message.length));
+            return decoder.apply(message.slice(ID_BYTES, message.limit() - ID_BYTES));
         } catch (IllegalArgumentException wrong) {
             throw new PeerException(
                     PeerException.Code.PROTOCOL,
@@ -246,7 +251,8 @@ final class PieceReceiver {
         Bytes expected = hash;
         PeerId from = PeerId.of(peer);
         host.spawn("piece from another receiver", () -> {
-            try {
+            try (ByteBudget.Lease memory = TransferFraming.lease(host)) {
+                TransferFraming.reserve(memory, listing.bytesOf(wanted));
                 byte[] content =
                         exchange.fetch(addressPolicy, from, addresses, held.id(), wanted, listing.bytesOf(wanted));
                 if (Bytes.wrap(Hashes.sha256(content)).equals(expected)) {

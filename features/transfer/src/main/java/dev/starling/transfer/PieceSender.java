@@ -6,6 +6,7 @@ import dev.starling.encoding.PeerId;
 import dev.starling.encoding.ProtoWriter;
 import dev.starling.peer.PeerException;
 import dev.starling.peer.concurrent.MessageQueue;
+import dev.starling.peer.flow.ByteBudget;
 import dev.starling.peer.protocol.ProtocolHost;
 import java.nio.BufferUnderflowException;
 import java.nio.ByteBuffer;
@@ -61,7 +62,12 @@ final class PieceSender {
      * @throws PeerException if the transfer fails
      */
     void serve(Pipe pipe, Optional<PeerId> peer, List<Multiaddr> addresses, ProgressListener watch) {
-        TransferFraming wire = new TransferFraming(pipe);
+        try (ByteBudget.Lease memory = TransferFraming.lease(host)) {
+            serve(new TransferFraming(pipe, memory), peer, addresses, watch);
+        }
+    }
+
+    private void serve(TransferFraming wire, Optional<PeerId> peer, List<Multiaddr> addresses, ProgressListener watch) {
         wire.write(
                 TransferFraming.LISTING,
                 Bytes.concat(id, Bytes.wrap(listing.encode(contents.folderMode())))

@@ -1,6 +1,9 @@
 package dev.starling.transfer;
 
 import dev.starling.peer.PeerException;
+import dev.starling.peer.flow.ByteBudget;
+import dev.starling.peer.flow.HeapBudgets;
+import dev.starling.peer.protocol.ProtocolHost;
 import java.nio.ByteBuffer;
 import java.util.BitSet;
 import java.util.concurrent.locks.Lock;
@@ -63,7 +66,11 @@ final class TransferFraming {
      */
     private final ByteBuffer input = ByteBuffer.allocate(SLICE_AT + SLICE_BYTES).limit(0);
 
-    TransferFraming(Pipe pipe) {
+    /** Covers the largest message so far that has exceeded {@link #input}, because its content may stay in use. */
+    private final ByteBudget.Lease memory;
+
+    TransferFraming(Pipe pipe, ByteBudget.Lease memory) {
+        this.memory = memory;
         this.pipe = pipe;
     }
 
@@ -83,6 +90,7 @@ final class TransferFraming {
                             + " bytes, which exceeds the size limit" + VIOLATION);
         }
         if (length > input.capacity()) {
+            reserve(memory, length);
             byte[] body = new byte[length];
             int there = input.remaining();
             input.get(body, 0, there);
@@ -93,6 +101,21 @@ final class TransferFraming {
         int at = input.position();
         input.position(at + length);
         return new Message(kind, ByteBuffer.wrap(input.array(), at, length));
+    }
+
+    /** Grows a lease to the size of a message, or throws with {@code TOO_LARGE}. */
+    static void reserve(ByteBudget.Lease memory, int bytes) {
+        if (!memory.resize(Math.max(memory.bytes(), bytes))) {
+            throw new PeerException(
+                    PeerException.Code.TOO_LARGE,
+                    "a message of " + bytes + " bytes from the other side does not fit into the memory for transfers;"
+                            + " send fewer files at once, or raise the heap limit, as with STARLING_JAVA_OPTS=-Xmx4g");
+        }
+    }
+
+    /** Returns an empty lease for the large messages of a transfer. */
+    static ByteBudget.Lease lease(ProtocolHost host) {
+        return HeapBudgets.of(host).get(HeapBudgets.Use.MESSAGES).lease();
     }
 
     private void await(int bytes) {

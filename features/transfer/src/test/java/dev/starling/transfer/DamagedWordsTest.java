@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import dev.starling.core.Bytes;
 import dev.starling.wormhole.json.JsonValues;
 import dev.starling.wormhole.transit.Hints;
+import java.nio.ByteBuffer;
 import java.util.Arrays;
 import java.util.LinkedHashMap;
 import java.util.List;
@@ -51,7 +52,7 @@ class DamagedWordsTest {
                 bytes[random.nextInt(bytes.length)] = (byte) random.nextInt();
             }
             try {
-                Listing read = Listing.decode(bytes);
+                Listing read = Listing.decode(ByteBuffer.wrap(bytes));
                 assertThat(read.pieces()).as(Bytes.wrap(bytes).hex()).isBetween(0, 1 << 16);
                 assertThat((long) read.pieces() * read.pieceBytes()).isGreaterThanOrEqualTo(read.bytes());
             } catch (IllegalArgumentException e) {

@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import dev.starling.core.Bytes;
+import dev.starling.peer.flow.ByteBudget;
 import java.lang.reflect.Proxy;
 import java.util.ArrayList;
 import java.util.BitSet;
@@ -29,7 +30,7 @@ class PieceReceiverTest {
     /** @param slices each as piece:bytes */
     private void take(String slices) {
         Echo pipe = new Echo(Integer.MAX_VALUE);
-        TransferFraming sender = new TransferFraming(pipe);
+        TransferFraming sender = new TransferFraming(pipe, new ByteBudget(1 << 20).lease());
         sender.write(
                 TransferFraming.LISTING,
                 Bytes.concat(Bytes.wrap(new byte[PieceReceiver.ID_BYTES]), Bytes.wrap(listing.encode()))

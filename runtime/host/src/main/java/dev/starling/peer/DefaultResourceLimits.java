@@ -1,24 +1,25 @@
 package dev.starling.peer;
 
 import dev.starling.mux.YamuxConfig;
+import dev.starling.peer.flow.HeapBudgets;
 import dev.starling.resources.ResourceLimits;
 import dev.starling.resources.ResourceLimits.Count;
 import dev.starling.resources.ResourceLimits.Limit;
 import dev.starling.swarm.SwarmConfig;
 
 /**
- * Derives the default resource limits from the swarm and yamux settings. The swarm and the multiplexer make better
+ * Derives the default resource limits from the heap, swarm and yamux settings. The swarm and the multiplexer make better
  * eviction decisions, so their limits are reached first. These limits cover what they do not track: the total streams
  * per peer, per protocol and per host, and memory in use.
  */
 final class DefaultResourceLimits {
-    private static final long MIB = 1L << 20;
-    private static final long SYSTEM_BYTES = 256 * MIB;
+
     private static final int SYSTEM_STREAMS = 32_768;
 
     private DefaultResourceLimits() {}
 
-    static ResourceLimits of(SwarmConfig swarm, YamuxConfig yamux) {
+    static ResourceLimits of(SwarmConfig swarm, YamuxConfig yamux, long heapBytes) {
+        long systemBytes = new HeapBudgets(heapBytes).limitBytes(HeapBudgets.Use.BACKLOGS);
         SwarmConfig.Connections connections = swarm.connections();
         int pendingIn = swarm.inbound().pendingMax();
         int dials = swarm.dialing().limits().dialsMax();
@@ -28,7 +29,7 @@ final class DefaultResourceLimits {
         int inAll = sum(in, in);
         int asked = sum(out, yamux.streams().waitingMax());
         long connectionBytes =
-                Math.min(SYSTEM_BYTES, yamux.windows().totalBytesMax() + (long) in * YamuxConfig.Windows.FIRST_BYTES);
+                Math.min(systemBytes, yamux.windows().totalBytesMax() + (long) in * YamuxConfig.Windows.FIRST_BYTES);
         ResourceLimits base = ResourceLimits.DEFAULT;
         return base
                 .system(new Limit(
@@ -40,7 +41,7 @@ final class DefaultResourceLimits {
                                 Math.max(SYSTEM_STREAMS, in),
                                 Math.max(SYSTEM_STREAMS, out),
                                 Math.max(SYSTEM_STREAMS, sum(in, out))),
-                        SYSTEM_BYTES))
+                        systemBytes))
                 .transients(new Limit(
                         new Count(pendingIn, dials, sum(pendingIn, dials)),
                         new Count(sum(inAll, in), sum(asked, asked), sum(sum(inAll, in), sum(asked, asked))),
@@ -55,7 +56,7 @@ final class DefaultResourceLimits {
                         new Count(sum(inAll, in), sum(asked, out), sum(sum(inAll, in), sum(asked, out))),
                         connectionBytes))
                 .protocol(new Limit(
-                        Count.ANY_NUMBER, new Count(SYSTEM_STREAMS, SYSTEM_STREAMS, SYSTEM_STREAMS), SYSTEM_BYTES))
+                        Count.ANY_NUMBER, new Count(SYSTEM_STREAMS, SYSTEM_STREAMS, SYSTEM_STREAMS), systemBytes))
                 .protocolOfPeer(new Limit(
                         Count.ANY_NUMBER, new Count(inAll, sum(out, out), sum(inAll, sum(out, out))), connectionBytes))
                 .connection(new Limit(new Count(1, 1, 1), Count.ANY_NUMBER, connectionBytes))

@@ -507,7 +507,12 @@ public final class PeerOptions {
 
     /** Computes the resource limits from the swarm and yamux settings and applies the application's modifications. */
     public ResourceLimits resources() {
-        return resources.apply(DefaultResourceLimits.of(swarm, yamux));
+        return resourcesForHeap(Runtime.getRuntime().maxMemory());
+    }
+
+    /** Like {@link #resources()}, for a heap of this many bytes. A simulated peer assumes 4 GiB. */
+    public ResourceLimits resourcesForHeap(long heapBytes) {
+        return resources.apply(DefaultResourceLimits.of(swarm, yamux, heapBytes));
     }
 
     /** Returns the listeners that were added with {@link #onConnection}. */

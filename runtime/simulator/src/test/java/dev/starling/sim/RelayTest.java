@@ -9,7 +9,10 @@ import dev.starling.peer.Peer;
 import dev.starling.peer.PeerException;
 import dev.starling.peer.Pending;
 import dev.starling.peer.Stream;
+import dev.starling.peer.flow.ByteBudget;
+import dev.starling.peer.flow.HeapBudgets;
 import dev.starling.peer.protocol.HostConnection;
+import dev.starling.peer.protocol.ProtocolHost;
 import dev.starling.reach.RelayService;
 import dev.starling.relay.CircuitLimit;
 import dev.starling.relay.RelayLimits;
@@ -193,5 +196,35 @@ final class RelayTest {
         world.sleep(SOON);
 
         assertThat(connection.open("/source/1").readAll(BYTES)).hasSize(600_000);
+    }
+
+    @Test
+    void a_relay_at_its_memory_limit_resets_the_circuit_to_a_silent_peer_and_keeps_the_others() {
+        Peer relay = relay(FREE);
+        Peer source = atHome(relay);
+        Peer silent = atHome(relay);
+        Peer healthy = atHome(relay);
+        untilReachable(source, silent, healthy);
+        silent.handle("/sink", stream -> stream.readAll(BYTES));
+        Connection stalled = source.connect(silent.addresses(), SOON);
+        Connection other = source.connect(healthy.addresses(), SOON);
+        List<Stream> streams = List.of(stalled.open("/sink"), stalled.open("/sink"), stalled.open("/sink"));
+        world.run(Duration.ofSeconds(1));
+        world.partition(List.of(List.of(silent)));
+        streams.forEach(stream -> world.spawn(
+                "writer",
+                () -> assertThatThrownBy(() -> stream.write(new byte[BYTES])).isNotNull()));
+        ByteBudget budget = HeapBudgets.of(ProtocolHost.of(relay)).get(HeapBudgets.Use.BACKLOGS);
+        assertThat(world.runUntil(() -> budget.usedBytes() > 0, SOON)).isTrue();
+
+        try (ByteBudget.Backlog newer = budget.backlog(() -> {})) {
+            newer.update(budget.limitBytes());
+        }
+        world.run(Duration.ofSeconds(1));
+
+        assertThat(stalled.isOpen()).isFalse();
+        assertThat(other.ping(SOON)).isPositive();
+        assertThat(budget.usedBytes()).isZero();
+        assertThat(relay.status().counters()).containsKey("host.stream-evicted");
     }
 }

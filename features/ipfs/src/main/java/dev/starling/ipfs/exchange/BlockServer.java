@@ -40,7 +40,7 @@ final class BlockServer {
         this.blocks = blocks;
         this.streams = streams;
         machine = new ServeMachine(
-                BitswapConfig.DEFAULT.backlogBytes(HeapBudgets.of(host).limitBytes(HeapBudgets.Use.MESSAGES)));
+                BitswapConfig.DEFAULT.backlogBytes(HeapBudgets.of(host).limitBytes(HeapBudgets.Use.BITSWAP_OUTBOUND)));
         env = new LoopEnv<>(host.eventLoop(), this::perform);
     }
 

@@ -37,7 +37,7 @@ final class InboundMemory {
     private long incomplete;
 
     InboundMemory(HeapBudgets budgets) {
-        incompleteMax = Math.min(INCOMPLETE_BYTES, budgets.limitBytes(HeapBudgets.Use.MESSAGES));
+        incompleteMax = Math.min(INCOMPLETE_BYTES, budgets.limitBytes(HeapBudgets.Use.BITSWAP_INBOUND));
     }
 
     /** Sets whether blocks have been requested from a peer. */

@@ -27,7 +27,7 @@ public final class MailboxWebServer implements AutoCloseable {
     private static final int MESSAGE_BYTES_MAX = 4 << 20;
     private static final int WAITING_BYTES_MAX = 8 << 20;
     private static final long WAITING_BYTES_ALL =
-            Math.min(64 << 20, HeapBudgets.PROCESS.limitBytes(HeapBudgets.Use.MESSAGES));
+            Math.min(64 << 20, HeapBudgets.PROCESS.limitBytes(HeapBudgets.Use.MAILBOX_QUEUES));
     private static final int PING_INTERVAL_MS = 60_000;
     private static final int GOING_AWAY = 1001;
     private static final int POLICY_VIOLATION = 1008;

@@ -146,7 +146,7 @@ public final class RoomServer implements AutoCloseable {
      * @throws LocalServer.PortTaken if the port is in use
      */
     public static RoomServer open(BrowserRooms rooms, Settings settings, Site site) throws IOException {
-        long together = HeapBudgets.PROCESS.limitBytes(HeapBudgets.Use.MESSAGES);
+        long together = HeapBudgets.PROCESS.limitBytes(HeapBudgets.Use.ROOM_QUEUES);
         return open(rooms, settings, site, new MemoryBudget(WAITING_BYTES_MAX, together));
     }
 

@@ -14,25 +14,30 @@ public final class HeapBudgets {
 
     private static final long SIMULATED_HEAP_BYTES = 4L << 30;
 
-    /** A use of memory, with its share of the heap. */
+    /** A use of memory, with its share of the heap. Without {@link #WINDOWS}, the shares add up to less than the heap. */
     public enum Use {
-        /** Data that waits for a slow reader, in streams and relays. */
-        BACKLOGS(6),
+        /** Data that waits for a slow reader, in streams, data channels and relays. */
+        BACKLOGS(8),
         /** The growth of receive windows. The data that fills them is part of {@link #BACKLOGS}. */
-        WINDOWS(2),
+        WINDOWS(4),
         /** The part of send and copy buffers that only increases throughput. */
         BUFFERS(2),
         /** Content that is fetched before it is read. */
         READ_AHEAD(2),
-        /** Messages that a server holds as a whole. */
+        /** Messages that are held as a whole. */
         MESSAGES(4),
-        /** Documents and cached blocks. */
-        CONTENT(4);
+        // Each of the following belongs to one feature, which does its own accounting.
+        DOCUMENTS(6),
+        ROOM_QUEUES(3),
+        MAILBOX_QUEUES(1),
+        BITSWAP_OUTBOUND(2),
+        BITSWAP_INBOUND(1),
+        BLOCK_CACHE(2);
 
-        private final int sixteenths;
+        private final int partsOf32;
 
-        Use(int sixteenths) {
-            this.sixteenths = sixteenths;
+        Use(int partsOf32) {
+            this.partsOf32 = partsOf32;
         }
     }
 
@@ -53,12 +58,16 @@ public final class HeapBudgets {
         return owner instanceof Source source ? source.budgets() : new HeapBudgets(SIMULATED_HEAP_BYTES);
     }
 
+    public long heapBytes() {
+        return heapBytes;
+    }
+
     public synchronized ByteBudget get(Use use) {
         return budgets.computeIfAbsent(use, first -> new ByteBudget(limitBytes(use)));
     }
 
     /** Returns the size of a share, for a feature that does its own accounting. */
     public long limitBytes(Use use) {
-        return heapBytes / 16 * use.sixteenths;
+        return heapBytes / 32 * use.partsOf32;
     }
 }

@@ -95,7 +95,8 @@ final class SwarmDriver implements ConnectionLifecycleListener {
         machine = new SwarmMachine(
                 options.identity().peerId(), options.peerOptions().swarm(), book, links::dials);
         gate = host::gatePermits;
-        connectionResources = new ConnectionResources(options.peerOptions().resources());
+        connectionResources = new ConnectionResources(
+                options.peerOptions().resourcesForHeap(host.budgets().heapBytes()));
         securityCache = new SecurityProtocolCache(options.peerOptions().security());
         requests = new ConnectRequests(
                 links,

@@ -11,8 +11,10 @@ import dev.starling.peer.flow.HeapBudgets;
 import dev.starling.resources.ResourceLimits;
 import dev.starling.testing.Eventually;
 import java.time.Duration;
+import java.util.EnumSet;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.UnaryOperator;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
@@ -116,5 +118,27 @@ class StreamBudgetsTest {
         Stream stream = connection.open("/source");
         Eventually.holds(() -> budget.usedBytes() - before > BYTES - 16_384);
         return stream;
+    }
+
+    @Test
+    void the_shares_leave_a_part_of_the_heap_free() {
+        HeapBudgets budgets = new HeapBudgets(256 << 20);
+        assertThat(EnumSet.complementOf(EnumSet.of(HeapBudgets.Use.WINDOWS)).stream()
+                        .mapToLong(budgets::limitBytes)
+                        .sum())
+                .isLessThan(budgets.heapBytes());
+    }
+
+    @Test
+    void the_memory_limit_of_a_host_follows_the_heap_of_its_world() {
+        net.budgets = new HeapBudgets(64L << 30);
+        AtomicLong limit = new AtomicLong();
+        net.host(
+                1,
+                options -> options.resources(limits -> {
+                    limit.set(limits.system().memoryBytes());
+                    return limits;
+                }));
+        assertThat(limit).hasValue(16L << 30);
     }
 }

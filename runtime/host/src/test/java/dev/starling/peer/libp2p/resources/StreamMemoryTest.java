@@ -18,7 +18,7 @@ final class StreamMemoryTest {
     private static final int FIRST = YamuxConfig.Windows.FIRST_BYTES;
 
     private final PeerOptions options = new PeerOptions();
-    private final Resources resources = new Resources(options.resources());
+    private final Resources resources = new Resources(options.resourcesForHeap(1L << 30));
     private int peers;
 
     private StreamResources connection() {
