@@ -5,6 +5,7 @@ import dev.starling.datachannel.Channel;
 import dev.starling.datachannel.Session;
 import dev.starling.dtls.Fingerprint;
 import dev.starling.peer.Pending;
+import dev.starling.peer.flow.HeapBudgets;
 import dev.starling.peer.protocol.ProtocolHost;
 import dev.starling.sctp.SctpConfig;
 import dev.starling.webrtc.loop.IceSession;
@@ -28,6 +29,9 @@ final class ChannelTable implements SessionRunner.Handler {
     /** The limit that applies before the remote description is known (RFC 8841 §6.1). */
     private static final int MESSAGE_BYTES_DEFAULT = 64 << 10;
 
+    /** A channel that is not read for this long no longer holds back the others. */
+    private static final long STALLED_NS = 1_000_000_000L;
+
     /** The state that other threads read. */
     record Path(Endpoint remote, boolean relayed) {}
 
@@ -47,7 +51,7 @@ final class ChannelTable implements SessionRunner.Handler {
     private final ProtocolHost host;
     private final IceSession runner;
     private final Queue<DataChannel> live = new ConcurrentLinkedQueue<>();
-    private final AtomicLong unreadBytes = new AtomicLong();
+    private final SharedWindow window;
     private final AtomicLong unreportedBytes = new AtomicLong();
     private volatile int messageBytesMax = MESSAGE_BYTES_DEFAULT;
 
@@ -58,9 +62,12 @@ final class ChannelTable implements SessionRunner.Handler {
     /** The number of messages in {@link #beforeConnected}. */
     private int earlyMessages;
 
+    private boolean stallCheckScheduled;
+
     ChannelTable(ProtocolHost host, IceSession runner) {
         this.host = host;
         this.runner = runner;
+        window = new SharedWindow(HeapBudgets.of(host).get(HeapBudgets.Use.BACKLOGS));
         changed = new Condition(host);
         finished = host.pending();
     }
@@ -149,8 +156,17 @@ final class ChannelTable implements SessionRunner.Handler {
         });
     }
 
-    void read(long bytes) {
-        unreadBytes.addAndGet(-bytes);
+    SharedWindow.Account newAccount(DataChannel channel) {
+        // The host's loop outlasts the session, whose unread messages can still be evicted.
+        return window.new Account(() -> host.eventLoop().execute(() -> {
+            host.incrementCounter("webrtc-channel-evicted");
+            channel.evict();
+            close(channel);
+        }));
+    }
+
+    void read(SharedWindow.Account account, long bytes) {
+        account.read(bytes, host.eventLoop().nowNs());
         if (unreportedBytes.addAndGet(bytes) >= READ_STEP_BYTES) {
             unreportedBytes.set(0);
             runner.loop().execute(runner::wake);
@@ -188,7 +204,8 @@ final class ChannelTable implements SessionRunner.Handler {
     public void received(Channel channel, byte[] message, boolean text) {
         DataChannel target = channels.get(channel);
         if (target != null) {
-            runner.session().association().unread(unreadBytes.addAndGet(target.arrived(message, text)));
+            target.arrived(message, text, host.eventLoop().nowNs());
+            runner.session().association().unread(window.occupiedBytes());
             touched.add(target);
         }
     }
@@ -217,11 +234,26 @@ final class ChannelTable implements SessionRunner.Handler {
         touched.clear();
         Path known = path;
         if (known != null) {
-            runner.session().association().unread(unreadBytes.get());
+            runner.session().association().unread(window.occupiedBytes());
+            if (!stallCheckScheduled && window.isCongested()) {
+                stallCheckScheduled = true;
+                runner.loop().timer(this::checkForStalls).at(runner.loop().nowNs() + STALLED_NS / 2);
+            }
             if (known.relayed() != runner.isRelayed() || !known.remote().equals(runner.remoteAddress())) {
                 path = new Path(runner.remoteAddress(), runner.isRelayed());
             }
         }
+    }
+
+    /** Back-pressure stays in force unless the application waits for another channel, or for a new one. */
+    private void checkForStalls() {
+        stallCheckScheduled = false;
+        boolean readerWaits = channels.values().stream().anyMatch(DataChannel::pollDemand);
+        boolean acceptorWaits = changed.pollDemand();
+        if ((readerWaits || acceptorWaits) && window.isCongested()) {
+            window.parkStalled(host.eventLoop().nowNs() - STALLED_NS, readerWaits);
+        }
+        runner.wake();
     }
 
     @Override

@@ -4,6 +4,7 @@ import dev.starling.peer.Pending;
 import dev.starling.peer.protocol.ProtocolHost;
 import java.time.Duration;
 import java.util.Objects;
+import java.util.concurrent.atomic.AtomicInteger;
 import java.util.concurrent.atomic.AtomicReference;
 import java.util.function.BooleanSupplier;
 import org.jspecify.annotations.Nullable;
@@ -15,6 +16,8 @@ final class Condition {
 
     private final ProtocolHost host;
     private final AtomicReference<@Nullable Pending<Boolean>> next = new AtomicReference<>();
+    private final AtomicInteger waiters = new AtomicInteger();
+    private volatile boolean wanted;
 
     Condition(ProtocolHost host) {
         this.host = host;
@@ -25,6 +28,23 @@ final class Condition {
         if (test.getAsBoolean()) {
             return true;
         }
+        wanted = true;
+        waiters.incrementAndGet();
+        try {
+            return block(test, timeout);
+        } finally {
+            waiters.decrementAndGet();
+        }
+    }
+
+    /** Returns whether a thread is waiting, or has polled in vain since the last call. */
+    boolean pollDemand() {
+        boolean demand = wanted || waiters.get() > 0;
+        wanted = false;
+        return demand;
+    }
+
+    private boolean block(BooleanSupplier test, Duration timeout) {
         long endNs = host.eventLoop().nowNs() + (timeout.compareTo(FOREVER) < 0 ? timeout : FOREVER).toNanos();
         while (true) {
             Pending<Boolean> change =

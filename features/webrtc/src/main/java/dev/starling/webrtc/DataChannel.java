@@ -15,8 +15,8 @@ import org.jspecify.annotations.Nullable;
  * A bidirectional channel for whole messages, like the browser's {@code RTCDataChannel}.
  *
  * <p>Back-pressure works in both directions. {@link #send} blocks while 512 KiB are queued. All channels of a
- * connection share one receive window of 1 MiB, so a channel that is never read eventually stops the others: read or
- * close each one.
+ * connection share one receive window of 1 MiB, so a channel that is not read for a second is buffered instead while
+ * the application waits for another one. It fails with {@code RESET} when 64 MiB or the heap's budget are used up.
  */
 public final class DataChannel implements AutoCloseable {
     private static final int BUFFER_BYTES = 512 << 10;
@@ -28,10 +28,12 @@ public final class DataChannel implements AutoCloseable {
     private final ChannelOptions options;
     private final Queue<ChannelMessage> inbox = new ConcurrentLinkedQueue<>();
     private final AtomicLong bufferedBytes = new AtomicLong();
+    private final SharedWindow.Account unread;
     private final Condition readable;
     private final Condition writable;
     private volatile boolean closedHere;
     private volatile boolean ended;
+    private volatile boolean evicted;
     private volatile @Nullable String failure;
 
     /** The channel in the session, once it is open. Used only on the event loop. */
@@ -42,6 +44,7 @@ public final class DataChannel implements AutoCloseable {
         this.table = table;
         this.label = label;
         this.options = options;
+        unread = table.newAccount(this);
         readable = new Condition(host);
         writable = new Condition(host);
     }
@@ -126,8 +129,10 @@ public final class DataChannel implements AutoCloseable {
             boolean over = !isOpen();
             ChannelMessage message = inbox.poll();
             if (message != null) {
-                table.read(cost(message.data().length()));
-                return Optional.of(message);
+                table.read(unread, cost(message.data().length()));
+                if (!evicted) {
+                    return Optional.of(message);
+                }
             }
             if (over) {
                 throwIfFailed();
@@ -155,6 +160,7 @@ public final class DataChannel implements AutoCloseable {
     @Override
     public void close() {
         closedHere = true;
+        discardUnread();
         table.close(this);
         signal();
     }
@@ -165,18 +171,29 @@ public final class DataChannel implements AutoCloseable {
         return (long) bytes + MESSAGE_OVERHEAD_BYTES;
     }
 
-    /** Stores a message, and returns what it adds to the unread bytes. */
-    long arrived(byte[] message, boolean text) {
-        if (closedHere) {
-            return 0;
+    void arrived(byte[] message, boolean text, long nowNs) {
+        if (isOpen()) {
+            unread.arrived(cost(message.length), nowNs);
+            inbox.add(new ChannelMessage(Bytes.wrap(message), text));
         }
-        inbox.add(new ChannelMessage(Bytes.wrap(message), text));
-        return cost(message.length);
+    }
+
+    /** Returns whether the application is waiting for a message, or has done so since the last call. */
+    boolean pollDemand() {
+        return readable.pollDemand() && inbox.isEmpty();
+    }
+
+    /** Fails the channel. No message is returned afterwards, so the reader never sees a gap. */
+    void evict() {
+        evicted = true;
+        end("the data channel was closed at the memory limit, because it was not read while other channels were"
+                + " waiting; read each channel on its own thread, or close it");
+        discardUnread();
     }
 
     void discardUnread() {
         for (ChannelMessage message = inbox.poll(); message != null; message = inbox.poll()) {
-            table.read(cost(message.data().length()));
+            table.read(unread, cost(message.data().length()));
         }
     }
 
@@ -186,7 +203,7 @@ public final class DataChannel implements AutoCloseable {
 
     /** @param reason the cause of a failure, or null if the channel was closed on purpose */
     void end(@Nullable String reason) {
-        failure = reason;
+        failure = reason == null ? failure : reason;
         ended = true;
         signal();
     }

@@ -8,6 +8,9 @@ import dev.starling.core.Endpoint;
 import dev.starling.core.IpAddress;
 import dev.starling.peer.Peer;
 import dev.starling.peer.PeerException;
+import dev.starling.peer.flow.ByteBudget;
+import dev.starling.peer.flow.HeapBudgets;
+import dev.starling.peer.protocol.ProtocolHost;
 import dev.starling.sim.NatKind;
 import dev.starling.sim.SimNode;
 import dev.starling.sim.SimulatedWorld;
@@ -253,5 +256,58 @@ final class DataChannelsTest {
         offerer.awaitConnected();
 
         assertThat(offerer.localDescription()).contains("typ srflx", "typ relay");
+    }
+
+    private DataChannel sendUnread(int messages) {
+        negotiate();
+        DataChannel bulk = offerer.open("bulk", ChannelOptions.RELIABLE);
+        world.spawn("bulk sender", () -> {
+            try (bulk) {
+                for (int i = 0; i < messages; i++) {
+                    bulk.send(new byte[60_000]);
+                }
+            } catch (PeerException closed) {
+                // The receiver has evicted the channel.
+            }
+        });
+        DataChannel unread = answerer.accept(SOON).orElseThrow();
+        world.run(Duration.ofSeconds(5));
+        return unread;
+    }
+
+    private void assertANewChannelWorks() {
+        DataChannel sending = offerer.open("chat", ChannelOptions.RELIABLE);
+        DataChannel receiving = answerer.accept(SOON).orElseThrow();
+        for (int i = 0; i < 3; i++) {
+            world.run(Duration.ofSeconds(2));
+            sending.send(new byte[10_000]);
+            assertThat(receiving.receive(Duration.ofSeconds(3))).isPresent();
+        }
+    }
+
+    @Test
+    void an_unread_channel_lets_the_others_pass_and_loses_nothing() {
+        DataChannel unread = sendUnread(50);
+        assertANewChannelWorks();
+
+        for (int i = 0; i < 50; i++) {
+            assertThat(unread.receive(SOON)).isPresent();
+        }
+        assertThat(unread.receive(SOON)).isEmpty();
+        assertThat(answerersBudget().usedBytes()).isZero();
+    }
+
+    @Test
+    void an_unread_channel_fails_at_the_memory_limit() {
+        DataChannel unread = sendUnread(100);
+        answerersBudget().lease().resize(answerersBudget().limitBytes() - 1_500_000);
+        assertANewChannelWorks();
+
+        assertFails(PeerException.Code.RESET, "memory limit", unread::receive);
+        assertThat(peers.getLast().status().counters()).containsEntry("host.webrtc-channel-evicted", 1L);
+    }
+
+    private ByteBudget answerersBudget() {
+        return HeapBudgets.of(ProtocolHost.of(peers.getLast())).get(HeapBudgets.Use.BACKLOGS);
     }
 }
