@@ -9,6 +9,7 @@ import dev.starling.cli.Json;
 import java.io.ByteArrayInputStream;
 import java.io.IOException;
 import java.net.InetAddress;
+import java.net.ServerSocket;
 import java.net.Socket;
 import java.net.URI;
 import java.net.http.HttpClient;
@@ -162,7 +163,7 @@ class SendCommandsTest {
     @Test
     @Tag("system")
     void a_server_that_is_not_there_is_named() {
-        Result result = new Cli().call("send", "--text", "x", "--relay-url", "ws://127.0.0.1:9/v1");
+        Result result = new Cli().call("send", "--text", "x", "--relay-url", "ws://127.0.0.1:9/v1", "--timeout", "2s");
         assertThat(result.exitCode()).isEqualTo(1);
         assertThat(result.err()).contains("ws://127.0.0.1:9/v1", "--relay-url", "--page");
     }
@@ -283,5 +284,21 @@ class SendCommandsTest {
         assertThat(Files.getPosixFilePermissions(folder.resolve("there/diary")))
                 .isEqualTo(Files.getPosixFilePermissions(diary));
         assertThat(sending.end().exitCode()).isZero();
+    }
+
+    @Test
+    @Tag("slow")
+    void the_mailbox_server_is_dialed_again_without_an_explicit_timeout() throws IOException, InterruptedException {
+        try (ServerSocket restarting = new ServerSocket(0, 1, InetAddress.getLoopbackAddress())) {
+            restarting.setSoTimeout(30_000);
+            Cli.Running send = new Cli()
+                    .start("send", "--text", "x", "--relay-url", "ws://127.0.0.1:" + restarting.getLocalPort() + "/v1");
+            try {
+                restarting.accept().close();
+                restarting.accept().close();
+            } finally {
+                send.stop();
+            }
+        }
     }
 }

@@ -29,10 +29,13 @@ import org.jspecify.annotations.Nullable;
 final class MailboxSession implements AutoCloseable {
     private static final Duration CLOSE_TIMEOUT = Duration.ofSeconds(5);
     private static final long RETRY_DELAY_NS = 2_000_000_000L;
+    private static final Duration FIRST_TIMEOUT = Duration.ofSeconds(10);
     private static final Duration RETRY_TIMEOUT = Duration.ofSeconds(40);
 
     private final ProtocolHost host;
     private final List<URI> addresses;
+    /** The time for the first attempt at each address, if the usual one would leave none for the last address. */
+    private final Optional<Duration> firstTimeout;
     /** The index of the address in use. It changes only when a connection fails to open. */
     private int current;
     /** Why each address has failed since the machine last asked for a connection. */
@@ -58,6 +61,9 @@ final class MailboxSession implements AutoCloseable {
     MailboxSession(ProtocolHost host, TransferOptions options, WormholePlan plan) {
         this.host = host;
         addresses = options.serverAddresses();
+        firstTimeout = options.serverTimeout()
+                .map(total -> total.dividedBy(addresses.size()))
+                .filter(share -> addresses.size() > 1 && share.compareTo(FIRST_TIMEOUT) < 0);
         machine = new WormholeMachine(plan);
         events = new MessageQueue<>(host);
         ended = host.pending();
@@ -151,7 +157,7 @@ final class MailboxSession implements AutoCloseable {
         /** The first attempt is short, so that a blocked address is skipped soon. Later ones allow for a slow server. */
         @Override
         public Optional<Duration> connectTimeout() {
-            return lastFailure.isEmpty() ? Optional.empty() : Optional.of(RETRY_TIMEOUT);
+            return lastFailure.isEmpty() ? firstTimeout : Optional.of(RETRY_TIMEOUT);
         }
 
         void begin(TextLink made) {

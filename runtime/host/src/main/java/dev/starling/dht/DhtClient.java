@@ -1,29 +1,44 @@
 package dev.starling.dht;
 
+import dev.starling.core.Env;
+import dev.starling.encoding.PeerId;
 import dev.starling.kad.KadInput;
 import dev.starling.kad.wire.KadMessage;
 import dev.starling.kad.wire.KadPeer;
 import dev.starling.kad.wire.KadStream;
 import dev.starling.peer.PeerException;
+import dev.starling.peer.link.LinkLoop;
 import dev.starling.peer.protocol.HostConnection;
 import dev.starling.peer.protocol.ProtocolHost;
 import dev.starling.peer.protocol.StreamUse;
 import java.nio.ByteBuffer;
 import java.time.Duration;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Optional;
+import java.util.Set;
 import java.util.function.Consumer;
+import org.jspecify.annotations.Nullable;
 
 /** Sends DHT requests to other nodes, each on a new stream. */
 final class DhtClient {
-    /** The connect timeout. A node that takes longer to reach is not a useful neighbour. */
+    /** The time for which a request waits for its connection, so that unreachable nodes do not delay a lookup. */
     private static final Duration CONNECT_TIMEOUT = Duration.ofSeconds(5);
+
+    /**
+     * While nodes are scarce, a few dials outlast their requests. A slow node then joins the routing table when it has
+     * identified itself, and serves the repeated query.
+     */
+    private static final Duration LONG_DIAL_TIMEOUT = Duration.ofMinutes(3);
+
+    private static final int LONG_DIALS_MAX = 8;
 
     private final ProtocolHost host;
     private final AddressPolicy addressPolicy;
     private final List<String> protocols;
     private final Consumer<KadInput> machine;
     private final TrafficCounter traffic;
+    private final Set<PeerId> longDials = new HashSet<>();
 
     /** @param machine receives the responses and failures, on the host's event loop */
     DhtClient(
@@ -39,27 +54,64 @@ final class DhtClient {
         this.traffic = traffic;
     }
 
-    void send(long number, KadPeer to, KadMessage request) {
-        host.connectUntrusted(
-                to.id(), to.addresses(), addressPolicy.source(), CONNECT_TIMEOUT, new ProtocolHost.Answer() {
-                    @Override
-                    public void connected(HostConnection connection) {
-                        ByteBuffer framed = traffic.count(KadStream.framed(request));
-                        connection
-                                .loop()
-                                .execute(() -> connection.open(
-                                        protocols,
-                                        new StreamUse<>(
-                                                KadStream.asking(request.type(), framed),
-                                                new ResponseHandler(number, connection, request.type()))));
-                    }
+    void send(long number, KadPeer to, KadMessage request, boolean nodesScarce) {
+        Dial dial = new Dial(number, to.id(), request);
+        if (nodesScarce && longDials.size() < LONG_DIALS_MAX && longDials.add(to.id())) {
+            dial.requestTimer = host.eventLoop().timer(dial::giveUp);
+            dial.requestTimer.at(host.eventLoop().nowNs() + CONNECT_TIMEOUT.toNanos());
+        }
+        Duration timeout = dial.requestTimer == null ? CONNECT_TIMEOUT : LONG_DIAL_TIMEOUT;
+        host.connectUntrusted(to.id(), to.addresses(), addressPolicy.source(), timeout, dial);
+    }
 
-                    @Override
-                    public void failed(PeerException why) {
-                        host.incrementCounter("kad-unreachable");
-                        machine.accept(new KadInput.Unanswered(number));
-                    }
-                });
+    /** The connection attempt for one request. Runs on the host's event loop. */
+    private final class Dial implements ProtocolHost.Answer {
+        private final long number;
+        private final PeerId peer;
+        private final KadMessage request;
+        /** Ends the request of a long dial. */
+        private LinkLoop.@Nullable Timer requestTimer;
+
+        private boolean givenUp;
+
+        Dial(long number, PeerId peer, KadMessage request) {
+            this.number = number;
+            this.peer = peer;
+            this.request = request;
+        }
+
+        @Override
+        public void connected(HostConnection connection) {
+            end();
+            if (!givenUp) {
+                ByteBuffer framed = traffic.count(KadStream.framed(request));
+                StreamUse<Optional<KadMessage>> use = new StreamUse<>(
+                        KadStream.asking(request.type(), framed),
+                        new ResponseHandler(number, connection, request.type()));
+                connection.loop().execute(() -> connection.open(protocols, use));
+            }
+        }
+
+        @Override
+        public void failed(PeerException why) {
+            end();
+            giveUp();
+        }
+
+        private void end() {
+            if (requestTimer != null) {
+                requestTimer.at(Env.NEVER);
+                longDials.remove(peer);
+            }
+        }
+
+        private void giveUp() {
+            if (!givenUp) {
+                givenUp = true;
+                host.incrementCounter("kad-unreachable");
+                machine.accept(new KadInput.Unanswered(number));
+            }
+        }
     }
 
     /** Receives the response to one request. Runs on the connection's event loop. */

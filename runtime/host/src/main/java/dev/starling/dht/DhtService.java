@@ -148,7 +148,12 @@ final class DhtService implements HostProtocol {
 
     private void out(KadOutput output) {
         switch (output) {
-            case KadOutput.Ask(long number, KadPeer to, KadMessage question) -> client.send(number, to, question);
+            case KadOutput.Ask(long number, KadPeer to, KadMessage question) ->
+                client.send(
+                        number,
+                        to,
+                        question,
+                        machine.members() < options.config().closest());
             case KadOutput.Answer(long token, KadMessage answer) -> server.respond(token, answer);
             case KadOutput.NoAnswer(long token, boolean refused) -> server.completeWithoutResponse(token, refused);
             case KadOutput.Tell(long query, KadNews event) -> queries.onEvent(query, event);

@@ -68,7 +68,7 @@ final class SimDnsLookup implements Resolving {
     private void query(DnsaddrOutput.Lookup lookup) {
         names.count();
         if (names.answers(lookup.name())) {
-            loop.timer(() -> feed(names.answer(lookup))).at(loop.nowNs() + names.latencyNs());
+            loop.timer(() -> feed(names.answer(lookup))).at(loop.nowNs() + names.latencyNs(lookup, loop.nowNs()));
         }
     }
 }

@@ -3,6 +3,7 @@ package dev.starling.sim;
 import dev.starling.core.IpAddress;
 import dev.starling.discovery.DnsaddrInput;
 import dev.starling.discovery.DnsaddrOutput;
+import dev.starling.util.Nanos;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Arrays;
@@ -19,6 +20,10 @@ import java.util.TreeMap;
  * only on the threads of its simulation.
  */
 public final class SimNames {
+    private static final long PROMPT_NS = Nanos.SECOND;
+    private static final long KEPT_NS = Nanos.MINUTE;
+
+    private final Map<String, Long> slowResponses = new TreeMap<>();
     private final Map<String, List<IpAddress>> addresses = new TreeMap<>();
     private final Map<String, List<String>> texts = new TreeMap<>();
     private final Set<String> silent = new HashSet<>();
@@ -48,7 +53,7 @@ public final class SimNames {
         return this;
     }
 
-    /** Sets the time from a query to its response. The default is 20 ms. */
+    /** Sets the time from a query to its response. The default is 20 ms. A response above 1 s is cached for a minute. */
     public SimNames latency(Duration value) {
         latencyNs = value.toNanos();
         return this;
@@ -59,8 +64,14 @@ public final class SimNames {
         return asked;
     }
 
-    long latencyNs() {
-        return latencyNs;
+    /** Returns the time until the response. As in the real resolver, a slow response also serves later queries. */
+    long latencyNs(DnsaddrOutput.Lookup lookup, long nowNs) {
+        if (latencyNs <= PROMPT_NS) {
+            return latencyNs;
+        }
+        slowResponses.values().removeIf(atNs -> atNs + KEPT_NS < nowNs);
+        return Math.max(
+                0, slowResponses.merge(lookup.kind() + " " + key(lookup.name()), nowNs + latencyNs, Math::min) - nowNs);
     }
 
     void count() {

@@ -201,4 +201,33 @@ class CallerTimeoutTest {
 
         assertThat(client.connect(server.peerId(), TIMEOUT).remote()).isEqualTo(server.peerId());
     }
+
+    @Test
+    void a_name_server_that_is_always_slower_than_one_resolution_still_serves() {
+        world.names()
+                .text("_dnsaddr.example", "dnsaddr=/dns4/seed.example/tcp/9001")
+                .address("seed.example", seedAddress.endpoint().orElseThrow().ip())
+                .latency(Duration.ofSeconds(20));
+
+        assertThat(unconnected()
+                        .connect(Multiaddr.parse("/dnsaddr/example"), TIMEOUT)
+                        .remote())
+                .isEqualTo(seed.peerId());
+    }
+
+    @ParameterizedTest
+    @ValueSource(ints = {1200, 2000})
+    void a_dht_node_whose_dial_always_takes_more_than_five_seconds_is_reached(int latencyMs) {
+        Dht.on(seed, DhtOptions.nearby().mode(DhtOptions.Mode.SERVER));
+        Peer other = world.peer(
+                options -> options.srp(false).listen("/ip4/0.0.0.0/tcp/4001").bootstrap(seedAddress.toString()));
+        Dht.on(other, DhtOptions.nearby().mode(DhtOptions.Mode.SERVER));
+        world.run(Duration.ofSeconds(10));
+        world.latency(Duration.ofMillis(latencyMs), Duration.ofMillis(latencyMs));
+        Peer client = unconnected();
+        Dht dht = Dht.on(client, DhtOptions.nearby().mode(DhtOptions.Mode.CLIENT));
+        client.connect(seed.addresses(), TIMEOUT);
+
+        assertThat(dht.awaitMembers(2, TIMEOUT)).isTrue();
+    }
 }

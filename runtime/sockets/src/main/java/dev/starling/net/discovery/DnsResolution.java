@@ -25,7 +25,7 @@ final class DnsResolution implements Env<DnsaddrOutput> {
     private static final SecureRandom RANDOM = new SecureRandom();
 
     private final EventLoop loop;
-    private final DnsLookups lookups;
+    private final SlowQueries lookups;
     private final DnsaddrMachine machine;
     private final CompletableFuture<DnsaddrOutput.Done> result;
     private final WorldClock clock = WorldClock.system();
@@ -34,7 +34,7 @@ final class DnsResolution implements Env<DnsaddrOutput> {
     private @Nullable Future<?> tick;
 
     DnsResolution(
-            EventLoop loop, DnsLookups lookups, DnsaddrConfig limits, CompletableFuture<DnsaddrOutput.Done> result) {
+            EventLoop loop, SlowQueries lookups, DnsaddrConfig limits, CompletableFuture<DnsaddrOutput.Done> result) {
         this.loop = loop;
         this.lookups = lookups;
         this.result = result;

@@ -25,7 +25,7 @@ public final class DnsResolver implements AutoCloseable {
     private final @Nullable EventLoopGroup owned;
     private final EventLoop loop;
     private final DnsSettings settings;
-    private final DnsLookups lookups;
+    private final SlowQueries lookups;
     /** Accessed only on the event loop. */
     private final Set<DnsResolution> running = new LinkedHashSet<>();
 
@@ -35,7 +35,7 @@ public final class DnsResolver implements AutoCloseable {
         this.owned = owned;
         this.loop = loop;
         this.settings = settings;
-        lookups = new DnsLookups(loop, settings);
+        lookups = new SlowQueries(loop, settings);
     }
 
     /** Opens a resolver with its own daemon thread. */

@@ -151,4 +151,18 @@ final class DnsResolverTest {
                 .asString()
                 .endsWith("the resolver is closed");
     }
+
+    @Test
+    void a_response_that_always_comes_after_the_timeout_serves_the_next_attempt() throws Exception {
+        server.record("TXT _dnsaddr.slow.example", "dnsaddr=/dns4/slow.example/tcp/1")
+                .record("A slow.example", "192.0.2.1");
+        server.holding = true;
+        Multiaddr slow = Multiaddr.parse("/dnsaddr/slow.example");
+        try (DnsResolver resolver = DnsResolver.open(settings.queryTimeoutMs(150))) {
+            while (resolver.resolve(slow).get().addresses().isEmpty()) {
+                server.sendHeld();
+            }
+            assertThat(resolver.resolve(slow).get().addresses()).isEqualTo(addresses("/ip4/192.0.2.1/tcp/1"));
+        }
+    }
 }

@@ -11,7 +11,9 @@ import java.nio.ByteBuffer;
 import java.nio.charset.StandardCharsets;
 import java.util.List;
 import java.util.Map;
+import java.util.Queue;
 import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.ConcurrentLinkedQueue;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.CountDownLatch;
 
@@ -25,6 +27,11 @@ final class NameServer implements AutoCloseable {
     final List<String> asked = new CopyOnWriteArrayList<>();
     /** Counted down by the first question that gets no answer. */
     final CountDownLatch silent = new CountDownLatch(1);
+
+    /** Whether responses wait for {@link #sendHeld}. */
+    volatile boolean holding;
+
+    final Queue<DatagramPacket> held = new ConcurrentLinkedQueue<>();
 
     NameServer() throws IOException {
         socket = new DatagramSocket(0, InetAddress.getLoopbackAddress());
@@ -43,6 +50,12 @@ final class NameServer implements AutoCloseable {
         return this;
     }
 
+    void sendHeld() throws IOException {
+        for (DatagramPacket next = held.poll(); next != null; next = held.poll()) {
+            socket.send(next);
+        }
+    }
+
     private void serve() {
         byte[] buffer = new byte[2048];
         try {
@@ -51,7 +64,10 @@ final class NameServer implements AutoCloseable {
                 socket.receive(packet);
                 byte[] answer = answer(ByteBuffer.wrap(buffer, 0, packet.getLength()));
                 if (answer.length > 0) {
-                    socket.send(new DatagramPacket(answer, answer.length, packet.getSocketAddress()));
+                    held.add(new DatagramPacket(answer, answer.length, packet.getSocketAddress()));
+                    if (!holding) {
+                        sendHeld();
+                    }
                 }
             }
         } catch (IOException closed) {

@@ -1,0 +1,98 @@
+package dev.starling.net.discovery;
+
+import dev.starling.discovery.DnsaddrInput;
+import dev.starling.discovery.DnsaddrOutput.Lookup;
+import io.netty.channel.EventLoop;
+import io.netty.util.concurrent.Future;
+import io.netty.util.concurrent.FutureListener;
+import io.netty.util.concurrent.Promise;
+import java.util.HashMap;
+import java.util.Map;
+import java.util.concurrent.TimeUnit;
+import java.util.function.Consumer;
+
+/**
+ * Makes a name server usable that is always slower than the limits of a query or a resolution. A query without a prompt
+ * response is repeated once with a long timeout. That repetition outlasts its resolution, and its response serves the
+ * caller's next attempt. Longer limits would instead delay the recovery from a lost packet. Confined to the event loop.
+ */
+final class SlowQueries implements AutoCloseable {
+    /** The timeout of a repetition, and the time for which its records are kept. */
+    private static final long LONG_MS = 60_000;
+
+    private static final int REPETITIONS_MAX = 64;
+
+    private final EventLoop loop;
+    private final long promptMs;
+    private final DnsLookups first;
+    private final DnsLookups second;
+    /** The repetitions, by their lookups with the number 0. */
+    private final Map<Lookup, Promise<DnsaddrInput>> repetitions = new HashMap<>();
+
+    SlowQueries(EventLoop loop, DnsSettings settings) {
+        this.loop = loop;
+        promptMs = settings.queryTimeoutMs() / 3;
+        first = new DnsLookups(loop, settings);
+        second = new DnsLookups(loop, settings.queryTimeoutMs(LONG_MS));
+    }
+
+    /** See {@link DnsLookups#query}. */
+    Future<?> query(Lookup lookup, Consumer<? super DnsaddrInput> answer) {
+        Lookup question = new Lookup(0, lookup.kind(), lookup.name());
+        Promise<DnsaddrInput> result = loop.newPromise();
+        follow(question, result);
+        if (!result.isDone()) {
+            Future<?> query = first.query(question, result::trySuccess);
+            Future<?> timer = loop.schedule(() -> repeat(question, result), promptMs, TimeUnit.MILLISECONDS);
+            result.addListener(done -> {
+                query.cancel(false);
+                timer.cancel(false);
+            });
+        }
+        return result.addListener(done -> {
+            if (done.isSuccess()) {
+                answer.accept(numbered(result.getNow(), lookup.lookup()));
+            }
+        });
+    }
+
+    private void repeat(Lookup question, Promise<DnsaddrInput> result) {
+        if (!repetitions.containsKey(question) && repetitions.size() < REPETITIONS_MAX) {
+            Promise<DnsaddrInput> repetition = loop.newPromise();
+            repetitions.put(question, repetition);
+            second.query(question, response -> {
+                if (response instanceof DnsaddrInput.NoAnswer) {
+                    repetitions.remove(question);
+                } else {
+                    repetition.setSuccess(response);
+                    loop.schedule(() -> repetitions.remove(question), LONG_MS, TimeUnit.MILLISECONDS);
+                }
+            });
+        }
+        follow(question, result);
+    }
+
+    private void follow(Lookup question, Promise<DnsaddrInput> result) {
+        Promise<DnsaddrInput> repetition = repetitions.get(question);
+        if (repetition != null) {
+            FutureListener<DnsaddrInput> forward = done -> result.trySuccess(done.getNow());
+            repetition.addListener(forward);
+            result.addListener(done -> repetition.removeListener(forward));
+        }
+    }
+
+    private static DnsaddrInput numbered(DnsaddrInput response, int number) {
+        if (response instanceof DnsaddrInput.Texts found) {
+            return new DnsaddrInput.Texts(number, found.texts());
+        }
+        return response instanceof DnsaddrInput.Addresses found
+                ? new DnsaddrInput.Addresses(number, found.ips())
+                : new DnsaddrInput.NoAnswer(number, ((DnsaddrInput.NoAnswer) response).reason());
+    }
+
+    @Override
+    public void close() {
+        first.close();
+        second.close();
+    }
+}
