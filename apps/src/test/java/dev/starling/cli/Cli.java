@@ -230,7 +230,7 @@ public final class Cli {
             public World open(Consumer<String> toTell, Runnable toEnd, TlsFiles files) {
                 failed = toTell;
                 broken = toEnd;
-                return withLocalDns(real.open(toTell, toEnd, files));
+                return world.orElseGet(() -> withLocalDns(real.open(toTell, toEnd, files)));
             }
 
             @Override

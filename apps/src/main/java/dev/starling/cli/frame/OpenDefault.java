@@ -14,6 +14,16 @@ import java.util.Optional;
 public final class OpenDefault {
     private OpenDefault() {}
 
+    /** Returns a warning for a command that falls back to the public mailbox server, if its file is blank. */
+    public static Optional<String> checkPublicMailbox(CliCommand command) {
+        Configuration configuration = command.configuration();
+        return configuration
+                .file()
+                .filter(file -> configuration.blank() && Files.isRegularFile(file))
+                .map(file -> file + " is empty and has no settings, so magic-wormhole's public server is used;"
+                        + " to use your own, restore the file or run 'starling init SEED'");
+    }
+
     /**
      * Refuses a blank file, which no command writes. A device such as {@code /dev/null} is empty on purpose.
      *

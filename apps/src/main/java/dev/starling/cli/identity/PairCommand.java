@@ -6,6 +6,7 @@ import dev.starling.cli.frame.CommandFailed;
 import dev.starling.cli.frame.Console;
 import dev.starling.cli.frame.ExitCode;
 import dev.starling.cli.frame.JsonLine;
+import dev.starling.cli.frame.OpenDefault;
 import dev.starling.cli.frame.Shell;
 import dev.starling.cli.session.HostSession;
 import dev.starling.cli.session.HostSettings;
@@ -21,6 +22,7 @@ import dev.starling.transfer.address.MailboxUrl;
 import dev.starling.wormhole.Code;
 import java.net.URI;
 import java.nio.file.Path;
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
@@ -41,6 +43,8 @@ import picocli.CommandLine.Parameters;
         },
         footer = {"  starling pair laptop", "  starling pair desktop 7-crossover-clockwork"})
 public final class PairCommand extends CliCommand {
+    private static final Duration MAILBOX_TIMEOUT = Duration.ofSeconds(20);
+
     @Parameters(
             index = "0",
             arity = "0..1",
@@ -107,6 +111,9 @@ public final class PairCommand extends CliCommand {
         String contact = ContactsCommand.name(name, this);
         Optional<Code> given = code();
         Optional<URI> mailbox = Optional.ofNullable(server).map(this::mailbox);
+        if (mailbox.isEmpty()) {
+            OpenDefault.checkPublicMailbox(this).ifPresent(console::note);
+        }
         UserFolders folders = UserFolders.required(shell().environment());
         Ticket own = OwnTicket.of(shell(), key, bootstrap, List.of());
         // The other side stores this one at the same time, so find a conflict before the exchange.
@@ -173,6 +180,7 @@ public final class PairCommand extends CliCommand {
     private static void apply(TransferOptions options, Optional<Code> given, Optional<URI> mailbox, Console console) {
         given.ifPresent(options::code);
         mailbox.ifPresent(options::server);
+        options.connectTimeout(MAILBOX_TIMEOUT);
         options.onStatus(note -> console.note(note.replace("the sender", "the other side")));
     }
 

@@ -156,7 +156,8 @@ public final class TunnelLog implements Consumer<TunnelEvent>, AutoCloseable {
                                 + ", received " + SizeText.of((double) event.receivedBytes());
                     case FAILED -> "connection with " + peer + " failed: " + event.reason();
                     case REFUSED ->
-                        "refused " + peer + ", because " + event.reason() + "; to admit it, add --allow " + peer;
+                        "refused " + peer + ", because " + event.reason() + "; "
+                                + contacts.get().adviceForRefused(event.peer());
                     case RELAYED -> "to " + peer + ", " + event.reason();
                 };
     }

@@ -3,6 +3,7 @@ package dev.starling.cli.transfer;
 import dev.starling.cli.address.StreamAddressConverter;
 import dev.starling.cli.frame.CliCommand;
 import dev.starling.cli.frame.Console;
+import dev.starling.cli.frame.OpenDefault;
 import dev.starling.cli.frame.Progress;
 import dev.starling.cli.frame.Shell;
 import dev.starling.cli.session.HostSettings;
@@ -124,7 +125,15 @@ final class TransferServerOptions {
     void apply(TransferOptions options, CliCommand command, HostSettings settings, Console console) {
         Shell shell = command.shell();
         set(options, command);
-        settings.explicitTimeout().filter(Duration::isPositive).ifPresent(options::connectTimeout);
+        if (url(shell).isEmpty()) {
+            OpenDefault.checkPublicMailbox(command).ifPresent(console::note);
+        }
+        // By default, each of the public server's two addresses gets the usual time.
+        Duration timeout = settings.explicitTimeout()
+                .orElse(settings.timeout().multipliedBy(url(shell).isEmpty() ? 2 : 1));
+        if (timeout.isPositive()) {
+            options.connectTimeout(timeout);
+        }
         options.acceptDirectConnections(!noListen).onStatus(note -> {
             if (shell.errIsTerminal()) {
                 // Erase the progress line first.

@@ -4,10 +4,17 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.starling.cli.Cli;
 import dev.starling.cli.frame.ExitCode;
+import dev.starling.encoding.PeerId;
+import dev.starling.identity.Identity;
+import dev.starling.node.profile.Contacts;
+import dev.starling.node.profile.UserFolders;
+import dev.starling.sim.SimulatedWorld;
 import dev.starling.testing.Eventually;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.Map;
+import java.util.SplittableRandom;
 import org.jspecify.annotations.NullMarked;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
@@ -77,6 +84,30 @@ class LostSettingsTest {
         try {
             running.until("listening");
             Eventually.passes(() -> assertThat(running.notes()).contains(warning));
+        } finally {
+            running.stop();
+        }
+    }
+
+    @Test
+    void the_advice_for_a_refused_peer_is_to_repair_a_damaged_contact() throws IOException {
+        PeerId peer = Identity.generate(new SplittableRandom(1)).peerId();
+        Map<String, String> environment = Map.of("STARLING_HOME", String.valueOf(config.getParent()));
+        assertThat(Contacts.read(environment).adviceForRefused(peer)).endsWith("--allow " + peer);
+
+        Files.writeString(UserFolders.required(environment).contactsFile(), "ann = \"truncated\"");
+        assertThat(Contacts.read(environment).adviceForRefused(peer))
+                .contains("damaged contact ann")
+                .doesNotContain("--allow");
+    }
+
+    @ParameterizedTest
+    @ValueSource(strings = {"send --text x", "get 7-guitarist-revenge"})
+    void a_transfer_warns_that_a_blank_file_selects_the_public_mailbox(String command) throws InterruptedException {
+        // A simulated world keeps the command away from that server.
+        Cli.Running running = cli.in(SimulatedWorld.seeded(1)).start(command.split(" "));
+        try {
+            Eventually.passes(() -> assertThat(running.notes()).contains(config + " is empty", "public server"));
         } finally {
             running.stop();
         }

@@ -125,4 +125,16 @@ final class FilePermissions {
             Files.setPosixFilePermissions(path, permissions(mode));
         }
     }
+
+    /**
+     * Returns the mode for a listing, in which the time 0 counts only beside a mode. On a file system without permissions,
+     * such a file gets the mode that leaves the choice to the receiver's umask.
+     */
+    static int listed(Path file, long modifiedMs) throws IOException {
+        int mode = of(file);
+        if (mode != 0 || modifiedMs != 0) {
+            return mode;
+        }
+        return Files.isDirectory(file) ? 0777 : 0666;
+    }
 }

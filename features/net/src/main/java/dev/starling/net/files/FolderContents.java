@@ -98,7 +98,8 @@ public final class FolderContents implements Contents {
             checkReadable(root);
             long modifiedMs = attributes.lastModifiedTime().toMillis();
             Source source = Source.of(root, attributes);
-            Listing one = Listing.file(name(root), source.bytes(), FilePermissions.of(root), modifiedMs);
+            Listing one =
+                    Listing.file(name(root), source.bytes(), FilePermissions.listed(root, modifiedMs), modifiedMs);
             return new FolderContents(one, 0, Map.of(one.entries().getFirst(), source), List.of());
         } catch (IOException e) {
             throw cannotRead(path, e);
@@ -215,7 +216,11 @@ public final class FolderContents implements Contents {
                     path,
                     Map.entry(
                             new Listing.Entry(
-                                    path, folder, folder ? 0 : source.bytes(), FilePermissions.of(file), modifiedMs),
+                                    path,
+                                    folder,
+                                    folder ? 0 : source.bytes(),
+                                    FilePermissions.listed(file, modifiedMs),
+                                    modifiedMs),
                             source));
             return path;
         }

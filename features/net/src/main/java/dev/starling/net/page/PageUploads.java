@@ -32,7 +32,7 @@ final class PageUploads implements AutoCloseable {
     private static final int AT_ONCE_MAX = 100;
 
     /** Identifies an upload by the client's address and the file's name, length and modification time. */
-    private record UploadKey(String who, String name, long bytes, long modifiedMs) {}
+    private record UploadKey(String who, String name, long bytes, OptionalLong modifiedMs) {}
 
     /** An incomplete upload. */
     private static final class Upload {
@@ -76,12 +76,14 @@ final class PageUploads implements AutoCloseable {
     void answer(HttpExchange exchange, Map<String, String> query, Visitor person) throws IOException {
         String name = query.getOrDefault("name", "");
         long bytes = number(query, "bytes");
-        long modifiedMs = number(query, "modified");
+        String modified = query.getOrDefault("modified", "");
+        OptionalLong modifiedMs =
+                modified.matches("-?[0-9]{1,18}") ? OptionalLong.of(Long.parseLong(modified)) : OptionalLong.empty();
         if (name.isEmpty() || name.length() > NAME_CHARS_MAX || bytes < 0) {
             FilePage.respondText(exchange, 400, "an upload needs a name and a length");
             return;
         }
-        UploadKey key = new UploadKey(person.address, name, bytes, Math.max(0, modifiedMs));
+        UploadKey key = new UploadKey(person.address, name, bytes, modifiedMs);
         String taken = completedName(key);
         if (taken != null) {
             FilePage.respondText(exchange, 200, exchange.method().equals("PUT") ? taken : Long.toString(bytes));
@@ -134,6 +136,8 @@ final class PageUploads implements AutoCloseable {
                             + free.getAsLong() + " are free; free some space on the receiving machine");
         }
         Upload begun = new Upload(place.part(listing), listing, place.target());
+        // This marks the listing as one that carries times.
+        begun.part.folderMode(0);
         uploads.put(key, begun);
         return begun;
     }
@@ -143,8 +147,11 @@ final class PageUploads implements AutoCloseable {
      * includes the modification time, so that an edited file is not appended to the beginning of its earlier version.
      */
     private static Listing listing(UploadKey key) {
-        String version = key.name + "@" + key.modifiedMs;
-        return new Listing(key.name, false, List.of(new Listing.Entry(version, false, key.bytes, 0, key.modifiedMs)));
+        long modifiedMs = key.modifiedMs.orElse(0);
+        // The time 0 counts only beside a mode. This one leaves the permissions to the umask.
+        int mode = key.modifiedMs.isPresent() ? 0666 : 0;
+        String version = key.name + "@" + modifiedMs;
+        return new Listing(key.name, false, List.of(new Listing.Entry(version, false, key.bytes, mode, modifiedMs)));
     }
 
     /** Evicts the oldest idle upload. Its partial file remains, so it can still be resumed. */

@@ -9,10 +9,13 @@ import dev.starling.transfer.Store;
 import java.io.IOException;
 import java.io.OutputStream;
 import java.nio.charset.StandardCharsets;
+import java.nio.file.FileSystem;
+import java.nio.file.FileSystems;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.attribute.PosixFilePermissions;
 import java.util.List;
+import java.util.Map;
 import java.util.zip.ZipEntry;
 import java.util.zip.ZipOutputStream;
 import org.junit.jupiter.api.Test;
@@ -246,5 +249,18 @@ class DownloadFolderTest {
         }
 
         assertThat(Files.getLastModifiedTime(target).toMillis()).isEqualTo(modifiedMs);
+    }
+
+    @Test
+    void the_time_0_arrives_from_a_file_system_without_permissions() throws IOException {
+        try (FileSystem plain = FileSystems.newFileSystem(folder.resolve("plain.zip"), Map.of("create", true))) {
+            int mode = FilePermissions.listed(Files.write(plain.getPath("old"), HELLO), 0);
+            try (Store.Part part = DownloadFolder.of(folder, "old").part(Listing.file("old", HELLO.length, mode, 0))) {
+                part.folderMode(0);
+                part.write(0, HELLO, 0, HELLO.length);
+                part.finish();
+            }
+        }
+        assertThat(Files.getLastModifiedTime(folder.resolve("old")).toMillis()).isZero();
     }
 }

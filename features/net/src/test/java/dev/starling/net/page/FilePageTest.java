@@ -425,4 +425,17 @@ class FilePageTest implements FilePage.Listener {
                     .isBetween(400, 499);
         }
     }
+
+    @Test
+    void an_upload_keeps_a_modification_time_at_or_before_the_epoch() throws Exception {
+        String key = enter().getFirst().get("key");
+        for (long timeMs : new long[] {0, -86_400_000}) {
+            ask(
+                    at("/k/" + key + "/leave?name=old" + timeMs + "&bytes=1&from=0&modified=" + timeMs)
+                            .PUT(HttpRequest.BodyPublishers.ofString("x")),
+                    HttpResponse.BodyHandlers.ofString());
+            assertThat(Files.getLastModifiedTime(into.resolve("old" + timeMs)).toMillis())
+                    .isEqualTo(timeMs);
+        }
+    }
 }

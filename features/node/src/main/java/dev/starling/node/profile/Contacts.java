@@ -29,6 +29,7 @@ public final class Contacts {
             "# Starling's contacts: name = \"ticket\". See 'starling contacts --help'.\n\n";
 
     public static final Contacts NONE = new Contacts(new TreeMap<>(), Map.of());
+    static final Contacts UNREADABLE = new Contacts(new TreeMap<>(), Map.of());
 
     private final SortedMap<String, Ticket> byName;
 
@@ -143,6 +144,18 @@ public final class Contacts {
                 .filter(entry -> isName(entry) && named(entry).isEmpty())
                 .map(name -> "\"" + name + "\" in " + list + " admits no peer: " + unknown(name))
                 .toList();
+    }
+
+    /** Returns how to admit a refused peer. Allowing a damaged contact by its id would outlast the contact's removal. */
+    public String adviceForRefused(PeerId peer) {
+        Optional<String> name = nameOf(peer);
+        if (this == UNREADABLE) {
+            return "the contacts cannot be read, so none of them has access until that file is repaired";
+        }
+        return name.isPresent() || damaged.isEmpty()
+                ? "to admit it, add --allow " + name.orElse(peer.toString())
+                : "if it is the damaged contact " + String.join(" or ", damaged.keySet())
+                        + ", repair that entry with 'starling contacts add NAME TICKET'";
     }
 
     /** Returns the error message for a name that is not a contact. */

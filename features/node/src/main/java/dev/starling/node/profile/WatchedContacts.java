@@ -62,7 +62,7 @@ public final class WatchedContacts {
             report(last.problems());
         } catch (RuntimeException | LinkageError | VirtualMachineError e) {
             // Without memory or file descriptors, even loading a class of the parser can fail.
-            last = Contacts.NONE;
+            last = Contacts.UNREADABLE;
             boolean invalidContent = e instanceof PeerException && !(e.getCause() instanceof IOException);
             version = invalidContent ? now : null;
             report(List.of((e instanceof PeerException ? e.getMessage() : "cannot read the contacts: " + e)
