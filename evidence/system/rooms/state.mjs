@@ -81,7 +81,7 @@ await check('a page without storage warns that unsent edits would be lost, and a
   equal(complaints, [], 'complaints')
 })
 
-await check('an edit that a full document rejects does not lock the visitor out after a reload', async () => {
+await check('an edit that a full document rejects is kept as text, and does not lock the visitor out after a reload', async () => {
   const [peer] = await peers(1, 'desk'), ann = await page(peer.url)
   const write = (key, mebibytes) => ann.evaluate(async ([key, bytes]) => {
     (await starlingRoom.document()).getMap('files').set(key, new Uint8Array(bytes))
@@ -89,11 +89,21 @@ await check('an edit that a full document rejects does not lock the visitor out 
   await settled(ann)
   await write('a', 15)
   await settled(ann)
+  suspend(peer)
   await write('b', 2)
+  await ann.fill('#text', 'my essay')
+  peer.child.kill('SIGCONT')
   await shows(ann, '#status', 'size limit')
+  await ann.fill('#line', 'anybody?')
+  await ann.press('#line', 'Enter')
+  await shows(ann, '#status', 'keeps your unsent text')
   await ann.reload()
   await settled(ann)
-  equal(await records(ann), 0, 'the stored records')
+  equal([await records(ann), await ann.inputValue('#text')], [0, ''], 'the stored records and the shared text')
+  equal(await ann.inputValue('#rejected-text'), 'my essay\n\nanybody?', 'the rejected text')
+  await ann.screenshot({ path: 'target/rejected.png' })
+  await ann.click('#rejected-discard')
+  equal([await ann.isVisible('#rejected'), await ann.evaluate(() => starlingRoom.rejectedTexts())], [false, []], 'what is left')
 })
 
 await check('clearing the board needs a confirmation and can be undone', async () => {

@@ -7,7 +7,7 @@ export const OVERDUE_MS = 1000
 /** In base64, more than this exceeds the usual quota of 5 MiB. */
 const RECORD_BYTES_MAX = 4 << 20
 const CHUNK_BYTES = 8192
-const KEY_PREFIX = 'starling-unsent-'
+const KEY_PREFIX = 'starling-unsent-', REJECTED_PREFIX = 'starling-rejected-'
 
 function toBase64(bytes) {
   let binary = ''
@@ -30,11 +30,17 @@ export class Outbox {
   /** The hash of the room's name and password, if the key is that of an invitation. */
   #identity
   #timer = 0
+  #rejectedPrefix = null
   #snapshot
+  #describe
   #onChange
 
-  /** @param snapshot returns the whole document as one update */
-  constructor(snapshot, onChange) {
+  /**
+   * @param snapshot returns the whole document as one update
+   * @param describe returns the unsent text in readable form, given that of the restored records
+   */
+  constructor(snapshot, onChange, describe = () => '') {
+    this.#describe = describe
     this.#snapshot = snapshot
     this.#onChange = onChange
     addEventListener('pagehide', () => this.#store())
@@ -57,6 +63,7 @@ export class Outbox {
     const prefix = `${KEY_PREFIX}${hash(room)}-`
     if (this.#key) browserStorage.remove(this.#key)
     this.#key = prefix + client
+    this.#rejectedPrefix = `${REJECTED_PREFIX}${hash(room)}-`
     this.#load(key => key.startsWith(prefix), apply)
   }
 
@@ -72,10 +79,10 @@ export class Outbox {
     for (const key of browserStorage.keys().filter(isWanted)) {
       const value = browserStorage.get(key)
       try {
-        const { identity, labels, updates } = JSON.parse(value)
+        const { identity, labels, text, updates } = JSON.parse(value)
         this.#identity ??= identity
         for (const update of updates) apply(fromBase64(update))
-        this.#push({ labels, record: { key, value }, atMs: -Infinity })
+        this.#push({ labels, record: { key, value, text }, atMs: -Infinity })
       } catch (error) {
         browserStorage.remove(key)
         reportError(new Error(`the unsent edits of an earlier visit are damaged and were dropped (${error.message})`))
@@ -109,13 +116,28 @@ export class Outbox {
     this.#onChange()
   }
 
-  /** Stops storing edits that the peer has rejected, because it would also disconnect every later page that sends them. */
-  abandon() {
+  #text() {
+    return this.#describe(this.#edits.map(({ record }) => record?.text).filter(Boolean))
+  }
+
+  /** Stores the edits as text from now on, because the peer would also disconnect every later page that sends them. */
+  reject() {
+    if (!this.#key || this.isRejected) return
     this.#removeRecords(this.#edits)
     browserStorage.remove(this.#key)
-    this.#key = null
-    this.durable = false
+    this.#key = this.#key.replace(KEY_PREFIX, REJECTED_PREFIX)
+    this.#store()
     this.#onChange()
+  }
+
+  get isRejected() {
+    return this.#key?.startsWith(REJECTED_PREFIX) ?? false
+  }
+
+  /** Returns the rejected texts of earlier pages. Each stays stored until the user discards it. */
+  rejected() {
+    return browserStorage.keys().filter(key => key.startsWith(this.#rejectedPrefix) && key !== this.#key)
+      .map(key => ({ text: browserStorage.get(key), discard: () => browserStorage.remove(key) }))
   }
 
   #removeRecords(edits) {
@@ -129,8 +151,16 @@ export class Outbox {
    */
   #store() {
     if (this.isEmpty || !this.#key) return
-    const write = updates => updates.reduce((sum, update) => sum + update.length, 0) <= RECORD_BYTES_MAX &&
-      browserStorage.set(this.#key, JSON.stringify({ identity: this.#identity, labels: [...this.labels(0)], updates: updates.map(toBase64) }))
+    const text = this.#text()
+    if (this.isRejected) {
+      this.durable = text !== '' && browserStorage.set(this.#key, text)
+      return
+    }
+    const write = updates => {
+      if (updates.reduce((sum, update) => sum + update.length, 0) > RECORD_BYTES_MAX) return false
+      const record = { identity: this.#identity, labels: [...this.labels(0)], updates: updates.map(toBase64) }
+      return [{ ...record, text }, record].some(fields => browserStorage.set(this.#key, JSON.stringify(fields)))
+    }
     const whole = write([this.#snapshot()])
     if (whole) this.#removeRecords(this.#edits)
     // Restored edits whose record is gone exist only in this page's record, which a partial one must not replace.

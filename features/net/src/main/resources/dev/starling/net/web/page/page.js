@@ -100,6 +100,18 @@ const doc = await room.document()
 
 bind($('text'), doc.getText('text'))
 
+const showRejected = () => {
+  const [first] = room.rejectedTexts()
+  $('rejected').hidden = !first
+  $('rejected-text').value = first?.text ?? ''
+  $('rejected-discard').onclick = () => {
+    first.discard()
+    showRejected()
+  }
+}
+room.addEventListener('synced', showRejected)
+showRejected()
+
 // ---- the board: line segments as [colour, x, y, x, y, …], in ten-thousandths of its size
 
 const board = doc.getArray('board'), canvas = $('board'), pen = canvas.getContext('2d')

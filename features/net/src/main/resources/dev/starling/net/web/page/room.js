@@ -15,10 +15,19 @@ const TAKEN_AT_ONCE = 3
 // After a reconnect, a user who is not reported within this time has left. Peers report their users every two seconds.
 const UNSEEN_MS = 6000
 const LATEST_MAX = 32, LINES_LOOKED_AT = 200
+const WHOLE_TEXT_CHARS_MAX = 100000
 // A server that reads the password from the subprotocols selects the second of these. An older one selects the first.
 const PASSWORD_IN_QUERY = 'starling.query', PASSWORD_READ = 'starling.password'
 const text = new TextEncoder()
 const plain = new TextDecoder()
+
+/** Returns the part of a text between the beginning and the end that it shares with an earlier version. */
+function changedPart(now, before) {
+  let start = 0, end = now.length
+  while (start < end && now[start] === before[start]) start++
+  for (let other = before.length; end > start && other > start && now[end - 1] === before[other - 1]; other--) end--
+  return now.slice(start, end)
+}
 
 /** Encodes numbers and strings in Yjs's format. */
 class Writer {
@@ -208,7 +217,7 @@ export class Room extends EventTarget {
     }
     if (code >= 4400 && code < 4500) {
       this.failure = { kind: code === FORBIDDEN ? 'forbidden' : 'refused', detail: reason }
-      if (code !== FORBIDDEN) this.#outbox.abandon()
+      if (code !== FORBIDDEN) this.#outbox.reject()
       this.#tell('refused', { code, reason })
       return
     }
@@ -377,7 +386,9 @@ export class Room extends EventTarget {
   // ---- the document
 
   #opening = null
-  #outbox = new Outbox(() => this.#doc.Y.encodeStateAsUpdate(this.#doc.doc), () => this.#tell('unsent'))
+  #outbox = new Outbox(() => this.#doc.Y.encodeStateAsUpdate(this.#doc.doc), () => this.#tell('unsent'), restored => this.#unsentText(restored))
+  /** The shared text at the last time when all edits were acknowledged. */
+  #acknowledgedText = ''
   /** The state of the sync protocol on the current connection. */
   #exchange = {}
 
@@ -394,6 +405,26 @@ export class Room extends EventTarget {
   /** Returns the names of the shared types, and the ids of the chat lines, that have been unsent for at least this long. */
   unsentLabels(ageMs = 0) {
     return this.#outbox.labels(ageMs)
+  }
+
+  /** Returns the texts that a peer has rejected on earlier visits, as `{ text, discard }`. The document must be loaded. */
+  rejectedTexts() {
+    return this.#outbox.rejected()
+  }
+
+  /** An application may use this name for another type, so the type is not defined here. */
+  #sharedText() {
+    const type = this.#doc.doc.share.get('text')
+    return type?.toDelta ? type.toString() : ''
+  }
+
+  #unsentText(restored) {
+    const { doc } = this.#doc, labels = this.unsentLabels()
+    const shared = labels.has('text') ? this.#sharedText() : ''
+    const lines = (doc.share.get('chat')?.toArray?.() ?? []).filter(line => labels.has(line?.id)).map(line => line.text)
+    // Restored edits are not part of the document while the content that they refer to is missing.
+    const parts = [...(doc.store.pendingStructs ? restored : []), shared.length > WHOLE_TEXT_CHARS_MAX ? changedPart(shared, this.#acknowledgedText) : shared, ...lines]
+    return parts.filter(Boolean).join('\n\n')
   }
 
   /** Returns the room's Yjs document, which is loaded on first use. */
@@ -454,6 +485,7 @@ export class Room extends EventTarget {
     this.#doc.Y.applyUpdate(this.#doc.doc, content, this)
     if (kind !== STEP_2 || !exchange.request) return
     this.#outbox.acknowledge(exchange.request.sequence)
+    if (!this.unsent) this.#acknowledgedText = this.#sharedText()
     if (!exchange.synced) this.#tell('synced')
     exchange.synced = true
     setTimeout(() => {

@@ -8,7 +8,7 @@ function connectionText({ kind, detail }) {
   const cause = detail ? ` (${detail})` : ''
   switch (kind) {
     case 'forbidden': return detail || 'Access denied.'
-    case 'refused': return `Sharing has stopped: ${detail}. Copy what you wrote last, and reload the page.`
+    case 'refused': return `Sharing has stopped: ${detail}. Reload the page to continue.`
     case 'rejected': return `You cannot join, because ${detail}. Ask for a new link.`
     case 'local': return `This browser cannot connect: ${detail}.`
     case 'no-candidates': return 'No peer can be contacted, because this browser has no network address for WebRTC. Check the network, and any setting or extension that blocks WebRTC.'
@@ -21,6 +21,11 @@ function connectionText({ kind, detail }) {
 /** Returns a warning if edits have waited for their acknowledgement for long, or else the empty string. */
 export function unsentText(room) {
   if (room.unsentLabels(OVERDUE_MS).size === 0) return ''
+  if (room.failure?.kind === 'refused') {
+    return room.storesUnsent
+      ? 'This browser keeps your unsent text and shows it after the reload, but not your unsent drawing.'
+      : 'Copy what you wrote last before that, because this browser has not stored it.'
+  }
   return room.storesUnsent
     ? 'Your latest changes are not sent yet. This browser stores them, and sends them when this page is open and connected.'
     : 'Your latest changes are not sent, and this browser cannot store them. They are lost if you close this page.'
