@@ -5,9 +5,9 @@ import dev.starling.cli.frame.FileErrors;
 import dev.starling.cli.session.HostSession;
 import dev.starling.encoding.PeerId;
 import dev.starling.node.input.LineInput;
-import dev.starling.peer.Connection;
 import dev.starling.peer.PeerException;
 import dev.starling.peer.Pending;
+import dev.starling.topics.Gossip;
 import dev.starling.topics.Sent;
 import dev.starling.topics.Topic;
 import java.io.IOException;
@@ -17,19 +17,17 @@ import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Optional;
 import java.util.Set;
-import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
 /** Publishes the lines of an input to a topic, no faster than the neighbours accept them. */
 final class LinePublisher {
-    /** The time to wait for the other neighbours after the first has responded. */
-    private static final Duration OTHERS_WITHIN = Duration.ofSeconds(1);
 
     /** The time to wait for a confirmation after Ctrl-C. */
     static final Duration STOP_WAIT = Duration.ofSeconds(1);
 
     private final HostSession session;
+    private final Gossip gossip;
     private final Topic topic;
     private final Duration timeout;
     private final Consumer<String> notes;
@@ -47,6 +45,7 @@ final class LinePublisher {
 
     LinePublisher(HostSession session, Topic topic, Duration timeout, Consumer<String> notes) {
         this.session = session;
+        gossip = Gossip.on(session.peer());
         this.topic = topic;
         this.timeout = timeout;
         this.notes = notes;
@@ -166,10 +165,10 @@ final class LinePublisher {
                                             : "see above")
                             : undelivered + " of " + lines + " messages were not delivered");
         }
-        boolean arrived = session.await("arrival", () -> isAnswered(timeout));
+        boolean arrived = session.await("arrival", () -> gossip.closeAndConfirm(timeout));
         if (!arrived) {
             throw new CommandFailed(
-                    "none of the peers that the messages were sent to responds, so they may not have arrived; publish again");
+                    "no peer has confirmed the messages, so they may not have arrived; publish again, or wait longer with --timeout");
         }
     }
 
@@ -177,37 +176,8 @@ final class LinePublisher {
     void reportUnconfirmed() {
         if (accepted < lines) {
             notes.accept((lines - accepted) + " of " + lines + " messages were not delivered");
-        } else if (lines > 0 && !isAnswered(STOP_WAIT)) {
+        } else if (lines > 0 && !gossip.closeAndConfirm(STOP_WAIT)) {
             notes.accept("no peer has confirmed the last messages, so they may not have arrived");
         }
-    }
-
-    /** Pings the neighbours. A ping follows the messages on the same connection, so its response confirms them. */
-    private boolean isAnswered(Duration wait) {
-        List<Connection> asked = session.peer().connections().stream()
-                .filter(connection -> sentTo.contains(connection.remote()))
-                .toList();
-        Pending<Boolean> first = session.world().pending();
-        Pending<Boolean> all = session.world().pending();
-        AtomicInteger open = new AtomicInteger(asked.size());
-        for (Connection connection : asked) {
-            session.world().spawn("arrival", () -> {
-                try {
-                    connection.ping(wait);
-                    first.complete(true);
-                } catch (PeerException gone) {
-                    // Another neighbour may have the messages.
-                }
-                if (open.decrementAndGet() == 0) {
-                    first.complete(false);
-                    all.complete(true);
-                }
-            });
-        }
-        boolean answered = !asked.isEmpty() && first.await(wait).orElse(false);
-        if (answered) {
-            all.await(OTHERS_WITHIN);
-        }
-        return answered;
     }
 }

@@ -5,6 +5,7 @@ import dev.starling.gossipsub.GossipConfig;
 import dev.starling.peer.Peer;
 import dev.starling.peer.PeerException;
 import dev.starling.peer.protocol.ProtocolHost;
+import java.time.Duration;
 import java.util.Map;
 import java.util.Optional;
 import java.util.SortedMap;
@@ -125,6 +126,17 @@ public final class Gossip implements AutoCloseable {
     @Override
     public void close() {
         host.close();
+    }
+
+    /**
+     * Closes like {@link #close()}, and blocks until a neighbour confirms that it has read the last published message.
+     * The other neighbours then get one more second. Some other implementations cannot confirm that, so a ping that they
+     * answer a second after the message counts too.
+     *
+     * @return false if no neighbour has confirmed within the timeout, or if nothing was published
+     */
+    public boolean closeAndConfirm(Duration timeout) {
+        return host.closeAndConfirm(timeout);
     }
 
     /** @deprecated Use {@link #dialPrivateAddresses}. */

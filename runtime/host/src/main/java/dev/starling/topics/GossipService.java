@@ -75,6 +75,8 @@ final class GossipService implements HostProtocol, OutboundStream.Listener, Inbo
     private final AtomicLong tokens = new AtomicLong();
     private final TopicPeerFinder peerFinder;
     private LinkLoop.@Nullable Timer timer;
+    private boolean stopped;
+    private Optional<Bytes> lastPublished = Optional.empty();
     private volatile boolean nearby;
     private final List<Subscription> registrations = new CopyOnWriteArrayList<>();
 
@@ -141,7 +143,7 @@ final class GossipService implements HostProtocol, OutboundStream.Listener, Inbo
     @Override
     public void identified(HostConnection connection, Identified now) {
         PeerId peer = connection.remote();
-        if (!connection.isOpen()) {
+        if (!connection.isOpen() || stopped) {
             return;
         }
         identifyByPeer.put(peer, now);
@@ -163,6 +165,8 @@ final class GossipService implements HostProtocol, OutboundStream.Listener, Inbo
 
     @Override
     public void end() {
+        stopped = true;
+        identifyByPeer.clear();
         LinkLoop.Timer heartbeat = timer;
         if (heartbeat != null) {
             heartbeat.at(Env.NEVER);
@@ -356,6 +360,7 @@ final class GossipService implements HostProtocol, OutboundStream.Listener, Inbo
         }
         List<OutboundStream> streams =
                 sent.to().stream().map(up::get).filter(stream -> stream != null).toList();
+        lastPublished = Optional.of(sent.id());
         PublishTracker.track(sent, streams, waiting);
     }
 
@@ -480,6 +485,24 @@ final class GossipService implements HostProtocol, OutboundStream.Listener, Inbo
         Pending<T> seen = host.pending();
         home.execute(() -> seen.complete(what.get()));
         return seen.await(INSPECT_TIMEOUT).orElse(otherwise);
+    }
+
+    boolean closeAndConfirm(Duration timeout) {
+        DeliveryConfirmation confirmation = new DeliveryConfirmation(host, timeout);
+        home.execute(() -> {
+            confirmation.watch(
+                    up.values().stream()
+                            .filter(stream ->
+                                    lastPublished.filter(stream::lastPublished).isPresent())
+                            .toList(),
+                    identifyByPeer);
+            end();
+        });
+        try {
+            return confirmation.await();
+        } finally {
+            close();
+        }
     }
 
     void close() {

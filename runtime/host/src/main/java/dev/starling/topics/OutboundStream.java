@@ -14,6 +14,7 @@ import java.util.Queue;
 import java.util.concurrent.ConcurrentLinkedQueue;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.atomic.AtomicLong;
+import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -54,6 +55,9 @@ final class OutboundStream implements StreamUse.Result<GossipVersion> {
     private final AtomicBoolean writeScheduled = new AtomicBoolean();
     private final AtomicLong waiting = new AtomicLong();
     private volatile boolean lastDropped;
+    private volatile Consumer<Boolean> endListener = clean -> {};
+    /** The last local message that was queued without being dropped. Confined to the host's event loop. */
+    private Bytes lastPublished = Bytes.EMPTY;
 
     // The following fields are confined to the connection's event loop.
     private final Deque<Mark> marks = new ArrayDeque<>(0);
@@ -93,6 +97,7 @@ final class OutboundStream implements StreamUse.Result<GossipVersion> {
 
     /** Reports the outcome of the most recently queued message to a tracker. */
     void track(PublishTracker message) {
+        lastPublished = lastDropped ? lastPublished : message.id();
         next.add(new QueueEntry.Track(message, lastDropped));
         wake();
     }
@@ -162,6 +167,20 @@ final class OutboundStream implements StreamUse.Result<GossipVersion> {
         checkMarks();
     }
 
+    boolean lastPublished(Bytes id) {
+        return lastPublished.equals(id);
+    }
+
+    /** Reports whether the stream ends with both FINs. */
+    void onEnd(Consumer<Boolean> clean) {
+        connection.loop().execute(() -> {
+            endListener = clean;
+            if (over) {
+                clean.accept(false);
+            }
+        });
+    }
+
     /** Closes the stream for writing. */
     void finish() {
         connection.loop().execute(() -> {
@@ -198,6 +217,7 @@ final class OutboundStream implements StreamUse.Result<GossipVersion> {
     public void ended(String code, String reason) {
         over = true;
         checkMarks();
+        endListener.accept(code.equals(StreamUse.DONE));
         listener.over(this);
     }
 }

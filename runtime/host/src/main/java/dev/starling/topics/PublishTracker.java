@@ -1,5 +1,6 @@
 package dev.starling.topics;
 
+import dev.starling.core.Bytes;
 import dev.starling.encoding.PeerId;
 import dev.starling.peer.Pending;
 import java.util.HashSet;
@@ -28,6 +29,10 @@ final class PublishTracker {
         streams.forEach(stream -> tracker.open.add(stream.connection.remote()));
         tracker.completeIfDone();
         streams.forEach(stream -> stream.track(tracker));
+    }
+
+    Bytes id() {
+        return intended.id();
     }
 
     void stalled(PeerId peer) {

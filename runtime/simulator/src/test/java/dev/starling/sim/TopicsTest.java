@@ -6,6 +6,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import dev.starling.dht.Dht;
 import dev.starling.dht.DhtOptions;
 import dev.starling.gossipsub.Verdict;
+import dev.starling.peer.Connection;
 import dev.starling.peer.Peer;
 import dev.starling.peer.PeerException;
 import dev.starling.peer.PeerOptions;
@@ -253,5 +254,33 @@ class TopicsTest {
         world.heal();
         world.run(SOON);
         assertThat(source.publish("again").await(SOON).orElseThrow().to()).hasSize(2);
+    }
+
+    @Test
+    void closing_is_confirmed_when_a_neighbour_has_read_the_last_message() {
+        Peer reader = open();
+        List<String> heard = texts(Gossip.on(reader).topic("news"));
+        Gossip gossip = Gossip.on(open(reader));
+        assertThat(gossip.topic("news").awaitPeers(1, SOON)).isTrue();
+        gossip.topic("news").publish("last words");
+
+        assertThat(gossip.closeAndConfirm(SOON)).isTrue();
+        assertThat(heard).containsExactly("last words");
+    }
+
+    @Test
+    void a_neighbour_that_answers_pings_but_does_not_read_confirms_nothing() {
+        Peer writer = open();
+        Peer deaf = open();
+        deaf.handle("/meshsub/1.1.0", stream -> world.sleep(Duration.ofHours(1)));
+        Topic topic = Gossip.on(writer).topic("n");
+        Connection connection = deaf.connect(writer.addresses(), SOON);
+        byte[] subscription = {7, 10, 5, 8, 1, 18, 1, 'n'};
+        connection.open("/meshsub/1.1.0").write(subscription);
+        assertThat(topic.awaitPeers(1, SOON)).isTrue();
+        assertThat(topic.publish("unread").await(SOON).orElseThrow().to()).hasSize(1);
+
+        assertThat(Gossip.on(writer).closeAndConfirm(SOON)).isFalse();
+        assertThat(connection.ping(SOON)).isPositive();
     }
 }
