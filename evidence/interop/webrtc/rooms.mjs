@@ -14,7 +14,7 @@ const work = name => join(process.env.WORK, name)
 /** Opens the exported page on a host. `page.requests` lists the URLs that it has requested. */
 async function visit (host, link, browser = browserName) {
   const context = await (browser === 'firefox' ? firefoxProfile(host) : profile(host, ...FAKE_MEDIA))
-  const page = Object.assign(await context.newPage(), { requests: [], errors: [] })
+  const page = Object.assign(await context.newPage(), { host, requests: [], errors: [] })
   page.on('request', request => page.requests.push(request.url().replace(/#.*/, '')))
   if (process.env.EVIDENCE_VERBOSE) page.on('console', message => console.error(`  page: ${message.text()}`))
   page.on('pageerror', error => isBrowserNoise(error) || page.errors.push(error.message))
@@ -35,7 +35,8 @@ const shows = (page, selector, text) =>
   page.waitForFunction(([selector, text]) => {
     const element = document.querySelector(selector)
     return (element.value ?? element.textContent).includes(text)
-  }, [selector, text], TIMEOUT).catch(async () => require(false, `${selector} lacks "${text}": ${await page.textContent(selector)}`))
+  }, [selector, text], TIMEOUT).catch(async () => require(false, `${selector} on ${page.host} lacks "${text}": ${await page.locator(selector).evaluate(one => one.value ?? one.textContent)}` +
+    ` (status: ${await page.textContent('#status')}; errors: ${page.errors})`))
 
 /** Returns, for each link of a page's call, the received media and whether the path uses TURN. */
 const callStatistics = page => page.evaluate(() => Promise.all([...window.starlingCall?.links.values() ?? []].map(async ({ connection }) => {
@@ -216,9 +217,11 @@ export async function checkRooms (test, quickTest, seed) {
     const { peer, cone } = await room()
     const other = await visit('web', peer.link.replace(/key=.*/, `key=${'A'.repeat(22)}`))
     await shows(other, '#status', 'the peer did not accept the invitation')
-    await other.goto(`${ORIGIN}/room/#room=x`)
+    // The page reloads itself, which would interrupt a navigation by Playwright.
+    await other.evaluate(() => { setTimeout(() => { location.hash = 'room=x' }) })
     await shows(other, '#status', 'needs a whole invitation link')
     await other.context().close()
+    await cone.waitForFunction(() => window.starlingRoom.connected, null, TIMEOUT)
     await peer.terminate()
     await shows(cone, '#status', 'The command that served this room has ended')
     await shows(cone, '#status', 'the peer is not connected to the seed')

@@ -98,9 +98,15 @@ final class HallTest {
         try (Chromium chromium = Chromium.start();
                 Testbed testbed = Testbed.simulated(16, "full", 3)) {
             Page page = open(chromium, testbed);
-            page.setDefaultTimeout(120_000);
             page.click("#compare");
+            double startNs = ((Number) page.evaluate("() => starling.store.timeNs")).doubleValue();
             page.click("#compare-shape");
+            // Two simulated minutes take as long as the machine needs, so the timeout applies to each step of progress.
+            for (int second = 10; second < 120; second += 10) {
+                page.waitForFunction(
+                        "ns => location.pathname === '/compare.html' || starling.store.timeNs >= ns",
+                        startNs + second * 1e9);
+            }
             page.waitForURL("**/compare.html");
             Chromium.sees(page, "#numbers", "15 of 1515 of 15");
             Chromium.sees(page, "#left-says", "has reached");

@@ -7,7 +7,7 @@ import { gathered, openBytes, seal } from './sealed.js'
 /** Each participant sends its video once for each other participant. */
 export const PARTICIPANTS_MAX = 8
 /** Signalling between peers is best effort, so an offer is repeated until it is answered. */
-const REPEAT_MS = 2000, CONNECT_MS = 20000
+const REPEAT_MS = 2000, CONNECT_MS = 20000, CONNECT_MS_MAX = 80000
 const BLANK_FRAME_MS = 500
 
 const through = (data, stream) => new Response(new Blob([data]).stream().pipeThrough(stream))
@@ -177,8 +177,9 @@ export class Call {
     link?.tile.remove()
   }
 
-  async #offer(client) {
-    const link = this.#link(client, crypto.randomUUID())
+  /** Each repetition has twice the time, so that a slow network or device still connects. */
+  async #offer(client, connectMs = CONNECT_MS) {
+    const link = Object.assign(this.#link(client, crypto.randomUUID()), { connectMs })
     await this.#attempt(link, async () => {
       for (const kind of KINDS) link.connection.addTransceiver(kind)
       await this.#negotiate(client, link)
@@ -232,9 +233,9 @@ export class Call {
       socket.onmessage = ({ data }) => this.#received(JSON.parse(data).data).catch(error => console.warn('a call message was dropped', error))
     }
     for (const [client, link] of [...this.links]) {
-      if (link.connection.connectionState === 'connected') link.upMs = performance.now()
+      if (link.connection.connectionState === 'connected') Object.assign(link, { upMs: performance.now(), connectMs: CONNECT_MS })
       else if (client < this.#room.id) continue
-      else if (performance.now() - link.upMs > CONNECT_MS) this.#offer(client)
+      else if (performance.now() - link.upMs > link.connectMs) this.#offer(client, Math.min(CONNECT_MS_MAX, 2 * link.connectMs))
       else if (link.sdp && !link.answered) this.#describe(client, link)
     }
   }

@@ -15,7 +15,7 @@ export const openBytes = (key, sealed, additionalData = new Uint8Array()) =>
 
 export const open = async (key, sealed, additionalData) => new TextDecoder().decode(await openBytes(key, sealed, additionalData))
 
-/** Creates the offer or answer with its candidates. It waits two seconds for them, or longer if no STUN or TURN server has responded. */
+/** Creates the offer or answer with its candidates. It waits two seconds for them, or longer if a STUN or TURN server has not responded. */
 export async function gathered(connection) {
   await connection.setLocalDescription()
   await new Promise(resolve => {
@@ -23,7 +23,10 @@ export async function gathered(connection) {
     connection.onicegatheringstatechange()
     setTimeout(() => {
       if (connection.signalingState === 'closed') return resolve()
-      connection.onicecandidate = () => / typ (srflx|relay)/.test(connection.localDescription.sdp) && resolve()
+      // Later candidates are never sent, and a symmetric NAT needs the relayed one, which takes a round trip more.
+      const hasTurn = connection.getConfiguration().iceServers.some(({ urls }) => /\bturns?:/.test(urls))
+      const awaited = hasTurn ? ' typ relay' : ' typ srflx'
+      connection.onicecandidate = () => connection.localDescription.sdp.includes(awaited) && resolve()
       connection.onicecandidate()
     }, GATHER_MS)
     setTimeout(resolve, GATHER_MS_MAX)
