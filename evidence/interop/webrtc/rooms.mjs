@@ -205,6 +205,17 @@ export async function checkRooms (test, quickTest, seed) {
     await cone.waitForFunction(() => !window.starlingRoom.unsent, null, TIMEOUT)
   })
 
+  await test('rooms: a page synchronizes although the first message comes before the open event', async () => {
+    const page = await visit('web', (await room()).peer.link)
+    await page.addInitScript(() => {
+      Object.defineProperty(RTCDataChannel.prototype, 'onopen', { set (opened) { this.addEventListener('message', () => setTimeout(opened, 1000), { once: true }) } })
+    })
+    await page.reload()
+    await page.fill('#text', 'early', TIMEOUT)
+    await shows((await room()).cone, '#text', 'early')
+    await page.context().close()
+  })
+
   await test("rooms: the browser's own error is not blamed on the peer", async () => {
     const page = await visit('web', (await room()).peer.link)
     await page.addInitScript(() => { RTCPeerConnection.prototype.setRemoteDescription = () => Promise.reject(new DOMException('malformed SDP')) })

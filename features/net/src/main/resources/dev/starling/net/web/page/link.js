@@ -130,11 +130,10 @@ class ChannelSocket {
       Object.assign(channel, { binaryType: 'arraybuffer', bufferedAmountLowThreshold: BUFFER_BYTES / 2 })
       this.#release = () => giveUp(connection)
       channel.onbufferedamountlow = () => this.#flush()
-      channel.onopen = () => {
-        this.readyState = WebSocket.OPEN
-        this.onopen?.()
-      }
+      channel.onopen = () => this.#opened()
       channel.onmessage = event => {
+        // Chromium can deliver the first message before the open event, and the response to it must not be dropped.
+        this.#opened()
         const dismissal = typeof event.data === 'string' && /^close (\d+) (.*)/s.exec(event.data)
         if (!dismissal) return this.onmessage?.(event)
         this.#ended({ code: Number(dismissal[1]), reason: dismissal[2] })
@@ -143,6 +142,13 @@ class ChannelSocket {
       }
       channel.onclose = () => this.#ended(ending)
     }).catch(() => this.#ended(ending))
+  }
+
+  #opened() {
+    this.#flush()
+    if (this.readyState !== WebSocket.CONNECTING) return
+    this.readyState = WebSocket.OPEN
+    this.onopen?.()
   }
 
   #ended(event) {
