@@ -826,15 +826,6 @@ version=${project.version}
                   <goal>makeBom</goal>
                 </goals>
               </execution>
-              <!-- An aggregator goal resets the class paths of all modules, so it must not run while others compile (MNG-6843). -->
-              <execution>
-                <id>aggregate-bom</id>
-                <inherited>false</inherited>
-                <phase>package</phase>
-                <goals>
-                  <goal>makeAggregateBom</goal>
-                </goals>
-              </execution>
             </executions>
           </plugin>
         </plugins>

@@ -70,15 +70,21 @@ maven() {
   return "${PIPESTATUS[0]}"
 }
 
-# use_release REPOSITORY
-# Makes later calls of `maven` take Starling only from a repository that dist/release wrote, and sets RELEASE_VERSION. They get a
-# local repository of their own, which links to the user's for all other groups, so that these are not downloaded again.
-use_release() {
+# Gives later calls of `maven` a local repository without Starling. It links to the user's for all other groups, so that these
+# are not downloaded again.
+use_private_repository() {
   local shared=$HOME/.m2/repository own=$WORK/local-repository group
-  RELEASE_VERSION=$(ls "$1/dev/starling/starling" 2>/dev/null) || abort "$1 is not a repository that dist/release wrote"
-  mkdir -p "$own/dev" && cp -R "$1/dev/starling" "$own/dev/" || abort "$1 cannot be copied"
+  mkdir -p "$own/dev/starling" || abort "$own cannot be created"
   for group in "$shared"/* "$shared"/dev/*; do
     [[ ! -d $group || -e $own/${group#"$shared"/} ]] || ln -s "$group" "$own/${group#"$shared"/}"
   done
   MAVEN_OPTIONS+=("-Dmaven.repo.local=$own")
+}
+
+# use_release REPOSITORY
+# Makes later calls of `maven` take Starling only from a repository that dist/release wrote, and sets RELEASE_VERSION.
+use_release() {
+  RELEASE_VERSION=$(ls "$1/dev/starling/starling" 2>/dev/null) || abort "$1 is not a repository that dist/release wrote"
+  use_private_repository
+  cp -R "$1/dev/starling" "$WORK/local-repository/dev/" || abort "$1 cannot be copied"
 }

@@ -8,7 +8,7 @@
     <relativePath>../../pom.xml</relativePath>
   </parent>
   <artifactId>starling-chat</artifactId>
-  <name>Starling chat</name>
+  <name>Starling Chat</name>
   <description>Chat rooms with file transfer, and rooms that browsers join by WebRTC. It has no public API.</description>
   <properties>
     <maven.compiler.release>21</maven.compiler.release>

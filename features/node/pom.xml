@@ -8,7 +8,7 @@
     <relativePath>../../pom.xml</relativePath>
   </parent>
   <artifactId>starling-node</artifactId>
-  <name>Starling node</name>
+  <name>Starling Node</name>
   <description>A node's profile, the files of its jobs, and its monitoring. It has no public API.</description>
   <properties>
     <surefire.args>-Xmx1g --enable-native-access=ALL-UNNAMED</surefire.args>

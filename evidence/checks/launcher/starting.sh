@@ -60,7 +60,7 @@ from_anywhere() {
   expect 'by its name on the PATH' out_has "$tree/apps/target/starling/lib/one.jar"
   (cd "$tree" && in_box ./starling x)
   expect 'from its own folder' out_has "$tree/apps/target/starling/lib/one.jar"
-  (cd "$tree/core" && in_box ../starling x)
+  (cd "$tree/protocols" && in_box ../starling x)
   expect 'from a folder below' out_has 'starling/lib/one.jar'
   (cd "$tree" && in_box bash starling x)
   expect 'as an argument of bash' out_has "$tree/apps/target/starling/lib/one.jar"
