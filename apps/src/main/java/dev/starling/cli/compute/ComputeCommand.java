@@ -5,7 +5,6 @@ import dev.starling.cli.frame.ByteSize;
 import dev.starling.cli.frame.CliCommand;
 import dev.starling.cli.frame.CommandFailed;
 import dev.starling.cli.frame.Console;
-import dev.starling.cli.frame.FileErrors;
 import dev.starling.cli.frame.JsonLine;
 import dev.starling.cli.frame.Progress;
 import dev.starling.cli.frame.Shell;
@@ -17,6 +16,8 @@ import dev.starling.compute.Limits;
 import dev.starling.compute.ProgramRefused;
 import dev.starling.compute.Worker;
 import dev.starling.display.SizeText;
+import dev.starling.identity.Hashes;
+import dev.starling.net.FileProblems;
 import dev.starling.node.jobs.DistributedUnits;
 import dev.starling.node.jobs.FolderUnits;
 import dev.starling.node.jobs.Journal;
@@ -38,8 +39,6 @@ import java.io.InputStream;
 import java.nio.file.FileSystemException;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.security.MessageDigest;
-import java.security.NoSuchAlgorithmException;
 import java.time.Duration;
 import java.util.HexFormat;
 import java.util.List;
@@ -209,7 +208,7 @@ public final class ComputeCommand extends CliCommand {
             throw new CommandFailed("cannot run " + module + ": " + refused.getMessage());
         } catch (IOException e) {
             String where = e instanceof FileSystemException at && at.getFile() != null ? at.getFile() : to.toString();
-            throw new CommandFailed(where + ": " + FileErrors.text(e));
+            throw new CommandFailed(where + ": " + FileProblems.text(e));
         }
     }
 
@@ -383,12 +382,8 @@ public final class ComputeCommand extends CliCommand {
 
     /** Returns a fingerprint of the program and its limits, which identifies the results that they produce. */
     private String fingerprint(byte[] bytes) {
-        try {
-            byte[] digest = MessageDigest.getInstance("SHA-256").digest(bytes);
-            return HexFormat.of().formatHex(digest) + " " + memory + " " + fuel;
-        } catch (NoSuchAlgorithmException e) {
-            throw new IllegalStateException("each JVM has SHA-256", e);
-        }
+        byte[] digest = Hashes.sha256(bytes);
+        return HexFormat.of().formatHex(digest) + " " + memory + " " + fuel;
     }
 
     /** Describes the folder entries that were skipped. */

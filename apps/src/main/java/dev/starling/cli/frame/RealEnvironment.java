@@ -4,7 +4,6 @@ import dev.starling.core.IpAddress;
 import dev.starling.documents.BrowserRooms;
 import dev.starling.identity.Identity;
 import dev.starling.identity.KeyFormat;
-import dev.starling.net.FileProblems;
 import dev.starling.net.HostAddresses;
 import dev.starling.net.KeyFile;
 import dev.starling.net.RealWorld;
@@ -373,11 +372,6 @@ public final class RealEnvironment implements CommandEnvironment {
         public void problem(String what) {
             watch.problem(what);
         }
-    }
-
-    /** Describes a file error. */
-    static String problem(IOException e) {
-        return FileProblems.text(e);
     }
 
     @Override

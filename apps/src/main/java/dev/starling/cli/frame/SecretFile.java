@@ -1,5 +1,6 @@
 package dev.starling.cli.frame;
 
+import dev.starling.net.FileProblems;
 import dev.starling.text.Texts;
 import java.io.IOException;
 import java.nio.file.Files;
@@ -26,7 +27,7 @@ public final class SecretFile {
             }
             text = Texts.decode(bytes);
         } catch (IOException e) {
-            throw new CommandFailed("cannot read the secret from " + file + ": " + FileErrors.text(e));
+            throw new CommandFailed("cannot read the secret from " + file + ": " + FileProblems.text(e));
         } catch (IllegalArgumentException e) {
             throw new CommandFailed("the secret in " + file + " cannot be read: " + e.getMessage());
         }

@@ -27,15 +27,6 @@ public final class TerminalText {
         return lines.stream().map(TerminalText::inline).collect(Collectors.joining("\n"));
     }
 
-    /** Escapes text for one line, and truncates it with {@code …} to {@code charactersMax} characters. */
-    public static String inline(String text, int charactersMax) {
-        String safe = inline(text);
-        if (safe.codePointCount(0, safe.length()) <= charactersMax) {
-            return safe;
-        }
-        return safe.substring(0, safe.offsetByCodePoints(0, charactersMax - 1)) + "…";
-    }
-
     /** Returns whether a terminal only draws this code point, without any side effect. */
     public static boolean isHarmless(int c) {
         return VisibleText.isHarmless(c);

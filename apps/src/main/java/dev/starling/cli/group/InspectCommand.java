@@ -4,11 +4,11 @@ import dev.starling.cli.frame.CliCommand;
 import dev.starling.cli.frame.CommandFailed;
 import dev.starling.cli.frame.Console;
 import dev.starling.cli.frame.ExitCode;
-import dev.starling.cli.frame.FileErrors;
 import dev.starling.cli.frame.JsonLine;
 import dev.starling.cli.frame.Output;
 import dev.starling.cli.frame.Shell;
 import dev.starling.cli.frame.VisibleEscapes;
+import dev.starling.net.FileProblems;
 import dev.starling.node.input.LineInput;
 import dev.starling.srp.SrpInspector;
 import java.io.IOException;
@@ -99,7 +99,7 @@ public final class InspectCommand extends CliCommand {
                 }
             }
         } catch (IOException e) {
-            throw new CommandFailed("cannot read stdin: " + FileErrors.text(e));
+            throw new CommandFailed("cannot read stdin: " + FileProblems.text(e));
         }
     }
 

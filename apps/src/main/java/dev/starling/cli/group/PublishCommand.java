@@ -5,13 +5,13 @@ import dev.starling.cli.frame.CommandFailed;
 import dev.starling.cli.frame.Console;
 import dev.starling.cli.frame.Durations;
 import dev.starling.cli.frame.ExitCode;
-import dev.starling.cli.frame.FileErrors;
 import dev.starling.cli.frame.JsonLine;
 import dev.starling.cli.frame.Shell;
 import dev.starling.cli.session.PeerSession;
 import dev.starling.cli.session.SrpNetworkOptions;
 import dev.starling.core.Bytes;
 import dev.starling.core.Endpoint;
+import dev.starling.net.FileProblems;
 import dev.starling.peer.Publication;
 import dev.starling.peer.PublishOptions;
 import dev.starling.srp.ClusterKeys;
@@ -235,7 +235,7 @@ public final class PublishCommand extends CliCommand {
                         : Bytes.utf8(text).shared();
             }
         } catch (IOException e) {
-            throw new CommandFailed("cannot read " + (file == null ? "stdin" : file) + ": " + FileErrors.text(e));
+            throw new CommandFailed("cannot read " + (file == null ? "stdin" : file) + ": " + FileProblems.text(e));
         }
         if (message.length > BYTES_MAX) {
             throw usage("a message may have at most " + BYTES_MAX + " bytes (1 MiB); publish it in parts");

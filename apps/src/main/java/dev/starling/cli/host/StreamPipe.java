@@ -2,10 +2,10 @@ package dev.starling.cli.host;
 
 import dev.starling.cli.frame.CommandFailed;
 import dev.starling.cli.frame.ExitCode;
-import dev.starling.cli.frame.FileErrors;
 import dev.starling.cli.frame.Output;
 import dev.starling.cli.frame.StopSignal;
 import dev.starling.cli.frame.TerminalSafeOutputStream;
+import dev.starling.net.FileProblems;
 import dev.starling.peer.ConnectionEvent;
 import dev.starling.peer.PeerException;
 import dev.starling.peer.Stream;
@@ -134,7 +134,7 @@ public final class StreamPipe {
                 stream.closeWrite();
             }
         } catch (IOException e) {
-            events.add(new Event.Failed(new CommandFailed("cannot read stdin: " + FileErrors.text(e))));
+            events.add(new Event.Failed(new CommandFailed("cannot read stdin: " + FileProblems.text(e))));
         } catch (PeerException e) {
             // For all other errors, the stream's close event reports the reason.
             if (e.code() == PeerException.Code.LIMITED) {

@@ -2,12 +2,12 @@ package dev.starling.cli.ipfs;
 
 import dev.starling.cli.frame.CommandFailed;
 import dev.starling.cli.frame.Console;
-import dev.starling.cli.frame.FileErrors;
 import dev.starling.cli.frame.JsonLine;
 import dev.starling.cli.frame.TerminalText;
 import dev.starling.display.SizeText;
 import dev.starling.encoding.Cid;
 import dev.starling.ipfs.IpfsPath;
+import dev.starling.net.FileProblems;
 import dev.starling.net.disk.StagedFile;
 import java.io.BufferedOutputStream;
 import java.io.IOException;
@@ -43,7 +43,7 @@ final class CarOutput {
                     () -> "exported " + root + " to " + TerminalText.inline(file.toString()) + " ("
                             + SizeText.of((double) bytes) + ")");
         } catch (IOException e) {
-            throw new CommandFailed("cannot write " + file + ": " + FileErrors.text(e));
+            throw new CommandFailed("cannot write " + file + ": " + FileProblems.text(e));
         }
     }
 }

@@ -5,7 +5,6 @@ import dev.starling.cli.frame.CliCommand;
 import dev.starling.cli.frame.CommandFailed;
 import dev.starling.cli.frame.Console;
 import dev.starling.cli.frame.ExitCode;
-import dev.starling.cli.frame.FileErrors;
 import dev.starling.cli.frame.JsonLine;
 import dev.starling.cli.frame.Shell;
 import dev.starling.cli.frame.TerminalText;
@@ -14,6 +13,7 @@ import dev.starling.encoding.PeerId;
 import dev.starling.identity.Identity;
 import dev.starling.identity.KeyFormat;
 import dev.starling.identity.PublicKey;
+import dev.starling.net.FileProblems;
 import dev.starling.node.input.LineInput;
 import java.io.IOException;
 import java.nio.file.Path;
@@ -197,7 +197,7 @@ public final class KeyCommand extends CliCommand {
         try {
             return shell().worlds().keys().decode(shell().in().readNBytes(LineInput.BYTES_MAX), "stdin");
         } catch (IOException e) {
-            throw new CommandFailed("cannot read stdin: " + FileErrors.text(e));
+            throw new CommandFailed("cannot read stdin: " + FileProblems.text(e));
         }
     }
 

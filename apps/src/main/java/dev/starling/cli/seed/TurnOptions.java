@@ -3,7 +3,6 @@ package dev.starling.cli.seed;
 import dev.starling.cli.frame.CliCommand;
 import dev.starling.cli.frame.CommandEnvironment;
 import dev.starling.cli.frame.CommandFailed;
-import dev.starling.cli.frame.FileErrors;
 import dev.starling.cli.frame.JsonLine;
 import dev.starling.cli.frame.SecretFile;
 import dev.starling.cli.frame.TerminalText;
@@ -12,6 +11,7 @@ import dev.starling.core.Endpoint;
 import dev.starling.core.IpAddress;
 import dev.starling.identity.Hashes;
 import dev.starling.identity.Identity;
+import dev.starling.net.FileProblems;
 import dev.starling.net.disk.StagedFile;
 import dev.starling.turn.TurnServerMachine;
 import dev.starling.turn.TurnUsers;
@@ -187,7 +187,7 @@ final class TurnOptions {
             }
             StagedFile.replace(target, text.getBytes(StandardCharsets.UTF_8), StagedFile.Access.OWNER_ONLY);
         } catch (IOException e) {
-            throw new CommandFailed("cannot write the TURN credentials to " + file + ": " + FileErrors.text(e)
+            throw new CommandFailed("cannot write the TURN credentials to " + file + ": " + FileProblems.text(e)
                     + "; give --turn-credentials-file a file in a writable folder");
         }
     }

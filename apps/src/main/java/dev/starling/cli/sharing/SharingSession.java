@@ -4,7 +4,6 @@ import dev.starling.cli.frame.CommandFailed;
 import dev.starling.cli.frame.Console;
 import dev.starling.cli.frame.ExitCode;
 import dev.starling.cli.frame.FileAccess;
-import dev.starling.cli.frame.FileErrors;
 import dev.starling.cli.frame.JsonLine;
 import dev.starling.cli.frame.Shell;
 import dev.starling.cli.frame.StopSignal;
@@ -13,6 +12,7 @@ import dev.starling.cli.frame.TerminalText;
 import dev.starling.cli.transfer.Destination;
 import dev.starling.cli.transfer.TransferProgressLine;
 import dev.starling.display.SizeText;
+import dev.starling.net.FileProblems;
 import dev.starling.node.input.LineInput;
 import dev.starling.peer.PeerException;
 import dev.starling.peer.World;
@@ -183,7 +183,7 @@ final class SharingSession {
         } catch (StopSignal.Stopped over) {
             return;
         } catch (IOException e) {
-            console.note("cannot read stdin any more: " + FileErrors.text(e));
+            console.note("cannot read stdin any more: " + FileProblems.text(e));
         } catch (RuntimeException e) {
             stop.because(e);
         }

@@ -3,8 +3,8 @@ package dev.starling.cli.simulate;
 import dev.starling.cli.frame.BuildInfo;
 import dev.starling.cli.frame.CommandFailed;
 import dev.starling.cli.frame.Console;
-import dev.starling.cli.frame.FileErrors;
 import dev.starling.cli.frame.Shell;
+import dev.starling.net.FileProblems;
 import dev.starling.node.input.LineInput;
 import dev.starling.testbed.lab.Crew;
 import dev.starling.testbed.lab.Outcome;
@@ -59,7 +59,7 @@ final class GatheredPodResults implements Crew.Hand {
                     }
                 }
             } catch (IOException e) {
-                throw new CommandFailed("cannot read " + place + ": " + FileErrors.text(e));
+                throw new CommandFailed("cannot read " + place + ": " + FileProblems.text(e));
             }
         }
         if (all.others > 0) {

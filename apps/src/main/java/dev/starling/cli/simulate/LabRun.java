@@ -2,10 +2,10 @@ package dev.starling.cli.simulate;
 
 import dev.starling.cli.frame.CommandFailed;
 import dev.starling.cli.frame.Console;
-import dev.starling.cli.frame.FileErrors;
 import dev.starling.cli.frame.JsonLine;
 import dev.starling.cli.frame.Progress;
 import dev.starling.cli.frame.TerminalText;
+import dev.starling.net.FileProblems;
 import dev.starling.testbed.lab.Catalogue;
 import dev.starling.testbed.lab.Claim;
 import dev.starling.testbed.lab.Crew;
@@ -71,7 +71,7 @@ record LabRun(@Nullable Claim claim, Path out, boolean fresh) implements Distrib
         try {
             all(console, progress, crew);
         } catch (IOException e) {
-            throw new CommandFailed("cannot save the findings in " + out + ": " + FileErrors.text(e));
+            throw new CommandFailed("cannot save the findings in " + out + ": " + FileProblems.text(e));
         }
         return true;
     }

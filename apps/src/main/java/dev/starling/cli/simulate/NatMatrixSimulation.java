@@ -2,10 +2,10 @@ package dev.starling.cli.simulate;
 
 import dev.starling.cli.frame.CommandFailed;
 import dev.starling.cli.frame.Console;
-import dev.starling.cli.frame.FileErrors;
 import dev.starling.cli.frame.JsonLine;
 import dev.starling.cli.frame.Progress;
 import dev.starling.cli.frame.Shell;
+import dev.starling.net.FileProblems;
 import dev.starling.net.OutputFile;
 import dev.starling.testbed.nat.NatHeatMap;
 import dev.starling.testbed.nat.NatMatrix;
@@ -133,7 +133,7 @@ final class NatMatrixSimulation extends Simulation {
         try {
             OutputFile.replace(file, NatHeatMap.svg(matrix).getBytes(StandardCharsets.UTF_8));
         } catch (IOException e) {
-            throw new CommandFailed("cannot write " + file + ": " + FileErrors.text(e));
+            throw new CommandFailed("cannot write " + file + ": " + FileProblems.text(e));
         }
     }
 

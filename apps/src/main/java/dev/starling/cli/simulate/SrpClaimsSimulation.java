@@ -3,9 +3,9 @@ package dev.starling.cli.simulate;
 import dev.starling.cli.bench.FigureTable;
 import dev.starling.cli.frame.CommandFailed;
 import dev.starling.cli.frame.Console;
-import dev.starling.cli.frame.FileErrors;
 import dev.starling.cli.frame.Progress;
 import dev.starling.cli.frame.Shell;
+import dev.starling.net.FileProblems;
 import dev.starling.net.OutputFile;
 import dev.starling.testbed.srp.ClaimsReport;
 import dev.starling.testbed.srp.SrpClaims;
@@ -108,7 +108,7 @@ final class SrpClaimsSimulation extends Simulation {
         try {
             OutputFile.replace(report, findings.html(plan).getBytes(StandardCharsets.UTF_8));
         } catch (IOException e) {
-            throw new CommandFailed("cannot write " + report + ": " + FileErrors.text(e));
+            throw new CommandFailed("cannot write " + report + ": " + FileProblems.text(e));
         }
         console.note("report with plots: " + report);
         return table.end();

@@ -1,7 +1,7 @@
 package dev.starling.cli.testbed;
 
 import dev.starling.cli.frame.CommandFailed;
-import dev.starling.cli.frame.FileErrors;
+import dev.starling.net.FileProblems;
 import dev.starling.testbed.live.Control;
 import dev.starling.testbed.scenario.Recording;
 import java.io.BufferedWriter;
@@ -27,7 +27,7 @@ final class RecordingFile implements BiConsumer<Duration, Control>, AutoCloseabl
         try {
             return new RecordingFile(path, path == null ? null : new DeferredFile(path).writer());
         } catch (IOException e) {
-            throw new CommandFailed("cannot write the recording " + path + ": " + FileErrors.text(e));
+            throw new CommandFailed("cannot write the recording " + path + ": " + FileProblems.text(e));
         }
     }
 
@@ -56,7 +56,7 @@ final class RecordingFile implements BiConsumer<Duration, Control>, AutoCloseabl
             writer.newLine();
             writer.flush();
         } catch (IOException e) {
-            throw new CommandFailed("cannot write the recording " + path + ": " + FileErrors.text(e));
+            throw new CommandFailed("cannot write the recording " + path + ": " + FileProblems.text(e));
         }
     }
 
@@ -68,7 +68,7 @@ final class RecordingFile implements BiConsumer<Duration, Control>, AutoCloseabl
         try {
             writer.close();
         } catch (IOException e) {
-            throw new CommandFailed("cannot write the recording " + path + ": " + FileErrors.text(e));
+            throw new CommandFailed("cannot write the recording " + path + ": " + FileProblems.text(e));
         }
     }
 }

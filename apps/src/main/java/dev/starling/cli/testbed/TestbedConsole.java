@@ -1,11 +1,11 @@
 package dev.starling.cli.testbed;
 
 import dev.starling.cli.frame.Console;
-import dev.starling.cli.frame.FileErrors;
 import dev.starling.cli.frame.JsonLine;
 import dev.starling.cli.frame.Progress;
 import dev.starling.cli.frame.Shell;
 import dev.starling.cli.frame.StopSignal;
+import dev.starling.net.FileProblems;
 import dev.starling.node.input.LineInput;
 import dev.starling.testbed.MainJob;
 import dev.starling.testbed.live.ControlAnswer;
@@ -91,7 +91,7 @@ final class TestbedConsole {
                 console.note("stdin has ended, so no more commands are read; press Ctrl-C to stop");
             }
         } catch (IOException e) {
-            console.note("cannot read stdin any more: " + FileErrors.text(e));
+            console.note("cannot read stdin any more: " + FileProblems.text(e));
         }
     }
 

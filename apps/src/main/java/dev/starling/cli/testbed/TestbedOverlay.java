@@ -2,11 +2,11 @@ package dev.starling.cli.testbed;
 
 import dev.starling.cli.frame.Console;
 import dev.starling.cli.frame.ExitCode;
-import dev.starling.cli.frame.FileErrors;
 import dev.starling.cli.frame.JsonLine;
 import dev.starling.cli.frame.Progress;
 import dev.starling.cli.frame.Shell;
 import dev.starling.cli.frame.StopSignal;
+import dev.starling.net.FileProblems;
 import dev.starling.node.input.LineInput;
 import dev.starling.peer.World;
 import dev.starling.testbed.MainJob;
@@ -146,7 +146,7 @@ final class TestbedOverlay {
                 }
             }
         } catch (IOException e) {
-            console.note("cannot read stdin any more: " + FileErrors.text(e));
+            console.note("cannot read stdin any more: " + FileProblems.text(e));
         }
     }
 

@@ -3,10 +3,10 @@ package dev.starling.cli.testbed;
 import dev.starling.cli.frame.CommandFailed;
 import dev.starling.cli.frame.Console;
 import dev.starling.cli.frame.ExitCode;
-import dev.starling.cli.frame.FileErrors;
 import dev.starling.cli.frame.JsonLine;
 import dev.starling.cli.frame.Shell;
 import dev.starling.cli.testbed.ScenarioReporter.Outcome;
+import dev.starling.net.FileProblems;
 import dev.starling.net.disk.HomeFolder;
 import dev.starling.peer.World;
 import dev.starling.testbed.MainJob;
@@ -262,7 +262,7 @@ final class TestbedScenarios {
         } catch (IllegalArgumentException e) {
             throw new CommandFailed(name + " cannot be read: " + e.getMessage());
         } catch (IOException e) {
-            throw new CommandFailed("cannot read " + name + ": " + FileErrors.text(e));
+            throw new CommandFailed("cannot read " + name + ": " + FileProblems.text(e));
         }
     }
 

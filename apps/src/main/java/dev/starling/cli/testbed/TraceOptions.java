@@ -2,9 +2,9 @@ package dev.starling.cli.testbed;
 
 import dev.starling.cli.frame.CliCommand;
 import dev.starling.cli.frame.CommandFailed;
-import dev.starling.cli.frame.FileErrors;
 import dev.starling.cli.frame.FractionConverter;
 import dev.starling.cli.frame.Shell;
+import dev.starling.net.FileProblems;
 import dev.starling.peer.World;
 import dev.starling.testbed.JobTraces;
 import dev.starling.trace.JsonLinesExporter;
@@ -71,7 +71,7 @@ final class TraceOptions {
                 opened = new DeferredFile(file);
                 sinks.add(new JsonLinesExporter(opened.writer()));
             } catch (IOException e) {
-                throw new CommandFailed("cannot write " + file + ": " + FileErrors.text(e));
+                throw new CommandFailed("cannot write " + file + ": " + FileProblems.text(e));
             }
         }
         if (otlp != null) {
@@ -90,7 +90,7 @@ final class TraceOptions {
                 opened.begin();
             }
         } catch (IOException e) {
-            throw new CommandFailed("cannot write " + file + ": " + FileErrors.text(e));
+            throw new CommandFailed("cannot write " + file + ": " + FileProblems.text(e));
         }
     }
 

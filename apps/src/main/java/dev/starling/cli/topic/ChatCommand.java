@@ -8,7 +8,6 @@ import dev.starling.cli.frame.CommandFailed;
 import dev.starling.cli.frame.Console;
 import dev.starling.cli.frame.Durations;
 import dev.starling.cli.frame.ExitCode;
-import dev.starling.cli.frame.FileErrors;
 import dev.starling.cli.frame.JsonLine;
 import dev.starling.cli.frame.LineEditor;
 import dev.starling.cli.frame.Output;
@@ -20,6 +19,7 @@ import dev.starling.cli.session.HostSession;
 import dev.starling.cli.session.HostSettings;
 import dev.starling.documents.Documents;
 import dev.starling.documents.OpenDocument;
+import dev.starling.net.FileProblems;
 import dev.starling.node.input.LineInput;
 import dev.starling.peer.Connection;
 import dev.starling.peer.PeerException;
@@ -205,7 +205,7 @@ public final class ChatCommand extends CliCommand {
         try {
             Files.createDirectories(folder);
         } catch (IOException e) {
-            throw new CommandFailed("cannot create the folder " + into + " for --into: " + FileErrors.text(e));
+            throw new CommandFailed("cannot create the folder " + into + " for --into: " + FileProblems.text(e));
         }
     }
 
@@ -306,7 +306,7 @@ public final class ChatCommand extends CliCommand {
     private void read(HostSession session, Conversation conversation) {
         LineInput lines = new LineInput(shell().in());
         while (!conversation.isOver()) {
-            LineInput.Line line = session.await("input", () -> Optional.ofNullable(next(lines)))
+            LineInput.Line line = session.await("input", () -> Optional.ofNullable(LinePublisher.next(lines)))
                     .orElse(null);
             if (line == null) {
                 return;
@@ -354,13 +354,5 @@ public final class ChatCommand extends CliCommand {
                 + (settings.state() == null
                         ? "With --state they are stored until another peer joins."
                         : "They could not be stored in " + settings.state() + "."));
-    }
-
-    private static LineInput.@Nullable Line next(LineInput lines) {
-        try {
-            return lines.next();
-        } catch (IOException e) {
-            throw new CommandFailed("cannot read stdin: " + FileErrors.text(e));
-        }
     }
 }

@@ -1,9 +1,9 @@
 package dev.starling.cli.topic;
 
 import dev.starling.cli.frame.CommandFailed;
-import dev.starling.cli.frame.FileErrors;
 import dev.starling.cli.session.HostSession;
 import dev.starling.encoding.PeerId;
+import dev.starling.net.FileProblems;
 import dev.starling.node.input.LineInput;
 import dev.starling.peer.PeerException;
 import dev.starling.peer.Pending;
@@ -69,11 +69,11 @@ final class LinePublisher {
         return session.await("input", () -> Optional.ofNullable(next(in))).orElse(null);
     }
 
-    private static LineInput.@Nullable Line next(LineInput in) {
+    static LineInput.@Nullable Line next(LineInput in) {
         try {
             return in.next();
         } catch (IOException e) {
-            throw new CommandFailed("cannot read stdin: " + FileErrors.text(e));
+            throw new CommandFailed("cannot read stdin: " + FileProblems.text(e));
         }
     }
 

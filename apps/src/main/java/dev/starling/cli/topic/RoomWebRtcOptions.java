@@ -6,11 +6,11 @@ import dev.starling.chat.browser.YWebRtcMember;
 import dev.starling.cli.frame.CliCommand;
 import dev.starling.cli.frame.CommandFailed;
 import dev.starling.cli.frame.Console;
-import dev.starling.cli.frame.FileErrors;
 import dev.starling.cli.frame.JsonLine;
 import dev.starling.cli.session.HostSession;
 import dev.starling.cli.session.WebRtcSupport;
 import dev.starling.cli.terminal.QrCodeRenderer;
+import dev.starling.net.FileProblems;
 import dev.starling.net.OutputFile;
 import dev.starling.peer.Peer;
 import dev.starling.webrtc.WebRtc;
@@ -102,7 +102,7 @@ final class RoomWebRtcOptions {
                 OutputFile.replace(folder.resolve(file.getKey()), file.getValue());
             }
         } catch (IOException e) {
-            throw new CommandFailed("cannot write the page to " + folder + ": " + FileErrors.text(e));
+            throw new CommandFailed("cannot write the page to " + folder + ": " + FileProblems.text(e));
         }
         console.result(
                 () -> JsonLine.event("exported")

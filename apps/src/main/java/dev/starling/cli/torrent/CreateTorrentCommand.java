@@ -7,9 +7,9 @@ import dev.starling.cli.frame.CommandFailed;
 import dev.starling.cli.frame.Console;
 import dev.starling.cli.frame.ExitCode;
 import dev.starling.cli.frame.FileAccess;
-import dev.starling.cli.frame.FileErrors;
 import dev.starling.cli.frame.Progress;
 import dev.starling.cli.frame.Shell;
+import dev.starling.net.FileProblems;
 import dev.starling.net.disk.StagedFile;
 import dev.starling.net.torrent.FileMessages;
 import dev.starling.peer.PeerException;
@@ -120,7 +120,7 @@ public final class CreateTorrentCommand extends CliCommand {
             throw new CommandFailed(
                     e.getFile() + " already exists and is not overwritten; choose another name with --output");
         } catch (IOException e) {
-            throw new CommandFailed("cannot write the torrent file: " + FileErrors.text(e));
+            throw new CommandFailed("cannot write the torrent file: " + FileProblems.text(e));
         } catch (PeerException | IllegalArgumentException e) {
             throw new CommandFailed(String.valueOf(e.getMessage()));
         } finally {

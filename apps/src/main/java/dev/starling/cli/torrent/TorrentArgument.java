@@ -4,9 +4,9 @@ import dev.starling.bittorrent.Magnet;
 import dev.starling.bittorrent.Metainfo;
 import dev.starling.cli.frame.CliCommand;
 import dev.starling.cli.frame.CommandFailed;
-import dev.starling.cli.frame.FileErrors;
 import dev.starling.cli.frame.PastedCommand;
 import dev.starling.core.Endpoint;
+import dev.starling.net.FileProblems;
 import dev.starling.net.torrent.FileSelection;
 import dev.starling.peer.http.UrlText;
 import dev.starling.text.Texts;
@@ -103,7 +103,7 @@ sealed interface TorrentArgument {
         } catch (NoSuchFileException e) {
             throw new CommandFailed("the torrent file \"" + file + "\" does not exist; check the path");
         } catch (IOException e) {
-            throw new CommandFailed("cannot read the torrent file \"" + file + "\": " + FileErrors.text(e));
+            throw new CommandFailed("cannot read the torrent file \"" + file + "\": " + FileProblems.text(e));
         } catch (IllegalArgumentException | ArithmeticException e) {
             throw new CommandFailed("cannot use \"" + file + "\": " + e.getMessage() + ADVICE);
         }

@@ -148,10 +148,6 @@ final class TorrentSession implements AutoCloseable {
         return client;
     }
 
-    StopSignal stop() {
-        return stop;
-    }
-
     /** Waits for a result without a timeout. */
     <T> T await(String what, Pending<T> pending) {
         return await(what, () -> pending.await(LONG).orElseThrow());

@@ -2,9 +2,9 @@ package dev.starling.cli.transfer;
 
 import dev.starling.cli.frame.CommandFailed;
 import dev.starling.cli.frame.FileAccess;
-import dev.starling.cli.frame.FileErrors;
 import dev.starling.cli.frame.PathConverter;
 import dev.starling.cli.frame.Shell;
+import dev.starling.net.FileProblems;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -44,7 +44,7 @@ public record Destination(Path path, boolean folder) {
             try {
                 Files.createDirectories(whole);
             } catch (IOException e) {
-                throw new CommandFailed("cannot make the folder " + path + ": " + FileErrors.text(e));
+                throw new CommandFailed("cannot make the folder " + path + ": " + FileProblems.text(e));
             }
         }
         boolean folder = Files.isDirectory(whole);

@@ -1,10 +1,10 @@
 package dev.starling.cli.transfer;
 
 import dev.starling.cli.frame.CommandFailed;
-import dev.starling.cli.frame.FileErrors;
 import dev.starling.cli.frame.Output;
 import dev.starling.cli.frame.Shell;
 import dev.starling.cli.frame.TerminalSafeOutputStream;
+import dev.starling.net.FileProblems;
 import dev.starling.net.disk.OwnerOnly;
 import dev.starling.net.disk.TemporaryPath;
 import java.io.IOException;
@@ -34,7 +34,7 @@ final class Spool implements AutoCloseable {
             temporary = TemporaryPath.in(parent);
             folder = Files.createDirectory(temporary.path(), OwnerOnly.folder());
         } catch (IOException e) {
-            throw new CommandFailed("cannot create a temporary folder in " + parent + ": " + FileErrors.text(e)
+            throw new CommandFailed("cannot create a temporary folder in " + parent + ": " + FileProblems.text(e)
                     + "; name another place with TMPDIR");
         }
     }
@@ -63,8 +63,8 @@ final class Spool implements AutoCloseable {
             }
             return file;
         } catch (IOException e) {
-            throw new CommandFailed("cannot copy " + (stdin ? STDIN : pipe) + " to " + file + ": " + FileErrors.text(e)
-                    + "; TMPDIR names the folder for this copy");
+            throw new CommandFailed("cannot copy " + (stdin ? STDIN : pipe) + " to " + file + ": "
+                    + FileProblems.text(e) + "; TMPDIR names the folder for this copy");
         }
     }
 
@@ -91,7 +91,7 @@ final class Spool implements AutoCloseable {
         try {
             temporary.close();
         } catch (IOException e) {
-            throw new CommandFailed("cannot remove the temporary folder " + folder + ": " + FileErrors.text(e));
+            throw new CommandFailed("cannot remove the temporary folder " + folder + ": " + FileProblems.text(e));
         }
     }
 }

@@ -1,6 +1,5 @@
 package dev.starling.compute;
 
-import java.io.ByteArrayOutputStream;
 import java.nio.charset.StandardCharsets;
 import java.util.Arrays;
 
@@ -11,10 +10,6 @@ final class WasmWriter {
 
     private byte[] bytes = new byte[256];
     private int length;
-
-    int length() {
-        return length;
-    }
 
     WasmWriter u8(int value) {
         if (length == bytes.length) {
@@ -76,10 +71,6 @@ final class WasmWriter {
             bytes[offset + i] = (byte) ((left & 0x7f) | (i < PLACEHOLDER_BYTES - 1 ? 0x80 : 0));
             left >>= 7;
         }
-    }
-
-    void writeTo(ByteArrayOutputStream out) {
-        out.write(bytes, 0, length);
     }
 
     byte[] toArray() {

@@ -138,10 +138,6 @@ public final class Document {
         observed = true;
     }
 
-    boolean isCollecting() {
-        return collecting;
-    }
-
     /**
      * Returns the root text with this name, and creates it if necessary. All replicas that use the name share it.
      *

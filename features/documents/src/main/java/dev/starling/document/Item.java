@@ -97,11 +97,6 @@ final class Item extends Struct {
     }
 
     @Nullable
-    StructId origin() {
-        return originClient == null ? null : new StructId(originClient, originClock);
-    }
-
-    @Nullable
     StructId rightOrigin() {
         return rightClient == null ? null : new StructId(rightClient, rightClock);
     }

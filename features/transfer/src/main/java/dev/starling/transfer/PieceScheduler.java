@@ -141,10 +141,6 @@ final class PieceScheduler {
         }
     }
 
-    synchronized int members() {
-        return members.size();
-    }
-
     /** Returns the number of pieces that a receiver has. */
     synchronized int has(Receiver member) {
         return member.has.cardinality();

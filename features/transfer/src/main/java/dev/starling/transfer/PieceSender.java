@@ -46,10 +46,6 @@ final class PieceSender {
         scheduler = new PieceScheduler(host, listing.pieces(), receivers);
     }
 
-    PieceScheduler scheduler() {
-        return scheduler;
-    }
-
     /** A callback for the number of pieces that a receiver has. */
     interface ProgressListener {
         void has(int pieces, int kept);

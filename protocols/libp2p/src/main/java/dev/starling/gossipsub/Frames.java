@@ -94,11 +94,6 @@ public final class Frames implements Machine<LayerInput, LayerOutput<GossipVersi
         return Bytes.wrap(out);
     }
 
-    /** Returns the RPC size limit that corresponds to the given message size limit. */
-    static int bytesFor(int messageBytesMax) {
-        return messageBytesMax + HEAD_BYTES_MAX;
-    }
-
     @Override
     public void handle(LayerInput input, Env<? super LayerOutput<GossipVersion>> env) {
         switch (input) {

@@ -1,7 +1,6 @@
 package dev.starling.gossipsub;
 
 import dev.starling.core.Bytes;
-import dev.starling.core.Env;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.LinkedHashMap;
@@ -69,9 +68,5 @@ final class IWantPromises {
             all.remove(promise);
             return all.isEmpty() ? null : all;
         });
-    }
-
-    long nextNs() {
-        return deadlines.isEmpty() ? Env.NEVER : deadlines.values().iterator().next();
     }
 }

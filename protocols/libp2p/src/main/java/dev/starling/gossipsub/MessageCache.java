@@ -123,8 +123,4 @@ final class MessageCache {
     boolean isEmpty() {
         return messages.isEmpty();
     }
-
-    long bytes() {
-        return bytes;
-    }
 }

@@ -46,11 +46,6 @@ final class RoutingTable {
         return size;
     }
 
-    /** Returns the number of buckets up to the deepest one that has been used. */
-    int depth() {
-        return buckets.size();
-    }
-
     private KBucket bucket(KadKey key) {
         int common = Math.min(self.commonBits(key), KadKey.BITS - 1);
         while (buckets.size() <= common) {

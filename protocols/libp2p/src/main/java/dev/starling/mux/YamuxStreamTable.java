@@ -64,10 +64,6 @@ final class YamuxStreamTable {
         return inbound;
     }
 
-    int unacked() {
-        return unacked;
-    }
-
     /** Returns the sum of all receive windows. */
     long windowBytes() {
         return windowBytes;

@@ -49,10 +49,6 @@ public final class PeerBook {
         this.config = config;
     }
 
-    PeerBookConfig config() {
-        return config;
-    }
-
     // ---- addresses
 
     /**

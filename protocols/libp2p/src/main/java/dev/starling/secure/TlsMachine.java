@@ -319,10 +319,6 @@ public final class TlsMachine implements Machine<LayerInput, LayerOutput<Secured
         }
     }
 
-    TlsSetup setup() {
-        return setup;
-    }
-
     /** Returns the total size of the buffers. */
     int bufferBytes() {
         return reader.capacity() + writer.capacity();

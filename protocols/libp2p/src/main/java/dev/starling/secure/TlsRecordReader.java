@@ -175,11 +175,6 @@ final class TlsRecordReader {
         return messages.next();
     }
 
-    /** Returns whether an incomplete record or handshake message has been received. */
-    boolean hasPartialInput() {
-        return frames.midFrame() || messages.midMessage();
-    }
-
     /** Sizes the buffer according to the recent records. */
     private void ensureCapacity(int recordBytes) {
         int bytes = gathered + recordBytes;

@@ -171,10 +171,6 @@ public final class Questions<T> {
         return inFlight.size();
     }
 
-    void clear() {
-        inFlight.clear();
-    }
-
     /** Returns the time at which {@link #again} next has work to do. */
     public long nextNs() {
         long next = Env.NEVER;

@@ -117,10 +117,6 @@ final class JoinedGroups {
         return false;
     }
 
-    Collection<Group> all() {
-        return List.copyOf(byId.values());
-    }
-
     Collection<GroupId> ids() {
         return byId.keySet();
     }

@@ -229,9 +229,4 @@ final class SyncPushQueue {
         offered.clear();
         count = 0;
     }
-
-    /** Returns the number of queued packets for all peers. */
-    int waiting() {
-        return count;
-    }
 }

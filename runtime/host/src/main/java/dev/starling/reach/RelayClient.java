@@ -25,7 +25,6 @@ import dev.starling.relay.RelayMessage;
 import dev.starling.relay.RelayStatus;
 import dev.starling.relay.RelayTalk;
 import java.time.Duration;
-import java.util.LinkedHashMap;
 import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
@@ -411,12 +410,5 @@ public final class RelayClient implements HostProtocol, Transport {
         public void cancel() {
             cancelled = true;
         }
-    }
-
-    /** Returns the circuit addresses of each reservation, by the relay's peer id. */
-    Map<PeerId, List<Multiaddr>> reservations() {
-        Map<PeerId, List<Multiaddr>> all = new LinkedHashMap<>();
-        reservationsByRelay.forEach((relay, reservation) -> all.put(relay, reservation.addresses()));
-        return all;
     }
 }

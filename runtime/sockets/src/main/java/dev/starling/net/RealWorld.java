@@ -7,6 +7,7 @@ import dev.starling.net.discovery.DnsSettings;
 import dev.starling.net.discovery.MdnsOptions;
 import dev.starling.net.loop.NettyCheck;
 import dev.starling.net.quic.QuicTransport;
+import dev.starling.net.socket.Uninterruptibly;
 import dev.starling.net.tcp.IoLoops;
 import dev.starling.net.tcp.LinkOptions;
 import dev.starling.net.tls.WebTlsOptions;
@@ -305,7 +306,7 @@ public final class RealWorld implements World {
             closers.add(Thread.ofVirtual().name("starling-closing").start(peer::close));
         }
         handlers.close();
-        closers.forEach(RealWorld::join);
+        closers.forEach(closer -> Uninterruptibly.await(closer::join));
         datagrams.forEach(UdpDatagramDriver::close);
         IoLoops made = madeIoLoops();
         if (made != null) {
@@ -313,21 +314,6 @@ public final class RealWorld implements World {
         }
         ended = true;
         ending.close();
-    }
-
-    private static void join(Thread closer) {
-        boolean interrupted = false;
-        while (true) {
-            try {
-                closer.join();
-                break;
-            } catch (InterruptedException e) {
-                interrupted = true;
-            }
-        }
-        if (interrupted) {
-            Thread.currentThread().interrupt();
-        }
     }
 
     /** Returns the logger. It is looked up only when needed, because that adds 8 ms to the start. */

@@ -44,10 +44,6 @@ final class WaitPoints {
         waiting.forEach(Point::signal);
     }
 
-    boolean isClosed() {
-        return closed;
-    }
-
     /**
      * Throws if a thread keeps waiting in a closed world. A handler that mistakes the immediate return for a timeout
      * would otherwise spin forever.

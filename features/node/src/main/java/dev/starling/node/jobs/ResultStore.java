@@ -1,12 +1,11 @@
 package dev.starling.node.jobs;
 
+import dev.starling.identity.Hashes;
 import dev.starling.peer.PeerException;
 import dev.starling.programs.jobs.SettledUnit;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
-import java.security.MessageDigest;
-import java.security.NoSuchAlgorithmException;
 import java.util.HashMap;
 import java.util.HexFormat;
 import java.util.List;
@@ -133,11 +132,7 @@ public final class ResultStore {
     }
 
     private static String digest(byte[] input) {
-        try {
-            byte[] all = MessageDigest.getInstance("SHA-256").digest(input);
-            return HexFormat.of().formatHex(all, 0, DIGEST_BYTES);
-        } catch (NoSuchAlgorithmException e) {
-            throw new IllegalStateException("each JVM has SHA-256", e);
-        }
+        byte[] all = Hashes.sha256(input);
+        return HexFormat.of().formatHex(all, 0, DIGEST_BYTES);
     }
 }

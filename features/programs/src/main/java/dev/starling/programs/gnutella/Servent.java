@@ -255,11 +255,6 @@ public final class Servent implements AutoCloseable {
                 .toList();
     }
 
-    /** Returns the advertised address. */
-    public Endpoint told() {
-        return advertised;
-    }
-
     /** Returns a connector for downloading a file from a query hit. */
     public SourceConnector connector(GnutellaMessage.QueryHit hit, long index) {
         return pushes.connector(

@@ -7,6 +7,7 @@ import dev.starling.core.Bytes;
 import dev.starling.core.OverlayInput;
 import dev.starling.core.OverlayOutput;
 import dev.starling.encoding.PeerId;
+import dev.starling.identity.Hashes;
 import dev.starling.peer.PeerException;
 import dev.starling.peer.Pending;
 import dev.starling.peer.Stream;
@@ -21,8 +22,6 @@ import dev.starling.work.WorkMessage;
 import dev.starling.work.WorkMessage.Why;
 import java.io.IOException;
 import java.io.UncheckedIOException;
-import java.security.MessageDigest;
-import java.security.NoSuchAlgorithmException;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
@@ -113,11 +112,7 @@ public final class Job implements AutoCloseable {
     }
 
     static Bytes digest(byte[] program) {
-        try {
-            return Bytes.wrap(MessageDigest.getInstance("SHA-256").digest(program));
-        } catch (NoSuchAlgorithmException e) {
-            throw new IllegalStateException("each JVM has SHA-256", e);
-        }
+        return Bytes.wrap(Hashes.sha256(program));
     }
 
     /**

@@ -5,6 +5,7 @@ import dev.starling.compute.ProgramRefused;
 import dev.starling.core.Bytes;
 import dev.starling.core.OverlayInput;
 import dev.starling.core.OverlayOutput;
+import dev.starling.identity.Hashes;
 import dev.starling.peer.protocol.ProtocolHost;
 import dev.starling.programs.jobs.Programs.Running;
 import dev.starling.work.Answer;
@@ -15,8 +16,6 @@ import dev.starling.work.WorkMessage.Why;
 import dev.starling.work.WorkerMachine;
 import java.io.IOException;
 import java.nio.ByteBuffer;
-import java.security.MessageDigest;
-import java.security.NoSuchAlgorithmException;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
@@ -279,16 +278,11 @@ final class UnitExecutor implements AutoCloseable {
      * Returns the digest by which results are compared. It excludes standard error, which may be truncated in transit.
      */
     static Answer answer(Outcome outcome) {
-        try {
-            MessageDigest digest = MessageDigest.getInstance("SHA-256");
-            digest.update(ByteBuffer.allocate(5)
-                    .put((byte) outcome.kind().ordinal())
-                    .putInt(outcome.code())
-                    .array());
-            return new Answer(Bytes.wrap(digest.digest(outcome.output())), outcome.fuel());
-        } catch (NoSuchAlgorithmException e) {
-            throw new IllegalStateException("each JVM has SHA-256", e);
-        }
+        byte[] status = ByteBuffer.allocate(5)
+                .put((byte) outcome.kind().ordinal())
+                .putInt(outcome.code())
+                .array();
+        return new Answer(Bytes.wrap(Hashes.sha256(status, outcome.output())), outcome.fuel());
     }
 
     /** Returns a process for a job. Returns null if the program was discarded when its submitter disconnected. */

@@ -34,11 +34,6 @@ public final class DhtMachine implements Machine<DatagramInput<DhtCommand>, Data
                 false, tableV6, new QueryHandler(false, table, tableV6, secret.toArray()), privateAddresses);
     }
 
-    /** Returns the number of nodes in the routing tables. */
-    public int size() {
-        return table.size() + tableV6.size();
-    }
-
     @Override
     public long deadlineNs() {
         return Math.min(network.deadlineNs(), networkV6.deadlineNs());

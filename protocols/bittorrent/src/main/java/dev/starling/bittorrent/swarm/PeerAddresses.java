@@ -132,8 +132,4 @@ final class PeerAddresses {
     void forget(Endpoint at) {
         known.remove(at);
     }
-
-    int size() {
-        return known.size();
-    }
 }

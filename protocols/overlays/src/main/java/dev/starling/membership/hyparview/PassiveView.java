@@ -25,10 +25,6 @@ final class PassiveView {
         return peers.at(index);
     }
 
-    boolean contains(int peer) {
-        return peers.contains(peer);
-    }
-
     void remove(int peer) {
         peers.remove(peer);
     }

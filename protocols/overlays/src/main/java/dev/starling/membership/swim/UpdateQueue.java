@@ -32,10 +32,6 @@ final class UpdateQueue {
         this.max = max;
     }
 
-    int size() {
-        return byMember.size();
-    }
-
     /** Adds an update, replacing any earlier update about the same member. */
     void add(Update update) {
         QueuedUpdate before = byMember.get(update.member());

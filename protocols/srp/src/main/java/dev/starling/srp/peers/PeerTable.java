@@ -78,10 +78,6 @@ public final class PeerTable {
         return byEndpoint.get(endpoint);
     }
 
-    public int size() {
-        return byId.size();
-    }
-
     public Collection<KnownPeer> all() {
         return byId.values();
     }

@@ -1,5 +1,6 @@
 package dev.starling.sim.crowd;
 
+import dev.starling.sim.random.RandomStreams;
 import java.util.random.RandomGenerator;
 
 /** One SplitMix64 random stream for each peer, in eight bytes each. One peer's stream is selected at a time. */
@@ -24,6 +25,6 @@ final class PeerRandoms implements RandomGenerator {
     public long nextLong() {
         long state = states[peer];
         states[peer] = state + 0x9e3779b97f4a7c15L;
-        return RunSeeds.mix(state);
+        return RandomStreams.mix(state);
     }
 }

@@ -1,5 +1,7 @@
 package dev.starling.sim.crowd;
 
+import static dev.starling.sim.random.RandomStreams.mix;
+
 import java.util.SplittableRandom;
 
 /** The independent random streams of one run. An extra draw in one stream does not affect the others. */
@@ -38,13 +40,5 @@ public final class RunSeeds {
 
     private SplittableRandom stream(int purpose) {
         return new SplittableRandom(mix(mix(seed) + purpose));
-    }
-
-    /** Applies the finalizer of SplitMix64. */
-    static long mix(long x) {
-        long z = x + 0x9e3779b97f4a7c15L;
-        z = (z ^ (z >>> 30)) * 0xbf58476d1ce4e5b9L;
-        z = (z ^ (z >>> 27)) * 0x94d049bb133111ebL;
-        return z ^ (z >>> 31);
     }
 }

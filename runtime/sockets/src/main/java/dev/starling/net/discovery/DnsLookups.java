@@ -1,9 +1,9 @@
 package dev.starling.net.discovery;
 
-import dev.starling.core.Endpoint;
 import dev.starling.core.IpAddress;
 import dev.starling.discovery.DnsaddrInput;
 import dev.starling.discovery.DnsaddrOutput;
+import dev.starling.net.socket.SocketAddresses;
 import io.netty.buffer.ByteBuf;
 import io.netty.channel.EventLoop;
 import io.netty.channel.socket.nio.NioDatagramChannel;
@@ -18,10 +18,7 @@ import io.netty.resolver.dns.DnsNameResolverChannelStrategy;
 import io.netty.resolver.dns.SequentialDnsServerAddressStreamProvider;
 import io.netty.util.ReferenceCountUtil;
 import io.netty.util.concurrent.Future;
-import java.net.InetAddress;
-import java.net.InetSocketAddress;
 import java.net.SocketException;
-import java.net.UnknownHostException;
 import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
 import java.util.List;
@@ -56,18 +53,10 @@ final class DnsLookups implements AutoCloseable {
                 .ndots(1);
         if (!settings.servers().isEmpty()) {
             builder.nameServerProvider(new SequentialDnsServerAddressStreamProvider(
-                    settings.servers().stream().map(DnsLookups::address).toList()));
+                    settings.servers().stream().map(SocketAddresses::of).toList()));
         }
         resolver = builder.build();
         system = settings.servers().isEmpty() ? new SystemResolver(loop) : null;
-    }
-
-    private static InetSocketAddress address(Endpoint server) {
-        try {
-            return new InetSocketAddress(InetAddress.getByAddress(server.ip().toArray()), server.port());
-        } catch (UnknownHostException fourOrSixteenBytesAreNeverUnknown) {
-            throw new IllegalStateException(fourOrSixteenBytesAreNeverUnknown);
-        }
     }
 
     /**

@@ -2,6 +2,7 @@ package dev.starling.net.discovery;
 
 import dev.starling.discovery.DnsaddrOutput;
 import dev.starling.encoding.Multiaddr;
+import dev.starling.net.socket.Uninterruptibly;
 import io.netty.channel.EventLoop;
 import io.netty.channel.EventLoopGroup;
 import io.netty.channel.MultiThreadIoEventLoopGroup;
@@ -43,11 +44,6 @@ public final class DnsResolver implements AutoCloseable {
         EventLoopGroup group = new MultiThreadIoEventLoopGroup(
                 1, new DefaultThreadFactory("starling-dns", true), NioIoHandler.newFactory());
         return new DnsResolver(group, group.next(), settings);
-    }
-
-    /** Returns a resolver on an existing NIO event loop, which stays open when the resolver is closed. */
-    public static DnsResolver on(EventLoop loop, DnsSettings settings) {
-        return new DnsResolver(null, loop, settings);
     }
 
     /**
@@ -110,25 +106,10 @@ public final class DnsResolver implements AutoCloseable {
             end.run();
         } else {
             loop.execute(end);
-            await(ended);
+            Uninterruptibly.await(ended::await);
         }
         if (owned != null) {
             owned.shutdownGracefully(0, 1, TimeUnit.SECONDS);
-        }
-    }
-
-    private static void await(CountDownLatch latch) {
-        boolean interrupted = false;
-        while (true) {
-            try {
-                latch.await();
-                break;
-            } catch (InterruptedException e) {
-                interrupted = true;
-            }
-        }
-        if (interrupted) {
-            Thread.currentThread().interrupt();
         }
     }
 }

@@ -33,11 +33,6 @@ public record TcpConnector(
     private static final long ATTEMPT_DELAY_MS = 250;
     private static final IpAddress LOOPBACK = IpAddress.parse("127.0.0.1");
 
-    /** Returns a connector for URLs that the user has named: it uses the environment's proxy and allows every address. */
-    public static TcpConnector fromEnvironment(Duration timeout) {
-        return new TcpConnector(new ProxySettings(System.getenv()), ip -> true, Optional.empty(), timeout);
-    }
-
     /**
      * Returns a connected channel in blocking mode, without TLS.
      *

@@ -1,6 +1,7 @@
 package dev.starling.net.loop;
 
 import dev.starling.net.socket.BindErrors;
+import dev.starling.net.socket.Uninterruptibly;
 import dev.starling.net.udp.BufferedSecureRandom;
 import dev.starling.peer.PeerException;
 import io.netty.buffer.PooledByteBufAllocator;
@@ -112,25 +113,7 @@ public final class EventLoops implements AutoCloseable {
             }
             loop.shutdownGracefully(0, SHUTDOWN_TIMEOUT.toMillis(), TimeUnit.MILLISECONDS);
         }
-        boolean interrupted = false;
-        for (Thread thread : threads) {
-            interrupted |= join(thread);
-        }
-        if (interrupted) {
-            Thread.currentThread().interrupt();
-        }
-    }
-
-    /** Waits for the thread, because a loop reports its termination while the thread is still releasing buffers. */
-    private static boolean join(Thread thread) {
-        boolean interrupted = false;
-        while (true) {
-            try {
-                thread.join();
-                return interrupted;
-            } catch (InterruptedException e) {
-                interrupted = true;
-            }
-        }
+        // A loop reports its termination while its thread is still releasing buffers.
+        threads.forEach(thread -> Uninterruptibly.await(thread::join));
     }
 }

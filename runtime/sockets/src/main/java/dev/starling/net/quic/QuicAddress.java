@@ -4,13 +4,9 @@ import dev.starling.core.IpAddress;
 import dev.starling.encoding.Multiaddr;
 import dev.starling.encoding.Multiaddr.Component;
 import dev.starling.encoding.MultiaddrProtocol;
+import dev.starling.net.socket.SocketAddresses;
 import io.netty.channel.socket.SocketProtocolFamily;
-import java.net.Inet6Address;
-import java.net.InetAddress;
 import java.net.InetSocketAddress;
-import java.net.NetworkInterface;
-import java.net.SocketException;
-import java.net.UnknownHostException;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
@@ -58,21 +54,7 @@ record QuicAddress(IpAddress ip, String zone, int port) {
      * @throws IllegalArgumentException if this machine has no interface with the zone's name
      */
     InetSocketAddress socket() {
-        try {
-            byte[] address = ip.toArray();
-            if (zone.isEmpty()) {
-                return new InetSocketAddress(InetAddress.getByAddress(address), port);
-            }
-            NetworkInterface through = NetworkInterface.getByName(zone);
-            if (through == null) {
-                throw new IllegalArgumentException(
-                        "this machine has no network interface \"" + zone + "\" (see: ip addr)");
-            }
-            return new InetSocketAddress(Inet6Address.getByAddress(null, address, through), port);
-        } catch (UnknownHostException | SocketException e) {
-            throw new IllegalArgumentException(
-                    "no address through the interface \"" + zone + "\": " + e.getMessage(), e);
-        }
+        return SocketAddresses.of(ip, zone, port);
     }
 
     Multiaddr multiaddr() {

@@ -2,6 +2,7 @@ package dev.starling.net.store;
 
 import dev.starling.core.Bytes;
 import dev.starling.core.Env;
+import dev.starling.net.socket.Uninterruptibly;
 import dev.starling.peer.PeerStore;
 import dev.starling.peer.Shelf;
 import dev.starling.srp.SrpPacket;
@@ -251,18 +252,7 @@ public final class FolderStore implements PeerStore {
         } finally {
             lock.unlock();
         }
-        boolean interrupted = false;
-        while (true) {
-            try {
-                thread.join();
-                break;
-            } catch (InterruptedException e) {
-                interrupted = true;
-            }
-        }
-        if (interrupted) {
-            Thread.currentThread().interrupt();
-        }
+        Uninterruptibly.await(thread::join);
         onClose.run();
     }
 

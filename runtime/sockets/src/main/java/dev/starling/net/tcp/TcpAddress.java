@@ -6,14 +6,10 @@ import dev.starling.core.IpAddress;
 import dev.starling.encoding.Multiaddr;
 import dev.starling.encoding.Multiaddr.Component;
 import dev.starling.encoding.MultiaddrProtocol;
+import dev.starling.net.socket.SocketAddresses;
 import io.netty.channel.socket.SocketProtocolFamily;
 import java.net.IDN;
-import java.net.Inet6Address;
-import java.net.InetAddress;
 import java.net.InetSocketAddress;
-import java.net.NetworkInterface;
-import java.net.SocketException;
-import java.net.UnknownHostException;
 import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
 import java.util.List;
@@ -155,21 +151,7 @@ record TcpAddress(IpAddress ip, String zone, int port, Kind kind, String server,
     }
 
     InetSocketAddress socket() {
-        try {
-            byte[] address = ip.toArray();
-            if (zone.isEmpty()) {
-                return new InetSocketAddress(InetAddress.getByAddress(address), port);
-            }
-            NetworkInterface through = NetworkInterface.getByName(zone);
-            if (through == null) {
-                throw new IllegalArgumentException(
-                        "this machine has no network interface \"" + zone + "\" (see: ip addr)");
-            }
-            return new InetSocketAddress(Inet6Address.getByAddress(null, address, through), port);
-        } catch (UnknownHostException | SocketException e) {
-            throw new IllegalArgumentException(
-                    "no address through the interface \"" + zone + "\": " + e.getMessage(), e);
-        }
+        return SocketAddresses.of(ip, zone, port);
     }
 
     TcpAddress at(IpAddress otherIp, int otherPort) {

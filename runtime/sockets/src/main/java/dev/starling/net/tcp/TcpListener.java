@@ -121,12 +121,6 @@ final class TcpListener extends ChannelInboundHandlerAdapter implements Listenin
         SocketLinkDriver.await(done, List.of(loop));
     }
 
-    /** Starts to close the listener without waiting for the port to be released. */
-    void end() {
-        forget();
-        channel.close();
-    }
-
     private void forget() {
         if (channel.localAddress() != null) {
             driver.ports.forget(channel.localAddress().getPort());

@@ -8,6 +8,7 @@ import dev.starling.core.IpAddress;
 import dev.starling.core.Machine;
 import dev.starling.core.Triage;
 import dev.starling.net.socket.BindErrors;
+import dev.starling.net.socket.Uninterruptibly;
 import dev.starling.peer.PeerException;
 import java.io.IOException;
 import java.nio.channels.SelectionKey;
@@ -128,7 +129,7 @@ public final class DatagramLoop<C, E> implements AutoCloseable {
         loop.setDaemon(true);
         thread = loop;
         loop.start();
-        await(started);
+        Uninterruptibly.await(started::await);
     }
 
     /** Queues a command. Returns false if the loop is closed or the queue is full; the latter is counted. */
@@ -208,22 +209,7 @@ public final class DatagramLoop<C, E> implements AutoCloseable {
         }
         selector.wakeup();
         if (!isLoopThread()) {
-            await(ended);
-        }
-    }
-
-    private static void await(CountDownLatch latch) {
-        boolean interrupted = false;
-        while (true) {
-            try {
-                latch.await();
-                break;
-            } catch (InterruptedException e) {
-                interrupted = true;
-            }
-        }
-        if (interrupted) {
-            Thread.currentThread().interrupt();
+            Uninterruptibly.await(ended::await);
         }
     }
 

@@ -2,9 +2,8 @@ package dev.starling.net.udp;
 
 import dev.starling.core.Endpoint;
 import dev.starling.core.IpAddress;
-import java.net.InetAddress;
+import dev.starling.net.socket.SocketAddresses;
 import java.net.InetSocketAddress;
-import java.net.UnknownHostException;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -37,7 +36,7 @@ final class EndpointCache {
         if (known != null && endpoint.equals(targets[slot])) {
             return known;
         }
-        InetSocketAddress made = addressOf(endpoint);
+        InetSocketAddress made = SocketAddresses.of(endpoint);
         targets[slot] = endpoint;
         targetAddresses[slot] = made;
         return made;
@@ -49,13 +48,5 @@ final class EndpointCache {
 
     static Endpoint endpointOf(InetSocketAddress address) {
         return new Endpoint(IpAddress.of(address.getAddress().getAddress()), address.getPort());
-    }
-
-    static InetSocketAddress addressOf(Endpoint endpoint) {
-        try {
-            return new InetSocketAddress(InetAddress.getByAddress(endpoint.ip().toArray()), endpoint.port());
-        } catch (UnknownHostException impossible) {
-            throw new IllegalStateException(impossible);
-        }
     }
 }

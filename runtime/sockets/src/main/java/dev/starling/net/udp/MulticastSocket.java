@@ -2,6 +2,7 @@ package dev.starling.net.udp;
 
 import dev.starling.core.Endpoint;
 import dev.starling.core.IpAddress;
+import dev.starling.net.socket.SocketAddresses;
 import java.io.IOException;
 import java.net.InetAddress;
 import java.net.NetworkInterface;
@@ -36,7 +37,7 @@ final class MulticastSocket {
             }
             channel.setOption(StandardSocketOptions.SO_RCVBUF, bufferBytes);
             Endpoint any = new Endpoint(IpAddress.of(new byte[v4 ? 4 : 16]), group.port());
-            channel.bind(EndpointCache.addressOf(any));
+            channel.bind(SocketAddresses.of(any));
             channel.setOption(StandardSocketOptions.IP_MULTICAST_IF, on);
             channel.setOption(StandardSocketOptions.IP_MULTICAST_TTL, TTL);
             channel.setOption(StandardSocketOptions.IP_MULTICAST_LOOP, true);

@@ -1,6 +1,7 @@
 package dev.starling.net.udp;
 
 import dev.starling.core.Endpoint;
+import dev.starling.net.socket.SocketAddresses;
 import java.io.IOException;
 import java.net.InetSocketAddress;
 import java.net.SocketOption;
@@ -22,7 +23,7 @@ record UdpSocket(int number, DatagramChannel channel, Endpoint local) {
             channel.configureBlocking(false);
             trySet(channel, StandardSocketOptions.SO_RCVBUF, bufferBytes);
             trySet(channel, StandardSocketOptions.SO_SNDBUF, bufferBytes);
-            channel.bind(EndpointCache.addressOf(to));
+            channel.bind(SocketAddresses.of(to));
             Endpoint local = EndpointCache.endpointOf((InetSocketAddress) channel.getLocalAddress());
             return new UdpSocket(number, channel, local);
         } catch (IOException | RuntimeException e) {
@@ -37,10 +38,5 @@ record UdpSocket(int number, DatagramChannel channel, Endpoint local) {
         } catch (IOException | UnsupportedOperationException ignored) {
             // A smaller buffer only causes more drops, which are counted.
         }
-    }
-
-    /** Returns the size of the receive buffer, as the kernel accounts it. */
-    int receiveBufferBytes() throws IOException {
-        return channel.getOption(StandardSocketOptions.SO_RCVBUF);
     }
 }

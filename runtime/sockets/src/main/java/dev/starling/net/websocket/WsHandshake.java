@@ -1,10 +1,9 @@
 package dev.starling.net.websocket;
 
+import dev.starling.identity.Hashes;
 import dev.starling.net.http.HttpException;
 import dev.starling.net.http.HttpHead;
 import java.nio.charset.StandardCharsets;
-import java.security.MessageDigest;
-import java.security.NoSuchAlgorithmException;
 import java.util.Base64;
 import java.util.List;
 import java.util.random.RandomGenerator;
@@ -27,13 +26,8 @@ public final class WsHandshake {
 
     /** Returns the Sec-WebSocket-Accept value for a key. */
     public static String accept(String key) {
-        try {
-            MessageDigest sha1 = MessageDigest.getInstance("SHA-1");
-            byte[] digest = sha1.digest((key + ACCEPT_SUFFIX).getBytes(StandardCharsets.ISO_8859_1));
-            return Base64.getEncoder().encodeToString(digest);
-        } catch (NoSuchAlgorithmException e) {
-            throw new IllegalStateException("every JDK has SHA-1", e);
-        }
+        byte[] digest = Hashes.sha1((key + ACCEPT_SUFFIX).getBytes(StandardCharsets.ISO_8859_1));
+        return Base64.getEncoder().encodeToString(digest);
     }
 
     public static String request(String host, String target, String key) {

@@ -152,10 +152,6 @@ public final class KadNetwork implements CrowdWatch<KadFrame, KadOutput.Tell> {
         pendingQueries.values().removeIf(query -> query.peer == peer);
     }
 
-    public int members() {
-        return online.size();
-    }
-
     public void runTo(int tick) {
         crowd.runTo(tick);
     }

@@ -43,10 +43,6 @@ public final class KeySpace {
         }
     }
 
-    public int size() {
-        return keys.length;
-    }
-
     public KadKey key(int peer) {
         return new KadKey(keys[peer], 0, 0, 0);
     }

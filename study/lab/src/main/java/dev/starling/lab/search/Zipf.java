@@ -29,11 +29,6 @@ public final class Zipf {
         return rank == 0 ? cumulative[0] : cumulative[rank] - cumulative[rank - 1];
     }
 
-    /** Returns the total probability of the first {@code ranks} ranks. */
-    double shareOfFirst(int ranks) {
-        return ranks == 0 ? 0 : cumulative[Math.min(ranks, cumulative.length) - 1];
-    }
-
     public int draw(SplittableRandom random) {
         int found = Arrays.binarySearch(cumulative, random.nextDouble());
         return Math.min(found < 0 ? -found - 1 : found + 1, cumulative.length - 1);

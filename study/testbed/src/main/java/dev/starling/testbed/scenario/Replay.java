@@ -65,25 +65,18 @@ public final class Replay {
             for (Moment moment : recording.controls()) {
                 // Time commands affect only the recorded times of the others.
                 if (!LiveTestbed.aboutTime(moment.control())) {
-                    until(world, testbed, moment.at());
+                    ScenarioRun.until(world, testbed, moment.at());
                     asked.add(
                             new StartedCommand(ControlText.format(moment.control()), testbed.begin(moment.control())));
                 }
             }
-            until(world, testbed, recording.lasted());
+            ScenarioRun.until(world, testbed, recording.lasted());
             for (StartedCommand each : asked) {
                 listener.accept(each.line, each.answer.getNow(LiveTestbed.UNANSWERED));
             }
             String hash = world instanceof SimulatedWorld simulated ? simulated.traceHash() : "";
             boolean exact = !hash.isEmpty() && hash.equals(recording.traceHash());
             return new Result(exact, hash, world.elapsed(), job.summary());
-        }
-    }
-
-    private static void until(World world, LiveTestbed testbed, Duration moment) {
-        Duration left = moment.minus(world.elapsed());
-        if (left.isPositive()) {
-            testbed.idle(left);
         }
     }
 }

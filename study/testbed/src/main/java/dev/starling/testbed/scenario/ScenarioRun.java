@@ -107,7 +107,7 @@ public final class ScenarioRun {
         }
     }
 
-    private static void until(World world, LiveTestbed testbed, Duration moment) {
+    static void until(World world, LiveTestbed testbed, Duration moment) {
         Duration left = moment.minus(world.elapsed());
         if (left.isPositive()) {
             testbed.idle(left);
