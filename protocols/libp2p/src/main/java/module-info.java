@@ -30,4 +30,6 @@ module dev.starling.libp2p {
     exports dev.starling.resources;
     exports dev.starling.secure;
     exports dev.starling.swarm;
+    exports dev.starling.secure.struct to
+            dev.starling.webrtc;
 }

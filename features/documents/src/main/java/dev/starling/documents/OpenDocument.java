@@ -48,11 +48,6 @@ public final class OpenDocument implements AutoCloseable {
     private static final int MESSAGE_BYTES_MAX = 48 << 10;
 
     private static final long TICK_NS = 1_000_000_000L;
-    /** The interval for synchronizing with a random neighbour, in case an update was lost. */
-    private static final long SYNC_INTERVAL_NS = 30 * TICK_NS;
-
-    /** The time that an announced update may take to reach this peer's neighbours. */
-    private static final long FETCH_NS = 16 * TICK_NS;
 
     private static final int CLIENT_BITS = 32;
     private static final byte UPDATE = 0;
@@ -84,19 +79,14 @@ public final class OpenDocument implements AutoCloseable {
     private final Document document;
     private final HashRandom random;
     private final UnannouncedUpdates unannounced = new UnannouncedUpdates();
-    private final RetryTimer gap = new RetryTimer(SYNC_INTERVAL_NS);
-    private final RetryTimer fetching = new RetryTimer(SYNC_INTERVAL_NS);
+    private final SyncSchedule schedule = new SyncSchedule();
     private final Map<String, History> histories = new LinkedHashMap<>();
     private final List<GroupReplicator> groups = new ArrayList<>();
-    /** The neighbour that announced a long update. It is queried until the time in the next field. */
-    private @Nullable PeerId fetchFrom;
 
-    private long fetchUntilNs = Long.MIN_VALUE;
     /** The part of the last remote update that was new to this replica. */
     private byte @Nullable [] lastRemoteUpdate;
 
     private long nowNs;
-    private long compareNs;
     private boolean stopped;
     private int opened;
     private @Nullable Presence presence;
@@ -352,10 +342,7 @@ public final class OpenDocument implements AutoCloseable {
             }
             case ANNOUNCEMENT -> {
                 synchronized (lock) {
-                    // A neighbour may forward the announcement before it has the update, so the request is repeated.
-                    fetchFrom = message.via();
-                    fetchUntilNs = nowNs + FETCH_NS;
-                    fetching.isDue(false, nowNs);
+                    schedule.onAnnouncement(message.via(), nowNs);
                 }
                 sync.schedule(message.via());
             }
@@ -430,16 +417,7 @@ public final class OpenDocument implements AutoCloseable {
                 ephemeral.connectToNeighbours(neighbours, now);
             }
             sync.syncWithNew(neighbours);
-            PeerId announcer = fetchFrom;
-            if (fetching.isDue(now < fetchUntilNs, now) && announcer != null) {
-                sync.schedule(announcer);
-            }
-            boolean lacking = gap.isDue(document.hasPendingUpdates(), now);
-            if (!neighbours.isEmpty() && (lacking || now >= compareNs)) {
-                compareNs = now + SYNC_INTERVAL_NS;
-                PeerId any = neighbours.get(random.nextInt(neighbours.size()));
-                sync.schedule(any);
-            }
+            schedule.tick(now, document.hasPendingUpdates(), neighbours, random, sync::schedule);
         }
         timer.at(now + TICK_NS);
     }

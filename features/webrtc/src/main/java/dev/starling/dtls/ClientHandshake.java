@@ -1,5 +1,6 @@
 package dev.starling.dtls;
 
+import dev.starling.secure.struct.TlsStructWriter;
 import java.util.List;
 import java.util.random.RandomGenerator;
 
@@ -27,31 +28,33 @@ final class ClientHandshake extends Handshake {
     }
 
     private void sendHello(byte[] cookie) {
-        StructWriter extensions = new StructWriter()
+        TlsStructWriter extensions = new TlsStructWriter()
                 .number(2, SUPPORTED_GROUPS)
-                .vector(2, new StructWriter().codes(KeyShare.GROUPS).toArray())
+                .opaque(2, new TlsStructWriter().codes(KeyShare.GROUPS).toArray())
                 .number(2, EC_POINT_FORMATS)
-                .vector(2, new byte[] {1, 0})
+                .opaque(2, new byte[] {1, 0})
                 .number(2, SIGNATURE_ALGORITHMS)
-                .vector(2, new StructWriter().codes(RemoteKey.SCHEMES).toArray())
+                .opaque(2, new TlsStructWriter().codes(RemoteKey.SCHEMES).toArray())
                 .number(2, USE_SRTP)
-                .vector(2, new StructWriter().codes(SRTP_PROFILES).number(1, 0).toArray())
+                .opaque(
+                        2,
+                        new TlsStructWriter().codes(SRTP_PROFILES).number(1, 0).toArray())
                 .number(2, EXTENDED_MASTER_SECRET)
-                .vector(2, new byte[0])
+                .opaque(2, new byte[0])
                 .number(2, RENEGOTIATION_INFO)
-                .vector(2, new byte[1]);
+                .opaque(2, new byte[1]);
         // A hello that was answered with a cookie is not part of the transcript (RFC 6347 §4.2.6).
         transcript.reset();
         send(
                 HandshakeMessage.CLIENT_HELLO,
-                new StructWriter()
+                new TlsStructWriter()
                         .number(2, RecordLayer.DTLS_1_2)
-                        .raw(clientRandom)
-                        .vector(1, new byte[0])
-                        .vector(1, cookie)
+                        .bytes(clientRandom)
+                        .opaque(1, new byte[0])
+                        .opaque(1, cookie)
                         .codes(SUITES)
-                        .vector(1, new byte[1])
-                        .vector(2, extensions.toArray()));
+                        .opaque(1, new byte[1])
+                        .opaque(2, extensions.toArray()));
     }
 
     @Override
@@ -109,10 +112,10 @@ final class ClientHandshake extends Handshake {
                     "the server selected the group " + group + ", but only X25519 and P-256 are supported");
         }
         serverKeyShare = body.vector(1).rest();
-        byte[] parameters = new StructWriter()
+        byte[] parameters = new TlsStructWriter()
                 .number(1, curveType)
                 .number(2, group)
-                .vector(1, serverKeyShare)
+                .opaque(1, serverKeyShare)
                 .toArray();
         remoteKey().verify(body, signedParameters(parameters));
         expected = HandshakeMessage.CERTIFICATE_REQUEST;
@@ -130,9 +133,9 @@ final class ClientHandshake extends Handshake {
         KeyShare share = new KeyShare(group, random);
         byte[] premasterSecret = share.agree(serverKeyShare);
         sendCertificate();
-        send(HandshakeMessage.CLIENT_KEY_EXCHANGE, new StructWriter().vector(1, share.publicKey()));
+        send(HandshakeMessage.CLIENT_KEY_EXCHANGE, new TlsStructWriter().opaque(1, share.publicKey()));
         deriveKeys(premasterSecret, true);
-        send(HandshakeMessage.CERTIFICATE_VERIFY, sign(new StructWriter(), transcript.toByteArray()));
+        send(HandshakeMessage.CERTIFICATE_VERIFY, sign(new TlsStructWriter(), transcript.toByteArray()));
         sendFinished("client finished");
         expected = HandshakeMessage.FINISHED;
     }

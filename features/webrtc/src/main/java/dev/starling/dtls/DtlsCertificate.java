@@ -4,6 +4,7 @@ import dev.starling.core.Bytes;
 import dev.starling.identity.Hashes;
 import dev.starling.identity.Identity;
 import dev.starling.identity.P256;
+import dev.starling.secure.struct.TlsStructWriter;
 import java.nio.ByteBuffer;
 import java.util.Arrays;
 import java.util.random.RandomGenerator;
@@ -80,12 +81,12 @@ public final class DtlsCertificate {
 
     private static Bytes element(int tag, Bytes... parts) {
         byte[] content = Bytes.concat(parts).shared();
-        StructWriter out = new StructWriter().number(1, tag);
+        TlsStructWriter out = new TlsStructWriter().number(1, tag);
         int lengthBytes = content.length < 0x100 ? 1 : 2;
         if (content.length >= 0x80) {
             out.number(1, 0x80 | lengthBytes);
         }
-        return Bytes.wrap(out.vector(lengthBytes, content).toArray());
+        return Bytes.wrap(out.opaque(lengthBytes, content).toArray());
     }
 
     /** Returns the SHA-256 fingerprint. */

@@ -2,6 +2,7 @@ package dev.starling.dtls;
 
 import dev.starling.core.Endpoint;
 import dev.starling.identity.Hashes;
+import dev.starling.secure.struct.TlsStructWriter;
 import java.security.MessageDigest;
 import java.util.Arrays;
 import java.util.random.RandomGenerator;
@@ -70,9 +71,9 @@ public final class DtlsCookies {
     }
 
     private byte[] cookie(Endpoint from, byte[] random, long period) {
-        byte[] bound = new StructWriter()
+        byte[] bound = new TlsStructWriter()
                 .number(8, period)
-                .vector(1, from.ip().toArray())
+                .opaque(1, from.ip().toArray())
                 .number(2, from.port())
                 .toArray();
         return Arrays.copyOf(Hashes.hmacSha256(secret, bound, random), COOKIE_BYTES);
@@ -80,9 +81,9 @@ public final class DtlsCookies {
 
     private static byte[] helloVerifyRequest(long recordSequence, int messageSequence, byte[] cookie) {
         // The RFC prescribes version 1.0 in this message, whichever version is negotiated afterwards.
-        byte[] body = new StructWriter()
+        byte[] body = new TlsStructWriter()
                 .number(2, RecordLayer.DTLS_1_0)
-                .vector(1, cookie)
+                .opaque(1, cookie)
                 .toArray();
         byte[] message = new HandshakeMessage(HandshakeMessage.HELLO_VERIFY_REQUEST, messageSequence, body).encoded();
         return RecordLayer.plain(RecordLayer.HANDSHAKE, RecordLayer.DTLS_1_0, recordSequence, message);

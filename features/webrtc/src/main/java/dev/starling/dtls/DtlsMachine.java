@@ -1,6 +1,7 @@
 package dev.starling.dtls;
 
 import dev.starling.core.Env;
+import dev.starling.secure.struct.TlsStructWriter;
 import java.nio.ByteBuffer;
 import java.util.Arrays;
 import java.util.List;
@@ -216,15 +217,15 @@ public final class DtlsMachine {
 
     /** Sends the current flight in one datagram. With our certificate, no flight exceeds 800 bytes. */
     private void transmitFlight(Env<?> env) {
-        StructWriter datagram = new StructWriter();
+        TlsStructWriter datagram = new TlsStructWriter();
         for (HandshakeMessage message : flight) {
             byte[] encoded = message.encoded();
             if (message.type() == HandshakeMessage.FINISHED) {
-                datagram.raw(records.plain(RecordLayer.CHANGE_CIPHER_SPEC, new byte[] {1}));
-                datagram.raw(records.seal(RecordLayer.HANDSHAKE, encoded, encoded.length));
+                datagram.bytes(records.plain(RecordLayer.CHANGE_CIPHER_SPEC, new byte[] {1}));
+                datagram.bytes(records.seal(RecordLayer.HANDSHAKE, encoded, encoded.length));
                 sealsAlerts = true;
             } else {
-                datagram.raw(records.plain(RecordLayer.HANDSHAKE, encoded));
+                datagram.bytes(records.plain(RecordLayer.HANDSHAKE, encoded));
             }
         }
         flightSentNs = env.nowNs();

@@ -2,6 +2,7 @@ package dev.starling.dtls;
 
 import dev.starling.core.Bytes;
 import dev.starling.identity.Hashes;
+import dev.starling.secure.struct.TlsStructWriter;
 import java.io.ByteArrayOutputStream;
 import java.security.MessageDigest;
 import java.util.ArrayList;
@@ -69,7 +70,7 @@ abstract sealed class Handshake permits ClientHandshake, ServerHandshake {
         return flight;
     }
 
-    final void send(int type, StructWriter body) {
+    final void send(int type, TlsStructWriter body) {
         HandshakeMessage message = new HandshakeMessage(type, nextSequence++, body.toArray());
         transcript.writeBytes(message.encoded());
         outbox.add(message);
@@ -120,8 +121,9 @@ abstract sealed class Handshake permits ClientHandshake, ServerHandshake {
     }
 
     final void sendCertificate() {
-        byte[] chain = new StructWriter().vector(3, certificate.der().shared()).toArray();
-        send(HandshakeMessage.CERTIFICATE, new StructWriter().vector(3, chain));
+        byte[] chain =
+                new TlsStructWriter().opaque(3, certificate.der().shared()).toArray();
+        send(HandshakeMessage.CERTIFICATE, new TlsStructWriter().opaque(3, chain));
     }
 
     final void receiveCertificate(StructReader body) throws DtlsException {
@@ -152,28 +154,29 @@ abstract sealed class Handshake permits ClientHandshake, ServerHandshake {
     }
 
     /** Appends a digitally-signed structure. */
-    final StructWriter sign(StructWriter out, byte[] signed) {
-        return out.number(2, RemoteKey.ECDSA_SHA256).vector(2, certificate.sign(signed));
+    final TlsStructWriter sign(TlsStructWriter out, byte[] signed) {
+        return out.number(2, RemoteKey.ECDSA_SHA256).opaque(2, certificate.sign(signed));
     }
 
     /** Returns the bytes that the signature of a ServerKeyExchange covers. */
     final byte[] signedParameters(byte[] parameters) {
-        return new StructWriter()
-                .raw(clientRandom)
-                .raw(serverRandom)
-                .raw(parameters)
+        return new TlsStructWriter()
+                .bytes(clientRandom)
+                .bytes(serverRandom)
+                .bytes(parameters)
                 .toArray();
     }
 
     /** Derives the keys. The transcript must end with ClientKeyExchange (RFC 7627 §4). */
     final void deriveKeys(byte[] premasterSecret, boolean client) {
         masterSecret = prf(premasterSecret, "extended master secret", transcriptHash(), MASTER_SECRET_BYTES);
-        byte[] randoms = new StructWriter().raw(serverRandom).raw(clientRandom).toArray();
+        byte[] randoms =
+                new TlsStructWriter().bytes(serverRandom).bytes(clientRandom).toArray();
         records.installKeys(prf(masterSecret, "key expansion", randoms, RecordLayer.KEY_BLOCK_BYTES), client);
     }
 
     final void sendFinished(String label) {
-        send(HandshakeMessage.FINISHED, new StructWriter().raw(verifyData(label)));
+        send(HandshakeMessage.FINISHED, new TlsStructWriter().bytes(verifyData(label)));
     }
 
     final void receiveFinished(HandshakeMessage message, String label) throws DtlsException {
@@ -195,13 +198,15 @@ abstract sealed class Handshake permits ClientHandshake, ServerHandshake {
 
     /** The pseudorandom function with SHA-256 (RFC 5246 §5). */
     private static byte[] prf(byte[] secret, String label, byte[] seed, int length) {
-        byte[] labelled =
-                new StructWriter().raw(Bytes.utf8(label).shared()).raw(seed).toArray();
-        StructWriter out = new StructWriter();
+        byte[] labelled = new TlsStructWriter()
+                .bytes(Bytes.utf8(label).shared())
+                .bytes(seed)
+                .toArray();
+        TlsStructWriter out = new TlsStructWriter();
         byte[] chained = labelled;
         while (out.length() < length) {
             chained = Hashes.hmacSha256(secret, chained);
-            out.raw(Hashes.hmacSha256(secret, chained, labelled));
+            out.bytes(Hashes.hmacSha256(secret, chained, labelled));
         }
         return Arrays.copyOf(out.toArray(), length);
     }

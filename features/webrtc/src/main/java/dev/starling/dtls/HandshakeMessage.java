@@ -1,5 +1,7 @@
 package dev.starling.dtls;
 
+import dev.starling.secure.struct.TlsStructWriter;
+
 /** A whole handshake message (RFC 6347 §4.2.2). */
 record HandshakeMessage(int type, int sequence, byte[] body) {
     static final int CLIENT_HELLO = 1;
@@ -15,12 +17,12 @@ record HandshakeMessage(int type, int sequence, byte[] body) {
 
     /** Returns the message as a single fragment, which is also its form in the transcript (§4.2.6). */
     byte[] encoded() {
-        return new StructWriter()
+        return new TlsStructWriter()
                 .number(1, type)
                 .number(3, body.length)
                 .number(2, sequence)
                 .number(3, 0)
-                .vector(3, body)
+                .opaque(3, body)
                 .toArray();
     }
 }

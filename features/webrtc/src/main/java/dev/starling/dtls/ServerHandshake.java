@@ -1,5 +1,6 @@
 package dev.starling.dtls;
 
+import dev.starling.secure.struct.TlsStructWriter;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
@@ -84,11 +85,11 @@ final class ServerHandshake extends Handshake {
         sendKeyExchange(group, random);
         send(
                 HandshakeMessage.CERTIFICATE_REQUEST,
-                new StructWriter()
-                        .vector(1, CERTIFICATE_TYPES)
+                new TlsStructWriter()
+                        .opaque(1, CERTIFICATE_TYPES)
                         .codes(RemoteKey.SCHEMES)
                         .number(2, 0));
-        send(HandshakeMessage.SERVER_HELLO_DONE, new StructWriter());
+        send(HandshakeMessage.SERVER_HELLO_DONE, new TlsStructWriter());
     }
 
     private static List<Integer> codes(@Nullable StructReader extension) throws DtlsException {
@@ -106,39 +107,39 @@ final class ServerHandshake extends Handshake {
     }
 
     private void sendHello(Map<Integer, StructReader> offered, boolean renegotiationSignal) throws DtlsException {
-        StructWriter extensions =
-                new StructWriter().number(2, EXTENDED_MASTER_SECRET).number(2, 0);
+        TlsStructWriter extensions =
+                new TlsStructWriter().number(2, EXTENDED_MASTER_SECRET).number(2, 0);
         if (renegotiationSignal || offered.containsKey(RENEGOTIATION_INFO)) {
-            extensions.number(2, RENEGOTIATION_INFO).vector(2, new byte[1]);
+            extensions.number(2, RENEGOTIATION_INFO).opaque(2, new byte[1]);
         }
         if (offered.containsKey(EC_POINT_FORMATS)) {
-            extensions.number(2, EC_POINT_FORMATS).vector(2, new byte[] {1, 0});
+            extensions.number(2, EC_POINT_FORMATS).opaque(2, new byte[] {1, 0});
         }
         // No media is sent, so any profile will do. pion closes a connection for which none was negotiated.
         List<Integer> profiles = codes(offered.get(USE_SRTP));
         if (!profiles.isEmpty()) {
-            byte[] selected = new StructWriter()
+            byte[] selected = new TlsStructWriter()
                     .codes(profiles.subList(0, 1))
                     .number(1, 0)
                     .toArray();
-            extensions.number(2, USE_SRTP).vector(2, selected);
+            extensions.number(2, USE_SRTP).opaque(2, selected);
         }
         send(
                 HandshakeMessage.SERVER_HELLO,
-                new StructWriter()
+                new TlsStructWriter()
                         .number(2, RecordLayer.DTLS_1_2)
-                        .raw(serverRandom)
-                        .vector(1, new byte[0])
+                        .bytes(serverRandom)
+                        .opaque(1, new byte[0])
                         .number(2, ECDHE_ECDSA_AES_128_GCM)
                         .number(1, 0)
-                        .vector(2, extensions.toArray()));
+                        .opaque(2, extensions.toArray()));
     }
 
     private void sendKeyExchange(int group, RandomGenerator random) {
         KeyShare generated = new KeyShare(group, random);
         share = generated;
-        StructWriter parameters =
-                new StructWriter().number(1, NAMED_CURVE).number(2, group).vector(1, generated.publicKey());
+        TlsStructWriter parameters =
+                new TlsStructWriter().number(1, NAMED_CURVE).number(2, group).opaque(1, generated.publicKey());
         send(HandshakeMessage.SERVER_KEY_EXCHANGE, sign(parameters, signedParameters(parameters.toArray())));
     }
 }

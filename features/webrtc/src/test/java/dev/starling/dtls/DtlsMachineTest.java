@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import dev.starling.core.Bytes;
 import dev.starling.core.Env;
 import dev.starling.identity.Identity;
+import dev.starling.secure.struct.TlsStructWriter;
 import dev.starling.testing.TestEnv;
 import java.io.ByteArrayInputStream;
 import java.security.cert.CertificateFactory;
@@ -104,10 +105,10 @@ final class DtlsMachineTest {
         byte[] whole = client.sent.remove();
         byte[] body = Arrays.copyOfRange(whole, 25, whole.length);
         for (int[] range : new int[][] {{40, body.length}, {0, 30}, {20, 50}}) {
-            byte[] fragment = new StructWriter()
-                    .raw(Arrays.copyOfRange(whole, 13, 19))
+            byte[] fragment = new TlsStructWriter()
+                    .bytes(Arrays.copyOfRange(whole, 13, 19))
                     .number(3, range[0])
-                    .vector(3, Arrays.copyOfRange(body, range[0], range[1]))
+                    .opaque(3, Arrays.copyOfRange(body, range[0], range[1]))
                     .toArray();
             client.sent.add(RecordLayer.plain(RecordLayer.HANDSHAKE, RecordLayer.DTLS_1_0, range[0], fragment));
         }

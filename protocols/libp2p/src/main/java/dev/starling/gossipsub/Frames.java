@@ -15,8 +15,6 @@ import java.util.List;
  * An oversized RPC is skipped and the stream stays open, because a peer that loses its stream may never open another.
  */
 public final class Frames implements Machine<LayerInput, LayerOutput<GossipVersion>> {
-    /** The allowance for framing: one field tag and two length prefixes. */
-    private static final int HEAD_BYTES_MAX = 1 + 2 * Varint.BYTES_MAX;
 
     private static final byte MESSAGE_TAG = 2 << 3 | 2;
 

@@ -8,6 +8,7 @@ import dev.starling.identity.HostCertificate;
 import dev.starling.identity.RemoteCertificate;
 import dev.starling.identity.Sha256;
 import dev.starling.identity.SignatureScheme;
+import dev.starling.secure.struct.TlsStructWriter;
 import java.security.MessageDigest;
 import java.util.ArrayList;
 import java.util.List;

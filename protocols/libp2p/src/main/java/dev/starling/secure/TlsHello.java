@@ -2,6 +2,7 @@ package dev.starling.secure;
 
 import dev.starling.core.Bytes;
 import dev.starling.identity.SignatureScheme;
+import dev.starling.secure.struct.TlsStructWriter;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;

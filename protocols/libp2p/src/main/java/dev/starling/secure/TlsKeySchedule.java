@@ -3,6 +3,7 @@ package dev.starling.secure;
 import static java.nio.charset.StandardCharsets.US_ASCII;
 
 import dev.starling.identity.Hashes;
+import dev.starling.secure.struct.TlsStructWriter;
 import java.util.Arrays;
 
 /** The TLS 1.3 key schedule with SHA-256 and without pre-shared keys (RFC 8446 §7.1). */

@@ -1,6 +1,7 @@
 package dev.starling.secure;
 
 import dev.starling.core.Env;
+import dev.starling.secure.struct.TlsStructWriter;
 import java.util.List;
 import java.util.Optional;
 

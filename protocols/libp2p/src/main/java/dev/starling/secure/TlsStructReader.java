@@ -1,6 +1,6 @@
 package dev.starling.secure;
 
-import java.util.Arrays;
+import dev.starling.secure.struct.StructCursor;
 import java.util.SortedMap;
 import java.util.TreeMap;
 
@@ -8,17 +8,22 @@ import java.util.TreeMap;
  * Decodes structures in the TLS presentation language (RFC 8446 §3). Truncated or overlong data fails with
  * {@code bad-message}.
  */
-final class TlsStructReader {
+final class TlsStructReader extends StructCursor<TlsException> {
     private static final int EXTENSIONS_MAX = 64;
 
-    private final byte[] in;
-    private final int end;
-    private int at;
-
     private TlsStructReader(byte[] in, int from, int end) {
-        this.in = in;
-        at = from;
-        this.end = end;
+        super(in, from, end);
+    }
+
+    @Override
+    protected TlsException truncated(int neededBytes) {
+        return TlsException.malformed(
+                "a field of a TLS message needs " + neededBytes + " bytes, but only " + (end - at) + " are left");
+    }
+
+    @Override
+    protected TlsException overlong() {
+        return TlsException.malformed((end - at) + " unexpected bytes follow the last field of a TLS message");
     }
 
     /** Returns a reader for the body of a handshake message, which follows the type and the length. */
@@ -30,55 +35,18 @@ final class TlsStructReader {
         return new TlsStructReader(bytes, 0, bytes.length);
     }
 
-    boolean hasMore() {
-        return at < end;
-    }
-
-    /** Checks that no bytes remain after the last field. */
-    void finish() throws TlsException {
-        if (at != end) {
-            throw TlsException.malformed((end - at) + " unexpected bytes follow the last field of a TLS message");
-        }
-    }
-
-    /** Reads an unsigned number of up to three bytes. */
-    int number(int bytes) throws TlsException {
-        require(bytes);
-        int value = 0;
-        for (int i = 0; i < bytes; i++) {
-            value = value << 8 | (in[at++] & 0xff);
-        }
-        return value;
-    }
-
-    byte[] bytes(int count) throws TlsException {
-        require(count);
-        at += count;
-        return Arrays.copyOfRange(in, at - count, at);
-    }
-
-    private void require(int count) throws TlsException {
-        if (count > end - at) {
-            throw TlsException.malformed(
-                    "a field of a TLS message needs " + count + " bytes, but only " + (end - at) + " are left");
-        }
-    }
-
     /** Reads a vector with a length prefix of {@code lengthBytes}, and returns a reader for its content. */
     TlsStructReader vector(int lengthBytes, int min) throws TlsException {
         int length = number(lengthBytes);
         if (length < min) {
             throw TlsException.malformed("a list in a TLS message has " + length + " bytes; the minimum is " + min);
         }
-        require(length);
-        at += length;
-        return new TlsStructReader(in, at - length, at);
+        return new TlsStructReader(in, skip(length), at);
     }
 
     /** Reads a vector with a length prefix of {@code lengthBytes}, and returns its content. */
     byte[] opaque(int lengthBytes, int min) throws TlsException {
-        TlsStructReader content = vector(lengthBytes, min);
-        return content.bytes(content.end - content.at);
+        return vector(lengthBytes, min).rest();
     }
 
     /** Reads a vector of 16-bit numbers, and returns whether it contains {@code wanted}. */

@@ -3,6 +3,7 @@ package dev.starling.secure;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.starling.core.Bytes;
+import dev.starling.secure.struct.TlsStructWriter;
 import java.util.Arrays;
 import java.util.List;
 import java.util.function.Consumer;

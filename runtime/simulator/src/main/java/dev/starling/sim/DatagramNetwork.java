@@ -2,6 +2,7 @@ package dev.starling.sim;
 
 import dev.starling.core.Endpoint;
 import dev.starling.core.IpAddress;
+import dev.starling.sim.link.PacketType;
 import dev.starling.sim.random.RandomStreams;
 import java.util.Optional;
 import java.util.SplittableRandom;

@@ -8,6 +8,7 @@ import dev.starling.sim.NatFlows.Mapping;
 import dev.starling.sim.NatFlows.MappingKey;
 import dev.starling.sim.NatFlows.Reservation;
 import dev.starling.sim.NatFlows.Slot;
+import dev.starling.sim.link.PacketType;
 import dev.starling.sim.random.RandomStreams;
 import java.util.HashMap;
 import java.util.LinkedHashMap;

@@ -3,6 +3,7 @@ package dev.starling.sim;
 import dev.starling.core.Endpoint;
 import dev.starling.core.IpAddress;
 import dev.starling.doors.PortService;
+import dev.starling.sim.link.PacketType;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;

@@ -5,6 +5,7 @@ import dev.starling.core.IpAddress;
 import dev.starling.doors.Door;
 import dev.starling.doors.PortService;
 import dev.starling.doors.PortTable;
+import dev.starling.sim.link.PacketType;
 import dev.starling.sim.random.RandomStreams;
 import java.util.Objects;
 import java.util.OptionalInt;

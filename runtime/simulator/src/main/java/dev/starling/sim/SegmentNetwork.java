@@ -1,6 +1,7 @@
 package dev.starling.sim;
 
 import dev.starling.core.Endpoint;
+import dev.starling.sim.link.PacketType;
 import dev.starling.sim.random.RandomStreams;
 import dev.starling.sim.tcp.TcpConnection;
 import dev.starling.sim.tcp.TcpNetwork;

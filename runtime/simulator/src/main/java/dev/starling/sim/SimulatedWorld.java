@@ -58,26 +58,14 @@ public final class SimulatedWorld implements World {
 
     private boolean endAsked;
     private final RandomGenerator identities;
-    private final RandomGenerator kinds;
+    private final PeerPlacement placement;
     private final Map<Peer, OpenPeer> peers = new LinkedHashMap<>();
-    private IntFunction<NatKind> natOfPeer;
-    private @Nullable NatKind next;
-    private @Nullable Set<Integer> nextTcpOut;
-    private @Nullable Carrier carrier;
-    private @Nullable SimHost beside;
-    private boolean variety;
-    private NatConfig.@Nullable Doors portMappingSupport;
-    private int perHome = 1;
-    private @Nullable SimHost home;
-    private int atHome;
-    private int number;
 
     private SimulatedWorld(long seed) {
         simulator = new Simulator(seed, LinkModel.DEFAULT);
         handlers = new HandlerScheduler(simulator.time(), WATCHDOG);
         identities = simulator.random("identities", 0);
-        kinds = simulator.random("nat kinds", 0);
-        natOfPeer = peer -> NatKind.OPEN;
+        placement = new PeerPlacement(simulator);
     }
 
     /**
@@ -179,7 +167,7 @@ public final class SimulatedWorld implements World {
      * {@linkplain PeerOptions#indexed Bootstrap nodes} get public addresses.
      */
     public SimulatedWorld nat(NatProfile profile) {
-        natOfPeer = peer -> profile.draw(kinds);
+        placement.drawNatsFrom(profile);
         return this;
     }
 
@@ -210,7 +198,7 @@ public final class SimulatedWorld implements World {
      * number, counted from 0 over all peers that are not {@linkplain PeerOptions#indexed bootstrap nodes}.
      */
     public SimulatedWorld natFor(IntFunction<NatKind> kindOfPeer) {
-        natOfPeer = kindOfPeer;
+        placement.natOfPeer = kindOfPeer;
         return this;
     }
 
@@ -220,7 +208,7 @@ public final class SimulatedWorld implements World {
      * false.
      */
     public SimulatedWorld natVariety(boolean on) {
-        variety = on;
+        placement.variety = on;
         return this;
     }
 
@@ -229,7 +217,7 @@ public final class SimulatedWorld implements World {
      * null, for no support.
      */
     public SimulatedWorld natPortMapping(NatConfig.@Nullable Doors value) {
-        portMappingSupport = value;
+        placement.portMappingSupport = value;
         return this;
     }
 
@@ -254,14 +242,13 @@ public final class SimulatedWorld implements World {
         if (count < 1) {
             throw new IllegalArgumentException("the number of peers per home must be at least 1, not " + count);
         }
-        perHome = count;
-        home = null;
+        placement.peersPerHome(count);
         return this;
     }
 
     /** Puts the next peer that is opened behind the given type of NAT. Later peers are not affected. */
     public SimulatedWorld nextNat(NatKind kind) {
-        next = kind;
+        placement.next = kind;
         return this;
     }
 
@@ -270,13 +257,13 @@ public final class SimulatedWorld implements World {
      * firewalls do. With {@link NatKind#BLOCKED} and the ports 80 and 443, this is the NAT type {@code tcp443}.
      */
     public SimulatedWorld nextAllowedTcpPorts(Set<Integer> ports) {
-        nextTcpOut = Set.copyOf(ports);
+        placement.nextTcpOut = Set.copyOf(ports);
         return this;
     }
 
     /** Puts the next peer's home network behind a shared carrier NAT. The type of its own router is chosen as usual. */
     public SimulatedWorld nextBehindCarrier(Carrier shared) {
-        carrier = shared;
+        placement.carrier = shared;
         return this;
     }
 
@@ -286,7 +273,7 @@ public final class SimulatedWorld implements World {
      * @throws PeerException with {@code UNKNOWN_PEER} if the peer is not open in this world
      */
     public SimulatedWorld nextInSameLan(Peer peer) {
-        beside = node(peer).host;
+        placement.beside = node(peer).host;
         return this;
     }
 
@@ -294,51 +281,7 @@ public final class SimulatedWorld implements World {
     public Peer peer(Identity identity, Consumer<PeerOptions> options) {
         PeerOptions set = new PeerOptions();
         options.accept(set);
-        SimHost place = hostFor(set);
-        if (nextTcpOut != null) {
-            place.site.tcpOut = nextTcpOut;
-            nextTcpOut = null;
-        }
-        return open(identity, set, options, place);
-    }
-
-    private SimHost hostFor(PeerOptions set) {
-        NatKind given = next;
-        Carrier shared = carrier;
-        SimHost neighbour = beside;
-        next = null;
-        carrier = null;
-        beside = null;
-        if (neighbour != null) {
-            number += set.isSrpBootstrapNode() ? 0 : 1;
-            return simulator.topology().sibling(neighbour);
-        }
-        boolean placed = given != null || shared != null || set.isSrpBootstrapNode();
-        SimHost office = home;
-        if (!placed && office != null && atHome < perHome) {
-            atHome++;
-            number++;
-            return simulator.topology().sibling(office);
-        }
-        SimHost host = newHost(set, given, shared);
-        if (!placed && perHome > 1) {
-            home = host;
-            atHome = 1;
-        }
-        return host;
-    }
-
-    private SimHost newHost(PeerOptions set, @Nullable NatKind given, @Nullable Carrier shared) {
-        // Bootstrap nodes are publicly reachable by definition.
-        NatKind kind = given != null ? given : set.isSrpBootstrapNode() ? NatKind.OPEN : natOfPeer.apply(number);
-        number += set.isSrpBootstrapNode() ? 0 : 1;
-        List<NatConfig> homes = new ArrayList<>(variety ? NatRandomizer.vary(kind, kinds) : kind.natConfigs());
-        if (portMappingSupport != null && !homes.isEmpty()) {
-            homes.set(0, homes.getFirst().portMapping(portMappingSupport));
-        }
-        return shared == null
-                ? simulator.topology().newHost(homes)
-                : simulator.topology().behind(shared.site(), homes);
+        return open(identity, set, options, placement.place(set));
     }
 
     private Peer open(Identity identity, PeerOptions set, Consumer<PeerOptions> options, SimHost place) {

@@ -11,7 +11,6 @@ import dev.starling.peer.World;
 import dev.starling.srp.SrpConfig;
 import dev.starling.testbed.clock.JobClock;
 import dev.starling.testbed.observe.Watch;
-import dev.starling.trace.TraceStore;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.BitSet;
@@ -20,41 +19,27 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
-import java.util.SortedMap;
-import java.util.SplittableRandom;
 import java.util.TreeSet;
 import java.util.concurrent.ConcurrentHashMap;
-import java.util.concurrent.ConcurrentSkipListMap;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.concurrent.atomic.AtomicLong;
 
 /** The main job over the Stream Relay Protocol. Two bootstrap nodes introduce the peers, which publish to one group. */
-public final class SrpJob implements MainJob {
+public final class SrpJob extends AbstractJob<SrpJob.Member> implements MainJob {
     private static final int SEEDS = 2;
-    private static final Duration PING_TIMEOUT = Duration.ofSeconds(5);
     private static final Duration STEP = Duration.ofMillis(50);
     private static final Duration RETRY_INTERVAL = Duration.ofSeconds(1);
 
     /** One peer of the job. */
-    private final class Member {
-        final int number;
-        final Peer peer;
+    final class Member extends JobMember {
         final PeerGroup cluster;
         final Pinger pinger;
-        final AtomicInteger received = new AtomicInteger();
-        final BankPeer bank;
         final DatagramBankChannels channels;
 
         Member(int number, Peer peer, PeerGroup cluster, Pinger pinger) {
-            this.number = number;
-            this.peer = peer;
+            super(SrpJob.this, number, peer, /* ordered= */ false);
             this.cluster = cluster;
             this.pinger = pinger;
-            bank = new BankPeer(
-                    new BankPeer.Setting(world, clock, traces, settings),
-                    peer.label(),
-                    /* ordered= */ false,
-                    new SplittableRandom(settings.seed() * 31 + number));
             channels = DatagramBankChannels.of(bank, cluster);
         }
 
@@ -65,6 +50,13 @@ public final class SrpJob implements MainJob {
                 channels.open(other.peer.srpId(), other.bank.name(), epoch);
                 other.channels.open(peer.srpId(), bank.name(), epoch);
             }
+        }
+
+        @Override
+        void close() {
+            bank.close();
+            pinger.close();
+            peer.close();
         }
 
         void closeChannels(Member other) {
@@ -93,32 +85,13 @@ public final class SrpJob implements MainJob {
     /** Above this number of channels, banks are disabled, because each marker is signed and encrypted. */
     private static final int CHANNELS_MAX = 1000;
 
-    private final World world;
-    private final JobClock clock;
-    private final Settings settings;
-    private final Progress progress;
-    private final SplittableRandom random;
     private final List<Peer> seeds = new ArrayList<>();
     private final Set<Integer> killedSeeds = ConcurrentHashMap.newKeySet();
-    private final Map<Integer, Member> members = new ConcurrentSkipListMap<>();
-    private final JobNetwork net;
-    private final JobTraces traces;
-    private final JobStats counts;
-    private final LinkPlan plan = new LinkPlan();
     private final AtomicLong openings = new AtomicLong();
     private final AtomicInteger probes = new AtomicInteger();
-    private volatile boolean snapshots;
-    private final AtomicInteger nextNumber = new AtomicInteger();
 
     SrpJob(World world, Settings settings, Progress progress, JobTraces traces, Watch watch) {
-        this.traces = traces;
-        clock = new JobClock(world);
-        counts = new JobStats(traces, clock);
-        this.world = world;
-        net = new JobNetwork(world, watch);
-        this.settings = settings;
-        this.progress = progress;
-        random = new SplittableRandom(settings.seed());
+        super(world, settings, progress, traces, watch, CHANNELS_MAX);
     }
 
     @Override
@@ -250,47 +223,11 @@ public final class SrpJob implements MainJob {
                 && clock.retry(() -> one.peer.srpLink(other.peer.srpId())).isPresent();
     }
 
-    /** Draws a random number. It is synchronized because commands can run concurrently. */
-    private synchronized int draw(int bound) {
-        return random.nextInt(bound);
-    }
-
-    private synchronized List<Topology.Edge> edges(Topology topology, int peers) {
-        return topology.edges(peers, random);
-    }
-
-    @Override
-    public void pingAround() {
-        List<Integer> numbers = List.copyOf(members.keySet());
-        int first = numbers.getFirst();
-        ping(first, numbers.get(1 + draw(numbers.size() - 1)));
-        int pings = Math.min(ROUND_MAX, numbers.size());
-        AtomicInteger done = new AtomicInteger();
-        new ParallelRunner(world).run(pings, PING_TIMEOUT, i -> {
-            int from = (int) ((long) i * numbers.size() / pings);
-            ping(numbers.get(from), numbers.get((from + 1) % numbers.size()));
-            progress.at("pinging", done.incrementAndGet(), pings);
-        });
-    }
-
     @Override
     public Optional<Duration> ping(int from, int to) {
         Member source = member(from);
         Bytes target = member(to).peer.srpId();
         return counts.pinged(clock.retry(() -> source.pinger.ping(target, PING_TIMEOUT, clock), Optional::isEmpty));
-    }
-
-    private Member member(int number) {
-        Member member = members.get(number);
-        if (member == null) {
-            throw JobErrors.noPeer(number, members.keySet());
-        }
-        return member;
-    }
-
-    @Override
-    public int publish(int from, String text) {
-        return deliver(from, text).received();
     }
 
     @Override
@@ -309,27 +246,6 @@ public final class SrpJob implements MainJob {
         return counts.awaitReceivers(id, others, world, settings.patience(), progress);
     }
 
-    @Override
-    public Optional<SnapshotResult> snapshot(int initiator) {
-        BankPeer bank = member(initiator).bank;
-        if (!snapshots) {
-            return Optional.empty();
-        }
-        return counts.snapshot(members.size(), () -> {
-            clock.afterOverload(this::restoreLinks);
-            return clock.await(bank.take(), settings.patience()).map(report -> SnapshotResult.of(report, banks()));
-        });
-    }
-
-    private List<BankPeer> banks() {
-        return members.values().stream().map(member -> member.bank).toList();
-    }
-
-    @Override
-    public Optional<String> whyNoSnapshot() {
-        return snapshots ? Optional.empty() : Optional.of(JobErrors.noSnapshot(settings, CHANNELS_MAX));
-    }
-
     private void killSeed(int number) {
         if (number > SEEDS || !killedSeeds.add(number)) {
             throw new IllegalArgumentException(
@@ -343,39 +259,20 @@ public final class SrpJob implements MainJob {
     public void kill(int number) {
         if (number < 0) {
             killSeed(-number);
-            return;
+        } else {
+            super.kill(number);
         }
-        Member member = member(number);
-        members.remove(number);
-        plan.left(number);
-        counts.left(number);
-        member.bank.close();
-        member.pinger.close();
-        member.peer.close();
-        net.left(number);
     }
 
     @Override
     public int add() {
-        List<Integer> numbers = new ArrayList<>(members.keySet());
-        List<Integer> neighbours = new ArrayList<>();
-        while (!numbers.isEmpty() && neighbours.size() < 7) {
-            neighbours.add(numbers.remove(/* index */ draw(numbers.size())));
-        }
+        List<Integer> neighbours = randomNeighbours();
         Member member = add(neighbours);
         plan.joined(member.number, neighbours);
         awaitReady(member);
         neighbours.forEach(neighbour -> member.open(member(neighbour)));
         trade(member);
         return member.number;
-    }
-
-    @Override
-    public void cut(int one, int other) {
-        Member first = member(one);
-        Member second = member(other);
-        net.cuts().cut(one, other);
-        first.closeChannels(second);
     }
 
     @Override
@@ -389,20 +286,14 @@ public final class SrpJob implements MainJob {
         }
     }
 
+    @Override
+    void sever(Member one, Member other) {
+        one.closeChannels(other);
+    }
+
     private static void introduce(Member one, Member other) {
         one.peer.addSrpBootstrap(other.peer.srpEndpoint());
         other.peer.addSrpBootstrap(one.peer.srpEndpoint());
-    }
-
-    @Override
-    public void partition(List<List<Integer>> parts) {
-        parts.forEach(part -> part.forEach(this::member));
-        net.cuts().partition(parts);
-        for (Topology.Edge edge : links()) {
-            if (!net.cuts().passes(edge.low(), edge.high())) {
-                member(edge.low()).closeChannels(member(edge.high()));
-            }
-        }
     }
 
     @Override
@@ -411,7 +302,8 @@ public final class SrpJob implements MainJob {
         restoreLinks();
     }
 
-    private void restoreLinks() {
+    @Override
+    void restoreLinks() {
         mend(plan.missing(links(), net.cuts()), settings.patience());
         plan.missing(List.of(), net.cuts()).forEach(edge -> member(edge.low()).reopen(member(edge.high())));
     }
@@ -442,15 +334,6 @@ public final class SrpJob implements MainJob {
         return left;
     }
 
-    private Set<Topology.Edge> wanted(Topology topology) {
-        List<Integer> numbers = numbers();
-        TreeSet<Topology.Edge> wanted = new TreeSet<>();
-        for (Topology.Edge edge : edges(topology, numbers.size())) {
-            wanted.add(Topology.Edge.of(numbers.get(edge.low()), numbers.get(edge.high())));
-        }
-        return wanted;
-    }
-
     /** Removes the links that the new topology lacks, and starts to establish the missing ones. */
     @Override
     public void shape(Topology topology) {
@@ -476,11 +359,6 @@ public final class SrpJob implements MainJob {
 
     private static List<Integer> pair(Topology.Edge edge) {
         return List.of(edge.low(), edge.high());
-    }
-
-    @Override
-    public List<String> cuts() {
-        return net.cuts().describe();
     }
 
     @Override
@@ -520,11 +398,6 @@ public final class SrpJob implements MainJob {
     }
 
     @Override
-    public List<Integer> numbers() {
-        return List.copyOf(members.keySet());
-    }
-
-    @Override
     public Row row(int number) {
         Member member = member(number);
         return row(member, clock.retry(member.peer::status));
@@ -548,28 +421,9 @@ public final class SrpJob implements MainJob {
     }
 
     @Override
-    public SortedMap<String, Long> counters(int number) {
-        return member(number).peer.status().counters();
-    }
-
-    @Override
-    public TraceStore traces() {
-        return traces.store();
-    }
-
-    @Override
-    public List<String> problems(Summary summary) {
-        return counts.problems(summary);
-    }
-
-    @Override
     public void close() {
         clock.close();
-        members.values().forEach(member -> {
-            member.bank.close();
-            member.pinger.close();
-            member.peer.close();
-        });
+        members.values().forEach(Member::close);
         members.clear();
         seeds.forEach(Peer::close);
     }

@@ -10,9 +10,7 @@ import dev.starling.peer.PeerException;
 import dev.starling.peer.Stream;
 import dev.starling.peer.Traced;
 import dev.starling.peer.World;
-import dev.starling.testbed.clock.JobClock;
 import dev.starling.testbed.observe.Watch;
-import dev.starling.trace.TraceStore;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.BitSet;
@@ -20,18 +18,14 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
-import java.util.SortedMap;
-import java.util.SplittableRandom;
-import java.util.TreeSet;
 import java.util.concurrent.ConcurrentHashMap;
-import java.util.concurrent.ConcurrentSkipListMap;
 import java.util.concurrent.atomic.AtomicInteger;
 
 /**
  * The main job over libp2p streams. Each message uses its own stream; a PING is answered by a PONG, after which both
  * sides close. A published message is flooded: each peer forwards it once to every connected peer.
  */
-public final class StreamJob implements MainJob {
+public final class StreamJob extends AbstractJob<StreamJob.Member> implements MainJob {
     private static final String PING = "/starling/testbed/ping/1.0.0";
     private static final String MESSAGE = "/starling/testbed/message/1.0.0";
     private static final int MESSAGE_BYTES_MAX = 64 << 10;
@@ -39,27 +33,16 @@ public final class StreamJob implements MainJob {
     private static final int CHANNELS_MAX = 20_000;
 
     private static final Duration CLOSE_TIMEOUT = Duration.ofSeconds(10);
-    private static final Duration PING_TIMEOUT = Duration.ofSeconds(5);
 
     /** One peer of the job. */
-    private final class Member {
-        final int number;
-        final Peer peer;
-        final AtomicInteger received = new AtomicInteger();
-        final BankPeer bank;
+    final class Member extends JobMember {
         final StreamBankChannels channels;
         private final Set<Bytes> seen = ConcurrentHashMap.newKeySet();
         /** The numbers of the connections that the job has closed and that are still shutting down. */
         private final Set<Long> ended = ConcurrentHashMap.newKeySet();
 
         Member(int number, Peer peer) {
-            this.number = number;
-            this.peer = peer;
-            bank = new BankPeer(
-                    new BankPeer.Setting(world, clock, traces, settings),
-                    peer.label(),
-                    /* ordered= */ true,
-                    new SplittableRandom(settings.seed() * 31 + number));
+            super(StreamJob.this, number, peer, /* ordered= */ true);
             channels = StreamBankChannels.of(bank, peer, id -> Optional.ofNullable(names.get(id)), payments());
             peer.handle(PING, this::answer);
             peer.handle(MESSAGE, this::take);
@@ -174,33 +157,14 @@ public final class StreamJob implements MainJob {
         }
     }
 
-    private final World world;
-    private final JobClock clock;
-    private final Settings settings;
-    private final Progress progress;
-    private final SplittableRandom random;
-    private final Map<Integer, Member> members = new ConcurrentSkipListMap<>();
-    private final LinkPlan plan = new LinkPlan();
     private final LinkDialer dialer;
-    private final JobNetwork net;
-    private final JobTraces traces;
-    private final JobStats counts;
     private final AtomicInteger lost = new AtomicInteger();
     private final Map<PeerId, Bytes> names = new ConcurrentHashMap<>();
-    private boolean snapshots;
-    private final AtomicInteger nextNumber = new AtomicInteger();
     private final AtomicInteger publishedSoFar = new AtomicInteger();
 
     StreamJob(World world, Settings settings, Progress progress, JobTraces traces, Watch watch) {
-        this.traces = traces;
-        clock = new JobClock(world);
-        counts = new JobStats(traces, clock);
-        this.world = world;
-        net = new JobNetwork(world, watch);
-        this.settings = settings;
-        this.progress = progress;
+        super(world, settings, progress, traces, watch, CHANNELS_MAX);
         dialer = new LinkDialer(world, clock, progress, this::link);
-        random = new SplittableRandom(settings.seed());
     }
 
     /** Returns a message's item name, which is its leading sequence number. */
@@ -305,29 +269,6 @@ public final class StreamJob implements MainJob {
         }
     }
 
-    /** Draws a random number. It is synchronized because commands can run concurrently. */
-    private synchronized int draw(int bound) {
-        return random.nextInt(bound);
-    }
-
-    private synchronized List<Topology.Edge> edges(Topology topology, int peers) {
-        return topology.edges(peers, random);
-    }
-
-    @Override
-    public void pingAround() {
-        List<Integer> numbers = List.copyOf(members.keySet());
-        int first = numbers.getFirst();
-        ping(first, numbers.get(1 + draw(numbers.size() - 1)));
-        int pings = Math.min(ROUND_MAX, numbers.size());
-        AtomicInteger done = new AtomicInteger();
-        new ParallelRunner(world).run(pings, PING_TIMEOUT, i -> {
-            int from = (int) ((long) i * numbers.size() / pings);
-            ping(numbers.get(from), numbers.get((from + 1) % numbers.size()));
-            progress.at("pinging", done.incrementAndGet(), pings);
-        });
-    }
-
     @Override
     public Optional<Duration> ping(int from, int to) {
         Member source = member(from);
@@ -340,7 +281,7 @@ public final class StreamJob implements MainJob {
             span.event(rtt.isPresent() ? "PONG" : "no answer", "");
             if (!linked && !plan.wants(Topology.Edge.of(from, to))) {
                 // The connection was opened only for this ping and is not part of the topology.
-                disconnect(source, other);
+                sever(source, other);
             }
             return rtt;
         }));
@@ -367,19 +308,6 @@ public final class StreamJob implements MainJob {
         }
     }
 
-    private Member member(int number) {
-        Member member = members.get(number);
-        if (member == null) {
-            throw JobErrors.noPeer(number, members.keySet());
-        }
-        return member;
-    }
-
-    @Override
-    public int publish(int from, String text) {
-        return deliver(from, text).received();
-    }
-
     @Override
     public Delivery deliver(int from, String text) {
         Member source = member(from);
@@ -393,46 +321,7 @@ public final class StreamJob implements MainJob {
     }
 
     @Override
-    public Optional<SnapshotResult> snapshot(int initiator) {
-        BankPeer bank = member(initiator).bank;
-        if (!snapshots) {
-            return Optional.empty();
-        }
-        return counts.snapshot(members.size(), () -> {
-            clock.afterOverload(this::restoreLinks);
-            return clock.await(bank.take(), settings.patience()).map(report -> SnapshotResult.of(report, banks()));
-        });
-    }
-
-    private List<BankPeer> banks() {
-        return members.values().stream().map(member -> member.bank).toList();
-    }
-
-    @Override
-    public Optional<String> whyNoSnapshot() {
-        return snapshots ? Optional.empty() : Optional.of(JobErrors.noSnapshot(settings, CHANNELS_MAX));
-    }
-
-    @Override
-    public void kill(int number) {
-        Member member = member(number);
-        members.remove(number);
-        plan.left(number);
-        counts.left(number);
-        member.bank.close();
-        member.peer.close();
-        net.left(number);
-    }
-
-    @Override
-    public void cut(int one, int other) {
-        Member first = member(one);
-        Member second = member(other);
-        net.cuts().cut(one, other);
-        disconnect(first, second);
-    }
-
-    private static void disconnect(Member one, Member other) {
+    void sever(Member one, Member other) {
         one.disconnect(other);
         other.disconnect(one);
     }
@@ -448,38 +337,24 @@ public final class StreamJob implements MainJob {
     }
 
     @Override
-    public void partition(List<List<Integer>> parts) {
-        parts.forEach(part -> part.forEach(this::member));
-        net.cuts().partition(parts);
-        for (Topology.Edge edge : links()) {
-            if (!net.cuts().passes(edge.low(), edge.high())) {
-                disconnect(member(edge.low()), member(edge.high()));
-            }
-        }
-    }
-
-    @Override
     public void healAll() {
         net.cuts().healAll();
         dialMissing();
     }
 
-    private void restoreLinks() {
+    @Override
+    void restoreLinks() {
         dialMissing();
         reopenChannels();
     }
 
     @Override
     public void shape(Topology topology) {
-        List<Integer> numbers = numbers();
-        Set<Topology.Edge> wanted = new TreeSet<>();
-        for (Topology.Edge edge : edges(topology, numbers.size())) {
-            wanted.add(Topology.Edge.of(numbers.get(edge.low()), numbers.get(edge.high())));
-        }
+        Set<Topology.Edge> wanted = wanted(topology);
         plan.replaceWith(wanted);
         for (Topology.Edge edge : links()) {
             if (!wanted.contains(edge)) {
-                disconnect(member(edge.low()), member(edge.high()));
+                sever(member(edge.low()), member(edge.high()));
             }
         }
         net.cuts().healLinks();
@@ -488,11 +363,6 @@ public final class StreamJob implements MainJob {
 
     private void dialMissing() {
         dialer.dialAll(plan.missing(links(), net.cuts()), settings.patience());
-    }
-
-    @Override
-    public List<String> cuts() {
-        return net.cuts().describe();
     }
 
     @Override
@@ -525,17 +395,7 @@ public final class StreamJob implements MainJob {
 
     @Override
     public int add() {
-        List<Integer> numbers = new ArrayList<>(members.keySet());
-        List<Integer> neighbours = new ArrayList<>();
-        while (!numbers.isEmpty() && neighbours.size() < 7) {
-            neighbours.add(numbers.remove(/* index */ draw(numbers.size())));
-        }
-        return add(neighbours).number;
-    }
-
-    @Override
-    public List<Integer> numbers() {
-        return List.copyOf(members.keySet());
+        return add(randomNeighbours()).number;
     }
 
     @Override
@@ -553,21 +413,6 @@ public final class StreamJob implements MainJob {
                 links,
                 member.received.get(),
                 0);
-    }
-
-    @Override
-    public SortedMap<String, Long> counters(int number) {
-        return member(number).peer.status().counters();
-    }
-
-    @Override
-    public TraceStore traces() {
-        return traces.store();
-    }
-
-    @Override
-    public List<String> problems(Summary summary) {
-        return counts.problems(summary);
     }
 
     @Override

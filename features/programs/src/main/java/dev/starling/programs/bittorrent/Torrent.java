@@ -25,10 +25,8 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.ConcurrentHashMap;
-import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.atomic.AtomicInteger;
-import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.Consumer;
 import java.util.function.Function;
 import java.util.random.RandomGenerator;
@@ -64,7 +62,6 @@ public final class Torrent implements AutoCloseable {
 
     private static final Duration CATCHING_UP = Duration.ofMillis(1);
     private static final Duration WRITING = Duration.ofMillis(100);
-    private static final TorrentEvent.State NOTHING = new TorrentEvent.State(0, 0, 0, 0, 0);
 
     private final World world;
     private final Function<Metainfo, Store.Part> opens;
@@ -92,16 +89,11 @@ public final class Torrent implements AutoCloseable {
 
     private volatile @Nullable TorrentDisk disk;
     private volatile @Nullable Metainfo torrent;
-    private volatile TorrentEvent.State state = NOTHING;
     private volatile boolean finished;
     private volatile boolean closed;
-    private final BitSet have = new BitSet();
-    private final AtomicLong haveBytes = new AtomicLong();
-    private final AtomicInteger looked = new AtomicInteger();
+    private final ProgressTracker tracker = new ProgressTracker();
     private final AtomicInteger dialCount = new AtomicInteger();
     private final AtomicInteger unreachable = new AtomicInteger();
-    private final AtomicInteger wrong = new AtomicInteger();
-    private final List<Endpoint> banned = new CopyOnWriteArrayList<>();
 
     /** The client's services for a torrent. */
     interface ClientServices {
@@ -187,13 +179,8 @@ public final class Torrent implements AutoCloseable {
         described.complete(known);
         TorrentDisk opened = new TorrentDisk(world, known, opens.apply(known), arrays, new Disk());
         disk = opened;
-        BitSet there = opened.checkAll(_ -> looked.incrementAndGet());
-        synchronized (have) {
-            there.stream().forEach(piece -> {
-                have.set(piece);
-                haveBytes.addAndGet(known.bytesOf(piece));
-            });
-        }
+        BitSet there = opened.checkAll(_ -> tracker.onExamined());
+        there.stream().forEach(piece -> tracker.onVerified(piece, known.bytesOf(piece)));
         keptBytes = there.stream().mapToLong(known::bytesOf).sum();
         completeAtStart = there.cardinality() == known.pieces();
         checked.complete(there.cardinality());
@@ -363,10 +350,7 @@ public final class Torrent implements AutoCloseable {
             case TorrentEvent.Useless e -> fail(new PeerException(PeerException.Code.PROTOCOL, e.reason()));
             case TorrentEvent.Got e -> {
                 Metainfo known = torrent;
-                synchronized (have) {
-                    have.set(e.piece());
-                }
-                haveBytes.addAndGet(known == null ? 0 : known.bytesOf(e.piece()));
+                tracker.onVerified(e.piece(), known == null ? 0 : known.bytesOf(e.piece()));
             }
             case TorrentEvent.Complete e -> {
                 finished = true;
@@ -380,14 +364,14 @@ public final class Torrent implements AutoCloseable {
                     files.finish(complete::complete);
                 }
             }
-            case TorrentEvent.Wrong e -> wrong.incrementAndGet();
+            case TorrentEvent.Wrong e -> tracker.onCorrupt();
             case TorrentEvent.Banned e -> {
                 if (!e.peer().equals(WebSeeds.NOWHERE)) {
-                    banned.add(e.peer());
+                    tracker.onBanned(e.peer());
                 }
             }
             case TorrentEvent.DhtNode e -> dials.node(e.at());
-            case TorrentEvent.State e -> state = e;
+            case TorrentEvent.State e -> tracker.onState(e);
         }
     }
 
@@ -509,25 +493,12 @@ public final class Torrent implements AutoCloseable {
     /** Returns a snapshot of the progress. */
     public Progress progress() {
         Metainfo known = torrent;
-        int count;
-        synchronized (have) {
-            count = have.cardinality();
-        }
-        return new Progress(
-                known == null ? 0 : known.pieces(),
-                count,
-                looked.get(),
-                haveBytes.get(),
-                state,
-                wrong.get(),
-                List.copyOf(banned));
+        return tracker.snapshot(known == null ? 0 : known.pieces());
     }
 
     /** Returns a snapshot of the indexes of the verified pieces. It is empty until the existing files have been checked. */
     public BitSet verifiedPieces() {
-        synchronized (have) {
-            return (BitSet) have.clone();
-        }
+        return tracker.verified();
     }
 
     /** Returns the metadata, if it is known. */

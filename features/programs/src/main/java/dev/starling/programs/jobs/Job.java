@@ -29,7 +29,6 @@ import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
 import java.util.Set;
-import java.util.TreeMap;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.Supplier;
@@ -69,6 +68,7 @@ public final class Job implements AutoCloseable {
     private final Map<Integer, WorkStream> streams = new ConcurrentHashMap<>();
     private final Map<Arriving, Outcome> arriving = new ConcurrentHashMap<>();
     private final Map<Integer, String> problems = new ConcurrentHashMap<>();
+    private final JobTally tally = new JobTally();
     private final WorkerDirectory directory = new WorkerDirectory();
     private final Set<Integer> welcomed = ConcurrentHashMap.newKeySet();
 
@@ -81,15 +81,6 @@ public final class Job implements AutoCloseable {
     private volatile boolean begun;
     private volatile boolean suspended;
     private volatile boolean released;
-
-    /** Guards the fields below. */
-    private final Object lock = new Object();
-
-    private final Map<Integer, JobStatus.Helper> helpers = new TreeMap<>();
-    private int done;
-    private int givenUp;
-    private int disputes;
-    private long computations;
 
     /**
      * Validates the program and prepares the job.
@@ -125,9 +116,7 @@ public final class Job implements AutoCloseable {
     public void restoreSettled(int unit, String answer, Iterable<String> workers) {
         List<Integer> who = new ArrayList<>();
         workers.forEach(worker -> who.add(directory.numberOf(worker)));
-        synchronized (lock) {
-            done++;
-        }
+        tally.count(1, 0, 0);
         run.submit(new OverlayInput.Command<>(new WorkCommand.Recall(unit, SettledUnit.answer(answer), who)));
     }
 
@@ -304,7 +293,7 @@ public final class Job implements AutoCloseable {
         if (message instanceof WorkMessage.Thanks thanks) {
             Outcome outcome = arriving.remove(new Arriving(worker, thanks.unit()));
             // An unrequested result is acknowledged but not counted.
-            boolean counted = machine.computations() > computations;
+            boolean counted = machine.computations() > tally.computations();
             if (outcome != null && counted && machine.stage(thanks.unit()) == JobMachine.Stage.ANSWERED) {
                 note(worker, thanks.unit(), UnitExecutor.answer(outcome));
             }
@@ -349,20 +338,18 @@ public final class Job implements AutoCloseable {
     }
 
     private void helper(int worker, long credit) {
-        synchronized (lock) {
-            JobStatus.Helper before = helpers.get(worker);
-            boolean trusted = host.eventLoop().inLoop() ? machine.trusts(worker) : before != null && before.trusted();
-            helpers.put(
-                    worker,
-                    new JobStatus.Helper(
-                            directory.nameOf(worker),
-                            worker == OWN_NUMBER || streams.containsKey(worker),
-                            Math.max(credit, before == null ? 0 : before.credit()),
-                            trusted,
-                            before != null && before.caught()));
-            if (host.eventLoop().inLoop()) {
-                computations = machine.computations();
-            }
+        boolean inLoop = host.eventLoop().inLoop();
+        tally.update(
+                worker,
+                directory.nameOf(worker),
+                before -> new JobStatus.Helper(
+                        before.peer(),
+                        worker == OWN_NUMBER || streams.containsKey(worker),
+                        Math.max(credit, before.credit()),
+                        inLoop ? machine.trusts(worker) : before.trusted(),
+                        before.caught()));
+        if (inLoop) {
+            tally.computations(machine.computations());
         }
     }
 
@@ -370,33 +357,27 @@ public final class Job implements AutoCloseable {
         switch (event) {
             case WorkEvent.Settled e -> settled(e);
             case WorkEvent.Reopened e -> {
-                count(-1, 0, 0);
+                tally.count(-1, 0, 0);
                 view.happened(What.REOPENED, e.unit(), "");
                 steps.put(() -> units.reopened(e.unit()));
             }
             case WorkEvent.GivenUp e -> {
-                count(0, 1, 0);
+                tally.count(0, 1, 0);
                 view.happened(What.GIVEN_UP, e.unit(), "");
                 steps.put(() -> units.givenUp(e.unit(), problems.getOrDefault(e.unit(), commonProblem)));
             }
             case WorkEvent.Disputed e -> {
-                count(0, 0, 1);
+                tally.count(0, 0, 1);
                 view.happened(What.DISPUTED, e.unit(), "");
             }
             case WorkEvent.Caught e -> {
                 String name = directory.nameOf(e.worker());
                 view.happened(What.CAUGHT, -1, name);
-                synchronized (lock) {
-                    JobStatus.Helper before = helpers.get(e.worker());
-                    helpers.put(
-                            e.worker(),
-                            new JobStatus.Helper(
-                                    name,
-                                    streams.containsKey(e.worker()),
-                                    before == null ? 0 : before.credit(),
-                                    false,
-                                    true));
-                }
+                tally.update(
+                        e.worker(),
+                        name,
+                        before -> new JobStatus.Helper(
+                                name, streams.containsKey(e.worker()), before.credit(), false, true));
                 steps.put(() -> units.caught(name));
             }
             case WorkEvent.Finished e -> steps.put(this::finish);
@@ -411,7 +392,7 @@ public final class Job implements AutoCloseable {
         for (int worker : event.workers()) {
             Outcome outcome = arriving.get(new Arriving(worker, event.unit()));
             if (outcome != null && UnitExecutor.answer(outcome).equals(event.answer())) {
-                count(1, 0, 0);
+                tally.count(1, 0, 0);
                 event.workers().stream().filter(other -> other != worker).forEach(other -> credit(other, event.unit()));
                 List<String> who =
                         event.workers().stream().map(directory::nameOf).toList();
@@ -433,14 +414,6 @@ public final class Job implements AutoCloseable {
         WorkStream frames = streams.get(worker);
         if (frames != null) {
             frames.send(new WorkFrame.Control(new WorkMessage.Thanks(unit, machine.credit(worker))));
-        }
-    }
-
-    private void count(int settled, int failed, int disputed) {
-        synchronized (lock) {
-            done += settled;
-            givenUp += failed;
-            disputes += disputed;
         }
     }
 
@@ -508,9 +481,7 @@ public final class Job implements AutoCloseable {
 
     /** Returns a snapshot of the progress. */
     public JobStatus status() {
-        synchronized (lock) {
-            return new JobStatus(units.count(), done, givenUp, computations, disputes, List.copyOf(helpers.values()));
-        }
+        return tally.status(units.count());
     }
 
     /**

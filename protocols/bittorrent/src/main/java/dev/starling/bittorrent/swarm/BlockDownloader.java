@@ -12,11 +12,6 @@ import java.util.Optional;
 
 /** Requests blocks from peers and handles the responses. */
 final class BlockDownloader {
-    /**
-     * The snub timeout. A peer that delivers nothing for this long gets one request at a time, and its other blocks are
-     * reassigned.
-     */
-    private static final long SNUB_TIMEOUT_NS = 20_000_000_000L;
 
     private static final long UNREQUESTED_BYTES_MAX = 4 << 20;
 
@@ -55,42 +50,43 @@ final class BlockDownloader {
      * they failed to deliver.
      */
     void requestFromAll(PiecePicker picker, Env<? super TorrentOutput> env) {
-        partners.stream().filter(partner -> !partner.snubbed).forEach(partner -> request(partner, picker, env));
-        partners.stream().filter(partner -> partner.snubbed).forEach(partner -> request(partner, picker, env));
+        partners.stream()
+                .filter(partner -> !partner.window.isSnubbed())
+                .forEach(partner -> request(partner, picker, env));
+        partners.stream()
+                .filter(partner -> partner.window.isSnubbed())
+                .forEach(partner -> request(partner, picker, env));
     }
 
     void request(SwarmPeer partner, PiecePicker picker, Env<? super TorrentOutput> env) {
-        int blocks = partner.snubbed ? 1 : Math.min(partner.window, partner.requestsMax);
+        int blocks = Math.min(partner.window.size(), partner.extensions.requestsMax);
         // No block is longer than a piece.
-        long longest = Math.min(partner.blockBytesMax, picker.requestableBytesOf(0));
+        long longest = Math.min(partner.extensions.blockBytesMax, picker.requestableBytesOf(0));
         int together = blocks < FAST_WINDOW
                 ? 1
                 : Math.clamp(longest, PiecePicker.BLOCK_BYTES, WireCodec.LONG_BLOCK_BYTES) / PiecePicker.BLOCK_BYTES;
         int window = blocks / together;
         // Requests are sent in batches.
-        if (partner.choked || !partner.interested || partner.requested.size() > window - window / 4 - 1) {
+        if (partner.choked || !partner.interested || partner.window.requested.size() > window - window / 4 - 1) {
             return;
         }
-        if (partner.requested.isEmpty()) {
-            partner.lastBlockNs = env.nowNs();
-        }
-        while (partner.requested.size() < window) {
+        while (partner.window.requested.size() < window) {
             Optional<Block> next = picker.next(partner, together, env.random());
             if (next.isEmpty()) {
                 return;
             }
-            partner.requested.add(next.get());
+            partner.window.add(next.get(), env.nowNs());
             partner.send(new WireMessage.Request(next.get()), env);
         }
     }
 
     /** Makes a peer's outstanding blocks available to other peers. */
     void release(SwarmPeer partner, PiecePicker picker) {
-        partner.requested.forEach(block -> {
+        partner.window.requested.forEach(block -> {
             picker.release(block);
-            partner.late(block);
+            partner.window.markLate(block);
         });
-        partner.requested.clear();
+        partner.window.requested.clear();
         picker.leave(partner);
     }
 
@@ -99,8 +95,8 @@ final class BlockDownloader {
      * too.
      */
     static void refused(SwarmPeer by, Block block, PiecePicker picker) {
-        by.late.remove(block);
-        if (by.requested.remove(block)) {
+        by.window.removeLate(block);
+        if (by.window.requested.remove(block)) {
             picker.release(block);
             picker.leave(by);
         }
@@ -113,8 +109,8 @@ final class BlockDownloader {
      */
     boolean onBlock(SwarmPeer from, WireMessage.Data data, PiecePicker picker, Env<? super TorrentOutput> env) {
         received += data.length();
-        boolean asked = from.requested.remove(block(data));
-        if (!asked && !from.late.remove(block(data))) {
+        boolean asked = from.window.requested.remove(block(data));
+        if (!asked && !from.window.removeLate(block(data))) {
             return onUnrequested(from, data.length());
         }
         boolean othersFree = false;
@@ -157,12 +153,9 @@ final class BlockDownloader {
     private boolean take(SwarmPeer from, WireMessage.Data data, PiecePicker picker, Env<? super TorrentOutput> env) {
         Block block = block(data);
         int blocks = Math.ceilDiv(data.length(), PiecePicker.BLOCK_BYTES);
-        from.receivedThisRound += data.length();
-        from.blocksThisSecond += blocks;
-        from.window += from.slowStart ? blocks : 0;
-        from.lastBlockNs = env.nowNs();
+        from.choking.onReceived(data.length());
+        from.window.onBlocks(blocks, env.nowNs());
         from.tradedAtNs = env.nowNs();
-        from.snubbed = false;
         PiecePicker.Arrival arrival = picker.onBlock(block);
         if (arrival != PiecePicker.Arrival.KNOWN) {
             corruption.recordBlock(from, data);
@@ -184,11 +177,12 @@ final class BlockDownloader {
     /** Cancels a peer's requests that overlap a received block. */
     private static void cancelOverlapping(
             SwarmPeer other, Block came, PiecePicker picker, Env<? super TorrentOutput> env) {
-        List<Block> needless = other.requested.stream().filter(came::overlaps).toList();
+        List<Block> needless =
+                other.window.requested.stream().filter(came::overlaps).toList();
         for (Block block : needless) {
-            other.requested.remove(block);
+            other.window.requested.remove(block);
             picker.release(block);
-            other.late(block);
+            other.window.markLate(block);
             other.send(new WireMessage.Cancel(block), env);
         }
     }
@@ -201,16 +195,8 @@ final class BlockDownloader {
 
     /** Adjusts a peer's window and detects snubbing. Called once per second. */
     void tick(SwarmPeer partner, PiecePicker picker, Env<? super TorrentOutput> env) {
-        // After slow start, the window is two seconds of the peer's throughput.
-        partner.slowStart &= 2 * partner.blocksThisSecond >= partner.window;
-        if (!partner.slowStart) {
-            partner.window = Math.max(SwarmPeer.WINDOW_MIN, 2 * partner.blocksThisSecond);
-        }
-        partner.blocksThisSecond = 0;
-        if (!partner.requested.isEmpty() && env.nowNs() - partner.lastBlockNs > SNUB_TIMEOUT_NS) {
-            partner.snubbed = true;
-            partner.lastBlockNs = env.nowNs();
-            partner.requested.forEach(block -> partner.send(new WireMessage.Cancel(block), env));
+        if (partner.window.tick(env.nowNs())) {
+            partner.window.requested.forEach(block -> partner.send(new WireMessage.Cancel(block), env));
             release(partner, picker);
             requestFromAll(picker, env);
         }

@@ -5,6 +5,7 @@ import dev.starling.bittorrent.wire.WireMessage;
 import dev.starling.bittorrent.wire.WireMessage.Block;
 import dev.starling.core.Env;
 import dev.starling.tables.TokenBucket;
+import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.Collection;
 import java.util.Comparator;
@@ -17,6 +18,14 @@ final class BlockUploader {
     private static final int BLOCK_BYTES_MAX = WireCodec.LONG_BLOCK_BYTES;
     /** The limit on bytes in flight to one peer. */
     private static final int IN_FLIGHT_BYTES_MAX = 1 << 20;
+
+    /** The uploads to one peer. */
+    static final class PeerQueue {
+        private final ArrayDeque<Block> requests = new ArrayDeque<>();
+        private int bytesInFlight;
+        /** The sequence number of the last block that was uploaded to the peer. */
+        private long served;
+    }
 
     private final @Nullable TokenBucket bucket;
     private long sent;
@@ -45,11 +54,11 @@ final class BlockUploader {
                 && block.length() <= BLOCK_BYTES_MAX
                 && (long) block.begin() + block.length() <= picker.requestableBytesOf(block.piece())
                 && picker.has(block.piece());
-        if (!there || !by.unchoked || by.peerRequests.size() >= REQUESTS_MAX) {
+        if (!there || !by.choking.isUnchoked() || by.uploads.requests.size() >= REQUESTS_MAX) {
             reject(by, block, env);
             return;
         }
-        by.peerRequests.add(block);
+        by.uploads.requests.add(block);
         serve(by, env);
     }
 
@@ -61,24 +70,24 @@ final class BlockUploader {
     }
 
     void cancelled(SwarmPeer by, Block block, Env<? super TorrentOutput> env) {
-        if (by.peerRequests.remove(block)) {
+        if (by.uploads.requests.remove(block)) {
             reject(by, block, env);
         }
     }
 
     /** Rejects the queued requests of a peer that was choked. */
     void refuse(SwarmPeer partner, Env<? super TorrentOutput> env) {
-        partner.peerRequests.forEach(block -> reject(partner, block, env));
-        partner.peerRequests.clear();
+        partner.uploads.requests.forEach(block -> reject(partner, block, env));
+        partner.uploads.requests.clear();
     }
 
     void served(SwarmPeer to, int bytes, Env<? super TorrentOutput> env) {
-        to.uploadBytesInFlight -= bytes;
+        to.uploads.bytesInFlight -= bytes;
         serve(to, env);
     }
 
     private static boolean isWaiting(SwarmPeer to) {
-        return !to.peerRequests.isEmpty() && to.uploadBytesInFlight < IN_FLIGHT_BYTES_MAX;
+        return !to.uploads.requests.isEmpty() && to.uploads.bytesInFlight < IN_FLIGHT_BYTES_MAX;
     }
 
     private void serve(SwarmPeer to, Env<? super TorrentOutput> env) {
@@ -89,16 +98,16 @@ final class BlockUploader {
     }
 
     private void serveOne(SwarmPeer to, Env<? super TorrentOutput> env) {
-        Block block = to.peerRequests.getFirst();
+        Block block = to.uploads.requests.getFirst();
         if (bucket != null && !bucket.take(block.length(), env.nowNs())) {
             againNs = bucket.nextNs(block.length());
             return;
         }
-        to.peerRequests.removeFirst();
-        to.uploadBytesInFlight += block.length();
-        to.lastSentNs = env.nowNs();
+        to.uploads.requests.removeFirst();
+        to.uploads.bytesInFlight += block.length();
+        to.liveness.onSent(env.nowNs());
         to.tradedAtNs = env.nowNs();
-        to.served = ++blocks;
+        to.uploads.served = ++blocks;
         sent += block.length();
         env.out(new TorrentOutput.Serve(to.peer, block));
     }
@@ -110,7 +119,7 @@ final class BlockUploader {
         }
         againNs = Env.NEVER;
         List<SwarmPeer> waiting = new ArrayList<>(partners);
-        waiting.sort(Comparator.comparingLong(one -> one.served));
+        waiting.sort(Comparator.comparingLong(one -> one.uploads.served));
         waiting.removeIf(one -> !isWaiting(one));
         while (againNs == Env.NEVER && !waiting.isEmpty()) {
             for (SwarmPeer one : waiting) {

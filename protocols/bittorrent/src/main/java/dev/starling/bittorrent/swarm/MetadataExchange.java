@@ -51,7 +51,7 @@ final class MetadataExchange {
 
         Fetch(SwarmPeer from, long nowNs) {
             this.from = from;
-            bytes = from.metadataBytes;
+            bytes = from.extensions.metadataBytes;
             untilNs = nowNs + TIMEOUT_NS;
         }
 
@@ -89,11 +89,11 @@ final class MetadataExchange {
      */
     List<Bytes> begin(SwarmPeer partner, long nowNs) {
         if (info != null
-                || partner.metadataId == 0
-                || partner.metadataBytes < 1
-                || partner.metadataBytes > BYTES_MAX
+                || partner.extensions.metadataId == 0
+                || partner.extensions.metadataBytes < 1
+                || partner.extensions.metadataBytes > BYTES_MAX
                 || fetches.size() >= SOURCES_MAX
-                || partner.metadataAgainNs > nowNs
+                || partner.metadata.retryNs > nowNs
                 || fetches.values().stream().anyMatch(one -> one.from.addressKey.equals(partner.addressKey))) {
             return List.of();
         }
@@ -110,7 +110,7 @@ final class MetadataExchange {
     void tick(long nowNs) {
         fetches.values().removeIf(fetch -> {
             boolean silent = fetch.untilNs <= nowNs;
-            fetch.from.metadataAgainNs = silent ? nowNs + RETRY_DELAY_NS : fetch.from.metadataAgainNs;
+            fetch.from.metadata.retryNs = silent ? nowNs + RETRY_DELAY_NS : fetch.from.metadata.retryNs;
             return silent;
         });
     }
@@ -147,7 +147,7 @@ final class MetadataExchange {
             case DATA -> data(partner, part, body.slice(message.end(), body.length()), nowNs);
             case REJECT -> {
                 fetches.remove(partner.peer);
-                partner.metadataAgainNs = nowNs + RETRY_DELAY_NS;
+                partner.metadata.retryNs = nowNs + RETRY_DELAY_NS;
                 yield new Outcome.Nothing();
             }
             default -> new Outcome.Nothing();
@@ -159,11 +159,11 @@ final class MetadataExchange {
         if (whole == null
                 || part < 0
                 || (long) part * PART_BYTES >= whole.length()
-                || to.metadataBytesSent >= TIMES_MAX * (long) whole.length()) {
+                || to.metadata.bytesSent >= TIMES_MAX * (long) whole.length()) {
             return message(REJECT, Math.max(0, part), Map.of());
         }
         int from = part * PART_BYTES;
-        to.metadataBytesSent += Math.min(PART_BYTES, whole.length() - from);
+        to.metadata.bytesSent += Math.min(PART_BYTES, whole.length() - from);
         return Bytes.concat(
                 message(DATA, part, Map.of("total_size", Bencode.number(whole.length()))),
                 whole.slice(from, Math.min(whole.length(), from + PART_BYTES)));
@@ -187,5 +187,11 @@ final class MetadataExchange {
         boolean right = Bytes.wrap(Hashes.sha1(all)).equals(infoHash)
                 || Bytes.wrap(Hashes.sha256(all)).slice(0, infoHash.length()).equals(infoHash);
         return right ? new Outcome.Whole(Bytes.wrap(all)) : new Outcome.Wrong();
+    }
+
+    /** The metadata that one peer has been sent, and the time from which it may be asked again. */
+    static final class PeerQuota {
+        private long bytesSent;
+        private long retryNs = Long.MIN_VALUE;
     }
 }

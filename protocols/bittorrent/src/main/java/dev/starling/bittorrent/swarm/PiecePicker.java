@@ -256,7 +256,7 @@ final class PiecePicker {
 
     /** Returns an endgame request: one block at a time that another peer has not delivered yet. */
     private Optional<Block> endgame(SwarmPeer partner) {
-        if (!partner.requested.isEmpty()) {
+        if (!partner.window.requested.isEmpty()) {
             return Optional.empty();
         }
         for (PartialPiece one : partial.values()) {

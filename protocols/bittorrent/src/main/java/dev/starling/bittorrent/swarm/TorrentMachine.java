@@ -24,9 +24,6 @@ public final class TorrentMachine implements Machine<TorrentInput, TorrentOutput
     private static final int OPTIMISTIC_ROUNDS = 3;
     private static final int PER_ADDRESS_MAX = 4;
     private static final long PEX_INTERVAL_NS = 60 * SECOND;
-    private static final long NUDGE_NS = SECOND;
-    private static final long KEEP_ALIVE_NS = 100 * SECOND;
-    private static final long SILENT_NS = 180 * SECOND;
     private static final long IDLE_NS = 300 * SECOND;
     private static final long LASTED_NS = 60 * SECOND;
 
@@ -95,7 +92,7 @@ public final class TorrentMachine implements Machine<TorrentInput, TorrentOutput
             case TorrentInput.Received in -> {
                 SwarmPeer from = peers.get(in.peer());
                 if (from != null) {
-                    from.lastReceivedNs = env.nowNs();
+                    from.liveness.onReceived(env.nowNs());
                     try {
                         received(from, in.message(), env);
                     } catch (IllegalArgumentException malformed) {
@@ -163,7 +160,7 @@ public final class TorrentMachine implements Machine<TorrentInput, TorrentOutput
             return;
         }
         peers.put(partner.peer, partner);
-        partner.round(slots.round());
+        partner.choking.beginRound(slots.round());
         addresses.use(partner.address());
         PiecePicker here = picker;
         if (here != null) {
@@ -203,7 +200,7 @@ public final class TorrentMachine implements Machine<TorrentInput, TorrentOutput
     }
 
     private WireMessage extended() {
-        return new WireMessage.Extended(0, ExtensionMessages.handshake(metadata.bytes(), config.port(), !isPrivate));
+        return new WireMessage.Extended(0, PeerExtensions.handshake(metadata.bytes(), config.port(), !isPrivate));
     }
 
     private void sendBitfield(SwarmPeer partner, PiecePicker known, Env<? super TorrentOutput> env) {
@@ -225,7 +222,7 @@ public final class TorrentMachine implements Machine<TorrentInput, TorrentOutput
     private void forget(SwarmPeer gone, Env<? super TorrentOutput> env) {
         peers.remove(gone.peer);
         metadata.leave(gone);
-        addresses.left(gone.address(), env.nowNs() - gone.sinceNs > LASTED_NS, env.nowNs());
+        addresses.left(gone.address(), env.nowNs() - gone.liveness.sinceNs > LASTED_NS, env.nowNs());
         PiecePicker known = picker;
         if (known != null) {
             downloads.release(gone, known);
@@ -308,14 +305,14 @@ public final class TorrentMachine implements Machine<TorrentInput, TorrentOutput
     private void extended(SwarmPeer from, WireMessage.Extended message, Env<? super TorrentOutput> env) {
         switch (message.kind()) {
             case 0 -> {
-                setListenPort(from, ExtensionMessages.applyHandshake(from, message.body()), env.nowNs());
+                setListenPort(from, from.extensions.applyHandshake(message.body(), from.listenPort), env.nowNs());
                 requestMetadata(env);
             }
-            case ExtensionMessages.METADATA -> {
+            case PeerExtensions.METADATA -> {
                 switch (metadata.received(from, message.body(), env.nowNs())) {
                     case MetadataExchange.Outcome.Nothing unused -> requestMetadata(env);
                     case MetadataExchange.Outcome.Answer answer ->
-                        answer.messages().forEach(one -> sendExtended(from, from.metadataId, one, env));
+                        answer.messages().forEach(one -> sendExtended(from, from.extensions.metadataId, one, env));
                     case MetadataExchange.Outcome.Wrong unused -> {
                         addresses.forget(from.address());
                         drop(from, "gave another torrent", env);
@@ -326,11 +323,10 @@ public final class TorrentMachine implements Machine<TorrentInput, TorrentOutput
                     }
                 }
             }
-            case ExtensionMessages.PEX -> {
+            case PeerExtensions.PEX -> {
                 // BEP 11 allows one message per minute. More would evict the addresses from other sources.
-                if (!isPrivate && env.nowNs() >= from.nextPexNs) {
-                    from.nextPexNs = env.nowNs() + PEX_INTERVAL_NS / 2;
-                    ExtensionMessages.addedPeers(message.body()).forEach(at -> addresses.found(at, false));
+                if (!isPrivate && from.extensions.admitPex(env.nowNs(), PEX_INTERVAL_NS / 2)) {
+                    PeerExtensions.addedPeers(message.body()).forEach(at -> addresses.found(at, false));
                     dial(env);
                 }
             }
@@ -359,7 +355,7 @@ public final class TorrentMachine implements Machine<TorrentInput, TorrentOutput
     private void requestMetadata(Env<? super TorrentOutput> env) {
         for (SwarmPeer partner : peers.values()) {
             metadata.begin(partner, env.nowNs())
-                    .forEach(request -> sendExtended(partner, partner.metadataId, request, env));
+                    .forEach(request -> sendExtended(partner, partner.extensions.metadataId, request, env));
         }
     }
 
@@ -488,21 +484,20 @@ public final class TorrentMachine implements Machine<TorrentInput, TorrentOutput
     // ---- choking
 
     private void wants(SwarmPeer partner, boolean wanted, Env<? super TorrentOutput> env) {
-        partner.peerInterested = wanted;
+        partner.choking.interested = wanted;
         if (!wanted) {
             setUnchoked(partner, false, env);
-        } else if (peers.values().stream().filter(one -> one.unchoked).count() < config.slots()) {
+        } else if (peers.values().stream()
+                        .filter(one -> one.choking.isUnchoked())
+                        .count()
+                < config.slots()) {
             // A free slot is granted without waiting for the next round.
             setUnchoked(partner, true, env);
         }
     }
 
     private void setUnchoked(SwarmPeer partner, boolean open, Env<? super TorrentOutput> env) {
-        if (open) {
-            partner.hasTurn();
-        }
-        if (partner.unchoked != open) {
-            partner.unchoked = open;
+        if (partner.choking.setUnchoked(open)) {
             partner.send(new WireMessage.Choke(!open), env);
             if (!open) {
                 uploads.refuse(partner, env);
@@ -533,9 +528,10 @@ public final class TorrentMachine implements Machine<TorrentInput, TorrentOutput
             if (!isPrivate) {
                 int pieces = picker == null ? 0 : picker.pieces();
                 peers.values().stream()
-                        .filter(partner -> partner.pexId != 0)
-                        .forEach(partner -> ExtensionMessages.pex(partner, peers.values(), pieces)
-                                .ifPresent(message -> sendExtended(partner, partner.pexId, message, env)));
+                        .filter(partner -> partner.extensions.pexId != 0)
+                        .forEach(partner -> partner.extensions
+                                .pex(peers.values(), pieces)
+                                .ifPresent(message -> sendExtended(partner, partner.extensions.pexId, message, env)));
             }
         }
         dial(env);
@@ -552,14 +548,11 @@ public final class TorrentMachine implements Machine<TorrentInput, TorrentOutput
     }
 
     private void tickPeer(SwarmPeer partner, Env<? super TorrentOutput> env) {
-        if (env.nowNs() - partner.lastReceivedNs > SILENT_NS) {
+        if (partner.liveness.isSilent(env.nowNs())) {
             drop(partner, "silent", env);
             return;
         }
-        // Transmission reads data that arrived with the handshake only when more data follows.
-        boolean nudge = !partner.nudged && env.nowNs() - partner.sinceNs >= NUDGE_NS;
-        partner.nudged |= nudge;
-        if (nudge || env.nowNs() - partner.lastSentNs > KEEP_ALIVE_NS) {
+        if (partner.liveness.pollKeepAlive(env.nowNs())) {
             partner.send(new WireMessage.KeepAlive(), env);
         }
         PiecePicker known = picker;
@@ -575,25 +568,24 @@ public final class TorrentMachine implements Machine<TorrentInput, TorrentOutput
                 || (2 * peers.size() >= config.peersMax() && addresses.hasDue(complete, env.nowNs()));
         if (crowded) {
             peers.values().stream()
-                    .filter(one -> !one.interested && !one.peerInterested && env.nowNs() - one.tradedAtNs > IDLE_NS)
+                    .filter(one -> !one.interested && !one.choking.interested && env.nowNs() - one.tradedAtNs > IDLE_NS)
                     .min(Comparator.comparingLong(one -> one.tradedAtNs))
                     .ifPresent(one -> drop(one, "neither wants anything, and places are short", env));
         }
     }
 
     private void round(Env<? super TorrentOutput> env) {
-        List<SwarmPeer> wanting = new ArrayList<>();
+        List<ChokeState> wanting = new ArrayList<>();
         for (SwarmPeer partner : peers.values()) {
-            partner.round(slots.round() + 1);
-            if (partner.peerInterested) {
-                wanting.add(partner);
+            partner.choking.beginRound(slots.round() + 1);
+            if (partner.choking.interested) {
+                wanting.add(partner.choking);
             }
         }
         Set<Integer> open = slots.next(wanting, picker != null && picker.complete(), env.random());
         for (SwarmPeer partner : peers.values()) {
             setUnchoked(partner, open.contains(partner.peer), env);
-            partner.receivedLastRound = partner.receivedThisRound;
-            partner.receivedThisRound = 0;
+            partner.choking.endRound();
         }
     }
 }

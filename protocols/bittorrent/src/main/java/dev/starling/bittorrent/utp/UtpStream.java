@@ -5,11 +5,9 @@ import static dev.starling.util.Nanos.MS;
 import dev.starling.core.DatagramOutput;
 import dev.starling.core.Endpoint;
 import dev.starling.core.Env;
-import java.io.ByteArrayOutputStream;
 import java.nio.ByteBuffer;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
-import java.util.Arrays;
 import java.util.Iterator;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
@@ -26,15 +24,7 @@ final class UtpStream {
     /** The payload size, which fits common MTUs without fragmentation. */
     private static final int PAYLOAD_BYTES = 1_380;
 
-    private static final int WINDOW_BYTES = 1 << 20;
-    /** The limit on buffered data. A peer that ignores the receive window loses the excess. */
-    private static final int BUFFERED_BYTES_MAX = 2 * WINDOW_BYTES;
-
-    private static final int SACK_BYTES_MAX = 64;
-    private static final int REORDER_SLOTS = 1_024;
     private static final long DELAYED_ACK_NS = 10 * MS;
-    private static final long INITIAL_RTO_NS = 1_000 * MS;
-    private static final long RTO_MIN_NS = 500 * MS;
     private static final int RETRANSMISSIONS_MAX = 6;
     private static final int SYNS_MAX = 3;
     /** The maximum number of packets in one burst that share an acknowledgement. */
@@ -86,8 +76,7 @@ final class UtpStream {
     private boolean finishing;
     private boolean finSent;
     private int remoteWindow = PAYLOAD_BYTES;
-    private double rttNs;
-    private double varianceNs;
+    private final RttEstimator rtt = new RttEstimator();
     private int repeats;
     private int timeouts;
     private long lastSentNs;
@@ -95,14 +84,8 @@ final class UtpStream {
     private long slowedNs = Long.MIN_VALUE;
 
     // The receiver's state.
-    private int ack;
-    private final byte[][] outOfOrder = new byte[REORDER_SLOTS][];
-    private int outOfOrderCount;
-    private int outOfOrderBytes;
-    private int finSeq = -1;
-    private boolean ended;
+    private final ReorderBuffer incoming = new ReorderBuffer();
     private boolean reading = true;
-    private final ByteArrayOutputStream held = new ByteArrayOutputStream();
     private int unacked;
     private long ackNs = Env.NEVER;
     /**
@@ -131,7 +114,7 @@ final class UtpStream {
     static UtpStream accepting(int number, Endpoint from, int id, int seq, int theirSeq) {
         UtpStream made = new UtpStream(number, from, id + 1 & 0xffff, id);
         made.nextSeq = seq;
-        made.ack = theirSeq;
+        made.incoming.ack = theirSeq;
         return made;
     }
 
@@ -242,17 +225,12 @@ final class UtpStream {
         packet.passed = 0;
         send(packet.kind, packet.seq, packet.payload, env);
         if (retransmitAtNs == Env.NEVER) {
-            retransmitAtNs = env.nowNs() + rtoNs();
+            retransmitAtNs = env.nowNs() + (rtt.rtoNs() << repeats);
         }
     }
 
-    private long rtoNs() {
-        long usual = rttNs == 0 ? INITIAL_RTO_NS : Math.max(RTO_MIN_NS, (long) (rttNs + 4 * varianceNs));
-        return usual << repeats;
-    }
-
     private void send(int kind, int seq, byte[] payload, Env<? super DatagramOutput<UtpEvent>> env) {
-        byte[] bits = kind == STATE && outOfOrderCount > 0 ? selectiveAck() : new byte[0];
+        byte[] bits = kind == STATE ? incoming.selectiveAck() : new byte[0];
         int extension = bits.length == 0 ? 0 : 2 + bits.length;
         ByteBuffer data = ByteBuffer.allocate(HEAD_BYTES + extension + payload.length)
                 .put((byte) (kind << 4 | 1))
@@ -260,9 +238,9 @@ final class UtpStream {
                 .putShort((short) (kind == SYN ? receiveId : sendId))
                 .putInt(nowUs(env))
                 .putInt(theirDelayUs)
-                .putInt(Math.max(0, WINDOW_BYTES - held.size()))
+                .putInt(incoming.window())
                 .putShort((short) seq)
-                .putShort((short) ack);
+                .putShort((short) incoming.ack);
         if (extension > 0) {
             data.put((byte) 0).put((byte) bits.length).put(bits);
         }
@@ -274,21 +252,6 @@ final class UtpStream {
 
     private static int nowUs(Env<?> env) {
         return (int) (env.nowNs() / 1_000);
-    }
-
-    /** Returns the selective ACK bitmask. The lowest bit of its first byte stands for the packet {@code ack + 2}. */
-    private byte[] selectiveAck() {
-        byte[] bits = new byte[SACK_BYTES_MAX];
-        int last = 0;
-        for (int i = 0, left = outOfOrderCount; i < 8 * bits.length && left > 0; i++) {
-            if (outOfOrder[(ack + 2 + i) % REORDER_SLOTS] != null) {
-                bits[i / 8] |= (byte) (1 << i % 8);
-                last = i;
-                left--;
-            }
-        }
-        // The length must be a multiple of four bytes.
-        return Arrays.copyOf(bits, 4 * (last / 32 + 1));
     }
 
     void acknowledge(Env<? super DatagramOutput<UtpEvent>> env) {
@@ -315,7 +278,7 @@ final class UtpStream {
 
     /** Tests whether only the acknowledgement of the local FIN is missing. */
     boolean isAwaitingOnlyFinAck() {
-        return ended && finSent && inFlight.stream().allMatch(packet -> packet.kind == FIN);
+        return incoming.hasEnded() && finSent && inFlight.stream().allMatch(packet -> packet.kind == FIN);
     }
 
     // ---- receiving
@@ -339,7 +302,7 @@ final class UtpStream {
                 return;
             }
             connecting = false;
-            ack = seq - 1 & 0xffff;
+            incoming.ack = seq - 1 & 0xffff;
             emit(new UtpEvent.Opened(number, remote), env);
         }
         if (!validated && acked == (nextSeq - 1 & 0xffff) && kind != SYN) {
@@ -377,7 +340,7 @@ final class UtpStream {
                 inFlightBytes -= packet.lost ? 0 : packet.payload.length;
                 passing.add(packet);
                 if (packet.sends == 1) {
-                    updateRtt((double) (env.nowNs() - packet.sentNs));
+                    rtt.sample((double) (env.nowNs() - packet.sentNs));
                 }
             } else if (bits == null) {
                 // The packets are in order, so the rest need not be scanned.
@@ -388,7 +351,7 @@ final class UtpStream {
             return;
         }
         repeats = 0;
-        retransmitAtNs = inFlight.isEmpty() ? Env.NEVER : env.nowNs() + rtoNs();
+        retransmitAtNs = inFlight.isEmpty() ? Env.NEVER : env.nowNs() + (rtt.rtoNs() << repeats);
         if (arrived > 0) {
             ledbat.acked(arrived, delayUs, before, env.nowNs());
             emit(new UtpEvent.Sent(number, arrived), env);
@@ -407,7 +370,7 @@ final class UtpStream {
                 return;
             }
             // Packets that were already in flight at the retransmission are no evidence about it.
-            boolean tooSoon = packet.sends > 1 && env.nowNs() - packet.sentNs < rttNs;
+            boolean tooSoon = packet.sends > 1 && env.nowNs() - packet.sentNs < rtt.smoothedNs();
             if (packet.lost || tooSoon) {
                 continue;
             }
@@ -415,7 +378,7 @@ final class UtpStream {
             if (packet.passed < REORDER_THRESHOLD) {
                 continue;
             }
-            if (env.nowNs() - slowedNs > rttNs || slowedNs == Long.MIN_VALUE) {
+            if (env.nowNs() - slowedNs > rtt.smoothedNs() || slowedNs == Long.MIN_VALUE) {
                 slowedNs = env.nowNs();
                 ledbat.lost();
             }
@@ -423,44 +386,15 @@ final class UtpStream {
         }
     }
 
-    private void updateRtt(double tookNs) {
-        if (rttNs == 0) {
-            rttNs = tookNs;
-            varianceNs = tookNs / 2;
-        } else {
-            varianceNs += (Math.abs(rttNs - tookNs) - varianceNs) / 4;
-            rttNs += (tookNs - rttNs) / 8;
-        }
-    }
-
     private void take(int kind, int seq, byte[] payload, Env<? super DatagramOutput<UtpEvent>> env) {
-        int ahead = seq - ack - 1 & 0xffff;
-        if (ahead >= REORDER_SLOTS - 2
-                || ended
-                || held.size() + outOfOrderBytes + payload.length > BUFFERED_BYTES_MAX) {
-            // The packet is a duplicate, is out of range, or does not fit. The sender may have missed an
-            // acknowledgement.
+        int ahead = seq - incoming.ack - 1 & 0xffff;
+        if (!incoming.add(seq, payload, kind == FIN)) {
+            // The sender may have missed an acknowledgement.
             acknowledge(env);
             return;
         }
-        if (kind == FIN) {
-            finSeq = seq;
-        }
-        if (outOfOrder[seq % REORDER_SLOTS] == null) {
-            outOfOrder[seq % REORDER_SLOTS] = payload;
-            outOfOrderCount++;
-            outOfOrderBytes += payload.length;
-        }
-        while (outOfOrder[(ack + 1 & 0xffff) % REORDER_SLOTS] != null) {
-            ack = ack + 1 & 0xffff;
-            held.writeBytes(outOfOrder[ack % REORDER_SLOTS]);
-            outOfOrderBytes -= outOfOrder[ack % REORDER_SLOTS].length;
-            outOfOrder[ack % REORDER_SLOTS] = null;
-            outOfOrderCount--;
-            ended |= ack == finSeq;
-        }
         unacked++;
-        if (ahead > 0 || unacked >= UNACKED_MAX || ended) {
+        if (ahead > 0 || unacked >= UNACKED_MAX || incoming.hasEnded()) {
             deliver(env);
             acknowledge(env);
         } else {
@@ -471,18 +405,17 @@ final class UtpStream {
 
     void deliver(Env<? super DatagramOutput<UtpEvent>> env) {
         deliverNs = Env.NEVER;
-        if (reading && held.size() > 0) {
-            emit(new UtpEvent.Received(number, held.toByteArray()), env);
-            held.reset();
+        if (reading && incoming.hasData()) {
+            emit(new UtpEvent.Received(number, incoming.read()), env);
         }
-        if (reading && ended) {
+        if (reading && incoming.hasEnded()) {
             reading = false;
             emit(new UtpEvent.Ended(number), env);
         }
     }
 
     void reading(boolean wanted, Env<? super DatagramOutput<UtpEvent>> env) {
-        if (!ended || held.size() > 0) {
+        if (!incoming.hasEnded() || incoming.hasData()) {
             reading = wanted;
             if (wanted) {
                 deliver(env);
@@ -527,7 +460,7 @@ final class UtpStream {
     }
 
     private void closeIfDone(Env<? super DatagramOutput<UtpEvent>> env) {
-        if (ended && finSent && inFlight.isEmpty() && !over) {
+        if (incoming.hasEnded() && finSent && inFlight.isEmpty() && !over) {
             over = true;
             emit(new UtpEvent.Closed(number, "finished"), env);
         }

@@ -87,7 +87,7 @@ class LongBlocksTest {
         say(
                 peer,
                 new WireMessage.Extended(
-                        0, peer == STARLING ? ExtensionMessages.handshake(0, 0, false) : Bytes.utf8("d4:reqqi500ee")));
+                        0, peer == STARLING ? PeerExtensions.handshake(0, 0, false) : Bytes.utf8("d4:reqqi500ee")));
         say(peer, new WireMessage.AllOrNone(true));
         say(peer, new WireMessage.Choke(false));
     }

@@ -157,7 +157,7 @@ class TorrentMachineTest {
         picker.markCorrupt(1);
         SwarmPeer first = partnerWithTwoPieces(1, picker);
         for (int i = 0; i < 8; i++) {
-            first.requested.add(picker.next(first, random).orElseThrow());
+            first.window.requested.add(picker.next(first, random).orElseThrow());
         }
         new BlockDownloader(List.of(first), new CorruptionTracker()).release(first, picker);
         SwarmPeer second = partnerWithTwoPieces(2, picker);
@@ -182,7 +182,7 @@ class TorrentMachineTest {
         List<Integer> rarities = new ArrayList<>();
         for (int left = 4 * (giver.has.cardinality() - 2); left > 0; left--) {
             Block next = picker.next(giver, random).orElseThrow();
-            giver.requested.add(next);
+            giver.window.requested.add(next);
             assertThat(giver.has.get(next.piece())).isTrue();
             rarities.add(copies[next.piece()]);
         }
@@ -507,7 +507,7 @@ class TorrentMachineTest {
 
     private static WireMessage answer(int type, byte[] data) {
         return new WireMessage.Extended(
-                ExtensionMessages.METADATA,
+                PeerExtensions.METADATA,
                 Bytes.concat(
                         Bytes.wrap(Bencode.table(Map.of("msg_type", Bencode.number(type), "piece", Bencode.number(0)))),
                         Bytes.wrap(data)));

@@ -16,14 +16,13 @@ import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.RejectedExecutionException;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicBoolean;
-import org.jspecify.annotations.Nullable;
 
 /**
  * Resolves {@code /dnsaddr}, {@code /dns}, {@code /dns4} and {@code /dns6} addresses, such as those of bootstrap lists.
  * This class is thread-safe.
  */
 public final class DnsResolver implements AutoCloseable {
-    private final @Nullable EventLoopGroup owned;
+    private final EventLoopGroup owned;
     private final EventLoop loop;
     private final DnsSettings settings;
     private final SlowQueries lookups;
@@ -32,7 +31,7 @@ public final class DnsResolver implements AutoCloseable {
 
     private final AtomicBoolean closed = new AtomicBoolean();
 
-    private DnsResolver(@Nullable EventLoopGroup owned, EventLoop loop, DnsSettings settings) {
+    private DnsResolver(EventLoopGroup owned, EventLoop loop, DnsSettings settings) {
         this.owned = owned;
         this.loop = loop;
         this.settings = settings;
@@ -108,8 +107,6 @@ public final class DnsResolver implements AutoCloseable {
             loop.execute(end);
             Uninterruptibly.await(ended::await);
         }
-        if (owned != null) {
-            owned.shutdownGracefully(0, 1, TimeUnit.SECONDS);
-        }
+        owned.shutdownGracefully(0, 1, TimeUnit.SECONDS);
     }
 }

@@ -1,7 +1,7 @@
-package dev.starling.sim;
+package dev.starling.sim.link;
 
 /** The packet types that a NAT distinguishes. */
-enum PacketType {
+public enum PacketType {
     /** A UDP datagram. */
     DATAGRAM,
     /** The first TCP segment of a connection in either direction. */
@@ -13,7 +13,7 @@ enum PacketType {
     /** A TCP segment with the RST flag. */
     RESET;
 
-    boolean tcp() {
+    public boolean tcp() {
         return this != DATAGRAM;
     }
 }

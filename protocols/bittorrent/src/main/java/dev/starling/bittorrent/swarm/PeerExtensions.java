@@ -11,13 +11,14 @@ import java.util.ArrayList;
 import java.util.Collection;
 import java.util.HashSet;
 import java.util.LinkedHashMap;
+import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 
-/** Encodes and decodes the extension handshake (BEP 10) and peer exchange (BEP 11). */
-final class ExtensionMessages {
+/** The extension handshake (BEP 10) and peer exchange (BEP 11) with one peer. */
+final class PeerExtensions {
     /** The local extension message ids. */
     static final int METADATA = 1;
 
@@ -33,7 +34,22 @@ final class ExtensionMessages {
     /** Starling's own handshake key, which gives the longest block that it serves, in bytes. */
     private static final String BLOCK_MAX = "starling_block";
 
-    private ExtensionMessages() {}
+    // The values of the peer's handshake. A message id of 0 marks an unsupported extension.
+    int metadataId;
+    int pexId;
+    int metadataBytes;
+    int requestsMax = 250;
+    long blockBytesMax = PiecePicker.BLOCK_BYTES;
+
+    private final Set<Endpoint> pexAdvertised = new LinkedHashSet<>();
+    private long nextPexNs = Long.MIN_VALUE;
+
+    /** Returns whether to accept a PEX message now, and if so, refuses others for {@code gapNs}. */
+    boolean admitPex(long nowNs, long gapNs) {
+        boolean due = nowNs >= nextPexNs;
+        nextPexNs = due ? nowNs + gapNs : nextPexNs;
+        return due;
+    }
 
     /** Encodes the local extension handshake. */
     static Bytes handshake(int metadataBytes, int port, boolean contacts) {
@@ -61,41 +77,41 @@ final class ExtensionMessages {
      *
      * @return the peer's listening port, or 0 if it is unknown
      */
-    static int applyHandshake(SwarmPeer partner, Bytes body) {
+    int applyHandshake(Bytes body, int listenPort) {
         Bencoded fields = Bencoded.first(body.shared(), VALUES_MAX);
         Bencoded kinds = fields.get("m").orElse(fields);
-        partner.metadataId = (int) kinds.number("ut_metadata", partner.metadataId) & 0xff;
-        partner.pexId = (int) kinds.number("ut_pex", partner.pexId) & 0xff;
-        partner.metadataBytes = Math.clamp(fields.number("metadata_size", partner.metadataBytes), 0, Integer.MAX_VALUE);
-        partner.requestsMax = Math.clamp(fields.number("reqq", partner.requestsMax), 1, REQUESTS_MAX);
-        partner.blockBytesMax = fields.number(BLOCK_MAX, partner.blockBytesMax);
-        return Math.clamp(fields.number("p", partner.listenPort), 0, 65_535);
+        metadataId = (int) kinds.number("ut_metadata", metadataId) & 0xff;
+        pexId = (int) kinds.number("ut_pex", pexId) & 0xff;
+        metadataBytes = Math.clamp(fields.number("metadata_size", metadataBytes), 0, Integer.MAX_VALUE);
+        requestsMax = Math.clamp(fields.number("reqq", requestsMax), 1, REQUESTS_MAX);
+        blockBytesMax = fields.number(BLOCK_MAX, blockBytesMax);
+        return Math.clamp(fields.number("p", listenPort), 0, 65_535);
     }
 
     /**
      * Encodes a PEX message with the peers that were added and dropped since the last one. Returns empty if nothing has
      * changed.
      */
-    static Optional<Bytes> pex(SwarmPeer to, Collection<SwarmPeer> partners, int pieces) {
+    Optional<Bytes> pex(Collection<SwarmPeer> partners, int pieces) {
         List<Endpoint> added = new ArrayList<>();
         ByteArrayOutputStream flags = new ByteArrayOutputStream();
         ByteArrayOutputStream flagsV6 = new ByteArrayOutputStream();
         Set<Endpoint> now = new HashSet<>();
         for (SwarmPeer other : partners) {
-            if (other != to && (other.dialed || other.listenPort != 0)) {
+            if (other.extensions != this && (other.dialed || other.listenPort != 0)) {
                 now.add(other.address());
-                if (added.size() < PEX_PEERS_MAX && to.pexAdvertised.add(other.address())) {
+                if (added.size() < PEX_PEERS_MAX && pexAdvertised.add(other.address())) {
                     added.add(other.address());
                     (other.at.ip().v4() ? flags : flagsV6)
                             .write((other.isSeed(pieces) ? SEED : 0) | (other.dialed ? REACHED : 0));
                 }
             }
         }
-        List<Endpoint> dropped = to.pexAdvertised.stream()
+        List<Endpoint> dropped = pexAdvertised.stream()
                 .filter(one -> !now.contains(one))
                 .limit(PEX_PEERS_MAX)
                 .toList();
-        dropped.forEach(to.pexAdvertised::remove);
+        dropped.forEach(pexAdvertised::remove);
         if (added.isEmpty() && dropped.isEmpty()) {
             return Optional.empty();
         }

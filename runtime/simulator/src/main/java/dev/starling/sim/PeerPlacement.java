@@ -1,0 +1,99 @@
+package dev.starling.sim;
+
+import dev.starling.peer.PeerOptions;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Set;
+import java.util.function.IntFunction;
+import java.util.random.RandomGenerator;
+import org.jspecify.annotations.Nullable;
+
+/** Chooses the host of each new peer: its NAT, its carrier, and the peers that share its network. */
+final class PeerPlacement {
+    private final Simulator simulator;
+    private final RandomGenerator kinds;
+    private int perHome = 1;
+    private @Nullable SimHost home;
+    private int atHome;
+    private int number;
+
+    // The settings for all peers.
+    IntFunction<NatKind> natOfPeer = peer -> NatKind.OPEN;
+    boolean variety;
+    NatConfig.@Nullable Doors portMappingSupport;
+
+    // The settings for the next peer only.
+    @Nullable
+    NatKind next;
+
+    @Nullable
+    Set<Integer> nextTcpOut;
+
+    @Nullable
+    Carrier carrier;
+
+    @Nullable
+    SimHost beside;
+
+    PeerPlacement(Simulator simulator) {
+        this.simulator = simulator;
+        kinds = simulator.random("nat kinds", 0);
+    }
+
+    void drawNatsFrom(NatProfile profile) {
+        natOfPeer = peer -> profile.draw(kinds);
+    }
+
+    void peersPerHome(int count) {
+        perHome = count;
+        home = null;
+    }
+
+    SimHost place(PeerOptions options) {
+        SimHost host = hostFor(options);
+        if (nextTcpOut != null) {
+            host.site.tcpOut = nextTcpOut;
+            nextTcpOut = null;
+        }
+        return host;
+    }
+
+    private SimHost hostFor(PeerOptions set) {
+        NatKind given = next;
+        Carrier shared = carrier;
+        SimHost neighbour = beside;
+        next = null;
+        carrier = null;
+        beside = null;
+        if (neighbour != null) {
+            number += set.isSrpBootstrapNode() ? 0 : 1;
+            return simulator.topology().sibling(neighbour);
+        }
+        boolean placed = given != null || shared != null || set.isSrpBootstrapNode();
+        SimHost office = home;
+        if (!placed && office != null && atHome < perHome) {
+            atHome++;
+            number++;
+            return simulator.topology().sibling(office);
+        }
+        SimHost host = newHost(set, given, shared);
+        if (!placed && perHome > 1) {
+            home = host;
+            atHome = 1;
+        }
+        return host;
+    }
+
+    private SimHost newHost(PeerOptions set, @Nullable NatKind given, @Nullable Carrier shared) {
+        // Bootstrap nodes are publicly reachable by definition.
+        NatKind kind = given != null ? given : set.isSrpBootstrapNode() ? NatKind.OPEN : natOfPeer.apply(number);
+        number += set.isSrpBootstrapNode() ? 0 : 1;
+        List<NatConfig> homes = new ArrayList<>(variety ? NatRandomizer.vary(kind, kinds) : kind.natConfigs());
+        if (portMappingSupport != null && !homes.isEmpty()) {
+            homes.set(0, homes.getFirst().portMapping(portMappingSupport));
+        }
+        return shared == null
+                ? simulator.topology().newHost(homes)
+                : simulator.topology().behind(shared.site(), homes);
+    }
+}
