@@ -45,7 +45,7 @@ import java.util.function.ToIntFunction;
 record DefaultProtocolHost(
         Libp2pHost host,
         Identity identity,
-        LinkLoop home,
+        LinkLoop eventLoop,
         TransportRegistry links,
         WorldDriver driver,
         SwarmDriver swarm)
@@ -87,7 +87,7 @@ record DefaultProtocolHost(
     @Deprecated
     @Override
     public void reachedAt(String source, List<Multiaddr> addresses) {
-        home.execute(() -> host.hostAddresses().setFromSource(source, addresses));
+        eventLoop.execute(() -> host.hostAddresses().setFromSource(source, addresses));
     }
 
     @Deprecated
@@ -208,7 +208,7 @@ record DefaultProtocolHost(
     }
 
     private void submit(ConnectRequests.ConnectRequest request) {
-        home.execute(() -> swarm.requestConnection(request));
+        eventLoop.execute(() -> swarm.requestConnection(request));
     }
 
     private ConnectRequests.Callback adapt(Answer answer) {
@@ -228,7 +228,7 @@ record DefaultProtocolHost(
     @Deprecated
     @Override
     public void tryOut(PeerId peer, Multiaddr address, Duration timeout, Answer answer) {
-        home.execute(() -> swarm.dialBack(peer, address, timeout, new Answer() {
+        eventLoop.execute(() -> swarm.dialBack(peer, address, timeout, new Answer() {
             @Override
             public void connected(HostConnection connection) {
                 guarded(() -> answer.connected(connection));
@@ -268,7 +268,7 @@ record DefaultProtocolHost(
     @Override
     public Dialing dialPlainly(Multiaddr address, LinkAcceptor connected, Dialing.Failure failure) {
         return NameResolver.hasDnsName(address)
-                ? ResolvingDial.begin(links, home, address, connected, failure)
+                ? ResolvingDial.begin(links, eventLoop, address, connected, failure)
                 : links.dialFromAnyPort(address, connected, failure);
     }
 
@@ -306,7 +306,7 @@ record DefaultProtocolHost(
     @Deprecated
     @Override
     public void book(Consumer<? super PeerBook> use) {
-        home.execute(() -> guarded(() -> swarm.useBook(use)));
+        eventLoop.execute(() -> guarded(() -> swarm.useBook(use)));
     }
 
     /** Runs a protocol's callback so that its exceptions do not affect the swarm. */
@@ -359,4 +359,10 @@ record DefaultProtocolHost(
     public void count(String name) {
         host.count(name);
     }
+
+@Deprecated
+@Override
+public LinkLoop home() {
+return eventLoop;
+}
 }

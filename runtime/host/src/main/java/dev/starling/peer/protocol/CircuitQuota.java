@@ -45,6 +45,7 @@ public class CircuitQuota implements RelayLimit {
      * Creates a quota without limits. Its time starts now, which is before the relay starts counting. Call this on
      * {@code loop}.
      */
+    @SuppressWarnings("this-escape") // The timer is not set before grant.
     public CircuitQuota(LinkLoop loop, Pending<String> nearlyReached) {
         this.loop = loop;
         this.nearlyReached = nearlyReached;
