@@ -1,7 +1,5 @@
 package dev.starling.peer.flow;
 
-import dev.starling.peer.Stream;
-
 /** The state that a protocol and its stream share about the message that is being written. This class is thread-safe. */
 public final class OutgoingMessage {
     /** Implemented by the host's streams. */
@@ -13,7 +11,7 @@ public final class OutgoingMessage {
     private volatile Runnable progress = () -> {};
 
     /** Returns the state of a stream. It has no effect on a stream that is not a {@link Source}. */
-    public static OutgoingMessage of(Stream stream) {
+    public static OutgoingMessage of(AutoCloseable stream) {
         return stream instanceof Source source ? source.outgoing() : new OutgoingMessage();
     }
 

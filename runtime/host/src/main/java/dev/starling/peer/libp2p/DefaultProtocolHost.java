@@ -360,9 +360,9 @@ record DefaultProtocolHost(
         host.count(name);
     }
 
-@Deprecated
-@Override
-public LinkLoop home() {
-return eventLoop;
-}
+    @Deprecated
+    @Override
+    public LinkLoop home() {
+        return eventLoop;
+    }
 }

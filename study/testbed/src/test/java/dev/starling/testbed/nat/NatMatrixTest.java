@@ -59,7 +59,8 @@ class NatMatrixTest {
     @Test
     void the_kinds_are_those_of_the_kernels_lab() throws IOException {
         String kinds = NatRouter.ALL.stream().map(NatRouter::word).collect(Collectors.joining(" "));
-        assertThat(Files.readAllLines(Path.of("../../evidence/system/nat/lab.sh"))).contains("LAB_KINDS='" + kinds + "'");
+        assertThat(Files.readAllLines(Path.of("../../evidence/system/nat/lab.sh")))
+                .contains("LAB_KINDS='" + kinds + "'");
     }
 
     @Test
