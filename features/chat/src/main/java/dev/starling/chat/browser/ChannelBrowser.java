@@ -12,9 +12,7 @@ import dev.starling.webrtc.DataChannel;
 import java.io.ByteArrayOutputStream;
 import java.util.Optional;
 import java.util.concurrent.BlockingQueue;
-import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.LinkedBlockingQueue;
-import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.Consumer;
 
@@ -34,7 +32,6 @@ final class ChannelBrowser implements Browser {
     private final BlockingQueue<ChannelMessage> outbox = new LinkedBlockingQueue<>();
     private final AtomicLong backlogBytes = new AtomicLong();
     private final ByteBudget.Backlog backlog = newBacklog();
-    private final CountDownLatch readerEnded = new CountDownLatch(1);
     private volatile boolean tooSlow;
 
     /**
@@ -82,7 +79,6 @@ final class ChannelBrowser implements Browser {
         } catch (PeerException lost) {
             // The connection has failed and was counted. The browser connects again if it is still there.
         } finally {
-            readerEnded.countDown();
             backlog.close();
             outbox.add(END);
             if (tooSlow) {
@@ -101,10 +97,6 @@ final class ChannelBrowser implements Browser {
                     channel.send(next.data().shared());
                 }
                 backlog.update(backlogBytes.addAndGet(-cost(next)));
-            }
-            if (ownPage) {
-                // The page closes the channel when it has read the dismissal, which closing it here could cut off.
-                readerEnded.await(1, TimeUnit.SECONDS);
             }
         } catch (PeerException e) {
             if (e.code() == PeerException.Code.TOO_LARGE) {

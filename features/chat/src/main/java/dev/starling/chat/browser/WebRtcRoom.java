@@ -31,6 +31,7 @@ public final class WebRtcRoom implements AutoCloseable {
     final Consumer<String> notes;
 
     private final Semaphore places = new Semaphore(CONNECTIONS_MAX);
+    private volatile boolean closed;
 
     public WebRtcRoom(World world, BrowserRooms rooms, String name, String password, Consumer<String> notes) {
         this.world = world;
@@ -74,6 +75,7 @@ public final class WebRtcRoom implements AutoCloseable {
     /** Closes the rooms, and waits briefly for the pages to disconnect, because the end of the process would discard their notice. */
     @Override
     public void close() {
+        closed = true;
         rooms.close();
         try {
             if (places.tryAcquire(CONNECTIONS_MAX, CLOSE_TIMEOUT.toMillis(), TimeUnit.MILLISECONDS)) {
@@ -105,6 +107,11 @@ public final class WebRtcRoom implements AutoCloseable {
     }
 
     private void admit(DataChannel channel, boolean ownPage, AtomicInteger channels) {
+        if (closed) {
+            // A dismissed page reconnects at once, while this peer still waits for the others.
+            channel.close();
+            return;
+        }
         if (channels.get() >= CHANNELS_PER_CONNECTION_MAX) {
             notes.accept("refused a browser: it has opened more than " + CHANNELS_PER_CONNECTION_MAX + " channels");
             channel.close();

@@ -180,7 +180,8 @@ export class Room extends EventTarget {
       }
       if (this.#link) this.password = this.#link.password
       this.connected = true
-      this.failure = null
+      // A peer that is leaving can still accept a connection, so only its first message shows that it has returned.
+      if (this.failure?.kind !== 'ended') this.failure = null
       this.#connectMs = QUIET_MS
       this.#taken = 0
       this.#send(new Writer().uint(PIECE))
@@ -192,6 +193,7 @@ export class Room extends EventTarget {
     socket.onmessage = event => {
       if (socket !== this.#socket) return
       this.#failures = 0
+      this.failure = null
       this.#heardMs = performance.now()
       const bytes = new Uint8Array(event.data)
       if (bytes[0] === PIECE) join(bytes)
