@@ -3,8 +3,13 @@ package dev.starling.peer;
 import dev.starling.identity.Identity;
 import dev.starling.peer.link.DatagramDriver;
 import dev.starling.peer.link.LinkDriver;
+import java.time.Clock;
 import java.time.Duration;
+import java.util.concurrent.BlockingQueue;
+import java.util.concurrent.ScheduledExecutorService;
+import java.util.concurrent.locks.Lock;
 import java.util.function.Consumer;
+import java.util.random.RandomGenerator;
 
 /**
  * The runtime in which peers run: either real sockets and the system clock ({@code RealWorld}), or a deterministic
@@ -56,7 +61,7 @@ public interface World extends AutoCloseable {
     /** @deprecated Use {@link #newDatagramDriver}. */
     @Deprecated
     default DatagramDriver datagrams() {
-        throw new PeerException(PeerException.Code.UNSUPPORTED, "the " + name() + " world does not support datagrams");
+        throw unsupported("datagrams");
     }
 
     /**
@@ -84,6 +89,44 @@ public interface World extends AutoCloseable {
     /** Returns a new incomplete result, for which threads can wait in this world. */
     <T> Pending<T> pending();
 
+    /** Returns the wall clock, in UTC. In a simulation, it shows virtual time. */
+    default Clock clock() {
+        throw unsupported("clock");
+    }
+
+    /**
+     * Returns a random generator that all threads of this world may share. It is a {@code SecureRandom} in the real world,
+     * and derived from the seed in a simulation.
+     */
+    default RandomGenerator random() {
+        throw unsupported("random");
+    }
+
+    /**
+     * Returns a new executor that runs up to this many tasks at a time, like {@code Executors.newScheduledThreadPool}. In a
+     * simulation, its delays and its futures use virtual time. Closing the world stops it.
+     */
+    default ScheduledExecutorService newScheduledExecutor(int threads) {
+        throw unsupported("newScheduledExecutor");
+    }
+
+    /**
+     * Returns a new reentrant lock. In a simulation, it and its conditions block in virtual time, so a handler may wait while
+     * it holds the lock.
+     */
+    default Lock newLock() {
+        throw unsupported("newLock");
+    }
+
+    /** Returns a new FIFO queue with a positive capacity. In a simulation, it blocks in virtual time. */
+    default <T> BlockingQueue<T> newQueue(int capacity) {
+        throw unsupported("newQueue");
+    }
+
+    private PeerException unsupported(String what) {
+        return new PeerException(PeerException.Code.UNSUPPORTED, "the " + name() + " world does not support " + what);
+    }
+
     /** Returns {@code "real"} or {@code "simulated"}. */
     String name();
 
@@ -94,7 +137,7 @@ public interface World extends AutoCloseable {
      * @throws PeerException with {@code INTERRUPTED} if the thread is interrupted
      */
     default void awaitClose() {
-        throw new PeerException(PeerException.Code.UNSUPPORTED, "the " + name() + " world does not support awaitClose");
+        throw unsupported("awaitClose");
     }
 
     /**

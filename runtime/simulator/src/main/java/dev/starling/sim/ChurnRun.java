@@ -67,7 +67,7 @@ public final class ChurnRun {
         joins++;
         present.add(peer);
         scheduleDeparture(peer, random);
-        joined.accept(peer);
+        world.spawn(peer, "churn", () -> joined.accept(peer));
     }
 
     /** Returns the peers of this process that are online, in the order in which they came online. */

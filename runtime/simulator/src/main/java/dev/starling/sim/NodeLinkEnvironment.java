@@ -9,6 +9,7 @@ import dev.starling.peer.link.Resolving;
 import dev.starling.sim.link.LinkEnvironment;
 import dev.starling.sim.link.SimTextServers;
 import dev.starling.sim.tcp.TcpStack;
+import dev.starling.sim.time.SimProcess;
 import dev.starling.sim.time.VirtualTime;
 import java.util.SplittableRandom;
 import java.util.function.Consumer;
@@ -74,5 +75,10 @@ record NodeLinkEnvironment(Simulator simulator, SimNode<?, ?> node) implements L
     @Override
     public Datagrams datagrams() {
         return new SimDatagramDriver(simulator, node.host);
+    }
+
+    @Override
+    public @Nullable SimProcess process() {
+        return node.host.process;
     }
 }

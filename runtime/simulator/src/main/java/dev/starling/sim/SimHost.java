@@ -4,6 +4,7 @@ import dev.starling.core.Endpoint;
 import dev.starling.core.IpAddress;
 import dev.starling.sim.tcp.TcpNode;
 import dev.starling.sim.tcp.TcpStack;
+import dev.starling.sim.time.SimProcess;
 import java.util.Arrays;
 import org.jspecify.annotations.Nullable;
 
@@ -40,6 +41,10 @@ final class SimHost implements AddressOwner, TcpNode {
     private @Nullable TcpStack quic;
     /** An optional second address, used only for datagrams. */
     private @Nullable IpAddress second;
+
+    /** The process of the peer that was last opened on this host. */
+    @Nullable
+    SimProcess process;
 
     SimHost(NetworkSite site, IpAddress ip) {
         this.site = site;

@@ -9,6 +9,7 @@ import dev.starling.core.Machine;
 import dev.starling.core.Span;
 import dev.starling.peer.link.LinkDriver;
 import dev.starling.sim.link.SimLinkDriver;
+import dev.starling.sim.time.SimProcess;
 import java.util.Arrays;
 import java.util.Objects;
 import java.util.SplittableRandom;
@@ -225,6 +226,7 @@ public final class SimNode<C, E> implements Env<DatagramOutput<E>> {
         }
         OutputStack outbox = simulator.outbox();
         int from = outbox.size();
+        SimProcess caller = simulator.time().context().switchProcess(host.process);
         try {
             handling = true;
             machine.handle(input, this);
@@ -236,6 +238,7 @@ public final class SimNode<C, E> implements Env<DatagramOutput<E>> {
         } finally {
             handling = false;
             outbox.truncate(from);
+            simulator.time().context().switchProcess(caller);
         }
         arm();
     }

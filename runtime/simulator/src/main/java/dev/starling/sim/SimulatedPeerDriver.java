@@ -7,6 +7,7 @@ import dev.starling.peer.host.WorldDriver;
 import dev.starling.peer.link.DatagramDriver;
 import dev.starling.peer.link.LinkDriver;
 import dev.starling.sim.handler.HandlerScheduler;
+import dev.starling.sim.time.SimProcess;
 import java.util.SortedMap;
 import java.util.TreeMap;
 import org.jspecify.annotations.Nullable;
@@ -20,6 +21,7 @@ final class SimulatedPeerDriver implements WorldDriver {
     private final Runnable onClose;
     private final SimDatagramDriver datagrams;
     final SimHost simHost;
+    private final SimProcess process = new SimProcess();
     private @Nullable PeerHost host;
     private boolean closed;
     private long warnings;
@@ -28,6 +30,7 @@ final class SimulatedPeerDriver implements WorldDriver {
         this.handlers = handlers;
         this.onClose = onClose;
         this.simHost = simHost;
+        simHost.process = process;
         datagrams = new SimDatagramDriver(simulator, simHost);
     }
 
@@ -46,7 +49,7 @@ final class SimulatedPeerDriver implements WorldDriver {
 
     @Override
     public void spawn(String name, Runnable body) {
-        handlers.spawn(name, body);
+        handlers.spawn(process, name, body);
     }
 
     @Override
@@ -108,6 +111,7 @@ final class SimulatedPeerDriver implements WorldDriver {
 
     /** Stops the peer without notifying other peers. */
     void crash() {
+        handlers.crash(process);
         end(true);
         PeerHost crashed = host;
         if (crashed != null) {

@@ -14,14 +14,23 @@ import dev.starling.peer.link.DatagramDriver;
 import dev.starling.peer.link.LinkDriver;
 import dev.starling.peer.link.TextServer;
 import dev.starling.reach.Connectivity;
+import dev.starling.sim.concurrent.VirtualExecutor;
+import dev.starling.sim.concurrent.VirtualLock;
+import dev.starling.sim.concurrent.VirtualQueue;
 import dev.starling.sim.handler.HandlerScheduler;
+import dev.starling.sim.time.VirtualClock;
 import java.net.URI;
+import java.time.Clock;
 import java.time.Duration;
+import java.time.ZoneOffset;
 import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
+import java.util.concurrent.BlockingQueue;
+import java.util.concurrent.ScheduledExecutorService;
+import java.util.concurrent.locks.Lock;
 import java.util.function.BooleanSupplier;
 import java.util.function.Consumer;
 import java.util.function.IntFunction;
@@ -58,6 +67,7 @@ public final class SimulatedWorld implements World {
 
     private boolean endAsked;
     private final RandomGenerator identities;
+    private final RandomGenerator random;
     private final PeerPlacement placement;
     private final Map<Peer, OpenPeer> peers = new LinkedHashMap<>();
 
@@ -65,6 +75,7 @@ public final class SimulatedWorld implements World {
         simulator = new Simulator(seed, LinkModel.DEFAULT);
         handlers = new HandlerScheduler(simulator.time(), WATCHDOG);
         identities = simulator.random("identities", 0);
+        random = simulator.random("application", 0);
         placement = new PeerPlacement(simulator);
     }
 
@@ -357,7 +368,9 @@ public final class SimulatedWorld implements World {
     }
 
     /**
-     * Stops a peer immediately, without notifying other peers.
+     * Stops a peer immediately, without notifying other peers. Its handlers and callbacks, and the tasks that they have
+     * spawned, do not continue: an {@link Error} unwinds them, so only their {@code finally} blocks run. A handler that
+     * crashes its own peer continues until it next waits.
      *
      * @return the handle for {@link #restart}
      * @throws PeerException with {@code UNKNOWN_PEER} if the peer is not open in this world
@@ -519,9 +532,51 @@ public final class SimulatedWorld implements World {
         handlers.spawn(name, body);
     }
 
+    /**
+     * Starts a task that belongs to a peer, and therefore ends when that peer {@linkplain #crash crashes}.
+     *
+     * @throws PeerException with {@code UNKNOWN_PEER} if the peer is not open in this world
+     */
+    public void spawn(Peer peer, String name, Runnable body) {
+        requireOpen(peer).driver().spawn(name, body);
+    }
+
+    /**
+     * Returns the names of up to 16 threads that have used this world although it does not schedule them, which makes a run
+     * unrepeatable. Each is also logged as a warning. Use between two runs is noticed when the second begins.
+     */
+    public List<String> foreignThreads() {
+        return simulator.time().context().foreignThreads();
+    }
+
     @Override
     public <T> Pending<T> pending() {
         return new Pending<>(handlers.waitPoint());
+    }
+
+    @Override
+    public Clock clock() {
+        return new VirtualClock(simulator.time(), ZoneOffset.UTC);
+    }
+
+    @Override
+    public RandomGenerator random() {
+        return random;
+    }
+
+    @Override
+    public ScheduledExecutorService newScheduledExecutor(int threads) {
+        return new VirtualExecutor(handlers, threads);
+    }
+
+    @Override
+    public Lock newLock() {
+        return new VirtualLock(handlers);
+    }
+
+    @Override
+    public <T> BlockingQueue<T> newQueue(int capacity) {
+        return new VirtualQueue<>(handlers, capacity);
     }
 
     @Override

@@ -7,6 +7,7 @@ import dev.starling.core.IpAddress;
 import dev.starling.core.Machine;
 import dev.starling.sim.link.SimTextServers;
 import dev.starling.sim.random.RandomStreams;
+import dev.starling.sim.time.ExecutionContext;
 import dev.starling.sim.time.SimEvent;
 import dev.starling.sim.time.VirtualTime;
 import java.time.Duration;
@@ -55,6 +56,8 @@ public final class Simulator {
     private final OutputStack outbox = new OutputStack();
     private final ArrayDeque<SimEvent> afterwards = new ArrayDeque<>();
     private boolean happening;
+
+    private final ExecutionContext context = new ExecutionContext();
     private long nowNs;
     private int nodes;
     private long steps;
@@ -101,6 +104,11 @@ public final class Simulator {
         @Override
         public void now(SimEvent event) {
             Simulator.this.now(event);
+        }
+
+        @Override
+        public ExecutionContext context() {
+            return context;
         }
 
         @Override
@@ -425,6 +433,7 @@ public final class Simulator {
     }
 
     void schedule(long timeNs, Object event) {
+        context.checkThread();
         queue.add(timeNs, event);
     }
 
@@ -476,6 +485,7 @@ public final class Simulator {
 
     /** Runs an event immediately after the current one, before all other events with the same time. */
     void soon(SimEvent event) {
+        context.checkThread();
         if (happening) {
             afterwards.add(event);
         } else {
@@ -485,6 +495,7 @@ public final class Simulator {
 
     /** Runs an event immediately if no event is running, and otherwise after the current one. */
     void now(SimEvent event) {
+        context.checkThread();
         if (happening) {
             afterwards.add(event);
         } else {
@@ -529,6 +540,8 @@ public final class Simulator {
             throw new IllegalStateException("the simulation is already running: events and machines must not block, and"
                     + " handlers must wait with World.sleep or Pending.await");
         }
+        context.beginDriving();
+        Thread previous = context.switchThread(Thread.currentThread());
         running = true;
         try {
             long untilNs = after(timeout);
@@ -541,6 +554,7 @@ public final class Simulator {
             return true;
         } finally {
             running = false;
+            context.switchThread(previous);
         }
     }
 

@@ -25,14 +25,22 @@ import dev.starling.peer.link.LinkDriver;
 import dev.starling.reach.Connectivity;
 import java.nio.file.Path;
 import java.security.SecureRandom;
+import java.time.Clock;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Set;
+import java.util.concurrent.BlockingQueue;
 import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.Executors;
+import java.util.concurrent.LinkedBlockingQueue;
+import java.util.concurrent.ScheduledExecutorService;
 import java.util.concurrent.atomic.AtomicReference;
+import java.util.concurrent.locks.Lock;
+import java.util.concurrent.locks.ReentrantLock;
 import java.util.function.BiConsumer;
 import java.util.function.Consumer;
+import java.util.random.RandomGenerator;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -61,6 +69,8 @@ public final class RealWorld implements World {
     private final Set<UdpDatagramDriver> datagrams = ConcurrentHashMap.newKeySet();
 
     private @Nullable IoLoops ioLoops;
+
+    private final Set<ScheduledExecutorService> executors = ConcurrentHashMap.newKeySet();
     private volatile DnsSettings names = DnsSettings.DEFAULT;
     private volatile MdnsOptions mdns = MdnsOptions.DEFAULT;
     private volatile WebTlsOptions tls = WebTlsOptions.NONE;
@@ -292,6 +302,36 @@ public final class RealWorld implements World {
     }
 
     @Override
+    public Clock clock() {
+        return Clock.systemUTC();
+    }
+
+    @Override
+    public RandomGenerator random() {
+        return new SecureRandom();
+    }
+
+    @Override
+    public ScheduledExecutorService newScheduledExecutor(int threads) {
+        refuseIfClosed();
+        executors.removeIf(ScheduledExecutorService::isTerminated);
+        ScheduledExecutorService executor = Executors.newScheduledThreadPool(
+                threads, Thread.ofVirtual().name("starling-executor-", 1).factory());
+        executors.add(executor);
+        return executor;
+    }
+
+    @Override
+    public Lock newLock() {
+        return new ReentrantLock();
+    }
+
+    @Override
+    public <T> BlockingQueue<T> newQueue(int capacity) {
+        return new LinkedBlockingQueue<>(capacity);
+    }
+
+    @Override
     public String name() {
         return "real";
     }
@@ -300,6 +340,7 @@ public final class RealWorld implements World {
     @Override
     public void close() {
         closed = true;
+        executors.forEach(ScheduledExecutorService::shutdownNow);
         waits.close();
         List<Thread> closers = new ArrayList<>();
         for (Peer peer : peers) {

@@ -13,6 +13,10 @@ import java.util.List;
  */
 record Exemption(String name, Forbidden forbidden, String reason) {
     static final List<Exemption> ALL = List.of(
+            new Exemption("peer.World", Forbidden.EXECUTORS, "only declares the executor that each world provides"),
+            new Exemption("sim.SimulatedWorld", Forbidden.EXECUTORS, "returns an executor in virtual time"),
+            new Exemption(
+                    "sim.concurrent.VirtualExecutor", Forbidden.EXECUTORS, "runs its tasks as simulated handlers"),
             new Exemption(
                     "sim.handler.HandlerWatchdog",
                     Forbidden.EXECUTORS,

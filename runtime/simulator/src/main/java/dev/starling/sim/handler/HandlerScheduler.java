@@ -1,6 +1,7 @@
 package dev.starling.sim.handler;
 
 import dev.starling.peer.host.WaitPoint;
+import dev.starling.sim.time.SimProcess;
 import dev.starling.sim.time.VirtualTime;
 import java.time.Duration;
 import java.util.LinkedHashSet;
@@ -40,22 +41,41 @@ public final class HandlerScheduler {
         return alive.size();
     }
 
-    /** Starts a handler at the current virtual time. Does nothing if the world is closed. */
+    public VirtualTime time() {
+        return time;
+    }
+
+    /** Starts a handler that belongs to the same process as its caller. */
     public void spawn(String name, Runnable body) {
-        if (closed) {
-            return;
+        spawn(time.context().process(), name, body);
+    }
+
+    /** Starts a handler at the current virtual time. It never runs if the world is closed or its process has crashed. */
+    public SimHandler spawn(@Nullable SimProcess process, String name, Runnable body) {
+        SimHandler handler = new SimHandler(this, process, name, body);
+        if (!closed) {
+            alive.add(handler);
+            watchdog.begin();
+            wake(handler);
         }
-        SimHandler handler = new SimHandler(this, name, body);
-        alive.add(handler);
-        watchdog.begin();
+        return handler;
+    }
+
+    /** Unwinds the handlers of a process at the current virtual time. */
+    public void crash(SimProcess process) {
+        process.markCrashed();
+        alive.stream().filter(handler -> process.equals(handler.process())).forEach(this::wake);
+    }
+
+    void wake(SimHandler handler) {
         time.at(time.nowNs(), () -> run(handler));
     }
 
     /** Runs a handler until it waits or ends. Called on the event loop. */
     public void run(SimHandler handler) {
         handler.resume();
-        if (handler.ended()) {
-            alive.remove(handler);
+        if (handler.ended() && alive.remove(handler)) {
+            handler.notifyEnd();
         }
         Throwable cause = handler.takeFailure();
         if (cause != null) {
@@ -74,7 +94,10 @@ public final class HandlerScheduler {
             return loop.get();
         }
         FutureTask<T> task = new FutureTask<>(loop::get);
-        Thread.ofVirtual().name("simulation").start(task);
+        Thread thread = Thread.ofVirtual().name("simulation").unstarted(task);
+        time.context().beginDriving();
+        Thread previous = time.context().switchThread(thread);
+        thread.start();
         boolean interrupted = false;
         try {
             while (true) {
@@ -87,6 +110,7 @@ public final class HandlerScheduler {
                 }
             }
         } finally {
+            time.context().switchThread(previous);
             if (interrupted) {
                 Thread.currentThread().interrupt();
             }
@@ -116,6 +140,7 @@ public final class HandlerScheduler {
                     "a handler cannot close the world that runs it; close it from the thread that created it");
         }
         closed = true;
+        time.context().beginDriving();
         try {
             drive(this::unwind);
         } finally {

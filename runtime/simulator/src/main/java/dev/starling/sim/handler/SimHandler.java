@@ -1,5 +1,7 @@
 package dev.starling.sim.handler;
 
+import dev.starling.sim.time.ExecutionContext;
+import dev.starling.sim.time.SimProcess;
 import java.util.concurrent.locks.LockSupport;
 import org.jspecify.annotations.Nullable;
 
@@ -18,15 +20,19 @@ public final class SimHandler {
     private static final ThreadLocal<@Nullable SimHandler> CURRENT = new ThreadLocal<>();
 
     private final HandlerScheduler scheduler;
+    private final @Nullable SimProcess process;
     private final Thread thread;
     private volatile boolean running;
     private volatile boolean ended;
     private volatile boolean overdue;
     private boolean started;
+    private boolean interruptRequested;
+    private Runnable onEnd = () -> {};
     private @Nullable Throwable failure;
     private @Nullable Thread loop;
 
-    public SimHandler(HandlerScheduler scheduler, String name, Runnable body) {
+    SimHandler(HandlerScheduler scheduler, @Nullable SimProcess process, String name, Runnable body) {
+        this.process = process;
         this.scheduler = scheduler;
         Thread.Builder builder =
                 VIRTUAL_THREADS ? Thread.ofVirtual() : Thread.ofPlatform().daemon();
@@ -50,9 +56,10 @@ public final class SimHandler {
             CURRENT.set(this);
             body.run();
         } catch (Abandoned end) {
-            // The world is closed, and the handler has unwound.
+            // The handler has unwound.
         } catch (Throwable thrown) {
-            failure = thrown;
+            // A finally block may fail on the closed resources of a crashed peer.
+            failure = abandoned() ? null : thrown;
         } finally {
             ended = true;
             yieldToLoop();
@@ -61,6 +68,30 @@ public final class SimHandler {
 
     public String name() {
         return thread.getName();
+    }
+
+    @Nullable
+    SimProcess process() {
+        return process;
+    }
+
+    private boolean abandoned() {
+        return scheduler.closed() || (process != null && process.crashed());
+    }
+
+    /** Sets a task that the event loop runs when this handler has ended, also if it never started. */
+    public void onEnd(Runnable task) {
+        onEnd = task;
+    }
+
+    void notifyEnd() {
+        onEnd.run();
+    }
+
+    /** Interrupts this handler in its next turn. */
+    public void interrupt() {
+        interruptRequested = true;
+        scheduler.wake(this);
     }
 
     public boolean ended() {
@@ -80,12 +111,25 @@ public final class SimHandler {
      * @throws IllegalStateException with the handler's stack trace if it does not yield in time
      */
     public void resume() {
-        if (ended || (scheduler.closed() && !started)) {
+        if (ended || (abandoned() && !started)) {
+            ended = true;
             return;
         }
         if (overdue) {
             throw blockedElsewhere();
         }
+        ExecutionContext context = scheduler.time().context();
+        SimProcess previousProcess = context.switchProcess(process);
+        Thread previousThread = context.switchThread(thread);
+        try {
+            runTurn();
+        } finally {
+            context.switchThread(previousThread);
+            context.switchProcess(previousProcess);
+        }
+    }
+
+    private void runTurn() {
         loop = Thread.currentThread();
         running = true;
         scheduler.watchdog().watch(this);
@@ -140,26 +184,30 @@ public final class SimHandler {
 
     /** Yields to the event loop and waits to be resumed. Called on the handler's own thread. */
     public void pause() {
-        if (scheduler.closed()) {
+        if (abandoned()) {
             throw new Abandoned();
         }
         yieldToLoop();
         while (!running) {
             LockSupport.park(this);
         }
-        if (scheduler.closed()) {
+        if (abandoned()) {
             throw new Abandoned();
+        }
+        if (interruptRequested) {
+            interruptRequested = false;
+            thread.interrupt();
         }
     }
 
     /**
-     * Unwinds a handler of a closed world. It is an Error, so that a handler that catches exceptions does not stop it.
+     * Unwinds a handler of a closed world or a crashed peer. It is an Error, so that catching exceptions does not stop it.
      */
     private static final class Abandoned extends Error {
         private static final long serialVersionUID = 1L;
 
         Abandoned() {
-            super("the world is closed", null, false, false);
+            super("the world is closed, or the peer has crashed", null, false, false);
         }
     }
 }

@@ -1,5 +1,6 @@
 package dev.starling.sim.handler;
 
+import dev.starling.peer.PeerException;
 import dev.starling.peer.host.WaitPoint;
 import dev.starling.sim.time.VirtualTime;
 import java.time.Duration;
@@ -35,6 +36,9 @@ public final class VirtualWaitPoint implements WaitPoint {
             time.at(deadlineNs, () -> wake(self));
         }
         while (!done.getAsBoolean() && time.nowNs() < deadlineNs) {
+            if (Thread.currentThread().isInterrupted()) {
+                throw new PeerException(PeerException.Code.INTERRUPTED, "the thread was interrupted while it waited");
+            }
             waiting.add(self);
             try {
                 self.pause();
@@ -53,6 +57,7 @@ public final class VirtualWaitPoint implements WaitPoint {
 
     @Override
     public void signal() {
+        time.context().checkThread();
         for (SimHandler handler : List.copyOf(waiting)) {
             time.at(time.nowNs(), () -> wake(handler));
         }

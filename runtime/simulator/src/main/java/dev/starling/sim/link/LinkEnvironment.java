@@ -8,6 +8,7 @@ import dev.starling.peer.link.DatagramDriver;
 import dev.starling.peer.link.LinkLoop;
 import dev.starling.peer.link.Resolving;
 import dev.starling.sim.tcp.TcpStack;
+import dev.starling.sim.time.SimProcess;
 import dev.starling.sim.time.VirtualTime;
 import java.util.SplittableRandom;
 import java.util.function.Consumer;
@@ -16,6 +17,10 @@ import org.jspecify.annotations.Nullable;
 /** The services that a simulated link driver needs from its host and from the simulator. */
 public interface LinkEnvironment {
     VirtualTime time();
+
+    /** Returns the process of the peer, or null for a driver without a peer. */
+    @Nullable
+    SimProcess process();
 
     /** Returns the number that identifies the peer in the trace and in random streams. */
     int number();

@@ -60,13 +60,13 @@ public final class SimLinkDriver implements LinkDriver {
         time = environment.time();
         tcp = environment.tcp();
         quic = environment.quic();
-        loop = new SimLinkLoop(time, environment.random("links", environment.number()));
+        loop = new SimLinkLoop(time, environment.process(), environment.random("links", environment.number()));
         if (environment.loopLagNs() > 0) {
             loop.setLag(lag());
             loops.add(loop);
             for (int i = 1; i < LOOPS; i++) {
-                SimLinkLoop next =
-                        new SimLinkLoop(time, environment.random("links of loop " + i, environment.number()));
+                SimLinkLoop next = new SimLinkLoop(
+                        time, environment.process(), environment.random("links of loop " + i, environment.number()));
                 next.setLag(lag());
                 loops.add(next);
             }

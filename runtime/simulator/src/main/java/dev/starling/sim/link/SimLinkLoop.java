@@ -5,6 +5,7 @@ import dev.starling.peer.link.LinkHandler;
 import dev.starling.peer.link.LinkLoop;
 import dev.starling.sim.handler.SimHandler;
 import dev.starling.sim.time.SimEvent;
+import dev.starling.sim.time.SimProcess;
 import dev.starling.sim.time.VirtualTime;
 import java.nio.ByteBuffer;
 import java.util.SplittableRandom;
@@ -18,13 +19,15 @@ import org.jspecify.annotations.Nullable;
  */
 public final class SimLinkLoop implements LinkLoop {
     private final VirtualTime time;
+    private final @Nullable SimProcess process;
     private final SplittableRandom random;
     private @Nullable LongSupplier lagNs;
     private long lastNs;
     private boolean running;
     private boolean closed;
 
-    public SimLinkLoop(VirtualTime time, SplittableRandom random) {
+    public SimLinkLoop(VirtualTime time, @Nullable SimProcess process, SplittableRandom random) {
+        this.process = process;
         this.time = time;
         this.random = random;
     }
@@ -57,16 +60,18 @@ public final class SimLinkLoop implements LinkLoop {
     public void run(Runnable task) {
         boolean before = running;
         running = true;
+        SimProcess caller = time.context().switchProcess(process);
         try {
             task.run();
         } finally {
             running = before;
+            time.context().switchProcess(caller);
         }
     }
 
     /** Wraps a link handler so that it is called on this loop. */
     public LinkHandler onThisLoop(LinkHandler handler) {
-        return lagNs == null ? handler : new LoopBoundHandler(handler);
+        return new LoopBoundHandler(handler);
     }
 
     private final class LoopBoundHandler implements LinkHandler {

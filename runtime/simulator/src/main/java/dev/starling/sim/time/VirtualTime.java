@@ -34,4 +34,7 @@ public interface VirtualTime {
 
     /** Runs until a condition is true, for at most the given time. Returns the final value of the condition. */
     boolean runUntil(BooleanSupplier done, Duration timeout);
+
+    /** Returns the record of which thread and which peer are running. */
+    ExecutionContext context();
 }

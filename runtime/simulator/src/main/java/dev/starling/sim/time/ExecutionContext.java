@@ -1,0 +1,87 @@
+package dev.starling.sim.time;
+
+import java.util.List;
+import java.util.concurrent.CopyOnWriteArrayList;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Tracks which thread and which peer are running in a simulation, and detects other threads that use it.
+ *
+ * <p>While the simulation runs, only the thread that has the turn may use it. Between runs, its creator may, and so may the thread that
+ * drives it next. That allows a test framework to create a world on one thread and run the test on another.
+ */
+public final class ExecutionContext {
+    private static final int THREADS_MAX = 16;
+
+    private final Thread creator = Thread.currentThread();
+    private final List<Thread> usedWhileIdle = new CopyOnWriteArrayList<>();
+    private final CopyOnWriteArrayList<Thread> foreign = new CopyOnWriteArrayList<>();
+    private volatile Thread driver = creator;
+    private volatile @Nullable Thread active;
+    private @Nullable SimProcess process;
+
+    /** Returns the process whose code is running, or null for the test's own code. */
+    public @Nullable SimProcess process() {
+        return process;
+    }
+
+    /** Makes a process the current one, and returns the previous one, which the caller must restore. */
+    public @Nullable SimProcess switchProcess(@Nullable SimProcess next) {
+        SimProcess previous = process;
+        process = next;
+        return previous;
+    }
+
+    /** Gives the turn to a thread, and returns the previous one, which the caller must restore. */
+    public @Nullable Thread switchThread(@Nullable Thread next) {
+        Thread previous = active;
+        active = next;
+        return previous;
+    }
+
+    /** Makes the calling thread the driver if the simulation is idle. Other threads that have used it since the last run are foreign. */
+    public void beginDriving() {
+        checkThread();
+        if (active == null) {
+            driver = Thread.currentThread();
+            usedWhileIdle.stream().filter(thread -> !thread.equals(driver)).forEach(this::report);
+            usedWhileIdle.clear();
+        }
+    }
+
+    /** Records the calling thread if it is not part of the simulation. */
+    public void checkThread() {
+        Thread caller = Thread.currentThread();
+        Thread running = active;
+        if (running != null) {
+            if (!caller.equals(running)) {
+                report(caller);
+            }
+        } else if (!caller.equals(driver)
+                && !caller.equals(creator)
+                && usedWhileIdle.size() < THREADS_MAX
+                && !usedWhileIdle.contains(caller)) {
+            usedWhileIdle.add(caller);
+        }
+    }
+
+    /** Returns the names of the first foreign threads. */
+    public List<String> foreignThreads() {
+        return foreign.stream().map(ExecutionContext::name).toList();
+    }
+
+    private void report(Thread thread) {
+        if (foreign.size() < THREADS_MAX && foreign.addIfAbsent(thread)) {
+            System.getLogger("dev.starling.sim")
+                    .log(
+                            System.Logger.Level.WARNING,
+                            "the thread \"" + name(thread)
+                                    + "\" has used a simulation that does not schedule it, so this"
+                                    + " run cannot be repeated; use World.spawn or World.newScheduledExecutor instead");
+        }
+    }
+
+    private static String name(Thread thread) {
+        return thread.getName().isEmpty() ? "virtual thread #" + thread.threadId() : thread.getName();
+    }
+}

@@ -1,0 +1,31 @@
+package dev.starling.sim.time;
+
+import java.time.Clock;
+import java.time.Instant;
+import java.time.ZoneId;
+
+/** The wall clock of a simulation. */
+public final class VirtualClock extends Clock {
+    private final VirtualTime time;
+    private final ZoneId zone;
+
+    public VirtualClock(VirtualTime time, ZoneId zone) {
+        this.time = time;
+        this.zone = zone;
+    }
+
+    @Override
+    public Instant instant() {
+        return Instant.ofEpochMilli(time.epochMs());
+    }
+
+    @Override
+    public ZoneId getZone() {
+        return zone;
+    }
+
+    @Override
+    public Clock withZone(ZoneId other) {
+        return new VirtualClock(time, other);
+    }
+}
