@@ -38,13 +38,13 @@ public final class LibraryProbe {
             for (int i = 0; i < 5; i++) {
                 copies.add(Documents.on(world.peer(options -> options.bootstrap(bootstrap))).open("notes", "secret"));
             }
-            copies.forEach(copy -> copy.history("chat").add(Map.of("text", "hello")));
+            copies.forEach(copy -> copy.messageLog("chat").add(Map.of("text", "hello")));
             world.run(TIMEOUT);
-            int lines = copies.getLast().history("chat").read().size();
+            int lines = copies.getLast().messageLog("chat").readNew().size();
             if (lines != copies.size()) {
                 throw new AssertionError(lines + " of " + copies.size() + " lines arrived");
             }
-            System.out.println(world.traceHash() + " after " + world.events() + " events");
+            System.out.println(world.traceHash() + " after " + world.eventCount() + " events");
         }
     }
 

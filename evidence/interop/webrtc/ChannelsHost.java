@@ -114,7 +114,7 @@ public final class ChannelsHost {
             if (message.isText()) {
                 channel.send(message.text());
             } else {
-                channel.send(message.data().shared());
+                channel.send(message.data().backingArray());
             }
         } else if (!message.isText()) {
             return count + message.data().length();

@@ -33,7 +33,7 @@ final class MessageFormatter {
         }
         return line.with(
                         "base64",
-                        Base64.getEncoder().encodeToString(message.payload().shared()))
+                        Base64.getEncoder().encodeToString(message.payload().backingArray()))
                 .with("packetId", message.packetId().hex())
                 .with("hops", message.hops());
     }
@@ -49,7 +49,7 @@ final class MessageFormatter {
 
     private static String binary(Bytes payload) {
         int shown = Math.min(BYTES_SHOWN, payload.length());
-        String hex = HexFormat.of().formatHex(payload.shared(), 0, shown);
+        String hex = HexFormat.of().formatHex(payload.backingArray(), 0, shown);
         return "(" + payload.length() + " bytes of binary data: " + hex + (shown < payload.length() ? "…" : "") + ")";
     }
 
@@ -58,7 +58,7 @@ final class MessageFormatter {
         try {
             return StandardCharsets.UTF_8
                     .newDecoder()
-                    .decode(ByteBuffer.wrap(bytes.shared()))
+                    .decode(ByteBuffer.wrap(bytes.backingArray()))
                     .toString();
         } catch (CharacterCodingException binary) {
             return null;

@@ -232,7 +232,7 @@ public final class PublishCommand extends CliCommand {
             } else {
                 message = text.equals("-")
                         ? shell().in().readNBytes(BYTES_MAX + 1)
-                        : Bytes.utf8(text).shared();
+                        : Bytes.utf8(text).backingArray();
             }
         } catch (IOException e) {
             throw new CommandFailed("cannot read " + (file == null ? "stdin" : file) + ": " + FileProblems.text(e));

@@ -189,7 +189,7 @@ public final class HostCommand extends CliCommand {
                     announced.forEach(address -> o.announce(address.toString()));
                     bootstrap.forEach(address -> o.bootstrap(address.toString()));
                     o.mapPorts(router.mapPorts).onPortMapping(console::note);
-                    o.mdns(mdns).mdnsDials(mdns).onConnection(events::add);
+                    o.mdns(mdns).dialMdnsPeers(mdns).onConnection(events::add);
                     o.protocol(new AddressWatch(events::reached));
                     browsers.accept(o);
                 });

@@ -115,7 +115,7 @@ public final class DiscoveryOptions {
         }
         listen.forEach(address -> options.listen(address.toString()));
         bootstrap.forEach(address -> options.bootstrap(address.toString()));
-        options.mdns(mdns).mdnsDials(mdns);
+        options.mdns(mdns).dialMdnsPeers(mdns);
     }
 
     private static boolean isLoopback(Multiaddr address) {

@@ -178,7 +178,7 @@ public final class TopicCommand extends CliCommand {
         }
         listen.forEach(address -> options.listen(address.toString()));
         bootstrap.forEach(address -> options.bootstrap(address.toString()));
-        options.mdns(mdns).mdnsDials(mdns);
+        options.mdns(mdns).dialMdnsPeers(mdns);
     }
 
     /** Reports an unreachable bootstrap peer, which the host itself would only retry silently. */

@@ -29,7 +29,7 @@ final class TopicMessageFormatter {
         utf8(message.content()).ifPresent(text -> line.with("text", text));
         return line.with(
                         "base64",
-                        Base64.getEncoder().encodeToString(message.content().shared()))
+                        Base64.getEncoder().encodeToString(message.content().backingArray()))
                 .with("messageId", message.id().hex());
     }
 
@@ -50,7 +50,7 @@ final class TopicMessageFormatter {
 
     private static String binary(Bytes content) {
         int shown = Math.min(BYTES_SHOWN, content.length());
-        String hex = HexFormat.of().formatHex(content.shared(), 0, shown);
+        String hex = HexFormat.of().formatHex(content.backingArray(), 0, shown);
         return "(" + content.length() + " bytes of binary data: " + hex + (shown < content.length() ? "…" : "") + ")";
     }
 
@@ -58,7 +58,7 @@ final class TopicMessageFormatter {
         try {
             return Optional.of(StandardCharsets.UTF_8
                     .newDecoder()
-                    .decode(ByteBuffer.wrap(bytes.shared()))
+                    .decode(ByteBuffer.wrap(bytes.backingArray()))
                     .toString());
         } catch (CharacterCodingException binary) {
             return Optional.empty();

@@ -121,7 +121,7 @@ public final class GetTorrentCommand extends CliCommand {
                 if (kept > 0 && kept < known.pieces()) {
                     console.note("resuming: " + 100L * kept / known.pieces() + " % is already downloaded");
                 }
-                String where = session.await("the torrent", fetched.complete());
+                String where = session.await("the torrent", fetched.whenComplete());
                 Objects.requireNonNull(opened.get()).reportChanges(console::note);
                 received(client, fetched, bytes, kept, where, console);
             } catch (StopSignal.Stopped stopped) {

@@ -105,6 +105,6 @@ final class TunnelHostOptions {
     void applyNetwork(PeerOptions options, List<Multiaddr> nodes, Console console) {
         tune(options);
         nodes.forEach(address -> options.bootstrap(address.toString()));
-        options.mdns(mdns).mdnsDials(mdns).mapPorts(router.mapPorts).onPortMapping(console::note);
+        options.mdns(mdns).dialMdnsPeers(mdns).mapPorts(router.mapPorts).onPortMapping(console::note);
     }
 }

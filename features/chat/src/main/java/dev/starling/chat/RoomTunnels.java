@@ -78,7 +78,7 @@ final class RoomTunnels implements HostProtocol, Transport {
                     .putLong(id)
                     .put((byte) hops)
                     .put((byte) peer.length())
-                    .put(peer.shared())
+                    .put(peer.backingArray())
                     .array();
         }
     }

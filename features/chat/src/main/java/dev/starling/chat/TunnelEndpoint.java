@@ -50,7 +50,7 @@ final class TunnelEndpoint implements Machine<LayerInput, LayerOutput<Boolean>> 
             ready = true;
             env.out(new LayerOutput.Ready<>(true));
         } else {
-            env.out(new LayerOutput.Down<>(ByteBuffer.wrap(request.shared())));
+            env.out(new LayerOutput.Down<>(ByteBuffer.wrap(request.backingArray())));
         }
     }
 

@@ -65,7 +65,7 @@ final class DocumentJournals {
         this.onEvicted = onEvicted;
         // This shelf is opened before any guest's, so the store also writes it first.
         list = store.protocolStore(LIST);
-        ByteBuffer in = ByteBuffer.wrap(list.readBlob().shared());
+        ByteBuffer in = ByteBuffer.wrap(list.readBlob().backingArray());
         while (in.remaining() >= ENTRY_BYTES) {
             byte[] name = new byte[NAME_CHARS];
             in.get(name);
@@ -194,7 +194,7 @@ final class DocumentJournals {
     private void write() {
         ByteBuffer out = ByteBuffer.allocate(guests.size() * ENTRY_BYTES);
         guests.forEach((name, guest) ->
-                out.put(Bytes.utf8(name).shared()).putLong(guest.bytes).putLong(guest.visitedMs));
+                out.put(Bytes.utf8(name).backingArray()).putLong(guest.bytes).putLong(guest.visitedMs));
         list.writeBlob(Bytes.wrap(out.array()));
     }
 }

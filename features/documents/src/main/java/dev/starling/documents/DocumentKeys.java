@@ -32,7 +32,7 @@ record DocumentKeys(String name, Bytes id, PasswordSeal seal) {
     private static DocumentKeys derive(String name, String secret) {
         PasswordSeal seal = new PasswordSeal(secret, "starling document\n" + name);
         Bytes id = Bytes.wrap(
-                Hashes.hmacSha256(seal.key().shared(), Bytes.utf8("room").shared()));
+                Hashes.hmacSha256(seal.key().backingArray(), Bytes.utf8("room").backingArray()));
         return new DocumentKeys(name, id, seal);
     }
 

@@ -65,7 +65,7 @@ final class DocumentStore {
     private void load(Bytes update) {
         storedBytes += storedSize(update.length());
         try {
-            document.apply(update.shared());
+            document.apply(update.backingArray());
         } catch (MalformedUpdate damaged) {
             problems.report(ProblemReporter.Kind.DAMAGED);
         }

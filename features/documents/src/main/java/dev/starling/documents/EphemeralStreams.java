@@ -94,7 +94,7 @@ final class EphemeralStreams {
     }
 
     private void write(Stream stream, Bytes updates) {
-        byte[] sealed = keys.encrypt(updates.shared(), random);
+        byte[] sealed = keys.encrypt(updates.backingArray(), random);
         try {
             stream.write(ByteBuffer.allocate(Integer.BYTES + sealed.length)
                     .putInt(sealed.length)

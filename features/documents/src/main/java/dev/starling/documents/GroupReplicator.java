@@ -97,7 +97,7 @@ final class GroupReplicator {
         this.keys = keys;
         this.random = random;
         event = "document " + keys.id().hex().substring(0, EVENT_CHARS);
-        eventHash = Bytes.wrap(Hashes.sha256(Bytes.utf8(event).shared()));
+        eventHash = Bytes.wrap(Hashes.sha256(Bytes.utf8(event).backingArray()));
         tasks = host.inbox("group of " + keys.name(), this::run, task -> 0, ended -> {});
         subscriptions = List.of(
                 group.subscribe(event, message -> tasks.put(() -> received(message.payload(), Optional.empty()))),
@@ -185,7 +185,7 @@ final class GroupReplicator {
     }
 
     private void received(Bytes sealed, Optional<Bytes> from) {
-        byte[] opened = keys.decrypt(sealed.shared()).orElse(null);
+        byte[] opened = keys.decrypt(sealed.backingArray()).orElse(null);
         if (opened == null) {
             host.incrementCounter("documents-unreadable");
             return;

@@ -281,7 +281,7 @@ public final class OpenDocument implements AutoCloseable {
                         host,
                         keys.name(),
                         random,
-                        (payload, left) -> publish(PRESENCE, payload.shared(), left),
+                        (payload, left) -> publish(PRESENCE, payload.backingArray(), left),
                         ephemeral::send);
                 presence = present;
             }
@@ -326,7 +326,7 @@ public final class OpenDocument implements AutoCloseable {
     }
 
     private void received(TopicMessage message) {
-        byte[] opened = keys.decrypt(message.content().shared()).orElse(null);
+        byte[] opened = keys.decrypt(message.content().backingArray()).orElse(null);
         if (opened == null || opened.length == 0) {
             host.incrementCounter("documents-unreadable");
             return;

@@ -57,7 +57,7 @@ final class OverflowJournal implements Journal {
     }
 
     private Overflow openNext() {
-        byte[] hash = Hashes.sha256(Bytes.utf8(name + "/" + overflows.size()).shared());
+        byte[] hash = Hashes.sha256(Bytes.utf8(name + "/" + overflows.size()).backingArray());
         String next = PREFIX + Bytes.wrap(hash).hex().substring(0, HASH_CHARS);
         return new Overflow(next, store.protocolStore(next));
     }

@@ -149,7 +149,7 @@ final class SignallingServer implements AutoCloseable {
     private void wanted(String room, boolean wanted) {
         if (wanted) {
             // The name is hashed, because it may reveal something about the room.
-            Bytes name = Bytes.wrap(Hashes.sha256(Bytes.utf8(room).shared()));
+            Bytes name = Bytes.wrap(Hashes.sha256(Bytes.utf8(room).backingArray()));
             Topic topic = gossip.topic("/starling/signalling/" + name.hex());
             topic.subscribe(message -> onRemoteMessage(room, message.text()));
             if (topics.isEmpty()) {

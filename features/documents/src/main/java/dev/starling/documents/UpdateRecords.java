@@ -33,17 +33,17 @@ final class UpdateRecords {
         if (update.length() <= ProtocolStore.RECORD_BYTES_MAX) {
             return List.of(update);
         }
-        byte[] hash = Hashes.sha256(update.shared());
+        byte[] hash = Hashes.sha256(update.backingArray());
         int count = Math.ceilDiv(update.length(), PART_BYTES);
         List<Bytes> fragments = new ArrayList<>(count);
         for (int index = 0; index < count; index++) {
             int length = Math.min(PART_BYTES, update.length() - index * PART_BYTES);
             fragments.add(Bytes.wrap(ByteBuffer.allocate(HEADER_BYTES + length)
-                    .put(MARKER.shared())
+                    .put(MARKER.backingArray())
                     .put(hash, 0, ID_BYTES)
                     .putInt(index)
                     .putInt(count)
-                    .put(update.shared(), index * PART_BYTES, length)
+                    .put(update.backingArray(), index * PART_BYTES, length)
                     .array()));
         }
         return fragments;
@@ -55,19 +55,19 @@ final class UpdateRecords {
         Map<Bytes, Map<Integer, Bytes>> partial = new HashMap<>();
         for (Bytes record : records) {
             if (record.length() <= HEADER_BYTES
-                    || !Bytes.of(record.shared(), 0, MARKER.length()).equals(MARKER)) {
+                    || !Bytes.of(record.backingArray(), 0, MARKER.length()).equals(MARKER)) {
                 updates.add(record);
                 continue;
             }
-            ByteBuffer header = ByteBuffer.wrap(record.shared()).position(ID_END);
+            ByteBuffer header = ByteBuffer.wrap(record.backingArray()).position(ID_END);
             Map<Integer, Bytes> fragments =
-                    partial.computeIfAbsent(Bytes.of(record.shared(), 0, ID_END), id -> new TreeMap<>());
+                    partial.computeIfAbsent(Bytes.of(record.backingArray(), 0, ID_END), id -> new TreeMap<>());
             fragments.put(header.getInt(), record);
             if (fragments.size() == header.getInt()) {
                 ByteArrayOutputStream update = new ByteArrayOutputStream();
                 fragments
                         .values()
-                        .forEach(each -> update.write(each.shared(), HEADER_BYTES, each.length() - HEADER_BYTES));
+                        .forEach(each -> update.write(each.backingArray(), HEADER_BYTES, each.length() - HEADER_BYTES));
                 updates.add(Bytes.wrap(update.toByteArray()));
             }
         }

@@ -54,7 +54,7 @@ final class BrowserSender {
         ByteWriter out = new ByteWriter(part.length() + 2);
         out.varUint(RoomMachine.PIECE);
         out.varUint(last ? 1 : 0);
-        out.raw(part.shared());
+        out.raw(part.backingArray());
         return Bytes.wrap(out.toBytes());
     }
 }

@@ -33,7 +33,7 @@ final class DocumentSizeLimit {
         if (bytes + message.length() <= bytesMax) {
             return true;
         }
-        ByteReader in = new ByteReader(message.shared());
+        ByteReader in = new ByteReader(message.backingArray());
         in.varUint();
         int more = Updates.unappliedBytes(in.block(), document);
         if (more == 0 || (measured + more <= bytesMax && bytes - measured < bytesMax / SLACK_PARTS)) {

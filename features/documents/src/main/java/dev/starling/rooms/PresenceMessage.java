@@ -35,7 +35,7 @@ record PresenceMessage(long silenceMs, List<String> urls, List<ClientState> stat
         out.varUint(ephemeral.size());
         ephemeral.forEach((client, glimpse) -> {
             out.varUint(client);
-            out.block(glimpse.shared());
+            out.block(glimpse.backingArray());
         });
     }
 
@@ -45,7 +45,7 @@ record PresenceMessage(long silenceMs, List<String> urls, List<ClientState> stat
      * @throws dev.starling.document.wire.MalformedUpdate if it is invalid
      */
     static PresenceMessage read(Bytes encoded) {
-        ByteReader in = new ByteReader(encoded.shared());
+        ByteReader in = new ByteReader(encoded.backingArray());
         if (in.varUint() != VERSION) {
             // A message of a newer version is treated as empty.
             return new PresenceMessage(0, List.of(), List.of(), Map.of());

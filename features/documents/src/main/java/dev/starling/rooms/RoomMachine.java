@@ -222,7 +222,7 @@ public final class RoomMachine implements Machine<RoomInput, RoomOutput> {
     }
 
     private void onBrowserMessage(Visitor from, Bytes message, Env<? super RoomOutput> env) {
-        ByteReader in = new ByteReader(message.shared());
+        ByteReader in = new ByteReader(message.backingArray());
         try {
             int type = (int) in.varUint();
             switch (type) {
@@ -406,7 +406,9 @@ public final class RoomMachine implements Machine<RoomInput, RoomOutput> {
             try {
                 onPeerEphemeral(
                         member,
-                        member.direct ? PresenceMessage.readEphemeral(new ByteReader(encoded.shared())) : Map.of());
+                        member.direct
+                                ? PresenceMessage.readEphemeral(new ByteReader(encoded.backingArray()))
+                                : Map.of());
             } catch (MalformedUpdate wrong) {
                 refuse(RoomRefusal.MALFORMED, env);
             }

@@ -97,7 +97,7 @@ public final class BitswapCodec {
         ByteBuffer data = ByteBuffer.allocate(0);
         while (in.next()) {
             switch (in.field()) {
-                case 1 -> prefix = in.bytes(4 * Varint.BYTES_MAX).shared();
+                case 1 -> prefix = in.bytes(4 * Varint.BYTES_MAX).backingArray();
                 case 2 -> data = block(in);
                 default -> in.skip();
             }
@@ -203,7 +203,7 @@ public final class BitswapCodec {
     private static byte[] blockHeader(Payload block, boolean withPrefix) {
         int dataBytes = block.data().remaining();
         if (!withPrefix) {
-            return fieldHeader(BLOCKS, dataBytes).shared();
+            return fieldHeader(BLOCKS, dataBytes).backingArray();
         }
         Bytes prefix = Bytes.concat(
                 varint(block.cidVersion()),
@@ -212,7 +212,7 @@ public final class BitswapCodec {
                 varint(block.digestBytes()));
         Bytes inner = Bytes.concat(fieldHeader(1, prefix.length()), prefix, fieldHeader(2, dataBytes));
         return Bytes.concat(fieldHeader(PAYLOAD, inner.length() + dataBytes), inner)
-                .shared();
+                .backingArray();
     }
 
     private static Bytes fieldHeader(int field, int length) {

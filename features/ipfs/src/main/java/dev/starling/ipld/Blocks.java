@@ -50,7 +50,7 @@ public final class Blocks {
     /** Returns whether a block has the given hash. */
     public static boolean matches(Multihash expected, ByteBuffer block) {
         return expected.code() == Multihash.IDENTITY
-                ? block.equals(ByteBuffer.wrap(expected.digest().shared()))
+                ? block.equals(ByteBuffer.wrap(expected.digest().backingArray()))
                 : expected.equals(hash(expected.code(), expected.digest().length(), block));
     }
 

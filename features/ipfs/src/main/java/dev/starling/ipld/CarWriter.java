@@ -25,7 +25,7 @@ public final class CarWriter {
                 link,
                 text("version"),
                 head(CborReader.UNSIGNED, 1));
-        section(Bytes.EMPTY, ByteBuffer.wrap(header.shared()));
+        section(Bytes.EMPTY, ByteBuffer.wrap(header.backingArray()));
     }
 
     /** Writes one block. */
@@ -36,7 +36,7 @@ public final class CarWriter {
     private void section(Bytes cid, ByteBuffer data) {
         try {
             out.write(Bytes.concat(Bytes.wrap(Varint.encode((long) cid.length() + data.remaining())), cid)
-                    .shared());
+                    .backingArray());
             Blocks.write(data, out);
         } catch (IOException e) {
             throw new UncheckedIOException(e);

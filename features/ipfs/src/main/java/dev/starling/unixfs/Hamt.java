@@ -19,7 +19,7 @@ public final class Hamt {
         int whole = length & ~15;
         // Zeros after the last bytes leave the state unchanged, so the tail needs no special cases.
         ByteBuffer in =
-                ByteBuffer.wrap(Arrays.copyOf(name.shared(), whole + 16)).order(ByteOrder.LITTLE_ENDIAN);
+                ByteBuffer.wrap(Arrays.copyOf(name.backingArray(), whole + 16)).order(ByteOrder.LITTLE_ENDIAN);
         long h1 = 0;
         long h2 = 0;
         for (int at = 0; at <= whole; at += 16) {

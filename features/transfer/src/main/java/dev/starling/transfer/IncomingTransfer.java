@@ -370,7 +370,7 @@ public class IncomingTransfer implements AutoCloseable {
             try {
                 use(pipe);
                 // The ticket selects this pipe; the sender uses no other.
-                byte[] ticket = Transfers.ticket(met.keys()).shared();
+                byte[] ticket = Transfers.ticket(met.keys()).backingArray();
                 pipe.write(ticket, 0, ticket.length);
                 String where = made.receive(pipe, files);
                 mailbox.send(Map.of(MailboxChannel.DONE, true));
@@ -543,7 +543,7 @@ public class IncomingTransfer implements AutoCloseable {
             part.reportChanges(options.notes());
             byte[] last = Bytes.utf8(JsonValues.write(
                             Map.of("ack", "ok", "sha256", hash.digest().hex())))
-                    .shared();
+                    .backingArray();
             try {
                 pipe.write(last, 0, last.length);
                 pipe.close();

@@ -107,7 +107,7 @@ final class PieceExchange {
         try (Stream stream = connection.open(PROTOCOL)) {
             stream.timeout(RESPONSE_TIMEOUT);
             stream.write(ByteBuffer.allocate(PieceReceiver.ID_BYTES + Integer.BYTES)
-                    .put(id.shared())
+                    .put(id.backingArray())
                     .putInt(piece)
                     .array());
             return stream.readExactly(length);

@@ -37,6 +37,6 @@ final class PieceHashes {
                 hash.update(buffer, from, Math.min(STEP_BYTES, count - from));
             }
         }
-        return hash.digest().shared();
+        return hash.digest().backingArray();
     }
 }

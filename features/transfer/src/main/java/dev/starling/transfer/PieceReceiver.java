@@ -265,7 +265,7 @@ final class PieceReceiver {
                 host.incrementCounter("transfer-piece-missed");
             }
             try {
-                wire.write(TransferFraming.MISSED, wanted, from.bytes().shared());
+                wire.write(TransferFraming.MISSED, wanted, from.bytes().backingArray());
             } catch (PeerException over) {
                 // The sender is gone too, which the reading thread reports.
             }

@@ -67,7 +67,7 @@ final class PieceSender {
         wire.write(
                 TransferFraming.LISTING,
                 Bytes.concat(id, Bytes.wrap(listing.encode(contents.folderMode())))
-                        .shared());
+                        .backingArray());
         BitSet kept = confirmed(wire);
         wire.write(TransferFraming.CONFIRMED, kept.toByteArray());
         PieceScheduler.Receiver receiver = scheduler.join(peer, addresses, kept);

@@ -130,7 +130,7 @@ final class PhaseExchange {
         byte[] nonce = new byte[SecretBox.NONCE_BYTES];
         env.random().nextBytes(nonce);
         byte[] box = new SecretBox(present.phase(side, phase))
-                .seal(nonce, Bytes.utf8(JsonValues.write(message)).shared());
+                .seal(nonce, Bytes.utf8(JsonValues.write(message)).backingArray());
         unconfirmed.put(phase, Bytes.wrap(box).hex());
     }
 
@@ -214,7 +214,7 @@ final class PhaseExchange {
 
     private static Optional<byte[]> hex(String text) {
         try {
-            return Optional.of(Bytes.fromHex(text).shared());
+            return Optional.of(Bytes.fromHex(text).backingArray());
         } catch (IllegalArgumentException wrong) {
             return Optional.empty();
         }

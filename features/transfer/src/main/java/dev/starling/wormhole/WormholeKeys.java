@@ -34,7 +34,7 @@ public final class WormholeKeys {
                 Bytes.wrap(ascii("wormhole:phase:")),
                 Bytes.wrap(Hashes.sha256(ascii(side))),
                 Bytes.wrap(Hashes.sha256(ascii(phase))));
-        return Hashes.hkdfSha256(key, purpose.shared(), KEY_BYTES);
+        return Hashes.hkdfSha256(key, purpose.backingArray(), KEY_BYTES);
     }
 
     /** Returns the verifier, which the two users can compare to rule out a man in the middle. */

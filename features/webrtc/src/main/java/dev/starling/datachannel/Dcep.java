@@ -23,8 +23,8 @@ final class Dcep {
     private Dcep() {}
 
     static byte[] open(Channel channel) {
-        byte[] label = Bytes.utf8(channel.label()).shared();
-        byte[] protocol = Bytes.utf8(channel.protocol()).shared();
+        byte[] label = Bytes.utf8(channel.label()).backingArray();
+        byte[] protocol = Bytes.utf8(channel.protocol()).backingArray();
         Delivery delivery = channel.delivery();
         int type = RELIABLE;
         long parameter = 0;

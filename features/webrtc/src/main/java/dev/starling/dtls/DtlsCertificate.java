@@ -31,7 +31,7 @@ public final class DtlsCertificate {
 
     private DtlsCertificate(P256 key) {
         this.key = key;
-        byte[] serial = Arrays.copyOf(Hashes.sha256(key.point().shared()), SERIAL_BYTES);
+        byte[] serial = Arrays.copyOf(Hashes.sha256(key.point().backingArray()), SERIAL_BYTES);
         serial[0] = (byte) ((serial[0] & 0x3f) | 0x40); // Positive, with a fixed length.
         Bytes signed = element(
                 SEQUENCE,
@@ -39,7 +39,7 @@ public final class DtlsCertificate {
                 Bytes.wrap(serial),
                 Bytes.fromHex(ECDSA_WITH_SHA256 + NAME + VALIDITY + NAME + P256_KEY_PREFIX),
                 key.point());
-        Bytes signature = element(BIT_STRING, Bytes.of((byte) 0), Bytes.wrap(key.sign(signed.shared())));
+        Bytes signature = element(BIT_STRING, Bytes.of((byte) 0), Bytes.wrap(key.sign(signed.backingArray())));
         der = element(SEQUENCE, signed, Bytes.fromHex(ECDSA_WITH_SHA256), signature);
     }
 
@@ -68,7 +68,8 @@ public final class DtlsCertificate {
         @Override
         public void nextBytes(byte[] into) {
             Bytes info = Bytes.utf8("starling webrtc-direct certificate " + draws++);
-            System.arraycopy(Hashes.hkdfSha256(seed.shared(), info.shared(), into.length), 0, into, 0, into.length);
+            System.arraycopy(
+                    Hashes.hkdfSha256(seed.backingArray(), info.backingArray(), into.length), 0, into, 0, into.length);
         }
 
         @Override
@@ -80,7 +81,7 @@ public final class DtlsCertificate {
     }
 
     private static Bytes element(int tag, Bytes... parts) {
-        byte[] content = Bytes.concat(parts).shared();
+        byte[] content = Bytes.concat(parts).backingArray();
         TlsStructWriter out = new TlsStructWriter().number(1, tag);
         int lengthBytes = content.length < 0x100 ? 1 : 2;
         if (content.length >= 0x80) {

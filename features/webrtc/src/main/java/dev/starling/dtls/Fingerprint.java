@@ -33,13 +33,13 @@ public record Fingerprint(String algorithm, Bytes digest) {
 
     /** Returns the SHA-256 fingerprint of a certificate in DER. */
     public static Fingerprint of(Bytes certificate) {
-        return new Fingerprint(SHA_256, Bytes.wrap(Hashes.sha256(certificate.shared())));
+        return new Fingerprint(SHA_256, Bytes.wrap(Hashes.sha256(certificate.backingArray())));
     }
 
     boolean matches(Bytes certificate) {
         try {
             MessageDigest hash = MessageDigest.getInstance(algorithm.toUpperCase(Locale.ROOT));
-            return MessageDigest.isEqual(hash.digest(certificate.shared()), digest.shared());
+            return MessageDigest.isEqual(hash.digest(certificate.backingArray()), digest.backingArray());
         } catch (NoSuchAlgorithmException e) {
             throw new IllegalStateException("this JDK lacks " + algorithm, e);
         }
@@ -48,6 +48,6 @@ public record Fingerprint(String algorithm, Bytes digest) {
     /** Returns the form that SDP uses, such as {@code sha-256 4A:AD:…}. */
     @Override
     public String toString() {
-        return algorithm + " " + HexFormat.ofDelimiter(":").withUpperCase().formatHex(digest.shared());
+        return algorithm + " " + HexFormat.ofDelimiter(":").withUpperCase().formatHex(digest.backingArray());
     }
 }

@@ -121,8 +121,9 @@ abstract sealed class Handshake permits ClientHandshake, ServerHandshake {
     }
 
     final void sendCertificate() {
-        byte[] chain =
-                new TlsStructWriter().opaque(3, certificate.der().shared()).toArray();
+        byte[] chain = new TlsStructWriter()
+                .opaque(3, certificate.der().backingArray())
+                .toArray();
         send(HandshakeMessage.CERTIFICATE, new TlsStructWriter().opaque(3, chain));
     }
 
@@ -141,7 +142,7 @@ abstract sealed class Handshake permits ClientHandshake, ServerHandshake {
                     "the remote certificate has the fingerprint " + Fingerprint.of(leaf) + ", not "
                             + trusted.getFirst());
         }
-        remoteKey = RemoteKey.of(leaf.shared());
+        remoteKey = RemoteKey.of(leaf.backingArray());
         remoteCertificate = leaf;
     }
 
@@ -199,7 +200,7 @@ abstract sealed class Handshake permits ClientHandshake, ServerHandshake {
     /** The pseudorandom function with SHA-256 (RFC 5246 §5). */
     private static byte[] prf(byte[] secret, String label, byte[] seed, int length) {
         byte[] labelled = new TlsStructWriter()
-                .bytes(Bytes.utf8(label).shared())
+                .bytes(Bytes.utf8(label).backingArray())
                 .bytes(seed)
                 .toArray();
         TlsStructWriter out = new TlsStructWriter();

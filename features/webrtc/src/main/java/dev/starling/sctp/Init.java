@@ -50,7 +50,7 @@ record Init(int tag, long windowBytes, int streams, int initialTsn, boolean forw
                 .putChar((char) streams)
                 .putInt(initialTsn);
         if (cookieBytes > 0) {
-            chunk.putChar((char) STATE_COOKIE).putChar((char) cookieBytes).put(cookie.shared());
+            chunk.putChar((char) STATE_COOKIE).putChar((char) cookieBytes).put(cookie.backingArray());
         }
         chunk.putChar((char) FORWARD_TSN_SUPPORTED).putChar((char) 4);
         chunk.putChar((char) SUPPORTED_EXTENSIONS)

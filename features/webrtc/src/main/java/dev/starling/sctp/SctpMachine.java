@@ -446,7 +446,7 @@ public final class SctpMachine {
             local.write(Chunk.INIT, writer);
             writer.tag(remote == null ? 0 : remote.tag());
         } else if (state == State.COOKIE_ECHOED) {
-            byte[] cookie = Objects.requireNonNull(remote).cookie().shared();
+            byte[] cookie = Objects.requireNonNull(remote).cookie().backingArray();
             writer.chunk(Chunk.COOKIE_ECHO, 0, cookie.length).put(cookie);
         } else if (state == State.SHUTDOWN_SENT) {
             writer.chunk(Chunk.SHUTDOWN, 0, 4).putInt((int) receiver.cumulativeTsn());

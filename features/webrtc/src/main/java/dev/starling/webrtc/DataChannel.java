@@ -72,7 +72,7 @@ public final class DataChannel implements AutoCloseable {
 
     /** Sends a text message like {@link #send(byte[])}. */
     public void send(String message) {
-        send(Bytes.utf8(message).shared(), true, Condition.FOREVER);
+        send(Bytes.utf8(message).backingArray(), true, Condition.FOREVER);
     }
 
     /**

@@ -27,7 +27,7 @@ public final class Bencode {
     }
 
     public static byte[] bytes(Bytes bytes) {
-        return bytes(bytes.shared());
+        return bytes(bytes.backingArray());
     }
 
     public static byte[] text(String text) {

@@ -92,10 +92,10 @@ final class FileTree {
         Bytes nothing = PieceHash.padding((int) pieceBytes);
         for (Root root : roots) {
             if (root.bytes <= pieceBytes) {
-                all.writeBytes(root.hash.shared());
+                all.writeBytes(root.hash.backingArray());
                 continue;
             }
-            Bencoded given = byRoot.get(new String(root.hash.shared(), StandardCharsets.ISO_8859_1));
+            Bencoded given = byRoot.get(new String(root.hash.backingArray(), StandardCharsets.ISO_8859_1));
             Bytes layer = given == null ? Bytes.EMPTY : given.bytes().orElse(Bytes.EMPTY);
             if (layer.isEmpty()) {
                 return Bytes.EMPTY;
@@ -110,7 +110,7 @@ final class FileTree {
                 throw new IllegalArgumentException("the torrent's piece hashes do not match its files:"
                         + " a piece layer of this version 2 torrent is damaged");
             }
-            all.writeBytes(layer.shared());
+            all.writeBytes(layer.backingArray());
         }
         return Bytes.wrap(all.toByteArray());
     }

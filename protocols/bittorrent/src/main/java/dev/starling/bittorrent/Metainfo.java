@@ -140,7 +140,12 @@ public record Metainfo(
 
     /** Parses an info dictionary that peers have sent. The caller has verified its hash. */
     public static Metainfo ofInfo(Bytes info, List<List<String>> trackers) {
-        return of(Bencoded.read(info.shared(), VALUES_MAX), NOTHING, StandardCharsets.ISO_8859_1, trackers, List.of());
+        return of(
+                Bencoded.read(info.backingArray(), VALUES_MAX),
+                NOTHING,
+                StandardCharsets.ISO_8859_1,
+                trackers,
+                List.of());
     }
 
     private static Metainfo of(
@@ -175,8 +180,8 @@ public record Metainfo(
                 info.number("private", 0) != 0,
                 Bytes.wrap(
                                 v2Only
-                                        ? Hashes.sha256(info.raw().shared())
-                                        : Hashes.sha1(info.raw().shared()))
+                                        ? Hashes.sha256(info.raw().backingArray())
+                                        : Hashes.sha1(info.raw().backingArray()))
                         .slice(0, HASH_BYTES),
                 info.raw(),
                 trackers,
@@ -240,7 +245,7 @@ public record Metainfo(
 
     /** Returns the name as it was written, if {@link #name} differs from it. */
     public Optional<String> originalName() {
-        String written = TorrentPaths.name(Bencoded.read(info.shared(), VALUES_MAX), StandardCharsets.ISO_8859_1);
+        String written = TorrentPaths.name(Bencoded.read(info.backingArray(), VALUES_MAX), StandardCharsets.ISO_8859_1);
         DecodedNames names = new DecodedNames();
         names.learn(written, name);
         return TorrentPaths.ifRepaired(names.decode(written));
@@ -248,7 +253,7 @@ public record Metainfo(
 
     /** Returns the attributes of each file that is not padding, in order. Each call parses {@link #info} again. */
     public List<Attributes> attributes() {
-        Bencoded table = Bencoded.read(info.shared(), VALUES_MAX);
+        Bencoded table = Bencoded.read(info.backingArray(), VALUES_MAX);
         if (isV2Only(table)) {
             return FileTree.read(table).attributes();
         }
@@ -340,7 +345,7 @@ public record Metainfo(
     /** Encodes the torrent file. */
     public byte[] encode() {
         Map<String, byte[]> all = new TreeMap<>();
-        all.put("info", info.shared());
+        all.put("info", info.backingArray());
         if (!trackers.isEmpty()) {
             all.put("announce", Bencode.text(trackers.getFirst().getFirst()));
         }

@@ -30,7 +30,7 @@ public final class PackedPeers {
     /** Decodes up to {@code max} peers, ignoring an incomplete entry at the end. */
     public static List<Endpoint> unpack(Bytes packed, boolean v4, int max) {
         List<Endpoint> peers = new ArrayList<>();
-        ByteBuffer all = ByteBuffer.wrap(packed.shared());
+        ByteBuffer all = ByteBuffer.wrap(packed.backingArray());
         byte[] ip = new byte[v4 ? IPV4_BYTES : IPV6_BYTES];
         while (all.remaining() >= ip.length + PORT_BYTES && peers.size() < max) {
             all.get(ip);

@@ -102,7 +102,7 @@ public final class PieceHash {
     }
 
     private static Bytes parent(Bytes left, Bytes right) {
-        return Bytes.wrap(Hashes.sha256(left.shared(), right.shared()));
+        return Bytes.wrap(Hashes.sha256(left.backingArray(), right.backingArray()));
     }
 
     /** Returns the hash of an absent piece, which pads a file's piece layer. */

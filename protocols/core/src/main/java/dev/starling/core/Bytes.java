@@ -100,7 +100,7 @@ public final class Bytes implements Comparable<Bytes> {
     }
 
     /** Returns the backing array without copying it. The caller must not modify it. */
-    public byte[] shared() {
+    public byte[] backingArray() {
         return array;
     }
 
@@ -157,5 +157,11 @@ public final class Bytes implements Comparable<Bytes> {
     @Override
     public String toString() {
         return array.length <= 32 ? hex() : HEX.formatHex(array, 0, 32) + "…(" + array.length + " bytes)";
+    }
+
+    /** @deprecated Use {@link #backingArray}. */
+    @Deprecated
+    public byte[] shared() {
+        return backingArray();
     }
 }

@@ -80,7 +80,7 @@ public record Cid(int version, long codec, Multihash hash) {
         if (binary.length() == V0_BYTES && binary.at(0) == Multihash.SHA2_256 && binary.at(1) == 32) {
             return v0(Multihash.of(binary));
         }
-        byte[] in = binary.shared();
+        byte[] in = binary.backingArray();
         long version = Varint.decode(in, 0, in.length);
         if (version != 1) {
             throw new IllegalArgumentException("a CID has version 0 or 1; found " + version + " in " + binary);

@@ -29,7 +29,7 @@ public final class LengthPrefixed {
         byte[] length = Varint.encode(message.length());
         return ByteBuffer.allocate(length.length + message.length())
                 .put(length)
-                .put(message.shared())
+                .put(message.backingArray())
                 .flip();
     }
 

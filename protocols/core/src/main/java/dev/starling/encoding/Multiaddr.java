@@ -131,7 +131,7 @@ public final class Multiaddr implements Comparable<Multiaddr> {
             throw new IllegalArgumentException(
                     "a multiaddr has at most " + BYTES_MAX + " bytes, not " + binary.length());
         }
-        byte[] in = binary.shared();
+        byte[] in = binary.backingArray();
         List<Component> components = new ArrayList<>();
         int at = 0;
         while (at < in.length) {
@@ -236,7 +236,7 @@ public final class Multiaddr implements Comparable<Multiaddr> {
             if (component.protocol.value.size == MultiaddrValueCodec.VARIABLE) {
                 at = Varint.encode(size, out, at);
             }
-            System.arraycopy(component.value.shared(), 0, out, at, size);
+            System.arraycopy(component.value.backingArray(), 0, out, at, size);
             at += size;
         }
         return Bytes.wrap(out);
@@ -284,7 +284,7 @@ public final class Multiaddr implements Comparable<Multiaddr> {
             return Optional.empty();
         }
         int number = (transport.value.at(0) & 0xff) << 8 | (transport.value.at(1) & 0xff);
-        return Optional.of(new Endpoint(IpAddress.of(host.value.shared()), number));
+        return Optional.of(new Endpoint(IpAddress.of(host.value.backingArray()), number));
     }
 
     /** Returns the id of the destination peer if the last component is {@code /p2p}, and empty otherwise. */

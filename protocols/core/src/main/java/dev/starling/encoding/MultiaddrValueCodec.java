@@ -17,7 +17,7 @@ enum MultiaddrValueCodec {
     IPV4(
             4,
             MultiaddrValueCodec::parseIpv4,
-            bytes -> IpAddress.of(bytes.shared()).toString(),
+            bytes -> IpAddress.of(bytes.backingArray()).toString(),
             bytes -> {}),
     IPV6(16, MultiaddrValueCodec::parseIpv6, MultiaddrValueCodec::formatIpv6, bytes -> {}),
     PORT(2, text -> bigEndian(decimal(text, 65535), 2), bytes -> Long.toString(number(bytes, 0, 2)), bytes -> {}),
@@ -123,7 +123,7 @@ enum MultiaddrValueCodec {
     }
 
     private static String formatIpv6(Bytes bytes) {
-        IpAddress ip = IpAddress.of(bytes.shared());
+        IpAddress ip = IpAddress.of(bytes.backingArray());
         return ip.v4() ? "::ffff:" + ip : ip.toString();
     }
 
@@ -206,7 +206,7 @@ enum MultiaddrValueCodec {
 
     private static Bytes parsePercentCoded(String text) {
         ByteArrayOutputStream out = new ByteArrayOutputStream(text.length());
-        byte[] in = utf8(text).shared();
+        byte[] in = utf8(text).backingArray();
         for (int i = 0; i < in.length; i++) {
             if (in[i] != '%') {
                 out.write(in[i]);
@@ -223,7 +223,7 @@ enum MultiaddrValueCodec {
 
     private static String formatPercentCoded(Bytes bytes) {
         StringBuilder text = new StringBuilder(bytes.length() + 16);
-        for (byte b : bytes.shared()) {
+        for (byte b : bytes.backingArray()) {
             boolean plain = UNRESERVED.indexOf(b) >= 0;
             if (plain) {
                 text.append((char) b);

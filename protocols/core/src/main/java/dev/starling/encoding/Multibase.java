@@ -129,7 +129,7 @@ public enum Multibase {
      * @throws IllegalArgumentException if base 36 or 58 would need more than {@link #POSITIONAL_DIGITS_MAX} digits
      */
     public String encodeDigits(Bytes data) {
-        return bits == 0 ? encodePositional(data.shared()) : encodeBits(data.shared());
+        return bits == 0 ? encodePositional(data.backingArray()) : encodeBits(data.backingArray());
     }
 
     /**

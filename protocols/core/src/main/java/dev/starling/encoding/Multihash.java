@@ -72,7 +72,7 @@ public record Multihash(long code, Bytes digest) {
      * @throws IllegalArgumentException if it is malformed, is too long, or has trailing bytes
      */
     public static Multihash of(Bytes binary) {
-        Multihash hash = decode(binary.shared(), 0, binary.length());
+        Multihash hash = decode(binary.backingArray(), 0, binary.length());
         if (hash.length() != binary.length()) {
             throw new IllegalArgumentException("a multihash of " + hash.length() + " bytes is followed by "
                     + (binary.length() - hash.length()) + " extra bytes");
@@ -112,7 +112,7 @@ public record Multihash(long code, Bytes digest) {
         byte[] out = new byte[length()];
         int at = Varint.encode(code, out, 0);
         at = Varint.encode(digest.length(), out, at);
-        System.arraycopy(digest.shared(), 0, out, at, digest.length());
+        System.arraycopy(digest.backingArray(), 0, out, at, digest.length());
         return Bytes.wrap(out);
     }
 

@@ -56,7 +56,7 @@ public final class ProtoReader {
 
     /** Returns a reader for {@code message}. */
     public static ProtoReader of(Bytes message) {
-        return of(message.shared());
+        return of(message.backingArray());
     }
 
     /**

@@ -61,7 +61,7 @@ public final class ProtoWriter {
 
     /** Writes bytes, or a nested message that is already encoded. */
     public ProtoWriter bytes(int field, Bytes value) {
-        return bytes(field, value.shared());
+        return bytes(field, value.backingArray());
     }
 
     /** Writes text in UTF-8. */

@@ -72,7 +72,7 @@ final class CertificateKey {
             case ED25519 ->
                 kind == Kind.ED25519
                         && Ed25519.verify(
-                                spki.slice(kind.prefix.length(), spki.length()).shared(), message, signature);
+                                spki.slice(kind.prefix.length(), spki.length()).backingArray(), message, signature);
             case ECDSA_SECP384R1_SHA384 ->
                 kind == Kind.P384 && verifyWithJdk("EC", "SHA384withECDSA", null, message, signature);
             case RSA_PSS_RSAE_SHA256 -> kind == Kind.RSA && verifyPss("SHA-256", 32, message, signature);

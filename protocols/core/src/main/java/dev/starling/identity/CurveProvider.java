@@ -108,7 +108,7 @@ public final class CurveProvider {
         try {
             int slot = Arrays.hashCode(publicKey) & (KEY_CACHE_SIZE - 1);
             CachedKey cached = keyCache.get(slot);
-            if (cached == null || !Arrays.equals(cached.raw.shared(), publicKey)) {
+            if (cached == null || !Arrays.equals(cached.raw.backingArray(), publicKey)) {
                 // BoringSSL accepts small-order keys, for which anyone can forge signatures.
                 if (!org.bouncycastle.math.ec.rfc8032.Ed25519.validatePublicKeyPartial(publicKey, 0)) {
                     return false;

@@ -130,7 +130,7 @@ public final class HostCertificate {
                 .sequence(certificate -> certificate
                         .constructed(VERSION_TAG, version -> version.integer(BigInteger.valueOf(VERSION_3)))
                         .integer(new BigInteger(serial))
-                        .raw(scheme.algorithm().shared())
+                        .raw(scheme.algorithm().backingArray())
                         .raw(name)
                         .sequence(validity -> time(time(validity, period.notBefore()), period.notAfter()))
                         .raw(name)
@@ -138,8 +138,10 @@ public final class HostCertificate {
                         .constructed(EXTENSIONS_TAG, all -> all.sequence(list -> list.raw(extension(identity, spki)))))
                 .toArray();
         byte[] der = new DerWriter()
-                .sequence(certificate ->
-                        certificate.raw(tbs).raw(scheme.algorithm().shared()).bits(signer.sign(tbs)))
+                .sequence(certificate -> certificate
+                        .raw(tbs)
+                        .raw(scheme.algorithm().backingArray())
+                        .bits(signer.sign(tbs)))
                 .toArray();
         return new HostCertificate(scheme, signer, pkcs8, Bytes.wrap(der));
     }
@@ -153,7 +155,7 @@ public final class HostCertificate {
                 .sequence(names -> names.constructed(
                         DerReader.SET,
                         set -> set.sequence(
-                                pair -> pair.raw(COMMON_NAME.shared()).element(DerReader.UTF8_STRING, text))))
+                                pair -> pair.raw(COMMON_NAME.backingArray()).element(DerReader.UTF8_STRING, text))))
                 .toArray();
     }
 
@@ -185,13 +187,13 @@ public final class HostCertificate {
         byte[] signedKey = new DerWriter()
                 .sequence(pair -> pair.octets(PublicKey.ed25519(identity.publicKey())
                                 .encoded()
-                                .shared())
+                                .backingArray())
                         .octets(identity.sign(
-                                Bytes.concat(SIGNATURE_PREFIX, Bytes.wrap(spki)).shared())))
+                                Bytes.concat(SIGNATURE_PREFIX, Bytes.wrap(spki)).backingArray())))
                 .toArray();
         return new DerWriter()
                 .sequence(extension -> extension
-                        .raw(EXTENSION_OID.shared())
+                        .raw(EXTENSION_OID.backingArray())
                         .element(DerReader.BOOLEAN, TRUE)
                         .octets(signedKey))
                 .toArray();

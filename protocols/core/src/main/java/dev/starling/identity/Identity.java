@@ -54,7 +54,7 @@ public final class Identity {
 
     /** Returns the id used by the Stream Relay Protocol, which is the SHA-256 hash of the public key. */
     public Bytes srpId() {
-        return Bytes.wrap(Hashes.sha256(publicKey.shared()));
+        return Bytes.wrap(Hashes.sha256(publicKey.backingArray()));
     }
 
     /** Returns the libp2p peer id, which embeds the public key. */
@@ -64,7 +64,7 @@ public final class Identity {
 
     /** Signs {@code message} and returns the 64-byte Ed25519 signature. */
     public byte[] sign(byte[] message) {
-        return Ed25519.sign(seed, publicKey.shared(), message);
+        return Ed25519.sign(seed, publicKey.backingArray(), message);
     }
 
     @Override

@@ -34,7 +34,7 @@ public enum KeyFormat {
         @Override
         public byte[] encode(Identity identity) {
             String der =
-                    Base64.getEncoder().encodeToString(Pkcs8.encode(identity).shared());
+                    Base64.getEncoder().encodeToString(Pkcs8.encode(identity).backingArray());
             return ("-----BEGIN PRIVATE KEY-----\n" + der + "\n-----END PRIVATE KEY-----\n")
                     .getBytes(StandardCharsets.US_ASCII);
         }
@@ -45,7 +45,7 @@ public enum KeyFormat {
         @Override
         public byte[] encode(Identity identity) {
             String text = Base64.getEncoder()
-                    .encodeToString(PrivateKeyProtobuf.encode(identity).shared());
+                    .encodeToString(PrivateKeyProtobuf.encode(identity).backingArray());
             return (text + "\n").getBytes(StandardCharsets.US_ASCII);
         }
     },

@@ -39,7 +39,7 @@ final class Pkcs8 {
     }
 
     static Identity decode(Bytes der) {
-        Pkcs8 outer = new Pkcs8(der.shared());
+        Pkcs8 outer = new Pkcs8(der.backingArray());
         Pkcs8 fields = new Pkcs8(outer.next(SEQUENCE).toArray());
         outer.requireEnd();
         Bytes version = fields.next(INTEGER);

@@ -24,7 +24,7 @@ final class PrivateKeyProtobuf {
     }
 
     static Identity decode(Bytes message) {
-        byte[] in = message.shared();
+        byte[] in = message.backingArray();
         if (in.length < 4 || in[0] != TYPE_TAG || in[2] != DATA_TAG) {
             throw new IllegalArgumentException("not a secret key in any known format; expected a Starling"
                     + " identity file, PEM (PKCS #8) or a libp2p protobuf key");

@@ -15,7 +15,7 @@ public interface ProofVerifier {
     ProofVerifier EACH_TIME = new ProofVerifier() {
         @Override
         public boolean signature(PublicKey key, Bytes message, Bytes signature) {
-            return key.verify(message.shared(), signature.shared());
+            return key.verify(message.backingArray(), signature.backingArray());
         }
 
         @Override

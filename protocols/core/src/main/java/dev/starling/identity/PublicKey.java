@@ -47,7 +47,7 @@ public record PublicKey(KeyType type, Bytes data) {
      * @throws IllegalArgumentException if the message is malformed, is too long or has an unknown key type
      */
     public static PublicKey of(Bytes encoded) {
-        byte[] in = encoded.shared();
+        byte[] in = encoded.backingArray();
         if (in.length < 4 || in[0] != TYPE_TAG || in[2] != DATA_TAG || in[1] < 0 || in[1] >= TYPES.length) {
             throw new IllegalArgumentException("not an encoded public key: " + encoded);
         }
@@ -68,7 +68,7 @@ public record PublicKey(KeyType type, Bytes data) {
         out[1] = (byte) type.ordinal();
         out[2] = DATA_TAG;
         int at = Varint.encode(length, out, 3);
-        System.arraycopy(data.shared(), 0, out, at, length);
+        System.arraycopy(data.backingArray(), 0, out, at, length);
         return Bytes.wrap(out);
     }
 
@@ -78,7 +78,7 @@ public record PublicKey(KeyType type, Bytes data) {
         return PeerId.of(
                 encoded.length() <= PeerId.INLINE_KEY_BYTES_MAX
                         ? Multihash.identity(encoded)
-                        : Multihash.sha2_256(Bytes.wrap(Hashes.sha256(encoded.shared()))));
+                        : Multihash.sha2_256(Bytes.wrap(Hashes.sha256(encoded.backingArray()))));
     }
 
     /**

@@ -90,14 +90,14 @@ public final class RemoteCertificate {
         }
         // Check the host key's signature first. A forger cannot produce it, and it is cheaper for most key types.
         PublicKey hostKey = hostKey(parts);
-        if (!key.verify(parts.scheme(), parts.tbs().shared(), parts.signature())) {
+        if (!key.verify(parts.scheme(), parts.tbs().backingArray(), parts.signature())) {
             throw new CertificateRefused("bad-self-signature", "the certificate is not signed by its own key");
         }
         return new RemoteCertificate(key, hostKey, parts.validity());
     }
 
     private static Parts parse(Bytes der) throws CertificateRefused {
-        DerReader whole = DerReader.of(der.shared());
+        DerReader whole = DerReader.of(der.backingArray());
         DerReader certificate = whole.enter(DerReader.SEQUENCE);
         whole.finish();
         Bytes tbs = certificate.element(DerReader.SEQUENCE);
@@ -105,7 +105,7 @@ public final class RemoteCertificate {
         byte[] signature = certificate.bits();
         certificate.finish();
 
-        DerReader outer = DerReader.of(tbs.shared());
+        DerReader outer = DerReader.of(tbs.backingArray());
         DerReader fields = outer.enter(DerReader.SEQUENCE);
         DerReader version = fields.enter(VERSION_TAG);
         if (!version.element(DerReader.INTEGER).equals(VERSION_3)) {
@@ -231,7 +231,7 @@ public final class RemoteCertificate {
         PublicKey hostKey;
         byte[] signature;
         try {
-            DerReader outer = DerReader.of(parts.signedKey().shared());
+            DerReader outer = DerReader.of(parts.signedKey().backingArray());
             DerReader pair = outer.enter(DerReader.SEQUENCE);
             outer.finish();
             hostKey = PublicKey.of(Bytes.wrap(pair.content(DerReader.OCTET_STRING)));
@@ -241,7 +241,7 @@ public final class RemoteCertificate {
             throw new CertificateRefused("bad-extension", String.valueOf(malformed.getMessage()));
         }
         byte[] signed =
-                Bytes.concat(HostCertificate.SIGNATURE_PREFIX, parts.spki()).shared();
+                Bytes.concat(HostCertificate.SIGNATURE_PREFIX, parts.spki()).backingArray();
         if (!hostKey.verify(signed, signature)) {
             throw new CertificateRefused("bad-signature", hostKey.explainVerifyFailure("the certificate's key"));
         }

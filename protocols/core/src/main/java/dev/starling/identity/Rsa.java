@@ -40,7 +40,7 @@ final class Rsa {
             return false;
         }
         try {
-            RSAPublicKeySpec spec = new Rsa(key.shared()).spec();
+            RSAPublicKeySpec spec = new Rsa(key.backingArray()).spec();
             java.security.PublicKey canonical = KeyFactory.getInstance("RSA").generatePublic(spec);
             if (!Bytes.wrap(canonical.getEncoded()).equals(key)) {
                 // Reject non-minimal integers, which are invalid DER and would be a second encoding of the same key.
@@ -58,7 +58,7 @@ final class Rsa {
     /** Returns whether {@code key} is well formed and has an accepted size. */
     static boolean accepts(Bytes key) {
         try {
-            new Rsa(key.shared()).spec();
+            new Rsa(key.backingArray()).spec();
             return true;
         } catch (IllegalArgumentException malformed) {
             return false;
@@ -68,7 +68,7 @@ final class Rsa {
     /** Returns the reason why {@code key} is rejected, or an empty string if it is accepted. */
     static String rejectionReason(Bytes key) {
         try {
-            new Rsa(key.shared()).spec();
+            new Rsa(key.backingArray()).spec();
             return "";
         } catch (IllegalArgumentException refused) {
             return refused.getMessage() + "; " + MODULUS_BITS_MIN + " to " + MODULUS_BITS_MAX + " bits are accepted";

@@ -12,7 +12,7 @@ final class Signatures {
      */
     static boolean verify(KeyType type, Bytes key, byte[] message, byte[] signature) {
         return switch (type) {
-            case ED25519 -> Ed25519.verify(key.shared(), message, signature);
+            case ED25519 -> Ed25519.verify(key.backingArray(), message, signature);
             case RSA -> Rsa.verify(key, message, signature);
             case ECDSA ->
                 Ecdsa.P256.verify(key, message, signature)

@@ -67,12 +67,12 @@ public record SignedEnvelope(PublicKey key, Bytes payloadType, Bytes payload, By
     public boolean verify(String domain) {
         byte[] signed = signed(domain, payloadType, payload);
         Bytes fingerprint = Bytes.wrap(Hashes.sha256(
-                prefixed(key.encoded()).shared(), prefixed(signature).shared(), signed));
+                prefixed(key.encoded()).backingArray(), prefixed(signature).backingArray(), signed));
         int slot = Math.floorMod(fingerprint.hashCode(), VERIFIED.length);
         if (fingerprint.equals(VERIFIED[slot])) {
             return true;
         }
-        boolean valid = key.verify(signed, signature.shared());
+        boolean valid = key.verify(signed, signature.backingArray());
         if (valid) {
             VERIFIED[slot] = fingerprint;
         }
@@ -81,7 +81,7 @@ public record SignedEnvelope(PublicKey key, Bytes payloadType, Bytes payload, By
 
     private static byte[] signed(String domain, Bytes payloadType, Bytes payload) {
         return Bytes.concat(prefixed(Bytes.utf8(domain)), prefixed(payloadType), prefixed(payload))
-                .shared();
+                .backingArray();
     }
 
     private static Bytes prefixed(Bytes part) {

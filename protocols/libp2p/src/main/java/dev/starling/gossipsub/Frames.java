@@ -64,7 +64,7 @@ public final class Frames implements Machine<LayerInput, LayerOutput<GossipVersi
     static Bytes framed(Bytes rpc) {
         byte[] out = new byte[Varint.length(rpc.length()) + rpc.length()];
         int at = Varint.encode(rpc.length(), out, 0);
-        System.arraycopy(rpc.shared(), 0, out, at, rpc.length());
+        System.arraycopy(rpc.backingArray(), 0, out, at, rpc.length());
         return Bytes.wrap(out);
     }
 
@@ -86,7 +86,7 @@ public final class Frames implements Machine<LayerInput, LayerOutput<GossipVersi
             Bytes encoded = message.encoded();
             out[at++] = MESSAGE_TAG;
             at = Varint.encode(encoded.length(), out, at);
-            System.arraycopy(encoded.shared(), 0, out, at, encoded.length());
+            System.arraycopy(encoded.backingArray(), 0, out, at, encoded.length());
             at += encoded.length();
         }
         return Bytes.wrap(out);

@@ -56,7 +56,7 @@ public enum IdForm {
     }
 
     private static long asLong(Bytes number) {
-        return ByteBuffer.wrap(number.shared()).getLong();
+        return ByteBuffer.wrap(number.backingArray()).getLong();
     }
 
     /** Guesses the format of a received id from its first byte. */

@@ -17,7 +17,7 @@ public interface MessageIds {
         Bytes from = message.from();
         Bytes number = message.number();
         return from == null || number == null
-                ? Bytes.wrap(Hashes.sha256(message.content().shared()))
+                ? Bytes.wrap(Hashes.sha256(message.content().backingArray()))
                 : Bytes.concat(from, number);
     };
 

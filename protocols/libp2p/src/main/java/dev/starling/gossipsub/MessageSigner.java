@@ -43,7 +43,7 @@ final class MessageSigner {
         Bytes written =
                 Bytes.wrap(ByteBuffer.allocate(NUMBER_BYTES).putLong(seqno).array());
         Bytes signature =
-                Bytes.wrap(identity.sign(signedPart(topic, data, self, written).shared()));
+                Bytes.wrap(identity.sign(signedPart(topic, data, self, written).backingArray()));
         return GossipMessage.signed(topic, data, self, written, signature, key);
     }
 

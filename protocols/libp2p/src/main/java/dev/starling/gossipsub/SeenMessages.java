@@ -168,7 +168,7 @@ final class SeenMessages {
     }
 
     private static long number(Bytes id) {
-        return ByteBuffer.wrap(id.shared()).getLong(id.length() - NUMBER_BYTES);
+        return ByteBuffer.wrap(id.backingArray()).getLong(id.length() - NUMBER_BYTES);
     }
 
     int size() {

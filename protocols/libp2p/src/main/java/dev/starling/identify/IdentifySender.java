@@ -59,7 +59,7 @@ public final class IdentifySender implements Machine<LayerInput, LayerOutput<Ide
     private static void send(List<Bytes> parts, Env<? super LayerOutput<IdentifyMessage>> env) {
         for (Bytes part : parts) {
             ByteBuffer framed = ByteBuffer.allocate(Varint.BYTES_MAX + part.length());
-            framed.put(Varint.encode(part.length())).put(part.shared()).flip();
+            framed.put(Varint.encode(part.length())).put(part.backingArray()).flip();
             env.out(new LayerOutput.Down<>(framed));
         }
         env.out(new LayerOutput.End<>());

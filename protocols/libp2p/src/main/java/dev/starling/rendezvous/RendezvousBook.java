@@ -197,7 +197,7 @@ public final class RendezvousBook {
         if (cookie.isEmpty()) {
             return 0;
         }
-        long value = ByteBuffer.wrap(cookie.shared()).getLong();
+        long value = ByteBuffer.wrap(cookie.backingArray()).getLong();
         return (value & ~NUMBER_MASK) == runId ? value & NUMBER_MASK : 0;
     }
 

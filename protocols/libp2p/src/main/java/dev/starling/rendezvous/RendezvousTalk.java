@@ -73,7 +73,7 @@ public final class RendezvousTalk implements Machine<LayerInput, LayerOutput<Boo
         deadlineNs = env.nowNs() + IDLE_NS;
         try {
             for (Bytes whole = messages.read(data); whole != null; whole = messages.read(data)) {
-                env.out(new LayerOutput.Up<>(ByteBuffer.wrap(whole.shared())));
+                env.out(new LayerOutput.Up<>(ByteBuffer.wrap(whole.backingArray())));
                 if (request.isPresent()) {
                     env.out(new LayerOutput.End<>());
                 }

@@ -41,7 +41,7 @@ record NoiseHandshakePayload(Bytes identityKey, Bytes identitySig, List<String> 
 
     /** Returns the bytes that the identity key signs. */
     static byte[] signed(byte[] staticKey) {
-        return Bytes.concat(Bytes.wrap(SIGNATURE_PREFIX), Bytes.wrap(staticKey)).shared();
+        return Bytes.concat(Bytes.wrap(SIGNATURE_PREFIX), Bytes.wrap(staticKey)).backingArray();
     }
 
     byte[] encoded() {

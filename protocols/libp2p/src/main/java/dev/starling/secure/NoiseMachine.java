@@ -102,8 +102,8 @@ public final class NoiseMachine implements Machine<LayerInput, LayerOutput<Secur
         }
         deadlineNs = env.nowNs() + setup.limits().handshakeNs();
         NoiseStaticKey key = setup.staticKey().orElseGet(() -> NoiseStaticKey.make(setup.identity(), env.random()));
-        HandshakeState state =
-                new HandshakeState(setup.initiator(), prologue.shared(), key.secret(), key.publicKey(), secret(env));
+        HandshakeState state = new HandshakeState(
+                setup.initiator(), prologue.backingArray(), key.secret(), key.publicKey(), secret(env));
         staticKey = key;
         handshake = state;
         stage = setup.initiator() ? Stage.MESSAGE_2 : Stage.MESSAGE_1;

@@ -141,7 +141,10 @@ final class TlsHandshake {
         send(TlsStructWriter.message(
                 TlsHandshakeMessages.CERTIFICATE,
                 body -> body.opaque(1, TlsKeySchedule.NO_CONTEXT)
-                        .vector(3, list -> list.opaque(3, ours.der().shared()).opaque(2, TlsKeySchedule.NO_CONTEXT))));
+                        .vector(
+                                3,
+                                list -> list.opaque(3, ours.der().backingArray())
+                                        .opaque(2, TlsKeySchedule.NO_CONTEXT))));
         byte[] content = concat(setup.initiator() ? CLIENT_SIGNS : SERVER_SIGNS, transcript.currentDigest());
         send(TlsStructWriter.message(
                 TlsHandshakeMessages.CERTIFICATE_VERIFY,
@@ -151,7 +154,7 @@ final class TlsHandshake {
     }
 
     private static byte[] concat(byte[] first, byte[] second) {
-        return Bytes.concat(Bytes.wrap(first), Bytes.wrap(second)).shared();
+        return Bytes.concat(Bytes.wrap(first), Bytes.wrap(second)).backingArray();
     }
 
     /**

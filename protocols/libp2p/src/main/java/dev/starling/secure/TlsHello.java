@@ -74,7 +74,7 @@ final class TlsHello {
         out.vector(
                 2,
                 list -> protocols.forEach(
-                        name -> list.opaque(1, Bytes.utf8(name).shared())));
+                        name -> list.opaque(1, Bytes.utf8(name).backingArray())));
     }
 
     /** Reads a ProtocolNameList. An excessively long list is truncated. */

@@ -81,7 +81,7 @@ public record ObservedAddressReply(List<Integer> ports, Optional<IpAddress> obse
                         ports.add((int) port);
                     }
                 }
-                case 2 -> observedIp = Optional.of(IpAddress.of(in.bytes(16).shared()));
+                case 2 -> observedIp = Optional.of(IpAddress.of(in.bytes(16).backingArray()));
                 case 3 -> {
                     Bytes multiaddr = in.bytes(Multiaddr.BYTES_MAX);
                     if (addresses.size() < ADDRESSES_MAX) {

@@ -124,7 +124,7 @@ sealed interface PathMessage {
             case 1 ->
                 new NatInfo(
                         tag,
-                        new Endpoint(IpAddress.of(address.shared()), port(numbers[4])),
+                        new Endpoint(IpAddress.of(address.backingArray()), port(numbers[4])),
                         decodeProfile(numbers),
                         numbers[12] != 0);
             case 2 -> new Selection((int) Math.min(numbers[11], 0xffff), (int) Math.min(numbers[13], 0xffff));

@@ -61,7 +61,7 @@ public final class StunCodec {
         StunFields.putU16(out, 2, length - HEADER_BYTES);
         StunFields.putU32(out, 4, StunFields.COOKIE);
         Bytes transaction = message.transaction();
-        System.arraycopy(transaction.shared(), 0, out, HEADER_BYTES - transaction.length(), transaction.length());
+        System.arraycopy(transaction.backingArray(), 0, out, HEADER_BYTES - transaction.length(), transaction.length());
         int at = HEADER_BYTES;
         for (StunAttribute attribute : message.attributes()) {
             at = put(out, at, attribute);
@@ -73,7 +73,7 @@ public final class StunCodec {
         int length = attribute.value().length();
         StunFields.putU16(out, at, attribute.type());
         StunFields.putU16(out, at + 2, length);
-        System.arraycopy(attribute.value().shared(), 0, out, at + ATTRIBUTE_HEADER_BYTES, length);
+        System.arraycopy(attribute.value().backingArray(), 0, out, at + ATTRIBUTE_HEADER_BYTES, length);
         return at + ATTRIBUTE_HEADER_BYTES + padded(length);
     }
 

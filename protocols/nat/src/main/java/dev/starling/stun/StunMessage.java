@@ -84,7 +84,9 @@ public record StunMessage(Type type, int method, Bytes transaction, List<StunAtt
 
     /** Returns a 32-bit attribute, or empty if it is absent or has a different length. */
     public Optional<Integer> number(int attribute) {
-        return value(attribute).filter(value -> value.length() == 4).map(value -> StunFields.u32(value.shared(), 0));
+        return value(attribute)
+                .filter(value -> value.length() == 4)
+                .map(value -> StunFields.u32(value.backingArray(), 0));
     }
 
     /** Returns the number in RESPONSE-PORT or CHANNEL-NUMBER. */

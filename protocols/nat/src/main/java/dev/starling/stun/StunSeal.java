@@ -103,7 +103,7 @@ public enum StunSeal {
      */
     private byte[] hmac(byte[] message, int until, Bytes key) {
         byte[] part = message.length == until ? message : Arrays.copyOf(message, until);
-        return this == SHA1 ? Hashes.hmacSha1(key.shared(), part) : Hashes.hmacSha256(key.shared(), part);
+        return this == SHA1 ? Hashes.hmacSha1(key.backingArray(), part) : Hashes.hmacSha256(key.backingArray(), part);
     }
 
     /** Returns the message with FINGERPRINT appended. */

@@ -40,7 +40,7 @@ final class NonceIssuer {
         }
         ByteBuffer nonce = ByteBuffer.allocate(Integer.BYTES + MAC_BYTES).putInt(slot);
         byte[] mac = Hashes.hmacSha256(
-                secret, nonce.array(), Bytes.utf8(client.toString()).shared());
+                secret, nonce.array(), Bytes.utf8(client.toString()).backingArray());
         return Base64.getUrlEncoder()
                 .encodeToString(nonce.put(mac, 0, MAC_BYTES).array());
     }

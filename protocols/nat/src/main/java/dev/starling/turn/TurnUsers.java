@@ -63,8 +63,8 @@ public final class TurnUsers {
 
     /** Returns the password for a time-limited user name. */
     public static String password(String name, String secret) {
-        byte[] mac =
-                Hashes.hmacSha1(Bytes.utf8(secret).shared(), Bytes.utf8(name).shared());
+        byte[] mac = Hashes.hmacSha1(
+                Bytes.utf8(secret).backingArray(), Bytes.utf8(name).backingArray());
         return Base64.getEncoder().encodeToString(mac);
     }
 

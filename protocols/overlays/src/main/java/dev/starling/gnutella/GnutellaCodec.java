@@ -278,11 +278,11 @@ public final class GnutellaCodec {
     }
 
     private static void put(ByteBuffer out, Bytes bytes) {
-        out.put(bytes.shared());
+        out.put(bytes.backingArray());
     }
 
     private static void putText(ByteBuffer out, Bytes text) {
-        for (byte b : text.shared()) {
+        for (byte b : text.backingArray()) {
             if (b == 0) {
                 throw new IllegalArgumentException("a text field must not contain a NUL byte");
             }

@@ -139,7 +139,7 @@ public sealed interface GnutellaMessage {
 
         /** Returns the SHA-1 digest of the whole file, if the extensions contain one. */
         public Optional<Bytes> sha1() {
-            String text = new String(extensions.shared(), StandardCharsets.ISO_8859_1);
+            String text = new String(extensions.backingArray(), StandardCharsets.ISO_8859_1);
             int at = text.indexOf(SHA_1);
             if (at < 0 || text.length() < at + SHA_1.length() + SHA_1_CHARS) {
                 return Optional.empty();

@@ -58,7 +58,7 @@ final class RouteTable {
 
     /** Returns the QRP hash of a word for a table of {@code 2^bits} slots. */
     static int hash(String word, int bits) {
-        byte[] letters = Bytes.utf8(word).shared();
+        byte[] letters = Bytes.utf8(word).backingArray();
         int x = 0;
         for (int i = 0; i < letters.length; i++) {
             int letter = letters[i] >= 'A' && letters[i] <= 'Z' ? letters[i] + 32 : letters[i] & 0xff;
@@ -252,7 +252,7 @@ final class RouteTable {
                         + patch.count() + " pieces, compressor " + patch.compressor() + " and " + patch.bits()
                         + " bits per slot");
             }
-            data.writeBytes(patch.data().shared());
+            data.writeBytes(patch.data().backingArray());
             next++;
             int expectedBytes = target.slots * bits / Byte.SIZE;
             if (compressor == 0 && data.size() > expectedBytes) {

@@ -93,7 +93,7 @@ public final class NapsterCodec {
      * @throws IllegalArgumentException if the message cannot be represented in this format
      */
     public static Bytes encode(NapsterMessage message) {
-        byte[] text = WireText.bytes(text(message)).shared();
+        byte[] text = WireText.bytes(text(message)).backingArray();
         if (text.length > TEXT_BYTES_MAX) {
             throw new IllegalArgumentException(
                     "the payload of a message must be at most " + TEXT_BYTES_MAX + " bytes, not " + text.length);

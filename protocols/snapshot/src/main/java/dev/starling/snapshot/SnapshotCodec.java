@@ -84,7 +84,7 @@ public final class SnapshotCodec {
 
         Out bytes(Bytes value) {
             number(value.length());
-            bytes.writeBytes(value.shared());
+            bytes.writeBytes(value.backingArray());
             return this;
         }
 

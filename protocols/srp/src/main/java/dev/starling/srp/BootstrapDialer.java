@@ -44,8 +44,8 @@ final class BootstrapDialer {
         this.context = context;
         this.pingHandler = pingHandler;
         book = new AddressBook(Hashes.hkdfSha256(
-                context.setup.identity().seed().shared(),
-                Bytes.utf8("starling srp addresses").shared(),
+                context.setup.identity().seed().backingArray(),
+                Bytes.utf8("starling srp addresses").backingArray(),
                 SECRET_BYTES));
         prober = new AddressProber(
                 book,

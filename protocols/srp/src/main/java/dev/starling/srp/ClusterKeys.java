@@ -24,8 +24,9 @@ public final class ClusterKeys {
         this.clusterId = clusterId;
         this.sharedKey = sharedKey;
         this.strict = strict;
-        subclusterId =
-                strict ? StrictGroupCipher.subclusterId(sharedKey) : Bytes.wrap(Ed25519.publicKey(sharedKey.shared()));
+        subclusterId = strict
+                ? StrictGroupCipher.subclusterId(sharedKey)
+                : Bytes.wrap(Ed25519.publicKey(sharedKey.backingArray()));
     }
 
     /**
@@ -43,8 +44,8 @@ public final class ClusterKeys {
      */
     public static ClusterKeys derive(String name, String secret) {
         return of(
-                Bytes.wrap(Hashes.sha256(Bytes.utf8(name).shared())),
-                Bytes.wrap(Hashes.blake2b(32, Bytes.utf8(secret).shared())));
+                Bytes.wrap(Hashes.sha256(Bytes.utf8(name).backingArray())),
+                Bytes.wrap(Hashes.blake2b(32, Bytes.utf8(secret).backingArray())));
     }
 
     /**

@@ -113,7 +113,7 @@ final class DeliveryQueue {
         SrpPacket packet = sealed.packet();
         JoinedGroups.StrictState strict = sealed.group().strict();
         if (strict == null) {
-            byte[] plain = sealed.group().cipher().open(sealed.message().shared());
+            byte[] plain = sealed.group().cipher().open(sealed.message().backingArray());
             if (plain == null) {
                 context.reject(SrpRejection.UNSEALABLE);
                 return null;

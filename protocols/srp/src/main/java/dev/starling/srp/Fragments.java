@@ -112,7 +112,7 @@ final class Fragments {
         if (packet.index() != 0 || packet.packetId().equals(PacketIds.first(packet.message()))) {
             return packet;
         }
-        String text = new String(packet.message().shared(), StandardCharsets.ISO_8859_1);
+        String text = new String(packet.message().backingArray(), StandardCharsets.ISO_8859_1);
         int metaEnd = text.lastIndexOf(TS_AFTER_META);
         int valueEnd = text.indexOf(',', metaEnd + TS_AFTER_META.length());
         if (metaEnd < 0 || valueEnd < 0) {
@@ -186,7 +186,7 @@ final class Fragments {
         int at = 0;
         for (SrpPacket fragment : fragmentsByIndex) {
             int length = Math.min(fragment.message().length(), whole.length - at);
-            System.arraycopy(fragment.message().shared(), 0, whole, at, length);
+            System.arraycopy(fragment.message().backingArray(), 0, whole, at, length);
             at += length;
         }
         return Bytes.wrap(whole);

@@ -14,17 +14,17 @@ final class PacketIds {
 
     /** Returns the id of a control packet. Unset ids are hashed as {@link SrpPacket#UNSET}. */
     static Bytes control(Bytes previousId, Bytes message, Bytes nextId) {
-        return Bytes.wrap(Hashes.sha256(previousId.shared(), message.shared(), nextId.shared()));
+        return Bytes.wrap(Hashes.sha256(previousId.backingArray(), message.backingArray(), nextId.backingArray()));
     }
 
     /** Returns the id of an unfragmented packet or of a head. */
     static Bytes first(Bytes message) {
-        return Bytes.wrap(Hashes.sha256(message.shared()));
+        return Bytes.wrap(Hashes.sha256(message.backingArray()));
     }
 
     /** Returns the id of the fragment that follows the packet with this id. */
     static Bytes next(Bytes packetId, Bytes message) {
-        return Bytes.wrap(Hashes.sha256(Hashes.sha256(packetId.shared()), Hashes.sha256(message.shared())));
+        return Bytes.wrap(Hashes.sha256(Hashes.sha256(packetId.backingArray()), Hashes.sha256(message.backingArray())));
     }
 
     /** The result of verifying a packet id against the packet's content. */

@@ -43,8 +43,8 @@ final class PingExtensionHandler {
         this.context = context;
         this.feeds = feeds;
         secret = Hashes.hkdfSha256(
-                context.setup.identity().seed().shared(),
-                Bytes.utf8("starling srp tokens").shared(),
+                context.setup.identity().seed().backingArray(),
+                Bytes.utf8("starling srp tokens").backingArray(),
                 SECRET_BYTES);
         provenIds =
                 new ExpiringMap<>(PROVEN_IDS_PER_PEER * context.config.limits().peers());

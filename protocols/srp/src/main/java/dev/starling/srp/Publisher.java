@@ -149,7 +149,7 @@ final class Publisher {
             if (event != null) {
                 packet.usr1(eventHash).usr2(identity.publicKey()).sig(EventSignature.sign(identity, message));
             }
-            return Bytes.wrap(group.cipher().seal(message.shared(), context.random()));
+            return Bytes.wrap(group.cipher().seal(message.backingArray(), context.random()));
         }
         SrpPacket frame = packet.build();
         boolean direct = frame.type() == SrpType.STREAM;

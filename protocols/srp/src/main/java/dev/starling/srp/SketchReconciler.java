@@ -102,7 +102,7 @@ final class SketchReconciler {
     }
 
     private long hash() {
-        return ByteBuffer.wrap(context.cache.hash().shared()).getLong();
+        return ByteBuffer.wrap(context.cache.hash().backingArray()).getLong();
     }
 
     boolean isEqual(SyncNote.Probe probe) {

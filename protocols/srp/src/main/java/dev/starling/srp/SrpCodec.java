@@ -168,7 +168,7 @@ public final class SrpCodec {
             throw new IllegalArgumentException(name + " must have at most " + max + " bytes, not " + length);
         }
         putShort(out, at, length);
-        System.arraycopy(value.shared(), 0, out, at + 2, length);
+        System.arraycopy(value.backingArray(), 0, out, at + 2, length);
         return at + 2 + length;
     }
 

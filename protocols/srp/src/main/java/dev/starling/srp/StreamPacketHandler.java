@@ -149,7 +149,7 @@ final class StreamPacketHandler {
             deliverStrict(strict, head, sealed, source);
             return;
         }
-        byte[] plain = decrypt(group.cipher(), sealed.shared(), source.starling ? 1 : SEALS_MAX);
+        byte[] plain = decrypt(group.cipher(), sealed.backingArray(), source.starling ? 1 : SEALS_MAX);
         if (plain == null) {
             context.reject(SrpRejection.UNSEALABLE, "stream");
             return;
@@ -176,7 +176,7 @@ final class StreamPacketHandler {
         if (signed == null
                 || !signed.content().direct()
                 || !signed.content().about().equals(context.selfId)
-                || !source.id.equals(Bytes.wrap(Hashes.sha256(signed.author().shared())))) {
+                || !source.id.equals(Bytes.wrap(Hashes.sha256(signed.author().backingArray())))) {
             context.reject(SrpRejection.UNSEALABLE, "stream");
         } else if (DeliveryQueue.isNew(context, strict, signed)) {
             context.counters.delivered();

@@ -49,7 +49,7 @@ final class DhtDiscovery implements Discovery {
         int lookups;
 
         NameState(String name) {
-            key = Multihash.sha2_256(Bytes.wrap(Hashes.sha256(Bytes.utf8(name).shared())))
+            key = Multihash.sha2_256(Bytes.wrap(Hashes.sha256(Bytes.utf8(name).backingArray())))
                     .bytes();
         }
     }

@@ -49,7 +49,7 @@ final class StoredRecordCodec {
         if (count > PIECES_MAX) {
             return List.of();
         }
-        byte[] name = Hashes.sha256(whole.shared());
+        byte[] name = Hashes.sha256(whole.backingArray());
         List<Bytes> pieces = new ArrayList<>();
         for (int i = 0; i < count; i++) {
             int begin = i * PIECE_BYTES;
@@ -121,7 +121,7 @@ final class StoredRecordCodec {
                 case 2 -> from = in.bytes(PEER_ID_BYTES_MAX);
                 case 3 -> epochMs = in.varint();
                 case 4 ->
-                    seenAt = Optional.of(IpAddress.of(in.bytes(IP_BYTES_MAX).shared()));
+                    seenAt = Optional.of(IpAddress.of(in.bytes(IP_BYTES_MAX).backingArray()));
                 default -> in.skip();
             }
         }

@@ -109,7 +109,7 @@ public final class CausalOrder implements Consumer<Message> {
      * Stops waiting for the missing predecessor of a buffered message. Delivers the message now, after any of its
      * predecessors that are also buffered. Does nothing if the message is not buffered.
      */
-    public void skipPredecessor(Bytes packetId) {
+    public void deliverWithoutPredecessor(Bytes packetId) {
         Message first = waiting.get(packetId);
         // An untrusted peer may link messages in a cycle.
         for (int steps = 0; first != null; steps++) {
@@ -175,10 +175,10 @@ public final class CausalOrder implements Consumer<Message> {
         markDelivered(packetId);
     }
 
-    /** @deprecated Use {@link #skipPredecessor}. */
+    /** @deprecated Use {@link #deliverWithoutPredecessor}. */
     @Deprecated
     public void release(Bytes packetId) {
-        skipPredecessor(packetId);
+        deliverWithoutPredecessor(packetId);
     }
 
     /** @deprecated Use {@link #isBuffered}. */

@@ -36,7 +36,7 @@ public interface PeerGroup {
      * {@link #publish(PublishOptions, byte[])}.
      */
     default Publication publish(String message) {
-        return publish(Bytes.utf8(message).shared());
+        return publish(Bytes.utf8(message).backingArray());
     }
 
     /**

@@ -308,7 +308,7 @@ public final class PeerOptions {
      * Sets whether peers that {@linkplain #mdns(boolean) multicast DNS} discovers are dialed immediately. The default
      * is false.
      */
-    public PeerOptions mdnsDials(boolean value) {
+    public PeerOptions dialMdnsPeers(boolean value) {
         mdnsDials = value;
         return this;
     }
@@ -443,7 +443,7 @@ public final class PeerOptions {
     }
 
     /** Returns whether peers that multicast DNS discovers are dialed immediately. */
-    public boolean mdnsDials() {
+    public boolean dialMdnsPeers() {
         return mdnsDials;
     }
 
@@ -662,5 +662,17 @@ public final class PeerOptions {
     @Deprecated
     public boolean withSrp() {
         return isSrpEnabled();
+    }
+
+    /** @deprecated Use {@link #dialMdnsPeers(boolean)}. */
+    @Deprecated
+    public PeerOptions mdnsDials(boolean value) {
+        return dialMdnsPeers(value);
+    }
+
+    /** @deprecated Use {@link #dialMdnsPeers()}. */
+    @Deprecated
+    public boolean mdnsDials() {
+        return dialMdnsPeers();
     }
 }

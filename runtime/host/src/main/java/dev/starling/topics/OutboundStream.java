@@ -116,7 +116,7 @@ final class OutboundStream implements StreamUse.Result<GossipVersion> {
                     written += bytes.length();
                     OpenedStream open = stream;
                     if (open != null && !over) {
-                        open.write(ByteBuffer.wrap(bytes.shared()));
+                        open.write(ByteBuffer.wrap(bytes.backingArray()));
                     }
                 }
                 case QueueEntry.Track(PublishTracker message, boolean dropped) -> mark(message, dropped);

@@ -80,7 +80,7 @@ public final class Topic implements AutoCloseable {
 
     /** Publishes text in UTF-8. See {@link #publish(byte[])}. */
     public Pending<Sent> publish(String message) {
-        return publish(Bytes.utf8(message).shared());
+        return publish(Bytes.utf8(message).backingArray());
     }
 
     /**

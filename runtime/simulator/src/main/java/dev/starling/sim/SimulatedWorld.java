@@ -237,7 +237,7 @@ public final class SimulatedWorld implements World {
      *
      * @throws IllegalArgumentException if {@code count} is not between 1 and 254
      */
-    public SimulatedWorld homesPerNetwork(int count) {
+    public SimulatedWorld sitesPerSubnet(int count) {
         simulator.topology().internet().perNetwork(count);
         return this;
     }
@@ -628,5 +628,11 @@ public final class SimulatedWorld implements World {
     @Deprecated
     public long events() {
         return eventCount();
+    }
+
+    /** @deprecated Use {@link #sitesPerSubnet}. */
+    @Deprecated
+    public SimulatedWorld homesPerNetwork(int count) {
+        return sitesPerSubnet(count);
     }
 }

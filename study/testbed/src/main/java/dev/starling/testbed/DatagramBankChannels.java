@@ -32,7 +32,7 @@ final class DatagramBankChannels implements BankChannels {
     static final String EVENT = "snapshot";
 
     private static final Bytes EVENT_HASH =
-            Bytes.wrap(Hashes.sha256(Bytes.utf8(EVENT).shared()));
+            Bytes.wrap(Hashes.sha256(Bytes.utf8(EVENT).backingArray()));
     private static final Duration STEP = Duration.ofMillis(250);
     /** The steps before the first retransmission. The interval doubles for each further one. */
     private static final int STEPS_FIRST = 4;
@@ -205,7 +205,7 @@ final class DatagramBankChannels implements BankChannels {
     }
 
     private void read(Neighbour neighbour, Bytes payload) {
-        byte[] data = payload.shared();
+        byte[] data = payload.backingArray();
         long count = Varint.decode(data, 0, data.length);
         int at = Varint.length(count);
         for (long i = 0; i < count; i++) {
@@ -216,7 +216,7 @@ final class DatagramBankChannels implements BankChannels {
         if (at < data.length) {
             long number = Varint.decode(data, at, data.length);
             SnapshotMessage message = SnapshotCodec.decode(
-                    payload.slice(at + Varint.length(number), data.length).shared());
+                    payload.slice(at + Varint.length(number), data.length).backingArray());
             neighbour.received.add(number);
             if (neighbour.isCurrentEpoch(number) && neighbour.isNew(number)) {
                 bank.received(neighbour.name, message);

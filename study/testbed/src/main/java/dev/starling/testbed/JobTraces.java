@@ -105,7 +105,7 @@ public final class JobTraces implements AutoCloseable {
     }
 
     private static Bytes hash(String text) {
-        return Bytes.wrap(Hashes.sha256(Bytes.utf8(text).shared()));
+        return Bytes.wrap(Hashes.sha256(Bytes.utf8(text).backingArray()));
     }
 
     /** Flushes the remaining spans, and returns a message for each sink that lost spans. */

@@ -238,7 +238,7 @@ public final class SrpExperiment {
             seeds.add(
                     world.peer(options -> seeded(options.srpBootstrapNode(true).listen("0.0.0.0:9000"))));
         }
-        world.homesPerNetwork(settings.homesPerNetwork()).peersPerHome(settings.peersPerHome());
+        world.sitesPerSubnet(settings.homesPerNetwork()).peersPerHome(settings.peersPerHome());
         int subscribers = (int) Math.round(settings.peers() * settings.subscribers());
         for (int i = 0; i < settings.peers(); i++) {
             start(i < subscribers);

@@ -31,7 +31,7 @@ public final class MdnsHost {
         try (RealWorld world = RealWorld.open()) {
             Peer peer = world.peer(identity, options -> {
                 settings.get("listen").valueStream().forEach(address -> options.listen(address.asString()));
-                options.srp(false).mdns(true).mdnsDials(true).onConnection(event -> tell(event, reports));
+                options.srp(false).mdns(true).dialMdnsPeers(true).onConnection(event -> tell(event, reports));
             });
             Map<String, Object> ready = Reports.of("ready");
             ready.put("peer", peer.peerId().toString());

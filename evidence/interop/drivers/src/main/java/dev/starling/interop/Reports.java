@@ -25,7 +25,7 @@ final class Reports {
     Reports(PrintStream out, List<String> events) {
         this.out = out;
         events.forEach(name -> eventNames.put(
-                Bytes.of(Hashes.sha256(Bytes.utf8(name).shared())).hex(), name));
+                Bytes.of(Hashes.sha256(Bytes.utf8(name).backingArray())).hex(), name));
     }
 
     /** Begins a report. */
@@ -53,7 +53,7 @@ final class Reports {
     /** Describes a body: its size and hash, and itself where it is short. */
     void body(Map<String, Object> report, Bytes payload) {
         report.put("size", payload.length());
-        report.put("sha256", Bytes.of(Hashes.sha256(payload.shared())).hex());
+        report.put("sha256", Bytes.of(Hashes.sha256(payload.backingArray())).hex());
         if (payload.length() > TEXT_BYTES_MAX) {
             return;
         }
@@ -67,7 +67,7 @@ final class Reports {
         } catch (CharacterCodingException _) {
             // Not text: the bytes below say it all.
         }
-        report.put("base64", Base64.getEncoder().encodeToString(payload.shared()));
+        report.put("base64", Base64.getEncoder().encodeToString(payload.backingArray()));
     }
 
     /** An event's name if it is one that was announced, else its hash. */

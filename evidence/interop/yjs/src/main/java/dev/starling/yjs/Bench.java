@@ -99,7 +99,7 @@ final class Bench {
                 result.put("load", Timed.of(() -> load(second, state).read()).ms);
                 result.put("sent", bench.sent);
                 result.put("bytes", (long) state.length);
-                byte[] content = Bytes.utf8(Json.write(edited.content)).shared();
+                byte[] content = Bytes.utf8(Json.write(edited.content)).backingArray();
                 result.put("hash", Bytes.wrap(Hashes.sha256(content)).hex());
                 System.out.println(Json.write(result));
             }

@@ -66,7 +66,7 @@ final class ChannelBrowser implements Browser {
                     refused("a message from a browser exceeds the limit of 16 MiB");
                     break;
                 } else {
-                    joined.write(data.shared(), 1, data.length() - 1);
+                    joined.write(data.backingArray(), 1, data.length() - 1);
                     if (data.at(0) == 0) {
                         visit.onMessage(Bytes.wrap(joined.toByteArray()));
                         joined = new ByteArrayOutputStream();
@@ -94,7 +94,7 @@ final class ChannelBrowser implements Browser {
                 if (next.isText()) {
                     channel.send(next.text());
                 } else {
-                    channel.send(next.data().shared());
+                    channel.send(next.data().backingArray());
                 }
                 backlog.update(backlogBytes.addAndGet(-cost(next)));
             }

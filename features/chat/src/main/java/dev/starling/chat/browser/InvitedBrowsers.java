@@ -106,7 +106,7 @@ public final class InvitedBrowsers {
         // The link stays valid for as long as the identity, the room and its secret stay the same.
         // The key derives from the exact output of JSON.stringify, and Jackson escapes some characters differently.
         Bytes context = Bytes.utf8(Json.write(List.of("starling room invitation", room.name, room.password)));
-        key = Hashes.hkdfSha256(peer.identity().seed().shared(), context.shared(), AesGcm.KEY_BYTES);
+        key = Hashes.hkdfSha256(peer.identity().seed().backingArray(), context.backingArray(), AesGcm.KEY_BYTES);
     }
 
     /** Returns the link for a page at the given URL. Browsers do not send its fragment to any server. */
@@ -149,7 +149,7 @@ public final class InvitedBrowsers {
         String sdp = room.answer(rtc, Bytes.of(offer, 0, length).text(), true).localDescription();
         byte[] answer = Bytes.utf8(
                         JsonValues.write(Map.of("sdp", sdp, "password", room.password, "iceServers", iceServers)))
-                .shared();
+                .backingArray();
         byte[] ownNonce = new byte[AesGcm.IV_BYTES];
         random.nextBytes(ownNonce);
         byte[] response = Arrays.copyOf(ownNonce, ownNonce.length + answer.length + AesGcm.TAG_BYTES);

@@ -63,7 +63,7 @@ final class UpdateFormat1 {
 
         @Override
         public void bytes(Bytes value) {
-            out.block(value.shared());
+            out.block(value.backingArray());
         }
 
         @Override

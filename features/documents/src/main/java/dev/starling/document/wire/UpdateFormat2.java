@@ -77,7 +77,7 @@ final class UpdateFormat2 {
 
         @Override
         public void bytes(Bytes value) {
-            rest.block(value.shared());
+            rest.block(value.backingArray());
         }
 
         @Override

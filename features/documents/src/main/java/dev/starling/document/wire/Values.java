@@ -242,7 +242,7 @@ public final class Values {
             }
             case Bytes bytes -> {
                 out.u8(116);
-                out.block(bytes.shared());
+                out.block(bytes.backingArray());
             }
             case List<?> list -> {
                 out.u8(117);

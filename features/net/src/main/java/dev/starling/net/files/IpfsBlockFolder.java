@@ -101,7 +101,7 @@ final class IpfsBlockFolder implements BlockStorage {
     /** An identity CID can be too long for a file name. */
     private Path pinFile(Cid root) {
         return folder.resolve("pins")
-                .resolve(Bytes.wrap(Hashes.sha256(root.bytes().shared())).hex());
+                .resolve(Bytes.wrap(Hashes.sha256(root.bytes().backingArray())).hex());
     }
 
     @Override

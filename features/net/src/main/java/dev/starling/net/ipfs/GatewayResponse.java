@@ -177,7 +177,7 @@ final class GatewayResponse {
                 ? path.cid().orElseThrow()
                 : ipfs.stat(path).cid();
         header("Content-Disposition", "attachment; filename=\"" + cid + ".bin\"");
-        whole(cid + ".raw", RAW, ipfs.block(path).shared());
+        whole(cid + ".raw", RAW, ipfs.block(path).backingArray());
     }
 
     private void car(IpfsPath path) throws IOException {

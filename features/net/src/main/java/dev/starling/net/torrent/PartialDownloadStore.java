@@ -163,7 +163,7 @@ public final class PartialDownloadStore implements Store.Part {
     private boolean isValid(int piece, byte[] bytes) {
         PieceHash hash = torrent.hashOf(piece);
         hash.update(bytes, 0, bytes.length);
-        return torrent.isPiece(piece, hash.end().shared());
+        return torrent.isPiece(piece, hash.end().backingArray());
     }
 
     private byte[] onDisk(int piece) {

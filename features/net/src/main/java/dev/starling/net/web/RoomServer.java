@@ -261,7 +261,7 @@ public final class RoomServer implements AutoCloseable {
 
         @Override
         public void send(Bytes message) {
-            connection.send(message.shared());
+            connection.send(message.backingArray());
         }
 
         @Override

@@ -473,7 +473,7 @@ public final class Torrent implements AutoCloseable {
      * Returns the location of the files, once the download is complete. It fails with STORAGE if they cannot be
      * written.
      */
-    public Pending<String> complete() {
+    public Pending<String> whenComplete() {
         return complete;
     }
 
@@ -562,5 +562,11 @@ public final class Torrent implements AutoCloseable {
     @Deprecated
     public Optional<Metainfo> torrent() {
         return metainfo();
+    }
+
+    /** @deprecated Use {@link #whenComplete}. */
+    @Deprecated
+    public Pending<String> complete() {
+        return whenComplete();
     }
 }

@@ -196,7 +196,7 @@ final class TorrentDisk implements AutoCloseable {
                     writeGathered();
                     RunningHash chain = chains.remove(piece);
                     boolean right = (chain != null && chain.next == torrent.bytesOf(piece))
-                            ? torrent.isPiece(piece, chain.hash.end().shared())
+                            ? torrent.isPiece(piece, chain.hash.end().backingArray())
                             : verify(piece, new byte[READ_BYTES]);
                     if (right) {
                         files.has(piece);
@@ -214,7 +214,7 @@ final class TorrentDisk implements AutoCloseable {
             read((long) piece * torrent.pieceBytes() + at, buffer, 0, count);
             hash.update(buffer, 0, count);
         }
-        return torrent.isPiece(piece, hash.end().shared());
+        return torrent.isPiece(piece, hash.end().backingArray());
     }
 
     /**

@@ -97,7 +97,7 @@ public final class TorrentMaker {
             at += count;
             ofPiece += count;
             if (ofPiece == pieceBytes || at == bytes) {
-                all.writeBytes(hash.digest().shared());
+                all.writeBytes(hash.digest().backingArray());
                 ofPiece = 0;
             }
             progress.accept(at);

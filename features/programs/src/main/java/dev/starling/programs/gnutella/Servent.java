@@ -490,7 +490,7 @@ public final class Servent implements AutoCloseable {
             case OverlayOutput.Send<GnutellaMessage, GnutellaEvent> send -> {
                 Neighbour to = neighbour(send.to());
                 if (to != null) {
-                    byte[] bytes = GnutellaCodec.encode(send.message()).shared();
+                    byte[] bytes = GnutellaCodec.encode(send.message()).backingArray();
                     traffic.sent(bytes.length);
                     DeflatedMessages deflated = to.deflated();
                     if (deflated == null) {

@@ -217,7 +217,7 @@ public final class NapsterPeer implements AutoCloseable {
         if (to != null) {
             NapsterCodec.answer(message).ifPresent(bytes -> {
                 traffic.sent(bytes.length());
-                to.send(bytes.shared());
+                to.send(bytes.backingArray());
             });
         }
     }

@@ -91,7 +91,7 @@ public final class NapsterServerRunner implements AutoCloseable {
                 }
                 NapsterCodec.answer(send.message()).ifPresent(bytes -> {
                     traffic.sent(bytes.length());
-                    to.send(bytes.shared());
+                    to.send(bytes.backingArray());
                 });
             }
         }

@@ -140,7 +140,7 @@ final class ChannelStreams implements Multiplexer {
         if (!frame.data().isEmpty() && !stream.finReceived && !stream.readingStopped) {
             changeUnread(stream, frame.data().length());
             events.add(new MuxOutput.Data(
-                    stream.number, ByteBuffer.wrap(frame.data().shared())));
+                    stream.number, ByteBuffer.wrap(frame.data().backingArray())));
         }
         if (frame.flag() == Frame.FIN && !stream.finReceived) {
             stream.finReceived = true;

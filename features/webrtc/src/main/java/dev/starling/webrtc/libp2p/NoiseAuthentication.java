@@ -104,7 +104,7 @@ final class NoiseAuthentication implements ConnectionStack {
                 fail("bad-frame", "a frame of the Noise handshake is malformed: " + malformed.getMessage(), env);
                 return;
             }
-            feed(new LayerInput.FromBelow(ByteBuffer.wrap(content.shared())), env);
+            feed(new LayerInput.FromBelow(ByteBuffer.wrap(content.backingArray())), env);
         }
     }
 

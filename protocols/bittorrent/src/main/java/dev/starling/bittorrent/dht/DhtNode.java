@@ -46,8 +46,8 @@ record DhtNode(Bytes id, Endpoint at) {
 
     static Bytes pack(List<DhtNode> nodes) {
         ByteBuffer all = ByteBuffer.allocate(nodes.size() * PACKED_V6_BYTES);
-        nodes.forEach(
-                node -> all.put(node.id.shared()).put(node.at.ip().toArray()).putShort((short) node.at.port()));
+        nodes.forEach(node ->
+                all.put(node.id.backingArray()).put(node.at.ip().toArray()).putShort((short) node.at.port()));
         return Bytes.of(all.array(), 0, all.position());
     }
 

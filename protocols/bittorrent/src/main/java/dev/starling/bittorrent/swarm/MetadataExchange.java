@@ -140,7 +140,7 @@ final class MetadataExchange {
      * @throws IllegalArgumentException if it is malformed
      */
     Outcome received(SwarmPeer partner, Bytes body, long nowNs) {
-        Bencoded message = Bencoded.first(body.shared(), VALUES_MAX);
+        Bencoded message = Bencoded.first(body.backingArray(), VALUES_MAX);
         int part = (int) message.number("piece", -1);
         return switch ((int) message.number("msg_type", -1)) {
             case REQUEST -> new Outcome.Answer(List.of(answer(partner, part)));
@@ -177,7 +177,7 @@ final class MetadataExchange {
         if (data.length() != Math.min(PART_BYTES, fetch.bytes - fetch.all.size())) {
             return new Outcome.Wrong();
         }
-        fetch.all.writeBytes(data.shared());
+        fetch.all.writeBytes(data.backingArray());
         fetch.untilNs = nowNs + TIMEOUT_NS;
         if (fetch.all.size() < fetch.bytes) {
             return new Outcome.Answer(fetch.nextRequests());

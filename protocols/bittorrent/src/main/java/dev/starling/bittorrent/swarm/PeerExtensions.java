@@ -78,7 +78,7 @@ final class PeerExtensions {
      * @return the peer's listening port, or 0 if it is unknown
      */
     int applyHandshake(Bytes body, int listenPort) {
-        Bencoded fields = Bencoded.first(body.shared(), VALUES_MAX);
+        Bencoded fields = Bencoded.first(body.backingArray(), VALUES_MAX);
         Bencoded kinds = fields.get("m").orElse(fields);
         metadataId = (int) kinds.number("ut_metadata", metadataId) & 0xff;
         pexId = (int) kinds.number("ut_pex", pexId) & 0xff;
@@ -127,7 +127,7 @@ final class PeerExtensions {
 
     /** Returns the added peers of a PEX message. */
     static List<Endpoint> addedPeers(Bytes body) {
-        Bencoded fields = Bencoded.first(body.shared(), VALUES_MAX);
+        Bencoded fields = Bencoded.first(body.backingArray(), VALUES_MAX);
         List<Endpoint> all = new ArrayList<>(PackedPeers.unpack(fields.bytes("added"), true, 2 * PEX_PEERS_MAX));
         all.addAll(PackedPeers.unpack(fields.bytes("added6"), false, 2 * PEX_PEERS_MAX));
         return all;

@@ -89,7 +89,7 @@ public final class WebSeed implements Machine<WebSeed.Input, WebSeed.Output> {
 
     /** Returns the handshake with which it joins the swarm. */
     public WireHandshake handshake() {
-        Bytes id = Bytes.wrap(Hashes.sha1(Bytes.utf8(address).shared()));
+        Bytes id = Bytes.wrap(Hashes.sha1(Bytes.utf8(address).backingArray()));
         return new WireHandshake(torrent.infoHash(), id, true, false, false);
     }
 
@@ -165,7 +165,7 @@ public final class WebSeed implements Machine<WebSeed.Input, WebSeed.Output> {
             long offset = position(block) - from;
             if (offset >= 0 && offset + block.length() <= range.length) {
                 all.remove();
-                byte[] data = Bytes.of(range, (int) offset, block.length()).shared();
+                byte[] data = Bytes.of(range, (int) offset, block.length()).backingArray();
                 send(new WireMessage.Data(block.piece(), block.begin(), data, 0), env);
             }
         }

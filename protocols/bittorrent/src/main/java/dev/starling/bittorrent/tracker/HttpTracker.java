@@ -94,7 +94,7 @@ public final class HttpTracker {
 
     private static String encoded(Bytes bytes) {
         StringBuilder text = new StringBuilder();
-        for (byte b : bytes.shared()) {
+        for (byte b : bytes.backingArray()) {
             char c = (char) (b & 0xff);
             if (PLAIN.indexOf(c) >= 0) {
                 text.append(c);

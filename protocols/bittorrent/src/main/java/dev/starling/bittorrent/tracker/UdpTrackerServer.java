@@ -81,7 +81,7 @@ public final class UdpTrackerServer implements Machine<DatagramInput<Void>, Data
     }
 
     private static byte[] refusal(int number, String text) {
-        byte[] reason = Bytes.utf8(text).shared();
+        byte[] reason = Bytes.utf8(text).backingArray();
         return ByteBuffer.allocate(8 + reason.length)
                 .putInt(UdpTrackerMachine.ERROR)
                 .putInt(number)
@@ -138,7 +138,7 @@ public final class UdpTrackerServer implements Machine<DatagramInput<Void>, Data
                         Announce.Event.values()[event],
                         wanted < 0 ? 50 : Math.min(wanted, WANTED_MAX)),
                 from);
-        byte[] peers = PackedPeers.pack(response.peers(), from.ip().v4()).shared();
+        byte[] peers = PackedPeers.pack(response.peers(), from.ip().v4()).backingArray();
         return ByteBuffer.allocate(20 + peers.length)
                 .putInt(action)
                 .putInt(number)

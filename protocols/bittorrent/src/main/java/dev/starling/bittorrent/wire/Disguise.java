@@ -175,7 +175,7 @@ public final class Disguise {
         if (dialing) {
             cipher();
             out.writeBytes(hash("req1", shared));
-            out.writeBytes(xor(hash("req2", infoHash.shared()), hash("req3", shared)));
+            out.writeBytes(xor(hash("req2", infoHash.backingArray()), hash("req3", shared)));
             ByteBuffer head = ByteBuffer.allocate(ZEROS + 8 + first.length);
             head.putLong(0)
                     .putInt(PLAIN | CIPHER)
@@ -188,8 +188,8 @@ public final class Disguise {
     }
 
     private void cipher() {
-        Rc4 forth = new Rc4(hash("keyA", shared, infoHash.shared()));
-        Rc4 back = new Rc4(hash("keyB", shared, infoHash.shared()));
+        Rc4 forth = new Rc4(hash("keyA", shared, infoHash.backingArray()));
+        Rc4 back = new Rc4(hash("keyB", shared, infoHash.backingArray()));
         writing = dialing ? forth : back;
         reading = dialing ? back : forth;
     }
@@ -215,7 +215,7 @@ public final class Disguise {
         if (dialing) {
             // The marker is eight encrypted zeros. A separate cipher computes it, so that the real one stays at its
             // start.
-            new Rc4(hash("keyB", shared, infoHash.shared())).apply(mark, 0, ZEROS);
+            new Rc4(hash("keyB", shared, infoHash.backingArray())).apply(mark, 0, ZEROS);
         }
         for (; searched + mark.length <= in.length; searched++) {
             if (Arrays.equals(in, searched, searched + mark.length, mark, 0, mark.length)) {
@@ -238,7 +238,7 @@ public final class Disguise {
             }
             Bytes masked = Bytes.wrap(xor(Arrays.copyOf(in, HASH_BYTES), hash("req3", shared)));
             infoHash = known.get().stream()
-                    .filter(one -> Bytes.wrap(hash("req2", one.shared())).equals(masked))
+                    .filter(one -> Bytes.wrap(hash("req2", one.backingArray())).equals(masked))
                     .findFirst()
                     .orElseThrow(() -> new IllegalArgumentException(
                             "the peer asked for a torrent that this client does not have"));

@@ -95,7 +95,7 @@ public final class WireCodec {
         return ByteBuffer.allocate(INT + 1 + bytes.length())
                 .putInt(1 + bytes.length())
                 .put((byte) kind)
-                .put(bytes.shared())
+                .put(bytes.backingArray())
                 .array();
     }
 

@@ -57,8 +57,8 @@ public record WireHandshake(Bytes infoHash, Bytes peerId, boolean fast, boolean 
         System.arraycopy(PROTOCOL, 0, bytes, 0, PROTOCOL.length);
         bytes[FLAGS_AT + 5] = (byte) (extended ? EXTENDED : 0);
         bytes[FLAGS_AT + 7] = (byte) ((fast ? FAST : 0) | (dht ? DHT : 0));
-        System.arraycopy(infoHash.shared(), 0, bytes, HASH_AT, infoHash.length());
-        System.arraycopy(peerId.shared(), 0, bytes, PEER_AT, peerId.length());
+        System.arraycopy(infoHash.backingArray(), 0, bytes, HASH_AT, infoHash.length());
+        System.arraycopy(peerId.backingArray(), 0, bytes, PEER_AT, peerId.length());
         return bytes;
     }
 }

@@ -73,7 +73,7 @@ public final class DnsEncoder {
         }
         for (Bytes string : strings) {
             u8(string.length());
-            bytes(string.shared());
+            bytes(string.backingArray());
         }
     }
 

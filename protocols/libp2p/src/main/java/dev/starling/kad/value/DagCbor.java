@@ -63,7 +63,7 @@ final class DagCbor {
         Writer with(String key, Bytes value) {
             text(key);
             head(BYTES, value.length());
-            out.writeBytes(value.shared());
+            out.writeBytes(value.backingArray());
             return this;
         }
 

@@ -57,7 +57,7 @@ public record IpnsRecord(String value, long sequence, Instant until, long ttlNs)
     }
 
     private static byte[] signed(Bytes data) {
-        return Bytes.concat(Bytes.wrap(SIGNATURE_PREFIX), data).shared();
+        return Bytes.concat(Bytes.wrap(SIGNATURE_PREFIX), data).backingArray();
     }
 
     /**
@@ -72,7 +72,7 @@ public record IpnsRecord(String value, long sequence, Instant until, long ttlNs)
         if (!signer.peerId().equals(name)) {
             throw new IllegalArgumentException("the IPNS record belongs to " + signer.peerId() + ", not to " + name);
         }
-        if (entry.data.isEmpty() || !signer.verify(signed(entry.data), entry.signature.shared())) {
+        if (entry.data.isEmpty() || !signer.verify(signed(entry.data), entry.signature.backingArray())) {
             throw new IllegalArgumentException("the IPNS record of " + name + " has a missing or invalid signature");
         }
         DagCbor.Fields fields = DagCbor.read(entry.data);

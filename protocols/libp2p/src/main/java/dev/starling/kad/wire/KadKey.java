@@ -17,7 +17,7 @@ public record KadKey(long first, long second, long third, long fourth) {
 
     /** Returns the point for the given record key or peer id bytes. */
     public static KadKey of(Bytes key) {
-        return ofHash(Hashes.sha256(key.shared()));
+        return ofHash(Hashes.sha256(key.backingArray()));
     }
 
     /** Returns the point for an already computed SHA-256 hash. */

@@ -96,7 +96,7 @@ public final class KadStream implements Machine<LayerInput, LayerOutput<Optional
                         next != null;
                         next = finished ? null : messages.read(data)) {
                     deadlineNs = env.nowNs() + IDLE_NS;
-                    env.out(new LayerOutput.Up<>(ByteBuffer.wrap(next.shared())));
+                    env.out(new LayerOutput.Up<>(ByteBuffer.wrap(next.backingArray())));
                 }
             }
         } catch (IllegalArgumentException e) {

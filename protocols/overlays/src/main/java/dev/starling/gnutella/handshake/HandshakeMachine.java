@@ -322,7 +322,7 @@ public final class HandshakeMachine implements Machine<LayerInput, LayerOutput<A
     }
 
     private static void send(Head head, LineEnd end, Env<? super LayerOutput<Agreed>> env) {
-        env.out(new LayerOutput.Down<>(ByteBuffer.wrap(head.encode(end).shared())));
+        env.out(new LayerOutput.Down<>(ByteBuffer.wrap(head.encode(end).backingArray())));
     }
 
     private void fail(String code, String reason, Env<? super LayerOutput<Agreed>> env) {

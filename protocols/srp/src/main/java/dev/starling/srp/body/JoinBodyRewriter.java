@@ -116,7 +116,7 @@ public final class JoinBodyRewriter {
     }
 
     private static String member(BodyField key, Object value) {
-        String object = new String(new BodyWriter().put(key, value).end().shared(), StandardCharsets.ISO_8859_1);
+        String object = new String(new BodyWriter().put(key, value).end().backingArray(), StandardCharsets.ISO_8859_1);
         return object.substring(1, object.length() - 1);
     }
 
@@ -148,7 +148,7 @@ public final class JoinBodyRewriter {
         } catch (JacksonException malformed) {
             return null;
         }
-        String text = new String(message.shared(), StandardCharsets.ISO_8859_1);
+        String text = new String(message.backingArray(), StandardCharsets.ISO_8859_1);
         Map<String, String> members = new LinkedHashMap<>();
         for (int i = 0; i < names.size(); i++) {
             boolean last = i == names.size() - 1;

@@ -44,7 +44,8 @@ public final class JoinBuilder {
     /** Sets {@code key} to the Base64 encodings of both ids, separated by a colon. */
     public JoinBuilder group(Bytes clusterId, Bytes subclusterId) {
         Base64.Encoder base64 = Base64.getEncoder();
-        return key(base64.encodeToString(clusterId.shared()) + ":" + base64.encodeToString(subclusterId.shared()));
+        return key(base64.encodeToString(clusterId.backingArray()) + ":"
+                + base64.encodeToString(subclusterId.backingArray()));
     }
 
     public SrpBody.Join build() {

@@ -49,12 +49,12 @@ public final class StrictJson {
 
     /** Returns a parser for a packet body that does not check for duplicate keys. */
     static JsonParser flat(Bytes body) {
-        return KEYS_BY_CALLER.createParser(ObjectReadContext.empty(), body.shared());
+        return KEYS_BY_CALLER.createParser(ObjectReadContext.empty(), body.backingArray());
     }
 
     /** Returns a parser for a packet body. */
     public static JsonParser body(Bytes body) {
-        return BODIES.createParser(ObjectReadContext.empty(), body.shared());
+        return BODIES.createParser(ObjectReadContext.empty(), body.backingArray());
     }
 
     /** Returns a parser for a line of text. */

@@ -36,7 +36,7 @@ public final class ComposedMessageIds {
     }
 
     private static Bytes composedId(Bytes previousId, Bytes sealed) {
-        return Bytes.wrap(Hashes.sha256(previousId.shared(), sealed.shared()));
+        return Bytes.wrap(Hashes.sha256(previousId.backingArray(), sealed.backingArray()));
     }
 
     /** Returns whether the composed ids of the message with this head are known. */

@@ -18,7 +18,7 @@ public final class EventSignature {
 
     /** Returns the {@code usr1} value for an event name. */
     public static Bytes eventHash(String name) {
-        return Bytes.wrap(Hashes.sha256(Bytes.utf8(name).shared()));
+        return Bytes.wrap(Hashes.sha256(Bytes.utf8(name).backingArray()));
     }
 
     /** Returns the 64-byte {@code sig} of an event, computed over the message before encryption. */
@@ -28,11 +28,11 @@ public final class EventSignature {
 
     /** Returns whether {@code sig} is a valid signature by the key {@code usr2}. Wrong lengths yield false. */
     public static boolean verify(Bytes usr2, Bytes sig, Bytes plaintext) {
-        return Ed25519.verify(usr2.shared(), signedPart(plaintext), sig.shared());
+        return Ed25519.verify(usr2.backingArray(), signedPart(plaintext), sig.backingArray());
     }
 
     private static byte[] signedPart(Bytes plaintext) {
-        byte[] all = plaintext.shared();
+        byte[] all = plaintext.backingArray();
         return Arrays.copyOfRange(all, Math.min(UNSIGNED_BYTES, all.length), all.length);
     }
 }

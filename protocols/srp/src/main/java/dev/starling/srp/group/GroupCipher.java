@@ -34,8 +34,8 @@ public final class GroupCipher {
      */
     public GroupCipher(Bytes sharedKey, Bytes publicKey) {
         signer = Identity.ofSeed(sharedKey);
-        signingKey = publicKey.shared();
-        boxSecret = X25519.fromEd25519Seed(sharedKey.shared());
+        signingKey = publicKey.backingArray();
+        boxSecret = X25519.fromEd25519Seed(sharedKey.backingArray());
         boxKey = X25519.publicKey(boxSecret);
     }
 

@@ -51,13 +51,15 @@ public final class StrictGroupCipher {
     /** Creates the cipher for a group. */
     public StrictGroupCipher(Bytes sharedKey, GroupId group) {
         purpose = Bytes.concat(Bytes.utf8("starling srp letter"), group.clusterId(), group.subclusterId());
-        box = new SecretBox(Hashes.hkdfSha256(sharedKey.shared(), purpose.shared(), SecretBox.KEY_BYTES));
+        box = new SecretBox(Hashes.hkdfSha256(sharedKey.backingArray(), purpose.backingArray(), SecretBox.KEY_BYTES));
     }
 
     /** Derives the id of the strict group for a secret. It cannot be linked to the id of the ordinary group. */
     public static Bytes subclusterId(Bytes sharedKey) {
         return Bytes.wrap(Hashes.hkdfSha256(
-                sharedKey.shared(), Bytes.utf8("starling srp strict group").shared(), KEY_BYTES));
+                sharedKey.backingArray(),
+                Bytes.utf8("starling srp strict group").backingArray(),
+                KEY_BYTES));
     }
 
     public Bytes seal(Identity author, Content content, RandomGenerator random) {
@@ -65,21 +67,21 @@ public final class StrictGroupCipher {
         random.nextBytes(nonce);
         byte[] plain = new byte[PAYLOAD_AT + content.payload().length()];
         ByteBuffer.wrap(plain)
-                .put(author.publicKey().shared())
+                .put(author.publicKey().backingArray())
                 .position(SIGNED_AT)
                 .put((byte) (content.direct() ? 1 : 0))
                 .putLong(content.expiresMs())
                 .putInt(content.lifetimeMs())
-                .put(Arrays.copyOf(content.eventHash().shared(), KEY_BYTES))
-                .put(Arrays.copyOf(content.about().shared(), KEY_BYTES))
-                .put(content.payload().shared());
+                .put(Arrays.copyOf(content.eventHash().backingArray(), KEY_BYTES))
+                .put(Arrays.copyOf(content.about().backingArray(), KEY_BYTES))
+                .put(content.payload().backingArray());
         System.arraycopy(author.sign(digest(nonce, plain)), 0, plain, KEY_BYTES, SIGNATURE_BYTES);
         return Bytes.wrap(box.seal(nonce, plain));
     }
 
     private byte[] digest(byte[] nonce, byte[] plain) {
         byte[] hash = Hashes.sha256(nonce, Arrays.copyOfRange(plain, SIGNED_AT, plain.length));
-        return Bytes.concat(purpose, Bytes.wrap(hash)).shared();
+        return Bytes.concat(purpose, Bytes.wrap(hash)).backingArray();
     }
 
     /**
@@ -87,7 +89,7 @@ public final class StrictGroupCipher {
      * if the message is not of this group.
      */
     public @Nullable Bytes replayKey(Bytes sealed) {
-        byte[] plain = box.open(sealed.shared());
+        byte[] plain = box.open(sealed.backingArray());
         return plain == null || plain.length < PAYLOAD_AT
                 ? null
                 : Bytes.concat(Bytes.of(plain, 0, KEY_BYTES), sealed.slice(0, SecretBox.NONCE_BYTES));
@@ -95,7 +97,7 @@ public final class StrictGroupCipher {
 
     /** Decrypts and verifies a message. Returns null if it is not of this group or its signature is invalid. */
     public @Nullable SignedContent open(Bytes sealed) {
-        byte[] plain = box.open(sealed.shared());
+        byte[] plain = box.open(sealed.backingArray());
         if (plain == null || plain.length < PAYLOAD_AT) {
             return null;
         }
@@ -103,7 +105,7 @@ public final class StrictGroupCipher {
         Bytes author = all.slice(0, KEY_BYTES);
         Bytes nonce = sealed.slice(0, SecretBox.NONCE_BYTES);
         byte[] signature = Arrays.copyOfRange(plain, KEY_BYTES, SIGNED_AT);
-        if (!Ed25519.verify(author.shared(), digest(nonce.shared(), plain), signature)) {
+        if (!Ed25519.verify(author.backingArray(), digest(nonce.backingArray(), plain), signature)) {
             return null;
         }
         int aboutAt = PAYLOAD_AT - KEY_BYTES;

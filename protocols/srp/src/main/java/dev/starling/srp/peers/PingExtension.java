@@ -41,7 +41,7 @@ public record PingExtension(int flags, long token, int seen, int own) {
     private static final byte VERSION = 2;
     private static final int PING_BYTES = 2;
     private static final int PONG_BYTES = PING_BYTES + Long.BYTES + 2 * Integer.BYTES;
-    private static final byte[] PURPOSE = Bytes.utf8("starling srp id proof").shared();
+    private static final byte[] PURPOSE = Bytes.utf8("starling srp id proof").backingArray();
 
     /** Encodes the field for a PING. */
     public static Bytes ofPing(int flags) {
@@ -56,7 +56,7 @@ public record PingExtension(int flags, long token, int seen, int own) {
         if (field.length() < PING_BYTES || field.at(0) != VERSION) {
             return null;
         }
-        ByteBuffer in = ByteBuffer.wrap(field.shared()).position(PING_BYTES);
+        ByteBuffer in = ByteBuffer.wrap(field.backingArray()).position(PING_BYTES);
         int flags = field.at(1) & 0xff;
         return field.length() < PONG_BYTES
                 ? new PingExtension(flags, 0, 0, 0)
@@ -85,8 +85,8 @@ public record PingExtension(int flags, long token, int seen, int own) {
     public static OptionalLong countOf(Bytes field) {
         return field.length() < PONG_BYTES + Integer.BYTES || field.at(0) != VERSION
                 ? OptionalLong.empty()
-                : OptionalLong.of(
-                        Integer.toUnsignedLong(ByteBuffer.wrap(field.shared()).getInt(PONG_BYTES)));
+                : OptionalLong.of(Integer.toUnsignedLong(
+                        ByteBuffer.wrap(field.backingArray()).getInt(PONG_BYTES)));
     }
 
     public boolean has(int flag) {
@@ -105,13 +105,13 @@ public record PingExtension(int flags, long token, int seen, int own) {
 
     /** Returns whether the key hashes to the id and has signed this field in response to the given ping. */
     public boolean isSigned(Bytes id, Bytes key, Bytes signature, Bytes requesterId, String pingId) {
-        return id.equals(Bytes.wrap(Hashes.sha256(key.shared())))
-                && Ed25519.verify(key.shared(), signed(requesterId, pingId), signature.shared());
+        return id.equals(Bytes.wrap(Hashes.sha256(key.backingArray())))
+                && Ed25519.verify(key.backingArray(), signed(requesterId, pingId), signature.backingArray());
     }
 
     private byte[] signed(Bytes requesterId, String pingId) {
         return Bytes.concat(Bytes.wrap(PURPOSE), requesterId, encode(), Bytes.utf8(pingId))
-                .shared();
+                .backingArray();
     }
 
     /**

@@ -41,7 +41,7 @@ public final class PackedIdList {
             numbers = Arrays.copyOf(numbers, capacity);
             halves = Arrays.copyOf(halves, 2 * capacity);
         }
-        ByteBuffer first = ByteBuffer.wrap(id.shared());
+        ByteBuffer first = ByteBuffer.wrap(id.backingArray());
         halves[2 * end] = first.getLong();
         halves[2 * end + 1] = first.getLong();
         numbers[end] = number;

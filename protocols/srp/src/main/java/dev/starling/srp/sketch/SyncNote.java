@@ -61,7 +61,7 @@ public sealed interface SyncNote {
         switch (this) {
             case Probe probe -> {
                 out.put((byte) (probe.answer() ? 2 : 1)).putLong(probe.hash());
-                out.putInt(probe.packets()).put(probe.tally().shared());
+                out.putInt(probe.packets()).put(probe.tally().backingArray());
             }
             case Symbols some -> {
                 out.put((byte) 3).putLong(some.salt()).putLong(some.hash());
@@ -96,12 +96,12 @@ public sealed interface SyncNote {
 
     /** Returns the token at the start of a body, or 0 if the body is too short. */
     static long tokenOf(Bytes body) {
-        return body.length() < TOKEN_BYTES ? 0 : get(ByteBuffer.wrap(body.shared()), TOKEN_BYTES);
+        return body.length() < TOKEN_BYTES ? 0 : get(ByteBuffer.wrap(body.backingArray()), TOKEN_BYTES);
     }
 
     /** Decodes a note. Returns null if the body is truncated, too long or of an unknown kind. It never throws. */
     static @Nullable SyncNote decode(Bytes body) {
-        ByteBuffer in = ByteBuffer.wrap(body.shared());
+        ByteBuffer in = ByteBuffer.wrap(body.backingArray());
         try {
             get(in, TOKEN_BYTES);
             int kind = in.get();

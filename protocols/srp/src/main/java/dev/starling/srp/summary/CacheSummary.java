@@ -62,7 +62,7 @@ public record CacheSummary(String prefix, Bytes hash, List<@Nullable Bytes> buck
         }
         Bytes hash = text.isEmpty()
                 ? EMPTY_HASH
-                : Bytes.wrap(Hashes.sha1(Bytes.utf8(text.toString()).shared()));
+                : Bytes.wrap(Hashes.sha1(Bytes.utf8(text.toString()).backingArray()));
         return new CacheSummary(prefix, hash, buckets);
     }
 
@@ -73,7 +73,7 @@ public record CacheSummary(String prefix, Bytes hash, List<@Nullable Bytes> buck
      */
     public static @Nullable List<Bytes> missingFrom(List<Bytes> ids, Bytes bucketHash) {
         List<byte[]> texts =
-                ids.stream().map(id -> Bytes.utf8(id.hex()).shared()).toList();
+                ids.stream().map(id -> Bytes.utf8(id.hex()).backingArray()).toList();
         for (int subset = (1 << ids.size()) - 1; subset > 0; subset--) {
             List<byte[]> held = new ArrayList<>();
             List<Bytes> lacking = new ArrayList<>();
@@ -142,7 +142,7 @@ public record CacheSummary(String prefix, Bytes hash, List<@Nullable Bytes> buck
     }
 
     private static int put(byte[] out, int at, Bytes hash) {
-        System.arraycopy(hash.shared(), 0, out, at, HASH_BYTES);
+        System.arraycopy(hash.backingArray(), 0, out, at, HASH_BYTES);
         return at + HASH_BYTES;
     }
 

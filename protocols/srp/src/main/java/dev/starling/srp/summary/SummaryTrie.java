@@ -105,7 +105,7 @@ public final class SummaryTrie {
     }
 
     private static int startOf(Bytes id) {
-        return (int) FOUR_BYTES.get(id.shared(), 0);
+        return (int) FOUR_BYTES.get(id.backingArray(), 0);
     }
 
     /** Searches the first {@code count} ids of a leaf like {@link Arrays#binarySearch(Object[], Object)}. */
@@ -325,7 +325,7 @@ public final class SummaryTrie {
     private void hashRange(Bytes[] ids, int from, int to) {
         int at = 0;
         for (int i = from; i < to; i++) {
-            at = hex(ids[i].shared(), at);
+            at = hex(ids[i].backingArray(), at);
             if (at == text.length) {
                 sha1.update(text, 0, at);
                 at = 0;

@@ -108,7 +108,7 @@ final class SwarmDriver implements ConnectionLifecycleListener {
                 () -> host.count("untrusted-address-rejected"));
         bookPersister = new PeerBookPersister(book, options.peerOptions().store(), home);
         mdnsPeers = new MdnsPeerTracker(
-                options.peerOptions().mdnsDials(),
+                options.peerOptions().dialMdnsPeers(),
                 home,
                 book,
                 peer -> established(peer) != null,

@@ -41,7 +41,7 @@ final class TextFrames implements Machine<LayerInput, LayerOutput<Boolean>> {
             while (!failed && data.hasRemaining()) {
                 Bytes message = messages.read(data);
                 if (message != null) {
-                    env.out(new LayerOutput.Up<>(ByteBuffer.wrap(message.shared())));
+                    env.out(new LayerOutput.Up<>(ByteBuffer.wrap(message.backingArray())));
                 }
             }
         } catch (IllegalArgumentException e) {

@@ -85,7 +85,7 @@ final class CausalSubscription implements Subscription {
     private void release(long tick) {
         droppedAtTick.set(-1);
         while (!waiting.isEmpty() && waiting.getFirst().untilTick() <= tick) {
-            order.skipPredecessor(waiting.removeFirst().packetId());
+            order.deliverWithoutPredecessor(waiting.removeFirst().packetId());
         }
         if (order.bufferedCount() == 0) {
             waiting.clear();
@@ -114,7 +114,7 @@ final class CausalSubscription implements Subscription {
         while (!waiting.isEmpty()
                 && (waitingBytes > WAITING_BYTES_MAX
                         || !order.isBuffered(waiting.getFirst().packetId()))) {
-            order.skipPredecessor(waiting.removeFirst().packetId());
+            order.deliverWithoutPredecessor(waiting.removeFirst().packetId());
         }
     }
 

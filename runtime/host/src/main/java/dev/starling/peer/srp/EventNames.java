@@ -9,6 +9,6 @@ final class EventNames {
 
     /** Returns the SHA-256 hash of the name in UTF-8. */
     static Bytes hash(String name) {
-        return Bytes.wrap(Hashes.sha256(Bytes.utf8(name).shared()));
+        return Bytes.wrap(Hashes.sha256(Bytes.utf8(name).backingArray()));
     }
 }

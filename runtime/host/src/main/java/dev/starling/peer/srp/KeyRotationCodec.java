@@ -38,13 +38,13 @@ final class KeyRotationCodec {
                     + members.size() + "; rotate in batches");
         }
         ByteBuffer out = ByteBuffer.allocate(KEY_BYTES + members.size() * ENTRY_BYTES)
-                .put(next.clusterId().shared());
+                .put(next.clusterId().backingArray());
         for (Bytes member : members) {
             byte[] boxKey = boxKey(member);
             // The ephemeral key can be derived only from the secret that the box contains.
-            byte[] ephemeral = Hashes.hmacSha256(next.sharedKey().shared(), member.shared());
-            out.put(member.shared(), 0, HINT_BYTES)
-                    .put(SealedBox.seal(next.sharedKey().shared(), boxKey, ephemeral));
+            byte[] ephemeral = Hashes.hmacSha256(next.sharedKey().backingArray(), member.backingArray());
+            out.put(member.backingArray(), 0, HINT_BYTES)
+                    .put(SealedBox.seal(next.sharedKey().backingArray(), boxKey, ephemeral));
         }
         return out.array();
     }
@@ -55,7 +55,7 @@ final class KeyRotationCodec {
      * @throws IllegalArgumentException if it is not a valid key
      */
     static byte[] boxKey(Bytes member) {
-        byte[] boxKey = member.length() == KEY_BYTES ? X25519.fromEd25519Public(member.shared()) : null;
+        byte[] boxKey = member.length() == KEY_BYTES ? X25519.fromEd25519Public(member.backingArray()) : null;
         if (boxKey == null) {
             throw new IllegalArgumentException(
                     member + " is not an Ed25519 public key; use Message.signer() or Identity.publicKey()");
@@ -66,12 +66,12 @@ final class KeyRotationCodec {
     /** Decrypts the next keys, or returns empty if the reader is excluded. */
     static Optional<ClusterKeys> read(Bytes message, Identity reader) {
         Bytes hint = reader.publicKey().slice(0, HINT_BYTES);
-        byte[] secret = X25519.fromEd25519Seed(reader.seed().shared());
+        byte[] secret = X25519.fromEd25519Seed(reader.seed().backingArray());
         int tries = 0;
         for (int at = KEY_BYTES; at + ENTRY_BYTES <= message.length() && tries < TRIES_MAX; at += ENTRY_BYTES) {
             if (message.slice(at, at + HINT_BYTES).equals(hint)) {
                 tries++;
-                byte[] box = message.slice(at + HINT_BYTES, at + ENTRY_BYTES).shared();
+                byte[] box = message.slice(at + HINT_BYTES, at + ENTRY_BYTES).backingArray();
                 byte[] key = SealedBox.open(box, X25519.publicKey(secret), secret);
                 if (key != null) {
                     return Optional.of(ClusterKeys.of(message.slice(0, KEY_BYTES), Bytes.wrap(key))

@@ -56,6 +56,6 @@ final class PacketTracer {
 
     private static long spanOf(Bytes packetId, Bytes peerId) {
         return TraceContext.spanId(
-                Bytes.wrap(Hashes.sha256(Bytes.concat(packetId, peerId).shared())));
+                Bytes.wrap(Hashes.sha256(Bytes.concat(packetId, peerId).backingArray())));
     }
 }

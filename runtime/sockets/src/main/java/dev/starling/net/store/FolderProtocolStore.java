@@ -96,7 +96,7 @@ final class FolderProtocolStore implements Shelf, Journal.Source {
             if (length < HEAD.length || !Bytes.of(bytes, 0, HEAD.length).equals(Bytes.wrap(HEAD))) {
                 throw new AtomicFile.CorruptFileException("it has an unsupported version");
             }
-            return Bytes.of(content.shared(), HEAD.length, length - HEAD.length);
+            return Bytes.of(content.backingArray(), HEAD.length, length - HEAD.length);
         } catch (AtomicFile.CorruptFileException damaged) {
             warnings.accept(file.path() + " cannot be used (" + damaged.getMessage() + "); " + file.moveAside()
                     + ". Continuing without it.");
@@ -209,9 +209,9 @@ final class FolderProtocolStore implements Shelf, Journal.Source {
             // The snapshot is written first, because it may hold the only copy of the removed records' content.
             if (whole != null) {
                 Bytes content = Bytes.concat(Bytes.wrap(HEAD), whole);
-                file.replace(
-                        Bytes.concat(content, Bytes.wrap(AtomicFile.checksumLine(content.shared(), content.length())))
-                                .shared());
+                file.replace(Bytes.concat(
+                                content, Bytes.wrap(AtomicFile.checksumLine(content.backingArray(), content.length())))
+                        .backingArray());
                 writtenSnapshot = whole;
             }
             writeRecords(records, whole != null);
@@ -234,7 +234,7 @@ final class FolderProtocolStore implements Shelf, Journal.Source {
         }
         for (Map.Entry<Bytes, Boolean> record : records.entrySet()) {
             if (!record.getValue()) {
-                log().remove(Bytes.wrap(Hashes.sha256(record.getKey().shared())));
+                log().remove(Bytes.wrap(Hashes.sha256(record.getKey().backingArray())));
             }
         }
         if (replaced && log().size() == 0 && log().diskBytes() > 0) {

@@ -39,8 +39,8 @@ final class JournalFormat {
         ByteBuffer out = ByteBuffer.wrap(frames);
         for (Bytes entry : entries) {
             int start = out.position();
-            out.putInt(entry.length()).putInt(checksum(entry.shared(), 0, entry.length()));
-            out.putInt(checksum(frames, start, CHECKED_HEADER_BYTES)).put(entry.shared());
+            out.putInt(entry.length()).putInt(checksum(entry.backingArray(), 0, entry.length()));
+            out.putInt(checksum(frames, start, CHECKED_HEADER_BYTES)).put(entry.backingArray());
         }
         return frames;
     }

@@ -34,9 +34,12 @@ final class LogRecord {
 
     static void write(ByteBuffer to, Bytes key, byte[] value) {
         CRC32C crc = new CRC32C();
-        crc.update(key.shared());
+        crc.update(key.backingArray());
         crc.update(value);
-        to.putInt(value.length).putInt((int) crc.getValue()).put(key.shared()).put(value);
+        to.putInt(value.length)
+                .putInt((int) crc.getValue())
+                .put(key.backingArray())
+                .put(value);
     }
 
     /** Returns the value length of the record at {@code offset}, or −1 if there is no record with a valid checksum. */

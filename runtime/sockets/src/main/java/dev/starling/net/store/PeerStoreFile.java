@@ -50,8 +50,8 @@ final class PeerStoreFile {
 
     static byte[] encode(Bytes snapshot) {
         Bytes content = Bytes.concat(Bytes.wrap(HEAD), snapshot);
-        return Bytes.concat(content, Bytes.wrap(AtomicFile.checksumLine(content.shared(), content.length())))
-                .shared();
+        return Bytes.concat(content, Bytes.wrap(AtomicFile.checksumLine(content.backingArray(), content.length())))
+                .backingArray();
     }
 
     static Bytes decode(byte[] bytes) throws AtomicFile.CorruptFileException {

@@ -79,7 +79,7 @@ final class PeersFile {
         }
         byte[] bytes = text.toString().getBytes(StandardCharsets.US_ASCII);
         return Bytes.concat(Bytes.wrap(bytes), Bytes.wrap(AtomicFile.checksumLine(bytes, bytes.length)))
-                .shared();
+                .backingArray();
     }
 
     static Content decode(byte[] bytes) throws AtomicFile.CorruptFileException {

@@ -275,7 +275,7 @@ final class SegmentLog implements Closeable {
             int from = location.offset() + LogRecord.HEAD_BYTES;
             int to = from + location.valueLength();
             byte[] value = to <= data.length ? Arrays.copyOfRange(data, from, to) : new byte[0];
-            if (Arrays.equals(Hashes.sha256(value), key.shared())) {
+            if (Arrays.equals(Hashes.sha256(value), key.backingArray())) {
                 sink.accept(key, value);
             } else {
                 mismatches++;

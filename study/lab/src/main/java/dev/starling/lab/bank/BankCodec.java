@@ -24,7 +24,7 @@ final class BankCodec {
 
         Out bytes(Bytes value) {
             number(value.length());
-            data.writeBytes(value.shared());
+            data.writeBytes(value.backingArray());
             return this;
         }
 
@@ -50,7 +50,7 @@ final class BankCodec {
         private int at;
 
         In(Bytes bytes) {
-            data = bytes.shared();
+            data = bytes.backingArray();
         }
 
         long number() {

@@ -168,7 +168,7 @@ final class TopicNetwork {
     }
 
     private void send(Host from, List<PeerId> to, Bytes frame) {
-        int length = (int) Varint.tryDecode(frame.shared(), 0, frame.length());
+        int length = (int) Varint.tryDecode(frame.backingArray(), 0, frame.length());
         Bytes rpc = frame.slice(frame.length() - length, frame.length());
         for (PeerId peer : to) {
             long leavesNs = Math.max(nowNs, from.upFreeNs);

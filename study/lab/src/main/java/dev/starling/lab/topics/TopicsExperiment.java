@@ -100,7 +100,7 @@ public final class TopicsExperiment {
         TopicNetwork[] own = new TopicNetwork[1];
         TopicNetwork network = new TopicNetwork(settings, graph, random, (host, content, nowNs) -> {
             if (own[0].isHonest(host)) {
-                int message = ByteBuffer.wrap(content.shared()).getInt();
+                int message = ByteBuffer.wrap(content.backingArray()).getInt();
                 delaysNs[deliveries++] = nowNs - publishedNs[message];
             }
         });

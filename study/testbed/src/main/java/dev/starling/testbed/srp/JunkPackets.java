@@ -12,7 +12,7 @@ final class JunkPackets {
 
     /** Returns the ID of a cluster and group that no peer has joined. */
     static Bytes group(int number) {
-        return Bytes.wrap(Hashes.sha256(Bytes.utf8("junk " + number).shared()));
+        return Bytes.wrap(Hashes.sha256(Bytes.utf8("junk " + number).backingArray()));
     }
 
     static SrpPacket.Builder packet(RandomGenerator random, Bytes group, int bytes) {
