@@ -23,7 +23,8 @@ public final class Connectivity {
     public static void install(PeerOptions options) {
         options.builtInProtocols(() -> {
             ObservedAddresses observed = new ObservedAddresses();
-            PathTracker paths = new PathTracker();
+            @SuppressWarnings("deprecation") // Released programs may look the protocol up by this subclass.
+            PathTracker paths = new Paths();
             NatDiagnostics diagnostics = new NatDiagnostics(observed);
             RelayAssistedPunch assistedPunch = new RelayAssistedPunch(paths);
             RelayClient relays = new RelayClient(assistedPunch, options.reservesRelays());

@@ -23,7 +23,7 @@ public final class Paths extends PathTracker {
         }
     }
 
-    private Paths() {}
+    Paths() {}
 
     /** @deprecated Use {@link Connectivity#pathKind}. */
     @Deprecated
