@@ -9,6 +9,7 @@ import java.time.Duration;
 import java.util.Collections;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.concurrent.atomic.AtomicInteger;
 
 /**
@@ -51,11 +52,13 @@ final class DeliveryConfirmation {
 
     private boolean endsOrAnswersPing(OutboundStream stream, Pending<Boolean> clean) {
         try {
-            if (!clean.await(Collections.min(List.of(GRACE, timeout.dividedBy(2))))
-                    .orElse(false)) {
-                stream.connection.ping(timeout);
+            Optional<Boolean> ended = clean.await(Collections.min(List.of(GRACE, timeout.dividedBy(2))));
+            if (ended.isPresent()) {
+                return ended.get();
             }
-            return true;
+            stream.connection.ping(timeout);
+            // On a slow path, a reset arrives only now.
+            return !clean.isDone() || clean.await(Duration.ZERO).orElseThrow();
         } catch (PeerException gone) {
             return false;
         }
