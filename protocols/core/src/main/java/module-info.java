@@ -43,5 +43,6 @@ module dev.starling.core {
             dev.starling.srp,
             dev.starling.testbed,
             dev.starling.trace,
-            dev.starling.transfer;
+            dev.starling.transfer,
+            dev.starling.webrtc;
 }

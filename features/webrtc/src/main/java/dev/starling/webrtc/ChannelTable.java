@@ -8,6 +8,7 @@ import dev.starling.peer.Pending;
 import dev.starling.peer.flow.HeapBudgets;
 import dev.starling.peer.protocol.ProtocolHost;
 import dev.starling.sctp.SctpConfig;
+import dev.starling.util.Nanos;
 import dev.starling.webrtc.loop.IceSession;
 import dev.starling.webrtc.loop.SessionRunner;
 import java.util.ArrayList;
@@ -30,7 +31,7 @@ final class ChannelTable implements SessionRunner.Handler {
     private static final int MESSAGE_BYTES_DEFAULT = 64 << 10;
 
     /** A channel that is not read for this long no longer holds back the others. */
-    private static final long STALLED_NS = 1_000_000_000L;
+    private static final long STALLED_NS = Nanos.SECOND;
 
     /** The state that other threads read. */
     record Path(Endpoint remote, boolean relayed) {}

@@ -2,6 +2,7 @@ package dev.starling.webrtc;
 
 import dev.starling.peer.flow.ByteBudget;
 import dev.starling.sctp.SctpConfig;
+import dev.starling.util.Nanos;
 import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Set;
@@ -13,6 +14,9 @@ import java.util.Set;
  */
 final class SharedWindow {
     private static final long PARKED_BYTES_MAX = 64 << 20;
+
+    /** A channel that was read this recently is only slow. At a limit, it holds the sender back instead of failing. */
+    private static final long SLOW_READER_NS = 30 * Nanos.SECOND;
 
     private final ByteBudget budget;
     /** The accounts that occupy a part of the window. */
@@ -44,9 +48,11 @@ final class SharedWindow {
             if (account.progressNs > notReadSinceNs) {
                 continue;
             }
-            if (parkedBytes + account.occupied <= PARKED_BYTES_MAX) {
+            boolean slow = account.readNs > notReadSinceNs - SLOW_READER_NS;
+            boolean affordable = budget.usedBytes() + account.occupied <= budget.limitBytes() / 2;
+            if (parkedBytes + account.occupied <= PARKED_BYTES_MAX && (affordable || !slow)) {
                 account.change(-account.occupied, account.occupied);
-            } else if (mayEvict && account.occupied + account.parked >= SctpConfig.DEFAULT.messageBytesMax()) {
+            } else if (mayEvict && !slow && account.occupied + account.parked >= SctpConfig.DEFAULT.messageBytesMax()) {
                 account.evict.run();
                 return;
             }
@@ -60,6 +66,7 @@ final class SharedWindow {
         private long occupied;
         private long parked;
         private long progressNs;
+        private long readNs = Long.MIN_VALUE;
 
         /** @param evict schedules the failure of the channel, and takes no lock of a window */
         Account(Runnable evict) {
@@ -77,6 +84,7 @@ final class SharedWindow {
         void read(long bytes, long nowNs) {
             synchronized (SharedWindow.this) {
                 progressNs = nowNs;
+                readNs = nowNs;
                 long fromWindow = Math.min(bytes, occupied);
                 change(-fromWindow, fromWindow - bytes);
                 backlog.progressed();

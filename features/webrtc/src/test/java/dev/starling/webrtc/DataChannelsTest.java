@@ -307,6 +307,17 @@ final class DataChannelsTest {
         assertThat(peers.getLast().status().counters()).containsEntry("host.webrtc-channel-evicted", 1L);
     }
 
+    @Test
+    void a_channel_that_is_read_slowly_does_not_fail_at_the_memory_limit() {
+        DataChannel slow = sendUnread(60);
+        DataChannel idle = answerer.open("control", ChannelOptions.RELIABLE);
+        answerersBudget().lease().resize(answerersBudget().limitBytes() - 500_000);
+        for (int i = 0; i < 60; i++) {
+            assertThat(slow.receive(SOON)).isPresent();
+            assertFails(PeerException.Code.TIMEOUT, "no message", () -> idle.receive(Duration.ofSeconds(2)));
+        }
+    }
+
     private ByteBudget answerersBudget() {
         return HeapBudgets.of(ProtocolHost.of(peers.getLast())).get(HeapBudgets.Use.BACKLOGS);
     }
