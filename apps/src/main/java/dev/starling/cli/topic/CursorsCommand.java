@@ -158,8 +158,8 @@ public final class CursorsCommand extends CliCommand {
                             session.peer(),
                             options -> options.secretResolver((name, given) -> open(documents, name, given, password))
                                     .signallingPasswords(given -> isAuthorized(given, password))
-                                    // The limit applies once to the permanent rooms and once to the others.
-                                    .memoryBytesMax(HeapBudgets.PROCESS.limitBytes(HeapBudgets.Use.DOCUMENTS) / 2));
+                                    // With a lower limit, rooms that a release has stored might not open.
+                                    .memoryBytesMax(HeapBudgets.PROCESS.heapBytes() / 4));
                     WebServer server = shell().worlds()
                             .startServer(
                                     rooms,

@@ -34,10 +34,15 @@ final class InboundMemory {
     private final Map<PeerId, Account> accounts = new HashMap<>();
     private final Set<PeerId> providers = new HashSet<>();
     private final long incompleteMax;
+    /** The limit that also applies to providers. One provider can always use its whole window. */
+    private final long requestedMax;
+
     private long incomplete;
 
     InboundMemory(HeapBudgets budgets) {
         incompleteMax = Math.min(INCOMPLETE_BYTES, budgets.limitBytes(HeapBudgets.Use.BITSWAP_INBOUND));
+        requestedMax =
+                incompleteMax + Math.max(INCOMPLETE_PER_PEER_BYTES, budgets.limitBytes(HeapBudgets.Use.READ_AHEAD));
     }
 
     /** Sets whether blocks have been requested from a peer. */
@@ -53,9 +58,9 @@ final class InboundMemory {
     synchronized boolean begin(PeerId peer, int bytes) {
         Account account = accounts.computeIfAbsent(peer, unknown -> new Account());
         boolean provider = providers.contains(peer);
-        boolean admitted =
-                account.incomplete + bytes <= (provider ? INCOMPLETE_PER_PEER_BYTES : BitswapCodec.MESSAGE_BYTES_MAX)
-                        && (provider || bytes <= SMALL_MESSAGE_BYTES || incomplete + bytes <= incompleteMax);
+        boolean admitted = account.incomplete + bytes
+                        <= (provider ? INCOMPLETE_PER_PEER_BYTES : BitswapCodec.MESSAGE_BYTES_MAX)
+                && (bytes <= SMALL_MESSAGE_BYTES || incomplete + bytes <= (provider ? requestedMax : incompleteMax));
         if (admitted) {
             account.incomplete += bytes;
             incomplete += bytes;

@@ -27,7 +27,6 @@ public final class HeapBudgets {
         /** Messages that are held as a whole. */
         MESSAGES(4),
         // Each of the following belongs to one feature, which does its own accounting.
-        DOCUMENTS(6),
         ROOM_QUEUES(3),
         MAILBOX_QUEUES(1),
         BITSWAP_OUTBOUND(2),
