@@ -60,12 +60,16 @@ final class SlowQueries implements AutoCloseable {
         if (!repetitions.containsKey(question) && repetitions.size() < REPETITIONS_MAX) {
             Promise<DnsaddrInput> repetition = loop.newPromise();
             repetitions.put(question, repetition);
+            Future<?> prompt = loop.schedule(() -> {}, promptMs, TimeUnit.MILLISECONDS);
             second.query(question, response -> {
                 if (response instanceof DnsaddrInput.NoAnswer) {
                     repetitions.remove(question);
                 } else {
                     repetition.setSuccess(response);
-                    loop.schedule(() -> repetitions.remove(question), LONG_MS, TimeUnit.MILLISECONDS);
+                    // After a prompt response, the first query was merely lost, and keeping the records would delay a
+                    // failover.
+                    loop.schedule(
+                            () -> repetitions.remove(question), prompt.isDone() ? LONG_MS : 0, TimeUnit.MILLISECONDS);
                 }
             });
         }
