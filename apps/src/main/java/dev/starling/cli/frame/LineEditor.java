@@ -88,6 +88,7 @@ public final class LineEditor implements AutoCloseable {
     /** Opens an editor, or returns empty if stdin is not a capable terminal. The caller then reads stdin directly. */
     public static Optional<LineEditor> open(Shell shell, Console console) {
         if (!shell.worlds().isInteractive()
+                || !shell.outIsTerminal()
                 || console.json()
                 || shell.variable("TERM").matches("|dumb")) {
             return Optional.empty();

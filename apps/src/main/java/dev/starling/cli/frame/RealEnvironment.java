@@ -1,5 +1,6 @@
 package dev.starling.cli.frame;
 
+import dev.starling.cli.terminal.StandardDescriptor;
 import dev.starling.core.IpAddress;
 import dev.starling.documents.BrowserRooms;
 import dev.starling.identity.Identity;
@@ -116,10 +117,8 @@ public final class RealEnvironment implements CommandEnvironment {
     }
 
     @Override
-    @SuppressWarnings("SystemConsoleNull") // Since Java 25 the console is null without a terminal.
     public boolean isInteractive() {
-        java.io.Console terminal = System.console();
-        return terminal != null && terminal.isTerminal();
+        return StandardDescriptor.IN.isTerminal();
     }
 
     @Override
