@@ -259,7 +259,7 @@ public final class ComputeCommand extends CliCommand {
         return runWithVolunteers(
                 console,
                 bytes,
-                copies == null ? options : options.copies(copies),
+                copies == null ? options : options.quorum(copies),
                 new DistributedUnits(units, report),
                 report);
     }

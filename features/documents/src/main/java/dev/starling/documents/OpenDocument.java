@@ -21,6 +21,7 @@ import dev.starling.rooms.RoomMachine;
 import dev.starling.topics.Gossip;
 import dev.starling.topics.Topic;
 import dev.starling.topics.TopicMessage;
+import dev.starling.util.Nanos;
 import java.nio.ByteBuffer;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -47,7 +48,7 @@ public final class OpenDocument implements AutoCloseable {
     /** A longer update is only announced in the topic, and its receivers fetch it. */
     private static final int MESSAGE_BYTES_MAX = 48 << 10;
 
-    private static final long TICK_NS = 1_000_000_000L;
+    private static final long TICK_NS = Nanos.SECOND;
 
     private static final int CLIENT_BITS = 32;
     private static final byte UPDATE = 0;

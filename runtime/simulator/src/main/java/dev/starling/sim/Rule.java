@@ -134,7 +134,13 @@ public interface Rule {
     }
 
     /** Returns a rule that drops everything from one site to another, but not in the opposite direction. */
-    static Rule oneWay(int fromSite, int toSite) {
+    static Rule dropOneWay(int fromSite, int toSite) {
         return always(Verdict.DROP).onPath(fromSite, toSite);
+    }
+
+    /** @deprecated Use {@link #dropOneWay}. */
+    @Deprecated
+    static Rule oneWay(int fromSite, int toSite) {
+        return dropOneWay(fromSite, toSite);
     }
 }

@@ -101,7 +101,7 @@ public record TcpModel(
     }
 
     /** Returns a copy with another time for which unacknowledged data is retried. */
-    public TcpModel giveUp(Duration value) {
+    public TcpModel retransmissionTimeMax(Duration value) {
         return new TcpModel(
                 segmentBytes,
                 windowBytesMax,
@@ -133,5 +133,11 @@ public record TcpModel(
     @Deprecated
     public TcpModel receive(int bytes, int bytesMax) {
         return receiveWindow(bytes, bytesMax);
+    }
+
+    /** @deprecated Use {@link #retransmissionTimeMax}. */
+    @Deprecated
+    public TcpModel giveUp(Duration value) {
+        return retransmissionTimeMax(value);
     }
 }

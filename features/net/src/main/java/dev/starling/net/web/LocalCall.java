@@ -33,7 +33,7 @@ public record LocalCall(URI page, String token) {
      *
      * @throws IllegalArgumentException if it is not on loopback or has no token
      */
-    public static LocalCall of(String address) {
+    public static LocalCall fromUrl(String address) {
         URI uri;
         try {
             uri = URI.create(address.strip());
@@ -113,5 +113,11 @@ public record LocalCall(URI page, String token) {
     @Override
     public String toString() {
         return page.toString();
+    }
+
+    /** @deprecated Use {@link #fromUrl}. */
+    @Deprecated
+    public static LocalCall of(String address) {
+        return fromUrl(address);
     }
 }

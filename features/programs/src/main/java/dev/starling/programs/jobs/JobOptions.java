@@ -40,7 +40,13 @@ public record JobOptions(String name, Limits limits, WorkRules rules, int cores)
      *
      * @throws IllegalArgumentException unless the value is 1 to 9
      */
-    public JobOptions copies(int value) {
+    public JobOptions quorum(int value) {
         return new JobOptions(name, limits, WorkRules.always(value), cores);
+    }
+
+    /** @deprecated Use {@link #quorum}. */
+    @Deprecated
+    public JobOptions copies(int value) {
+        return quorum(value);
     }
 }

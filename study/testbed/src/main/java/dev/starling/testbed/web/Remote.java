@@ -21,7 +21,7 @@ public final class Remote {
      * @throws IllegalArgumentException if the address is not such a URL
      */
     public static Remote of(String address) {
-        return new Remote(LocalCall.of(address));
+        return new Remote(LocalCall.fromUrl(address));
     }
 
     /**
