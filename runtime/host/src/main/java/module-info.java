@@ -28,6 +28,7 @@ module dev.starling.host {
             dev.starling.net,
             dev.starling.programs,
             dev.starling.services,
+            dev.starling.simulator,
             dev.starling.sockets,
             dev.starling.transfer,
             dev.starling.webrtc;

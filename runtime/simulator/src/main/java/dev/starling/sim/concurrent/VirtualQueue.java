@@ -80,8 +80,9 @@ public final class VirtualQueue<E> extends AbstractQueue<E> implements BlockingQ
     }
 
     @Override
+    @SuppressWarnings("ReferenceEquality") // The contract is about identity.
     public int drainTo(Collection<? super E> target, int countMax) {
-        if (target instanceof VirtualQueue<?> other && other == this) {
+        if (target == this) {
             throw new IllegalArgumentException("a queue cannot be drained into itself");
         }
         changed.signal();
