@@ -184,6 +184,8 @@ class EnduranceTest {
                                 || path.contains(".securityCache.")
                                 || path.contains(".links.contacted.")
                                 || path.contains(".book."));
+                // AutoNAT has one entry for each of the two listen addresses, which it may create late.
+                after.remove("server.streamHost.protocols.started[].states", 2);
                 assertThat(after).as("seed %d", seed).isEmpty();
             }
         }
