@@ -31,15 +31,15 @@ public final class TlsScript {
 
     private TlsScript() {}
 
-    private static TlsMachine machine(boolean client) {
+    private static TlsSetup setup(boolean client) {
         Identity identity = Identity.generate(new SplittableRandom(client ? 1 : 2));
         HostCertificates certificate = HostCertificates.make(identity, new SplittableRandom(3), NOW_MS);
-        return new TlsMachine(new TlsSetup(
-                certificate, ProofVerifier.EACH_TIME, client, Optional.empty(), MUXERS, TlsLimits.DEFAULT));
+        return new TlsSetup(certificate, ProofVerifier.EACH_TIME, client, Optional.empty(), MUXERS, TlsLimits.DEFAULT);
     }
 
     /** One end, and what a machine promises about its outputs. */
     private static final class End implements Env<LayerOutput<Secured>> {
+        final TlsSetup setup;
         final TlsMachine machine;
         final ByteArrayOutputStream sent = new ByteArrayOutputStream();
         final ByteArrayOutputStream up = new ByteArrayOutputStream();
@@ -51,7 +51,8 @@ public final class TlsScript {
         String failed;
 
         End(boolean client) {
-            machine = machine(client);
+            setup = setup(client);
+            machine = new TlsMachine(setup);
             random = new SplittableRandom(client ? 5 : 6);
             machine.handle(new LayerInput.Begin(), this);
         }
@@ -161,7 +162,7 @@ public final class TlsScript {
 
         Talker(boolean client) {
             world = new End(client);
-            TlsHandshake common = new TlsHandshake(world.machine.setup(), this);
+            TlsHandshake common = new TlsHandshake(world.setup, this);
             side = client ? new TlsClient(common) : new TlsServer(common);
             side.begin(world);
         }
