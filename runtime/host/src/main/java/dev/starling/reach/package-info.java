@@ -19,7 +19,7 @@
  * Peer client = world.peer(options -> options.bootstrap(address.toString()));
  * Connection connection = client.connect(peerId, Duration.ofSeconds(30));
  * System.out.println("connected: " + dev.starling.reach.Connectivity.pathKind(client, connection).code());
- * Connectivity.nat(client).ifPresent(System.out::println);
+ * Connectivity.describeNat(client).ifPresent(System.out::println);
  * }</pre>
  *
  * <p><b>Application API.</b>

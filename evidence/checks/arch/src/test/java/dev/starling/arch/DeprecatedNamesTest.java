@@ -17,7 +17,7 @@ import org.junit.jupiter.api.Test;
 
 /** A new user never meets a deprecated name. The compiler checks the code and the examples; this checks prose and signatures. */
 final class DeprecatedNamesTest {
-    private static final Pattern NAME = Pattern.compile("`([A-Z]\\w+)(\\.\\w+)?");
+    private static final Pattern NAME = Pattern.compile("`([A-Z][\\w-]+)(\\.\\w+)?");
     private static final Set<String> EXPORTED = ModulesTest.exported();
     private static final List<JavaClass> TYPES = House.MAIN.stream()
             .filter(type -> EXPORTED.contains(type.getPackageName()) && type.isTopLevelClass())
