@@ -68,7 +68,8 @@ class TerminalTest {
                         "JAVA",
                         System.getProperty("java.home") + "/bin/java",
                         "CLASSPATH",
-                        location(TerminalTest.class) + ":" + location(StandardDescriptor.class)));
+                        location(TerminalTest.class) + ":" + location(StandardDescriptor.class) + ":"
+                                + location(Utf8InputStream.class)));
         assertThat(new String(terminal.start().getInputStream().readAllBytes(), UTF_8))
                 .contains(found);
     }
