@@ -57,7 +57,7 @@ abstract class AbstractJob<M extends JobMember> {
     /** Establishes the planned links that are missing, and reopens their bank channels. */
     abstract void restoreLinks();
 
-    /** Closes what two members have open across a new cut. */
+    /** Closes the connections or channels between two members whose link has just been cut. */
     abstract void sever(M one, M other);
 
     /** Chooses the neighbours of a peer that joins a running job. */
