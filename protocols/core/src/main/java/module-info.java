@@ -18,6 +18,11 @@ module dev.starling.core {
     exports dev.starling.encoding;
     exports dev.starling.gnutella.head;
     exports dev.starling.identity;
+    exports dev.starling.identity.simulation to
+            dev.starling.documents,
+            dev.starling.host,
+            dev.starling.libp2p,
+            dev.starling.simulator;
     exports dev.starling.retry to
             dev.starling.documents,
             dev.starling.host,

@@ -3,10 +3,12 @@ package dev.starling.documents;
 import dev.starling.core.Bytes;
 import dev.starling.identity.Hashes;
 import dev.starling.identity.PasswordSeal;
+import dev.starling.identity.simulation.ResultCache;
+import dev.starling.identity.simulation.SimulationScope;
+import dev.starling.peer.link.LinkLoop;
 import java.util.Arrays;
 import java.util.Optional;
 import java.util.random.RandomGenerator;
-import org.jspecify.annotations.Nullable;
 
 /**
  * The name, id and encryption key of a document. The id and the key are derived from the name and the secret. Peers
@@ -15,18 +17,16 @@ import org.jspecify.annotations.Nullable;
 record DocumentKeys(String name, Bytes id, PasswordSeal seal) {
     static final int ID_BYTES = 32;
 
-    /** A cache of the last result. Key derivation is slow, and all peers of a simulation open the same document. */
-    private record Cached(String name, String secret, DocumentKeys room) {}
+    /** Key derivation is slow, and all peers and seeds of a simulated test open the same documents. */
+    private static final ResultCache<DocumentKeys> SIMULATED = new ResultCache<>(256);
 
-    private static volatile @Nullable Cached last;
-
-    static DocumentKeys of(String name, String secret) {
-        Cached known = last;
-        if (known == null || !known.name.equals(name) || !known.secret.equals(secret)) {
-            known = new Cached(name, secret, derive(name, secret));
-            last = known;
+    /** Derives the keys for the peer with the given event loop. The keys of a real peer are never cached. */
+    static DocumentKeys of(LinkLoop loop, String name, String secret) {
+        if (!(loop instanceof SimulationScope.Simulated)) {
+            return derive(name, secret);
         }
-        return known.room;
+        byte[] arguments = Bytes.utf8(name.length() + ":" + name + secret).backingArray();
+        return SIMULATED.get(Bytes.wrap(Hashes.sha256(arguments)), () -> derive(name, secret));
     }
 
     private static DocumentKeys derive(String name, String secret) {

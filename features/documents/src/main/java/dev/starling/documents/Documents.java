@@ -119,7 +119,7 @@ public final class Documents {
      * @throws PeerException with {@code CLOSED} if the peer is closed
      */
     public OpenDocument open(String name, String secret) {
-        DocumentKeys keys = DocumentKeys.of(name, secret);
+        DocumentKeys keys = DocumentKeys.of(host.eventLoop(), name, secret);
         Gossip gossip = Gossip.on(peer);
         Long quota = GUEST_BYTES_MAX.get();
         OptionalLong guest = quota == null ? OptionalLong.empty() : OptionalLong.of(quota);

@@ -1,5 +1,6 @@
 package dev.starling.identity;
 
+import dev.starling.identity.simulation.SimulationScope;
 import java.nio.ByteBuffer;
 import java.nio.ByteOrder;
 import java.security.GeneralSecurityException;
@@ -27,6 +28,8 @@ public final class ChaCha20Poly1305 {
 
     private static final int NONCE_BYTES = 12;
     private static final int COUNTER_AT = 4;
+    private static final int SHORT_BYTES_MAX = 128;
+    private static final int SIMULATED_SHORT_BYTES_MAX = 1024;
 
     /**
      * All keys on a thread share one cipher, because each message reinitialises it anyway and it is larger than all
@@ -98,7 +101,16 @@ public final class ChaCha20Poly1305 {
             throw new IndexOutOfBoundsException(
                     length + TAG_BYTES + " bytes do not fit in the output array at offset " + to);
         }
-        if (!jdkMacIsFast) {
+        if (avoidsJdk(length)) {
+            ChaCha20 stream = new ChaCha20(key.getEncoded(), counter);
+            Poly1305 mac = stream.authenticator();
+            stream.apply(in, from, length, out, to);
+            authenticate(mac, ad, out, to, length);
+            mac.tag(out, to + length);
+            return length + TAG_BYTES;
+        }
+        // The JDK's AEAD rejects the key and nonce that it used last, which a repeated simulation presents again.
+        if (!jdkMacIsFast || SimulationScope.isActive()) {
             return sealWithOwnMac(counter, ad, in, from, length, out, to);
         }
         try {
@@ -122,7 +134,18 @@ public final class ChaCha20Poly1305 {
         if (length < TAG_BYTES) {
             return -1;
         }
-        if (!jdkMacIsFast) {
+        int plain = length - TAG_BYTES;
+        if (avoidsJdk(plain)) {
+            ChaCha20 stream = new ChaCha20(key.getEncoded(), counter);
+            Poly1305 mac = stream.authenticator();
+            authenticate(mac, ad, in, from, plain);
+            if (!mac.matches(in, from + plain)) {
+                return -1;
+            }
+            stream.apply(in, from, plain, out, to);
+            return plain;
+        }
+        if (!jdkMacIsFast || SimulationScope.isActive()) {
             return openWithOwnMac(counter, ad, in, from, length, out, to);
         }
         try {
@@ -139,6 +162,14 @@ public final class ChaCha20Poly1305 {
         } catch (GeneralSecurityException altered) {
             return -1;
         }
+    }
+
+    /**
+     * Returns whether a message is too short for a JDK cipher to pay off. The limit is higher in a simulation, whose threads are
+     * too short-lived to reuse a cipher.
+     */
+    private static boolean avoidsJdk(int length) {
+        return length <= SHORT_BYTES_MAX || (length <= SIMULATED_SHORT_BYTES_MAX && SimulationScope.isActive());
     }
 
     private int sealWithOwnMac(long counter, byte[] ad, byte[] in, int from, int length, byte[] out, int to) {

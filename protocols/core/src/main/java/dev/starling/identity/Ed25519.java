@@ -1,11 +1,17 @@
 package dev.starling.identity;
 
+import dev.starling.identity.simulation.SimulationScope;
+
 /** Ed25519 signatures (RFC 8032) with raw 32-byte seeds and public keys. All methods are thread-safe. */
 public final class Ed25519 {
     private Ed25519() {}
 
     /** Returns the 32-byte public key for a 32-byte seed. */
     public static byte[] publicKey(byte[] seed) {
+        return SimulationScope.isActive() ? CurveCache.ed25519PublicKey(seed) : computePublicKey(seed);
+    }
+
+    static byte[] computePublicKey(byte[] seed) {
         byte[] publicKey = new byte[32];
         org.bouncycastle.math.ec.rfc8032.Ed25519.generatePublicKey(seed, 0, publicKey, 0);
         return publicKey;
@@ -23,6 +29,12 @@ public final class Ed25519 {
      * signatures with different public keys reveal the secret key.
      */
     static byte[] sign(byte[] seed, byte[] publicKey, byte[] message) {
+        return SimulationScope.isActive()
+                ? CurveCache.sign(seed, publicKey, message)
+                : computeSignature(seed, publicKey, message);
+    }
+
+    static byte[] computeSignature(byte[] seed, byte[] publicKey, byte[] message) {
         byte[] signature = new byte[64];
         org.bouncycastle.math.ec.rfc8032.Ed25519.sign(seed, 0, publicKey, 0, message, 0, message.length, signature, 0);
         return signature;
@@ -36,6 +48,12 @@ public final class Ed25519 {
         if (publicKey.length != 32 || signature.length != 64) {
             return false;
         }
+        return SimulationScope.isActive()
+                ? CurveCache.verify(publicKey, message, signature)
+                : checkSignature(publicKey, message, signature);
+    }
+
+    static boolean checkSignature(byte[] publicKey, byte[] message, byte[] signature) {
         CurveProvider fast = CurveProvider.forOperation();
         return (fast != null && fast.tryVerify(publicKey, message, signature))
                 || org.bouncycastle.math.ec.rfc8032.Ed25519.verify(

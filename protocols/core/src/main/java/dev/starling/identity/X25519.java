@@ -1,5 +1,6 @@
 package dev.starling.identity;
 
+import dev.starling.identity.simulation.SimulationScope;
 import java.util.Arrays;
 import org.bouncycastle.math.ec.rfc7748.X25519Field;
 import org.jspecify.annotations.Nullable;
@@ -20,6 +21,10 @@ public final class X25519 {
      */
     public static byte[] publicKey(byte[] secret) {
         requireKey("secret", secret);
+        return SimulationScope.isActive() ? CurveCache.x25519PublicKey(secret) : computePublicKey(secret);
+    }
+
+    static byte[] computePublicKey(byte[] secret) {
         byte[] publicKey = new byte[KEY_BYTES];
         org.bouncycastle.math.ec.rfc7748.X25519.scalarMultBase(secret, 0, publicKey, 0);
         return publicKey;
@@ -38,6 +43,12 @@ public final class X25519 {
         if (peerPublic.length != KEY_BYTES) {
             return false;
         }
+        return SimulationScope.isActive()
+                ? CurveCache.agree(secret, peerPublic, out32)
+                : computeAgreement(secret, peerPublic, out32);
+    }
+
+    static boolean computeAgreement(byte[] secret, byte[] peerPublic, byte[] out32) {
         CurveProvider fast = CurveProvider.forOperation();
         return (fast != null && fast.tryAgree(secret, peerPublic, out32))
                 || org.bouncycastle.math.ec.rfc7748.X25519.calculateAgreement(secret, 0, peerPublic, 0, out32, 0);

@@ -8,6 +8,7 @@ import dev.starling.core.Machine;
 import dev.starling.encoding.PeerId;
 import dev.starling.identity.PublicKey;
 import dev.starling.identity.X25519;
+import dev.starling.identity.simulation.HandshakeSecrets;
 import java.nio.ByteBuffer;
 import java.util.Arrays;
 import java.util.List;
@@ -103,19 +104,17 @@ public final class NoiseMachine implements Machine<LayerInput, LayerOutput<Secur
         deadlineNs = env.nowNs() + setup.limits().handshakeNs();
         NoiseStaticKey key = setup.staticKey().orElseGet(() -> NoiseStaticKey.make(setup.identity(), env.random()));
         HandshakeState state = new HandshakeState(
-                setup.initiator(), prologue.backingArray(), key.secret(), key.publicKey(), secret(env));
+                setup.initiator(),
+                prologue.backingArray(),
+                key.secret(),
+                key.publicKey(),
+                HandshakeSecrets.draw(env.random()));
         staticKey = key;
         handshake = state;
         stage = setup.initiator() ? Stage.MESSAGE_2 : Stage.MESSAGE_1;
         if (setup.initiator()) {
             down(state.writeMessage(NO_PAYLOAD), env);
         }
-    }
-
-    private static byte[] secret(Env<?> env) {
-        byte[] secret = new byte[X25519.KEY_BYTES];
-        env.random().nextBytes(secret);
-        return secret;
     }
 
     private void fromBelow(ByteBuffer data, Env<? super LayerOutput<Secured>> env) throws SecureChannelException {

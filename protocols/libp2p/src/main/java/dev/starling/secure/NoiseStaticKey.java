@@ -3,6 +3,7 @@ package dev.starling.secure;
 import dev.starling.core.Bytes;
 import dev.starling.identity.Identity;
 import dev.starling.identity.X25519;
+import dev.starling.identity.simulation.HandshakeSecrets;
 import java.util.List;
 import java.util.random.RandomGenerator;
 
@@ -30,9 +31,7 @@ public final class NoiseStaticKey {
      * @param random a cryptographically secure generator
      */
     public static NoiseStaticKey make(Identity identity, RandomGenerator random) {
-        byte[] secret = new byte[X25519.KEY_BYTES];
-        random.nextBytes(secret);
-        return new NoiseStaticKey(secret, identity);
+        return new NoiseStaticKey(HandshakeSecrets.draw(random), identity);
     }
 
     byte[] secret() {

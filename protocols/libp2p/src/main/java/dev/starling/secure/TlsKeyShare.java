@@ -3,6 +3,7 @@ package dev.starling.secure;
 import dev.starling.core.Env;
 import dev.starling.identity.P256;
 import dev.starling.identity.X25519;
+import dev.starling.identity.simulation.HandshakeSecrets;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
@@ -34,8 +35,7 @@ final class TlsKeyShare {
             P256 pair = P256.generate(env.random());
             return new TlsKeyShare(group, pair.point().toArray(), TlsKeySchedule.NO_CONTEXT, pair);
         }
-        byte[] secret = new byte[X25519.KEY_BYTES];
-        env.random().nextBytes(secret);
+        byte[] secret = HandshakeSecrets.draw(env.random());
         return new TlsKeyShare(group, X25519.publicKey(secret), secret, null);
     }
 

@@ -141,6 +141,15 @@ public final class SimulatedWorld implements World {
     }
 
     /**
+     * Takes the keys of Noise and TLS handshakes from a sequence that is the same for every seed, which makes a test over many
+     * seeds faster. Each handshake still has its own keys. The ciphertext changes, and with it the {@link #traceHash}.
+     */
+    public SimulatedWorld fixedHandshakeKeys() {
+        simulator.time().context().handshakeKeys().enable();
+        return this;
+    }
+
+    /**
      * Sets the range of the one-way latency, which is drawn uniformly once for each pair of sites.
      *
      * @throws IllegalArgumentException if {@code min} is negative or greater than {@code max}

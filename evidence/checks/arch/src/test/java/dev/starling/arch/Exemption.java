@@ -42,6 +42,10 @@ record Exemption(String name, Forbidden forbidden, String reason) {
                     Forbidden.EXECUTORS,
                     "loads a library for all worlds; nobody waits for it"),
             new Exemption(
+                    "identity.simulation.SimulationScope",
+                    Forbidden.THREADS,
+                    "marks the threads that may use caches; no result depends on it"),
+            new Exemption(
                     "identity.CurveProvider",
                     Forbidden.THREADS,
                     "all threads share a count and checked keys: no outcome depends on either"),

@@ -1,8 +1,10 @@
 package dev.starling.peer.libp2p;
 
+import dev.starling.core.Bytes;
 import dev.starling.encoding.Multiaddr;
 import dev.starling.encoding.PeerId;
 import dev.starling.identity.Identity;
+import dev.starling.identity.simulation.HandshakeSecrets;
 import dev.starling.peer.Connection;
 import dev.starling.peer.ConnectionEvent;
 import dev.starling.peer.PathDelay;
@@ -424,7 +426,8 @@ public final class Libp2pHost implements AutoCloseable {
      * connection to this host.
      */
     ConnectionSetup anonymousSetup(LinkLoop loop, PeerId expected) {
-        HandshakeCredentials throwaway = new HandshakeCredentials(Identity.generate(loop.random()), verified);
+        HandshakeCredentials throwaway =
+                new HandshakeCredentials(Identity.ofSeed(Bytes.wrap(HandshakeSecrets.draw(loop.random()))), verified);
         return setup(
                 throwaway,
                 id -> false,

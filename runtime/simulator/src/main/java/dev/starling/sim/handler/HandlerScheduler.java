@@ -1,5 +1,6 @@
 package dev.starling.sim.handler;
 
+import dev.starling.identity.simulation.SimulationScope;
 import dev.starling.peer.host.WaitPoint;
 import dev.starling.sim.time.SimProcess;
 import dev.starling.sim.time.VirtualTime;
@@ -91,9 +92,9 @@ public final class HandlerScheduler {
         if (alive.isEmpty()
                 || !SimHandler.VIRTUAL_THREADS
                 || Thread.currentThread().isVirtual()) {
-            return loop.get();
+            return SimulationScope.call(loop);
         }
-        FutureTask<T> task = new FutureTask<>(loop::get);
+        FutureTask<T> task = new FutureTask<>(() -> SimulationScope.call(loop));
         Thread thread = Thread.ofVirtual().name("simulation").unstarted(task);
         time.context().beginDriving();
         Thread previous = time.context().switchThread(thread);

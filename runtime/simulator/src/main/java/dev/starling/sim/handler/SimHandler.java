@@ -1,5 +1,6 @@
 package dev.starling.sim.handler;
 
+import dev.starling.identity.simulation.SimulationScope;
 import dev.starling.sim.time.ExecutionContext;
 import dev.starling.sim.time.SimProcess;
 import java.util.concurrent.locks.LockSupport;
@@ -54,7 +55,7 @@ public final class SimHandler {
     private void runBody(Runnable body) {
         try {
             CURRENT.set(this);
-            body.run();
+            SimulationScope.run(body);
         } catch (Abandoned end) {
             // The handler has unwound.
         } catch (Throwable thrown) {

@@ -1,6 +1,7 @@
 package dev.starling.sim.link;
 
 import dev.starling.core.Env;
+import dev.starling.identity.simulation.SimulationScope;
 import dev.starling.peer.link.LinkHandler;
 import dev.starling.peer.link.LinkLoop;
 import dev.starling.sim.handler.SimHandler;
@@ -17,10 +18,10 @@ import org.jspecify.annotations.Nullable;
  * One event loop of a simulated peer, which runs on the simulator's queue and has its own random stream. If a peer has
  * several loops, tasks submitted from one to another get a random delay.
  */
-public final class SimLinkLoop implements LinkLoop {
+public final class SimLinkLoop implements LinkLoop, SimulationScope.Simulated {
     private final VirtualTime time;
     private final @Nullable SimProcess process;
-    private final SplittableRandom random;
+    private final RandomGenerator random;
     private @Nullable LongSupplier lagNs;
     private long lastNs;
     private boolean running;
@@ -29,7 +30,7 @@ public final class SimLinkLoop implements LinkLoop {
     public SimLinkLoop(VirtualTime time, @Nullable SimProcess process, SplittableRandom random) {
         this.process = process;
         this.time = time;
-        this.random = random;
+        this.random = time.context().handshakeKeys().attachTo(random);
     }
 
     /** Sets the source of delays for tasks submitted from other loops. Tasks remain in order. */

@@ -1,5 +1,6 @@
 package dev.starling.sim.time;
 
+import dev.starling.sim.random.HandshakeKeySequence;
 import java.util.List;
 import java.util.concurrent.CopyOnWriteArrayList;
 import org.jspecify.annotations.Nullable;
@@ -16,9 +17,15 @@ public final class ExecutionContext {
     private final Thread creator = Thread.currentThread();
     private final List<Thread> usedWhileIdle = new CopyOnWriteArrayList<>();
     private final CopyOnWriteArrayList<Thread> foreign = new CopyOnWriteArrayList<>();
+    private final HandshakeKeySequence handshakeKeys = new HandshakeKeySequence();
     private volatile Thread driver = creator;
     private volatile @Nullable Thread active;
     private @Nullable SimProcess process;
+
+    /** Returns the source of handshake keys that all peers of this simulation share. */
+    public HandshakeKeySequence handshakeKeys() {
+        return handshakeKeys;
+    }
 
     /** Returns the process whose code is running, or null for the test's own code. */
     public @Nullable SimProcess process() {
