@@ -61,9 +61,9 @@ final class DatagramNetwork {
         partitioned = value;
     }
 
-    /** Returns whether a partition separates two sites. */
+    /** Returns whether a partition stops the packets from one site to the other. */
     boolean isPartitioned(NetworkSite one, NetworkSite other) {
-        return partitioned && one.partition != other.partition;
+        return (partitioned && one.partition != other.partition) || one.blocked.contains(other);
     }
 
     long count(Drop reason) {
@@ -85,7 +85,7 @@ final class DatagramNetwork {
     void drop(SimNode<?, ?> node, Drop reason) {
         drops[reason.ordinal()]++;
         node.dropped(reason);
-        simulator.trace().event(simulator.nowNs(), Simulator.DROP + reason.ordinal(), node.number);
+        simulator.trace().on(node.host).event(simulator.nowNs(), Simulator.DROP + reason.ordinal(), node.number);
     }
 
     void losses(Drop.Listener listener) {
@@ -265,6 +265,10 @@ final class DatagramNetwork {
     }
 
     private void deliver(SimNode<?, ?> sender, SimHost host, Endpoint from, Endpoint to, byte[] data) {
+        if (host.misses(sender.host)) {
+            lose(sender, to, data, Drop.PARTITION);
+            return;
+        }
         SimSocket socket = host.at(to);
         if (socket == null) {
             lose(sender, to, data, Drop.PORT_CLOSED);
@@ -272,7 +276,10 @@ final class DatagramNetwork {
         }
         delivered++;
         IpAddress ip = from.ip();
-        simulator.trace().event(simulator.nowNs(), Simulator.ARRIVAL, socket.node.number, data, ip.low(), from.port());
+        simulator
+                .trace()
+                .on(host)
+                .event(simulator.nowNs(), Simulator.ARRIVAL, socket.node.number, data, ip.low(), from.port());
         socket.node.receive(socket.number, from, data);
     }
 }

@@ -25,7 +25,7 @@ public enum Drop {
     QUEUE,
     /** The datagram exceeded the MTU. */
     MTU,
-    /** The hosts are on different sides of a partition. */
+    /** The hosts are on different sides of a partition, or one of them is disconnected or suspended. */
     PARTITION,
     /** A {@link Rule} dropped the packet. */
     RULE;

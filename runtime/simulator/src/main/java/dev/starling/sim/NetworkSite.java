@@ -32,6 +32,10 @@ final class NetworkSite implements AddressOwner {
     private @Nullable Map<IpAddress, AddressOwner> others;
     private @Nullable AccessLinkState link;
     int partition;
+
+    /** The sites that packets from this one do not reach, once for each fault that is in effect. */
+    final List<NetworkSite> blocked = new ArrayList<>(0);
+
     /** The only destination ports for which outbound TCP is allowed, or null for all. */
     @Nullable
     Set<Integer> tcpOut;

@@ -59,12 +59,12 @@ record NodeLinkEnvironment(Simulator simulator, SimNode<?, ?> node) implements L
 
     @Override
     public void linkClosed() {
-        simulator.trace().event(simulator.nowNs(), Simulator.LINK_CLOSED, node.number());
+        simulator.trace().on(node.host).event(simulator.nowNs(), Simulator.LINK_CLOSED, node.number());
     }
 
     @Override
     public Resolving resolve(Multiaddr address, LinkLoop loop, Consumer<? super DnsaddrOutput.Done> answer) {
-        return new SimDnsLookup(simulator.dns(), loop, answer).start(address);
+        return new SimDnsLookup(simulator.dns(), node.host, loop, answer).start(address);
     }
 
     @Override

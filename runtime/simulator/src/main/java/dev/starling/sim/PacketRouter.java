@@ -34,6 +34,7 @@ final class PacketRouter {
     /** The host that a packet has reached, and its destination address there. */
     record Destination(SimHost host, Endpoint to) {}
 
+    private static final Route OFFLINE = new Route.Lost(Drop.PARTITION);
     private static final Route HAIRPIN = new Route.Lost(Drop.HAIRPIN);
     private static final Route NAT_OUT = new Route.Lost(Drop.NAT_OUT);
     private static final Route NAT_IN = new Route.Lost(Drop.NAT_IN);
@@ -64,6 +65,9 @@ final class PacketRouter {
     Route out(long nowNs, PacketType type, SimHost host, Endpoint local, Endpoint to) {
         if (to.ip().equals(host.ip) || (type.tcp() && to.ip().isLoopback())) {
             return new Route.SameHost(host, local);
+        }
+        if (host.offline()) {
+            return OFFLINE;
         }
         Endpoint from = local;
         NetworkSite at = host.site;

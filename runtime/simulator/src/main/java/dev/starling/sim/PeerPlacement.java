@@ -1,17 +1,25 @@
 package dev.starling.sim;
 
+import dev.starling.peer.PeerException;
 import dev.starling.peer.PeerOptions;
+import dev.starling.sim.handler.HandlerScheduler;
+import dev.starling.sim.time.SimProcess;
 import java.util.ArrayList;
+import java.util.LinkedHashMap;
 import java.util.List;
+import java.util.Map;
 import java.util.Set;
 import java.util.function.IntFunction;
 import java.util.random.RandomGenerator;
 import org.jspecify.annotations.Nullable;
 
-/** Chooses the host of each new peer: its NAT, its carrier, and the peers that share its network. */
+/** Chooses the host of each new peer or driver: its NAT, its carrier, and the peers that share its network. */
 final class PeerPlacement {
     private final Simulator simulator;
     private final RandomGenerator kinds;
+    private final HandlerScheduler handlers;
+    private final Map<SimProcess, SimHost> programs = new LinkedHashMap<>();
+    private final List<SimulatedHost> handles = new ArrayList<>();
     private int perHome = 1;
     private @Nullable SimHost home;
     private int atHome;
@@ -35,7 +43,8 @@ final class PeerPlacement {
     @Nullable
     SimHost beside;
 
-    PeerPlacement(Simulator simulator) {
+    PeerPlacement(Simulator simulator, HandlerScheduler handlers) {
+        this.handlers = handlers;
         this.simulator = simulator;
         kinds = simulator.random("nat kinds", 0);
     }
@@ -49,7 +58,50 @@ final class PeerPlacement {
         home = null;
     }
 
+    SimulatedHost handle(SimHost host, String name) {
+        if (host.handle == null) {
+            host.handle = new SimulatedHost(simulator, handlers, this, host, name);
+            handles.add(host.handle);
+        }
+        return host.handle;
+    }
+
+    void resumeAll() {
+        handles.forEach(SimulatedHost::resume);
+    }
+
+    /** Places everything that a process opens on one host. */
+    void runsOn(SimProcess program, SimHost host) {
+        programs.put(program, host);
+    }
+
+    /** Returns the host of the calling program, or null if the caller is not one. */
+    private @Nullable SimHost callersHost() {
+        SimProcess caller = simulator.time().context().process();
+        SimHost host = programs.get(caller);
+        if (caller != null && host != null && caller.crashed()) {
+            throw new PeerException(PeerException.Code.CLOSED, "the host " + host + " has crashed");
+        }
+        return host;
+    }
+
+    /** Returns a driver on the calling program's host, or else on a new public host. */
+    SimDatagramDriver newDriver() {
+        SimHost own = callersHost();
+        SimDatagramDriver driver = new SimDatagramDriver(
+                simulator, own == null ? simulator.topology().newHost(List.of()) : own);
+        if (own != null && own.process != null) {
+            own.process.onCrash(driver::kill);
+        }
+        return driver;
+    }
+
     SimHost place(PeerOptions options) {
+        SimHost own = callersHost();
+        return own == null ? placeOnNewHost(options) : own;
+    }
+
+    SimHost placeOnNewHost(PeerOptions options) {
         SimHost host = hostFor(options);
         if (nextTcpOut != null) {
             host.site.tcpOut = nextTcpOut;

@@ -90,8 +90,9 @@ final class SegmentNetwork implements TcpNetwork {
 
     @Override
     public boolean isPartitioned(TcpNode one, TcpNode other) {
-        return network.isPartitioned(
-                host(one).site.outermost(), host(other).site.outermost());
+        return host(one).cutOffFrom(host(other))
+                || network.isPartitioned(
+                        host(one).site.outermost(), host(other).site.outermost());
     }
 
     @Override
@@ -280,12 +281,13 @@ final class SegmentNetwork implements TcpNetwork {
     @Override
     public void deliver(TcpSegment segment, TcpNode place, Endpoint from, Endpoint to) {
         SimHost host = host(place);
-        if (!host.isUp()) {
-            lose(segment, Drop.UNREACHABLE, simulator.nowNs());
+        if (!host.isUp() || host.misses(host(segment.host))) {
+            lose(segment, host.isUp() ? Drop.PARTITION : Drop.UNREACHABLE, simulator.nowNs());
             return;
         }
         simulator
                 .trace()
+                .on(host)
                 .event(
                         simulator.nowNs(),
                         Simulator.SEGMENT + segment.kind.ordinal(),
@@ -326,7 +328,10 @@ final class SegmentNetwork implements TcpNetwork {
     /** Records a loss at a time that may be in the future, and notifies the sender. */
     void lose(TcpSegment segment, Drop reason, long atNs) {
         lost[reason.ordinal()]++;
-        simulator.trace().event(simulator.nowNs(), Simulator.LOST + reason.ordinal(), host(segment.host).site.number);
+        simulator
+                .trace()
+                .on(host(segment.host))
+                .event(simulator.nowNs(), Simulator.LOST + reason.ordinal(), host(segment.host).site.number);
         TcpConnection owner = segment.owner;
         if (owner != null) {
             segment.lossWasTransient = isTransient(reason);

@@ -16,6 +16,7 @@ import java.util.function.Consumer;
 /** A simulated DNS lookup, which drives the resolver machine with responses from the world's DNS table. */
 final class SimDnsLookup implements Resolving {
     private final SimNames names;
+    private final SimHost host;
     private final LinkLoop loop;
     private final Consumer<? super DnsaddrOutput.Done> answer;
     private final DnsaddrMachine machine = new DnsaddrMachine(DnsaddrConfig.DEFAULT);
@@ -24,8 +25,9 @@ final class SimDnsLookup implements Resolving {
     private final LoopEnv<DnsaddrOutput> env;
     private boolean over;
 
-    SimDnsLookup(SimNames names, LinkLoop loop, Consumer<? super DnsaddrOutput.Done> answer) {
+    SimDnsLookup(SimNames names, SimHost host, LinkLoop loop, Consumer<? super DnsaddrOutput.Done> answer) {
         this.names = names;
+        this.host = host;
         this.loop = loop;
         env = new LoopEnv<>(loop, outputs::add);
         this.answer = answer;
@@ -67,8 +69,12 @@ final class SimDnsLookup implements Resolving {
 
     private void query(DnsaddrOutput.Lookup lookup) {
         names.count();
-        if (names.answers(lookup.name())) {
-            loop.timer(() -> feed(names.answer(lookup))).at(loop.nowNs() + names.latencyNs(lookup, loop.nowNs()));
+        if (host.offline() || !names.answers(lookup.name())) {
+            return;
+        }
+        long latencyNs = host.handle == null ? names.latencyNs(lookup, loop.nowNs()) : host.handle.dnsLatencyNs(lookup);
+        if (latencyNs != Env.NEVER) {
+            loop.timer(() -> feed(names.answer(lookup))).at(loop.nowNs() + latencyNs);
         }
     }
 }

@@ -4,6 +4,7 @@ import dev.starling.core.Endpoint;
 import dev.starling.core.IpAddress;
 import dev.starling.sim.tcp.TcpNode;
 import dev.starling.sim.tcp.TcpStack;
+import dev.starling.sim.time.HostClock;
 import dev.starling.sim.time.SimProcess;
 import java.util.Arrays;
 import org.jspecify.annotations.Nullable;
@@ -46,6 +47,15 @@ final class SimHost implements AddressOwner, TcpNode {
     @Nullable
     SimProcess process;
 
+    final HostClock clock = new HostClock();
+
+    /** The number of outages that are in effect. */
+    int outages;
+
+    /** The public handle, with the disk and the state of faults. It is created on first use. */
+    @Nullable
+    SimulatedHost handle;
+
     SimHost(NetworkSite site, IpAddress ip) {
         this.site = site;
         this.ip = ip;
@@ -74,6 +84,25 @@ final class SimHost implements AddressOwner, TcpNode {
     /** Returns whether a node is running on this host. A host that is down does not respond. */
     boolean isUp() {
         return nodes > 0;
+    }
+
+    /** Returns whether this host neither sends packets to other hosts nor receives any. */
+    boolean offline() {
+        return outages > 0 || clock.suspended();
+    }
+
+    /** Returns whether a packet from a host, which may be this one, is lost on arrival. */
+    boolean misses(SimHost sender) {
+        return sender == this ? clock.suspended() : offline();
+    }
+
+    boolean cutOffFrom(SimHost other) {
+        return misses(other) || other.misses(this);
+    }
+
+    @Override
+    public String toString() {
+        return handle == null ? ip.toString() : handle.name();
     }
 
     /** Returns this host's TCP stack, which is created on first use. */

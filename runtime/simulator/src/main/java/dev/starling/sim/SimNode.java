@@ -9,6 +9,7 @@ import dev.starling.core.Machine;
 import dev.starling.core.Span;
 import dev.starling.peer.link.LinkDriver;
 import dev.starling.sim.link.SimLinkDriver;
+import dev.starling.sim.time.OutputStack;
 import dev.starling.sim.time.SimProcess;
 import java.util.Arrays;
 import java.util.Objects;
@@ -224,6 +225,10 @@ public final class SimNode<C, E> implements Env<DatagramOutput<E>> {
         if (dead || machine == null || listener == null) {
             return;
         }
+        if (host.clock.suspended()) {
+            host.clock.whenAwake(() -> feed(input));
+            return;
+        }
         OutputStack outbox = simulator.outbox();
         int from = outbox.size();
         SimProcess caller = simulator.time().context().switchProcess(host.process);
@@ -290,7 +295,7 @@ public final class SimNode<C, E> implements Env<DatagramOutput<E>> {
         if (deadline == NEVER || dead) {
             return;
         }
-        long due = Math.max(deadline, simulator.nowNs());
+        long due = host.clock.dueNs(deadline, simulator.nowNs());
         if (due < tickNs) {
             tickNs = due;
             simulator.schedule(due, this);
@@ -303,22 +308,22 @@ public final class SimNode<C, E> implements Env<DatagramOutput<E>> {
             return;
         }
         tickNs = NEVER;
-        if (deadlineNs() <= simulator.nowNs()) {
-            simulator.trace().event(simulator.nowNs(), Simulator.TICK, number);
+        if (!host.clock.suspended() && deadlineNs() <= nowNs()) {
+            simulator.trace().on(host).event(simulator.nowNs(), Simulator.TICK, number);
             feed(new DatagramInput.Tick<>());
         } else {
-            arm();
+            host.clock.whenAwake(this::arm);
         }
     }
 
     @Override
     public long nowNs() {
-        return simulator.nowNs();
+        return host.clock.monotonicNs(simulator.nowNs());
     }
 
     @Override
     public long epochMs() {
-        return simulator.epochMs();
+        return host.clock.epochMs(simulator.epochMs());
     }
 
     @Override
@@ -375,7 +380,7 @@ public final class SimNode<C, E> implements Env<DatagramOutput<E>> {
     /** Delivers a datagram to the other group members behind the same NAT. It never leaves their network. */
     private void multicast(SimSocket from, byte[] data) {
         for (SimSocket other : host.site.listeners()) {
-            if (other != from && from.local.port() == other.local.port()) {
+            if (other != from && !host.cutOffFrom(other.node.host) && from.local.port() == other.local.port()) {
                 Runnable arrival = () -> other.node.receive(other.number, from.local, data.clone());
                 simulator.schedule(simulator.nowNs() + MULTICAST_NS, arrival);
             }

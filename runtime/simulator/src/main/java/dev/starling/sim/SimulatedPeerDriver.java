@@ -21,7 +21,7 @@ final class SimulatedPeerDriver implements WorldDriver {
     private final Runnable onClose;
     private final SimDatagramDriver datagrams;
     final SimHost simHost;
-    private final SimProcess process = new SimProcess();
+    final SimProcess process;
     private @Nullable PeerHost host;
     private boolean closed;
     private long warnings;
@@ -30,7 +30,9 @@ final class SimulatedPeerDriver implements WorldDriver {
         this.handlers = handlers;
         this.onClose = onClose;
         this.simHost = simHost;
+        process = simHost.handle == null ? new SimProcess(simHost.clock) : simHost.handle.process();
         simHost.process = process;
+        process.onCrash(this::crashed);
         datagrams = new SimDatagramDriver(simulator, simHost);
     }
 
@@ -110,8 +112,10 @@ final class SimulatedPeerDriver implements WorldDriver {
     }
 
     /** Stops the peer without notifying other peers. */
-    void crash() {
-        handlers.crash(process);
+    private void crashed() {
+        if (closed) {
+            return;
+        }
         end(true);
         PeerHost crashed = host;
         if (crashed != null) {

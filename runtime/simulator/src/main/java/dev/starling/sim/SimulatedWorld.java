@@ -1,8 +1,5 @@
 package dev.starling.sim;
 
-import dev.starling.core.DatagramInput;
-import dev.starling.core.DatagramOutput;
-import dev.starling.core.Machine;
 import dev.starling.identity.Identity;
 import dev.starling.peer.Peer;
 import dev.starling.peer.PeerException;
@@ -76,7 +73,7 @@ public final class SimulatedWorld implements World {
         handlers = new HandlerScheduler(simulator.time(), WATCHDOG);
         identities = simulator.random("identities", 0);
         random = simulator.random("application", 0);
-        placement = new PeerPlacement(simulator);
+        placement = new PeerPlacement(simulator, handlers);
     }
 
     /**
@@ -327,19 +324,18 @@ public final class SimulatedWorld implements World {
         return opened;
     }
 
-    /** Returns a driver for raw byte streams on a new host with a public address. */
+    /** Returns a driver for raw byte streams on the calling program's host, or else on a new public host. */
     @Deprecated
     @Override
     public LinkDriver links() {
-        Machine<DatagramInput<Object>, DatagramOutput<Object>> idle = (input, env) -> {};
-        return simulator.add(idle, NatKind.OPEN, event -> {}).links();
+        return placement.newDriver().node().links();
     }
 
-    /** Returns a driver for datagram machines on a new host with a public address. */
+    /** Returns a driver for datagram machines on the calling program's host, or else on a new public host. */
     @Deprecated
     @Override
     public DatagramDriver datagrams() {
-        return new SimDatagramDriver(simulator, simulator.topology().newHost(List.of()));
+        return placement.newDriver();
     }
 
     @Override
@@ -359,6 +355,21 @@ public final class SimulatedWorld implements World {
      */
     public SimNode<?, ?> node(Peer peer) {
         return requireOpen(peer).driver().node();
+    }
+
+    /**
+     * Returns the machine of a peer, which offers a disk and faults such as outages, suspension and a wrong clock.
+     *
+     * @throws PeerException with {@code UNKNOWN_PEER} if the peer is not open in this world
+     */
+    public SimulatedHost host(Peer peer) {
+        SimHost host = requireOpen(peer).driver().simHost;
+        return placement.handle(host, host.toString());
+    }
+
+    /** Creates a machine without a peer, placed as the next peer would be. {@link SimulatedHost#spawn} runs programs on it. */
+    public SimulatedHost newHost(String name) {
+        return placement.handle(placement.placeOnNewHost(new PeerOptions()), name);
     }
 
     private OpenPeer requireOpen(Peer peer) {
@@ -386,7 +397,7 @@ public final class SimulatedWorld implements World {
      */
     public Absent crash(Peer peer) {
         OpenPeer openPeer = requireOpen(peer);
-        openPeer.driver().crash();
+        host(peer).stop(openPeer.driver().process, true);
         return absent(openPeer);
     }
 
@@ -511,7 +522,7 @@ public final class SimulatedWorld implements World {
 
     @Override
     public Duration elapsed() {
-        return Duration.ofNanos(simulator.nowNs());
+        return Duration.ofNanos(simulator.time().localNs());
     }
 
     @Override
@@ -599,6 +610,7 @@ public final class SimulatedWorld implements World {
             endAsked = true;
             return;
         }
+        placement.resumeAll();
         List.copyOf(peers.keySet()).forEach(Peer::close);
         handlers.close();
     }

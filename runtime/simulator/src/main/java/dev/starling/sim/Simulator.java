@@ -8,6 +8,7 @@ import dev.starling.core.Machine;
 import dev.starling.sim.link.SimTextServers;
 import dev.starling.sim.random.RandomStreams;
 import dev.starling.sim.time.ExecutionContext;
+import dev.starling.sim.time.OutputStack;
 import dev.starling.sim.time.SimEvent;
 import dev.starling.sim.time.VirtualTime;
 import java.time.Duration;
@@ -114,6 +115,11 @@ public final class Simulator {
         @Override
         public void noteTask() {
             trace.event(nowNs, TASK, 0);
+        }
+
+        @Override
+        public void noteHandler(String name) {
+            trace.handlerRuns(nowNs, name);
         }
 
         @Override

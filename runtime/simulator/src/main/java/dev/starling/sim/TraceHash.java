@@ -1,8 +1,11 @@
 package dev.starling.sim;
 
+import dev.starling.sim.tcp.TcpSegment;
 import java.lang.invoke.MethodHandles;
 import java.lang.invoke.VarHandle;
 import java.nio.ByteOrder;
+import java.util.function.Supplier;
+import org.jspecify.annotations.Nullable;
 
 /**
  * A running hash of all events of a simulation, in order. Two runs with equal hashes almost certainly had the same
@@ -16,8 +19,65 @@ public final class TraceHash {
     private long state = C1;
     private long count;
 
+    private @Nullable Listener listener;
+    private @Nullable SimHost host;
+
+    /** Receives a description of each event, which helps to find where two runs diverge. It must not use the simulation. */
+    @FunctionalInterface
+    public interface Listener {
+        /**
+         * Called before the event takes effect.
+         *
+         * @param timeNs the virtual time in nanoseconds
+         * @param description returns a sentence for people, also after this call; its wording may change
+         * @param hash the hash of the trace, including this event
+         */
+        void event(long timeNs, Supplier<String> description, long hash);
+    }
+
     /** Creates the hash of an empty trace. */
     public TraceHash() {}
+
+    /** Sets the listener, replacing any earlier one. It does not change the run or the hash. */
+    public void onEvent(Listener value) {
+        listener = value;
+    }
+
+    /** Names the host of the next event. */
+    TraceHash on(SimHost value) {
+        host = value;
+        return this;
+    }
+
+    void handlerRuns(long timeNs, String name) {
+        if (listener != null) {
+            listener.event(timeNs, () -> "the task \"" + name + "\" runs", state);
+        }
+    }
+
+    private void report(long timeNs, int kind, int length) {
+        if (listener != null) {
+            SimHost at = host;
+            listener.event(timeNs, () -> describe(kind, at, length), state);
+        }
+    }
+
+    private static String describe(int kind, @Nullable SimHost host, int length) {
+        if (kind >= Simulator.LOST) {
+            return "a segment from " + host + " is lost (" + Drop.values()[kind - Simulator.LOST].code() + ")";
+        } else if (kind >= Simulator.SEGMENT) {
+            return host + " receives a " + TcpSegment.Kind.values()[kind - Simulator.SEGMENT] + " segment of " + length
+                    + " bytes";
+        } else if (kind >= Simulator.DROP) {
+            return "a datagram from " + host + " is lost (" + Drop.values()[kind - Simulator.DROP].code() + ")";
+        }
+        return switch (kind) {
+            case Simulator.ARRIVAL -> host + " receives a datagram of " + length + " bytes";
+            case Simulator.TICK -> "a timer of " + host + " fires";
+            case Simulator.LINK_CLOSED -> "a connection of " + host + " closes";
+            default -> "a scheduled callback runs";
+        };
+    }
 
     void add(long value) {
         long x = (value + C1) * C2;
@@ -32,9 +92,10 @@ public final class TraceHash {
 
     /** Adds an event whose payload is a part of an array. */
     void event(long timeNs, int kind, int node, byte[] data, int offset, int length, long fromAddress, int fromPort) {
-        event(timeNs, kind, node);
+        addHeader(timeNs, kind, node);
         add(fromAddress << 16 ^ fromPort);
         add(hash(data, offset, length));
+        report(timeNs, kind, length);
     }
 
     /** Hashes eight bytes at a time, because payloads dominate the cost of tracing. */
@@ -52,6 +113,11 @@ public final class TraceHash {
     }
 
     void event(long timeNs, int kind, int node) {
+        addHeader(timeNs, kind, node);
+        report(timeNs, kind, 0);
+    }
+
+    private void addHeader(long timeNs, int kind, int node) {
         count++;
         add(timeNs);
         add(((long) kind << 32) ^ node);

@@ -81,6 +81,8 @@ record Exemption(String name, Forbidden forbidden, String reason) {
                     "trace.CollectorClient",
                     Forbidden.SOCKETS,
                     "posts spans that are over to the server that a user names; no peer speaks or waits there"),
+            socketTypes("sim.disk.DiskChannel"),
+            socketTypes("sim.disk.DiskProvider"),
             socketTypes("sockets.ConfigurableSocket"),
             socketTypes("sockets.PeerServerSocketFactory"),
             socketTypes("sockets.PeerSocketAddress"),

@@ -4,6 +4,7 @@ import static java.util.concurrent.TimeUnit.NANOSECONDS;
 
 import dev.starling.sim.handler.HandlerScheduler;
 import dev.starling.sim.handler.SimHandler;
+import dev.starling.sim.time.HostClock;
 import dev.starling.sim.time.SimProcess;
 import dev.starling.sim.time.VirtualTime;
 import java.time.Duration;
@@ -37,6 +38,7 @@ public final class VirtualExecutor implements ScheduledExecutorService {
     private final HandlerScheduler scheduler;
     private final VirtualTime time;
     private final @Nullable SimProcess creator;
+    private final HostClock clock;
     private final int threads;
     private final VirtualMonitor changed;
     private final NavigableSet<Task<?>> queue = new TreeSet<>();
@@ -52,6 +54,7 @@ public final class VirtualExecutor implements ScheduledExecutorService {
         this.threads = Math.max(threads, 1);
         time = scheduler.time();
         creator = time.context().process();
+        clock = time.context().clock();
         changed = new VirtualMonitor(scheduler);
     }
 
@@ -111,15 +114,20 @@ public final class VirtualExecutor implements ScheduledExecutorService {
     }
 
     private void enqueue(Task<?> task, long delayNs) {
-        task.dueNs = time.after(Duration.ofNanos(delayNs));
+        boolean never = time.after(Duration.ofNanos(delayNs)) == Long.MAX_VALUE;
+        task.dueNs = never ? Long.MAX_VALUE : nowNs() + delayNs;
         queue.add(task);
-        if (task.dueNs != Long.MAX_VALUE) {
-            time.at(Math.max(task.dueNs, time.nowNs()), this::dispatch);
+        if (!never) {
+            clock.schedule(time, task.dueNs, this::dispatch);
         }
     }
 
+    private long nowNs() {
+        return clock.monotonicNs(time.nowNs());
+    }
+
     private void dispatch() {
-        while (running.size() < threads && !queue.isEmpty() && queue.first().dueNs <= time.nowNs()) {
+        while (running.size() < threads && !queue.isEmpty() && queue.first().dueNs <= nowNs()) {
             Task<?> task = queue.removeFirst();
             SimHandler handler = scheduler.spawn(task.process, "executor task", task);
             running.put(task, handler);
@@ -289,7 +297,7 @@ public final class VirtualExecutor implements ScheduledExecutorService {
 
         @Override
         public long getDelay(TimeUnit unit) {
-            return unit.convert(dueNs - time.nowNs(), NANOSECONDS);
+            return unit.convert(dueNs - nowNs(), NANOSECONDS);
         }
 
         @Override

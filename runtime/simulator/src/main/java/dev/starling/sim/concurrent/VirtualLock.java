@@ -112,14 +112,21 @@ public final class VirtualLock implements Lock {
 
         @Override
         public long awaitNanos(long timeoutNs) throws InterruptedException {
-            long beganNs = scheduler.time().nowNs();
+            long beganNs = scheduler.time().localNs();
             await(timeoutNs, NANOSECONDS);
-            return Math.max(timeoutNs, 0) - (scheduler.time().nowNs() - beganNs);
+            return Math.max(timeoutNs, 0) - (scheduler.time().localNs() - beganNs);
         }
 
         @Override
         public boolean awaitUntil(Date deadline) throws InterruptedException {
-            return await(deadline.toInstant().toEpochMilli() - scheduler.time().epochMs(), MILLISECONDS);
+            return await(
+                    deadline.toInstant().toEpochMilli()
+                            - scheduler
+                                    .time()
+                                    .context()
+                                    .clock()
+                                    .epochMs(scheduler.time().epochMs()),
+                    MILLISECONDS);
         }
 
         @Override

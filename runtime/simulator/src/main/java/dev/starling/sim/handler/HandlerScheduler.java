@@ -64,8 +64,9 @@ public final class HandlerScheduler {
 
     /** Unwinds the handlers of a process at the current virtual time. */
     public void crash(SimProcess process) {
-        process.markCrashed();
+
         alive.stream().filter(handler -> process.equals(handler.process())).forEach(this::wake);
+        process.crash();
     }
 
     void wake(SimHandler handler) {
@@ -74,6 +75,12 @@ public final class HandlerScheduler {
 
     /** Runs a handler until it waits or ends. Called on the event loop. */
     public void run(SimHandler handler) {
+        SimProcess process = handler.process();
+        if (process != null && process.clock().suspended()) {
+            process.clock().whenAwake(() -> run(handler));
+            return;
+        }
+        time.noteHandler(handler.name());
         handler.resume();
         if (handler.ended() && alive.remove(handler)) {
             handler.notifyEnd();

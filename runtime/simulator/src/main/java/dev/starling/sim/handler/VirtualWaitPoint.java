@@ -33,9 +33,10 @@ public final class VirtualWaitPoint implements WaitPoint {
         }
         long deadlineNs = time.after(timeout);
         if (deadlineNs != Long.MAX_VALUE) {
-            time.at(deadlineNs, () -> wake(self));
+            deadlineNs -= time.nowNs() - time.localNs();
+            time.context().clock().schedule(time, deadlineNs, () -> wake(self));
         }
-        while (!done.getAsBoolean() && time.nowNs() < deadlineNs) {
+        while (!done.getAsBoolean() && time.localNs() < deadlineNs) {
             if (Thread.currentThread().isInterrupted()) {
                 throw new PeerException(PeerException.Code.INTERRUPTED, "the thread was interrupted while it waited");
             }

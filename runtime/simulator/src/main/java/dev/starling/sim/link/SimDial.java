@@ -59,6 +59,8 @@ public final class SimDial implements Dialing, TcpConnection.DialListener {
             }
             if (connection == null) {
                 failed("no-port");
+            } else {
+                connection.owner = driver;
             }
         }
     }
@@ -93,7 +95,7 @@ public final class SimDial implements Dialing, TcpConnection.DialListener {
             done = true;
             driver.forget(this);
             driver.counts().failed(code);
-            failure.failed(code, "cannot connect to " + address + ": " + code + hint(code));
+            driver.inProcess(() -> failure.failed(code, "cannot connect to " + address + ": " + code + hint(code)));
         }
     }
 

@@ -132,6 +132,11 @@ public final class SimLinkDriver implements LinkDriver {
                 .orElse(0);
     }
 
+    /** Runs a callback in this driver's process, as soon as its host is awake. */
+    void inProcess(Runnable callback) {
+        loop.run(callback);
+    }
+
     public LinkCounters counts() {
         return counts;
     }
@@ -277,9 +282,9 @@ public final class SimLinkDriver implements LinkDriver {
             time.now(begun::close);
         }
         end(() -> {
-            tcp.close();
+            tcp.close(this, true);
             if (quic != null) {
-                quic.close();
+                quic.close(this, true);
             }
         });
     }
@@ -291,9 +296,9 @@ public final class SimLinkDriver implements LinkDriver {
             begun.kill();
         }
         end(() -> {
-            tcp.crash();
+            tcp.close(this, false);
             if (quic != null) {
-                quic.crash();
+                quic.close(this, false);
             }
         });
     }

@@ -5,6 +5,7 @@ import dev.starling.identity.simulation.SimulationScope;
 import dev.starling.peer.link.LinkHandler;
 import dev.starling.peer.link.LinkLoop;
 import dev.starling.sim.handler.SimHandler;
+import dev.starling.sim.time.HostClock;
 import dev.starling.sim.time.SimEvent;
 import dev.starling.sim.time.SimProcess;
 import dev.starling.sim.time.VirtualTime;
@@ -22,6 +23,7 @@ public final class SimLinkLoop implements LinkLoop, SimulationScope.Simulated {
     private final VirtualTime time;
     private final @Nullable SimProcess process;
     private final RandomGenerator random;
+    private final HostClock clock;
     private @Nullable LongSupplier lagNs;
     private long lastNs;
     private boolean running;
@@ -29,6 +31,7 @@ public final class SimLinkLoop implements LinkLoop, SimulationScope.Simulated {
 
     public SimLinkLoop(VirtualTime time, @Nullable SimProcess process, SplittableRandom random) {
         this.process = process;
+        clock = process == null ? new HostClock() : process.clock();
         this.time = time;
         this.random = time.context().handshakeKeys().attachTo(random);
     }
@@ -50,15 +53,23 @@ public final class SimLinkLoop implements LinkLoop, SimulationScope.Simulated {
         if (lag != null) {
             lastNs = Math.max(lastNs, nowNs + (running ? 0 : lag.getAsLong()));
         }
-        time.at(Math.max(nowNs, lastNs), () -> {
-            if (!closed) {
-                run(task);
-            }
-        });
+        time.at(Math.max(nowNs, lastNs), () -> runIfOpen(task));
+    }
+
+    private void runIfOpen(Runnable task) {
+        if (clock.suspended()) {
+            clock.whenAwake(() -> runIfOpen(task));
+        } else if (!closed) {
+            run(task);
+        }
     }
 
     /** Runs a task immediately as if on this loop. The simulator's own events belong to no loop. */
     public void run(Runnable task) {
+        if (clock.suspended()) {
+            clock.whenAwake(() -> run(task));
+            return;
+        }
         boolean before = running;
         running = true;
         SimProcess caller = time.context().switchProcess(process);
@@ -115,12 +126,12 @@ public final class SimLinkLoop implements LinkLoop, SimulationScope.Simulated {
 
     @Override
     public long nowNs() {
-        return time.nowNs();
+        return clock.monotonicNs(time.nowNs());
     }
 
     @Override
     public long epochMs() {
-        return time.epochMs();
+        return clock.epochMs(time.epochMs());
     }
 
     @Override
@@ -155,7 +166,7 @@ public final class SimLinkLoop implements LinkLoop, SimulationScope.Simulated {
             if (deadlineNs == Env.NEVER || closed) {
                 return;
             }
-            long due = Math.max(deadlineNs, time.nowNs());
+            long due = clock.dueNs(deadlineNs, time.nowNs());
             if (due < pendingNs) {
                 pendingNs = due;
                 time.schedule(due, this);
@@ -168,8 +179,8 @@ public final class SimLinkLoop implements LinkLoop, SimulationScope.Simulated {
                 return;
             }
             pendingNs = Env.NEVER;
-            if (closed || deadlineNs > time.nowNs()) {
-                arm();
+            if (closed || clock.suspended() || deadlineNs > nowNs()) {
+                clock.whenAwake(this::arm);
                 return;
             }
             deadlineNs = Env.NEVER;

@@ -39,6 +39,11 @@ public final class SimListener implements Listening, TcpStack.Listener {
         }
     }
 
+    @Override
+    public Object owner() {
+        return driver;
+    }
+
     private void serve(SimLink link) {
         driver.counts().accepted();
         link.serve(acceptor);

@@ -33,6 +33,9 @@ public final class TcpConnection {
         GONE
     }
 
+    /** The driver that has dialed or accepted this connection. Several drivers can share a host. */
+    public @Nullable Object owner;
+
     public final TcpStack host;
     public final Endpoint local;
     public final Endpoint remote;
@@ -237,9 +240,13 @@ public final class TcpConnection {
      * Resets the connection because of a fault injection rule. The remote side learns of it after the path's latency.
      */
     public void tornDown() {
+        time().soon(this::resetBothEnds);
+    }
+
+    void resetBothEnds() {
+        DialListener dialed = dialListener;
+        abort();
         time().soon(() -> {
-            DialListener dialed = dialListener;
-            abort();
             if (dialed != null) {
                 dialed.failed("reset");
             }

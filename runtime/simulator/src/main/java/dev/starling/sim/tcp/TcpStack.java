@@ -25,6 +25,9 @@ public final class TcpStack {
     /** The callback for accepted connections. */
     public interface Listener {
         void accepted(TcpConnection connection);
+
+        /** Returns the owner of the port and of the connections that it accepts. */
+        Object owner();
     }
 
     /** A listening port, bound to one address or to all. */
@@ -138,6 +141,7 @@ public final class TcpStack {
         TcpConnection connection = new TcpConnection(this, to, from, null);
         connections.put(key, connection);
         halfOpen.put(key, connection);
+        connection.owner = open.listener().owner();
         connection.receive(syn);
     }
 
@@ -170,12 +174,21 @@ public final class TcpStack {
         halfOpen.remove(key(connection), connection);
     }
 
-    /** Closes all listeners and resets all connections. */
-    public void close() {
-        listeners.clear();
+    /** Closes the listeners and connections of one owner, with resets or silently. */
+    public void close(Object owner, boolean sendReset) {
+        listeners.values().removeIf(port -> port.listener().owner().equals(owner));
         for (TcpConnection connection : List.copyOf(connections.values())) {
-            connection.closedByHost(true);
+            if (owner.equals(connection.owner)) {
+                connection.closedByHost(sendReset);
+            }
         }
+    }
+
+    /** Resets all connections at both ends, and returns their number. */
+    public int resetAll() {
+        List<TcpConnection> all = List.copyOf(connections.values());
+        all.forEach(TcpConnection::resetBothEnds);
+        return all.size();
     }
 
     /** Closes all listeners and drops all connections silently. */

@@ -21,6 +21,12 @@ public final class ExecutionContext {
     private volatile Thread driver = creator;
     private volatile @Nullable Thread active;
     private @Nullable SimProcess process;
+    private final HostClock trueClock = new HostClock();
+
+    /** Returns the clock of the host whose code is running. The test's own code sees the simulation's time. */
+    public HostClock clock() {
+        return process == null ? trueClock : process.clock();
+    }
 
     /** Returns the source of handshake keys that all peers of this simulation share. */
     public HandshakeKeySequence handshakeKeys() {

@@ -4,7 +4,7 @@ import java.time.Clock;
 import java.time.Instant;
 import java.time.ZoneId;
 
-/** The wall clock of a simulation. */
+/** The wall clock of the simulated host whose code reads it. */
 public final class VirtualClock extends Clock {
     private final VirtualTime time;
     private final ZoneId zone;
@@ -16,7 +16,7 @@ public final class VirtualClock extends Clock {
 
     @Override
     public Instant instant() {
-        return Instant.ofEpochMilli(time.epochMs());
+        return Instant.ofEpochMilli(time.context().clock().epochMs(time.epochMs()));
     }
 
     @Override

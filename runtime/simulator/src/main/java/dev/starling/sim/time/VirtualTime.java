@@ -8,6 +8,11 @@ public interface VirtualTime {
     /** Returns the nanoseconds since the start. */
     long nowNs();
 
+    /** Returns the monotonic clock of the host whose code is running. */
+    default long localNs() {
+        return context().clock().monotonicNs(nowNs());
+    }
+
     /** Returns the virtual wall-clock time in milliseconds since 1970. */
     long epochMs();
 
@@ -25,6 +30,9 @@ public interface VirtualTime {
 
     /** Records in the trace that a task is running. */
     void noteTask();
+
+    /** Tells the trace's listener which handler runs. This does not change the hash. */
+    void noteHandler(String name);
 
     /** Returns whether an event is running, in which case the caller is part of it. */
     boolean inEvent();

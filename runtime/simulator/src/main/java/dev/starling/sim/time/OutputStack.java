@@ -1,4 +1,4 @@
-package dev.starling.sim;
+package dev.starling.sim.time;
 
 import dev.starling.core.DatagramOutput;
 import java.util.Arrays;
@@ -8,15 +8,15 @@ import org.jspecify.annotations.Nullable;
  * A stack of machine outputs that wait to be performed. Performing an output may cause another machine to handle an
  * input. That machine's outputs go on top and are performed first.
  */
-final class OutputStack {
+public final class OutputStack {
     private @Nullable DatagramOutput<?>[] outputs = new DatagramOutput<?>[16];
     private int size;
 
-    int size() {
+    public int size() {
         return size;
     }
 
-    void add(DatagramOutput<?> output) {
+    public void add(DatagramOutput<?> output) {
         if (size == outputs.length) {
             outputs = Arrays.copyOf(outputs, 2 * size);
         }
@@ -24,11 +24,11 @@ final class OutputStack {
     }
 
     @Nullable
-    DatagramOutput<?> get(int index) {
+    public DatagramOutput<?> get(int index) {
         return outputs[index];
     }
 
-    void truncate(int to) {
+    public void truncate(int to) {
         Arrays.fill(outputs, to, size, null);
         size = to;
     }

@@ -1,0 +1,220 @@
+package dev.starling.sim.disk;
+
+import dev.starling.sim.time.HostClock;
+import dev.starling.sim.time.SimProcess;
+import dev.starling.sim.time.VirtualTime;
+import java.io.IOException;
+import java.nio.ByteBuffer;
+import java.nio.file.FileSystemException;
+import java.nio.file.Path;
+import java.nio.file.attribute.FileTime;
+import java.util.ArrayDeque;
+import java.util.Deque;
+import java.util.function.Consumer;
+import java.util.random.RandomGenerator;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * The durability and the faults of one host's disk. Changes to folders pass through an ordered journal, as in ext4, so a power cut undoes
+ * the last few of them.
+ */
+public final class Disk {
+    /** The age at which Linux writes back a dirty page ({@code vm.dirty_expire_centisecs}). */
+    static final long WRITEBACK_NS = 30_000_000_000L;
+
+    private record JournalEntry(long position, long timeNs, Runnable undo) {}
+
+    final Inode root;
+    private final VirtualTime time;
+    private final HostClock clock;
+    private final RandomGenerator random;
+    private final Consumer<String> effects;
+    private final DiskFileSystem fileSystem = new DiskFileSystem(this);
+    private final Deque<JournalEntry> journal = new ArrayDeque<>();
+    private long journalPosition;
+    private long inodes;
+    private int generation;
+    private long fullUntilNs;
+    private long failingUntilNs;
+    private double failingFraction;
+    private long interruptUntilNs;
+    private int operationsUntilInterrupt;
+    private Runnable interrupt = () -> {};
+
+    /** Creates an empty disk, which reports the name of each effect of a fault to {@code effects}. */
+    public Disk(VirtualTime time, HostClock clock, RandomGenerator random, Consumer<String> effects) {
+        this.time = time;
+        this.clock = clock;
+        this.random = random;
+        this.effects = effects;
+        root = newInode(Inode.Type.FOLDER);
+        root.entries.put("data", newInode(Inode.Type.FOLDER));
+    }
+
+    public Path home() {
+        return fileSystem.getPath("/data");
+    }
+
+    public void fullUntil(long timeNs) {
+        fullUntilNs = Math.max(fullUntilNs, timeNs);
+    }
+
+    public void failingUntil(long timeNs, double fraction) {
+        failingUntilNs = Math.max(failingUntilNs, timeNs);
+        failingFraction = fraction;
+    }
+
+    /** After the given number of changes, runs an action before each further one, until the process ends or the time is reached. */
+    public void interruptAfter(int operations, long untilNs, Runnable action) {
+        operationsUntilInterrupt = operations;
+        interruptUntilNs = untilNs;
+        interrupt = action;
+    }
+
+    /** Invalidates all open files and their locks. After a power loss, it also decides which changes have reached the medium. */
+    public void processEnded(boolean powerLoss) {
+        generation++;
+        interruptUntilNs = 0;
+        if (powerLoss) {
+            commit(0);
+            for (int lost = random.nextInt(journal.size() + 1); lost > 0; lost--) {
+                journal.removeLast().undo().run();
+                effects.accept("lost-write");
+            }
+            journal.clear();
+            root.walk(inode -> {
+                inode.data.syncUntil(time.nowNs() - WRITEBACK_NS);
+                inode.data.losePower(random, effects);
+            });
+        }
+    }
+
+    /** Returns a number that changes when the host's process ends. */
+    int generation() {
+        return generation;
+    }
+
+    boolean isFull() {
+        return time.nowNs() < fullUntilNs;
+    }
+
+    Inode newInode(Inode.Type type) {
+        return new Inode(++inodes, type, now());
+    }
+
+    private FileTime now() {
+        return FileTime.fromMillis(clock.epochMs(time.epochMs()));
+    }
+
+    /** Begins an operation on the medium. Faults affect only processes, so that a test can always inspect and prepare the disk. */
+    void beginRead(Path path) throws IOException {
+        time.context().checkThread();
+        SimProcess caller = time.context().process();
+        if (caller != null && caller.crashed()) {
+            throw error(path, "The process has crashed");
+        }
+        if (caller != null && time.nowNs() < failingUntilNs && random.nextDouble() < failingFraction) {
+            effects.accept("disk-error");
+            throw error(path, "Input/output error");
+        }
+    }
+
+    void beginChange(Path path) throws IOException {
+        beginRead(path);
+        if (time.nowNs() < interruptUntilNs && operationsUntilInterrupt-- <= 0) {
+            interrupt.run();
+        }
+    }
+
+    void requireSpace(Path path) throws IOException {
+        if (isFull() && time.context().process() != null) {
+            effects.accept("disk-full");
+            throw error(path, "No space left on device");
+        }
+    }
+
+    /** Writes to a file and returns the number of bytes. A full disk still has room in the file's last block. */
+    int write(Path path, Inode file, ByteBuffer from, long position) throws IOException {
+        beginChange(path);
+        if (position > FileData.BYTES_MAX - from.remaining()) {
+            throw error(path, "File too large; a simulated file holds at most 1 GiB");
+        }
+        int count = from.remaining();
+        if (isFull() && count > 0) {
+            long room = Math.ceilDiv(file.data.size(), DiskFileStore.BLOCK_BYTES) * (long) DiskFileStore.BLOCK_BYTES
+                    - position;
+            if (room <= 0) {
+                requireSpace(path);
+            } else {
+                count = (int) Math.min(count, room);
+            }
+        }
+        byte[] bytes = new byte[count];
+        from.get(bytes);
+        file.data.write(time.nowNs(), (int) position, bytes);
+        file.modified = now();
+        return count;
+    }
+
+    void truncate(Path path, Inode file, long size) throws IOException {
+        if (size < file.data.size()) {
+            beginChange(path);
+            file.data.truncate(time.nowNs(), (int) size);
+            file.modified = now();
+        }
+    }
+
+    void sync(Path path, Inode inode) throws IOException {
+        beginChange(path);
+        inode.data.syncUntil(Long.MAX_VALUE);
+        commit(inode.journalPosition);
+    }
+
+    /** Sets or removes a folder's entry. */
+    void setEntry(Inode folder, String name, @Nullable Inode inode) {
+        append(replace(folder, name, inode));
+    }
+
+    /** Moves an entry in one transaction. */
+    void rename(Inode fromFolder, String fromName, Inode toFolder, String toName) {
+        Runnable restoreTarget = replace(toFolder, toName, fromFolder.entries.get(fromName));
+        Runnable restoreSource = replace(fromFolder, fromName, null);
+        append(() -> {
+            restoreSource.run();
+            restoreTarget.run();
+        });
+    }
+
+    /** Changes an entry as part of the next transaction, and returns the action that undoes it. */
+    private Runnable replace(Inode folder, String name, @Nullable Inode inode) {
+        Inode before = inode == null ? folder.entries.remove(name) : folder.entries.put(name, inode);
+        folder.modified = now();
+        folder.journalPosition = journalPosition + 1;
+        if (inode != null && inode.journalPosition == 0) {
+            inode.journalPosition = folder.journalPosition;
+        }
+        return before == null ? () -> folder.entries.remove(name) : () -> folder.entries.put(name, before);
+    }
+
+    private void append(Runnable undo) {
+        commit(0);
+        journal.add(new JournalEntry(++journalPosition, time.nowNs(), undo));
+    }
+
+    /** Commits the journal up to a position, and all entries that are due for writeback. */
+    private void commit(long position) {
+        while (!journal.isEmpty()
+                && (journal.getFirst().position() <= position
+                        || journal.getFirst().timeNs() <= time.nowNs() - WRITEBACK_NS)) {
+            journal.removeFirst();
+        }
+    }
+
+    static FileSystemException error(Path path, String reason) {
+        return new FileSystemException(path.toString(), null, reason);
+    }
+
+    static UnsupportedOperationException unsupported(String what) {
+        return new UnsupportedOperationException("the simulated disk does not support " + what);
+    }
+}
