@@ -35,6 +35,7 @@
     <module>dist/aggregates/sim</module>
     <module>protocols/overlays</module>
     <module>features/net</module>
+    <module>features/seed</module>
     <module>dist/library</module>
     <module>runtime/micrometer</module>
     <module>dist/bom</module>
@@ -194,6 +195,11 @@
       <dependency>
         <groupId>dev.starling</groupId>
         <artifactId>starling-webrtc</artifactId>
+        <version>${project.version}</version>
+      </dependency>
+      <dependency>
+        <groupId>dev.starling</groupId>
+        <artifactId>starling-seed</artifactId>
         <version>${project.version}</version>
       </dependency>
       <dependency>

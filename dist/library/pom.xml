@@ -30,5 +30,9 @@
       <groupId>dev.starling</groupId>
       <artifactId>starling-webrtc</artifactId>
     </dependency>
+    <dependency>
+      <groupId>dev.starling</groupId>
+      <artifactId>starling-seed</artifactId>
+    </dependency>
   </dependencies>
 </project>

@@ -7,6 +7,7 @@ module dev.starling.apps {
     requires dev.starling.compute;
     requires dev.starling.net;
     requires dev.starling.node;
+    requires dev.starling.seed;
     requires dev.starling.testbed;
     requires dev.starling.trace;
     requires dev.starling.webrtc;

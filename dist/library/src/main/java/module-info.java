@@ -12,6 +12,7 @@
  */
 module dev.starling {
     requires transitive dev.starling.net;
+    requires transitive dev.starling.seed;
     requires transitive dev.starling.services;
     requires transitive dev.starling.sim;
     requires transitive dev.starling.webrtc;

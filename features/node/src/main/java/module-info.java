@@ -17,6 +17,4 @@ module dev.starling.node {
             dev.starling.apps;
     exports dev.starling.node.monitoring to
             dev.starling.apps;
-    exports dev.starling.node.stun to
-            dev.starling.apps;
 }

@@ -14,7 +14,8 @@ module dev.starling.host {
     exports dev.starling.peer;
     exports dev.starling.peer.bootstrap to
             dev.starling.apps,
-            dev.starling.chat;
+            dev.starling.chat,
+            dev.starling.seed;
     exports dev.starling.peer.concurrent to
             dev.starling.programs,
             dev.starling.transfer;
@@ -47,6 +48,8 @@ module dev.starling.host {
     exports dev.starling.peer.link;
     exports dev.starling.peer.listen to
             dev.starling.apps,
+            dev.starling.seed,
+            dev.starling.simulator,
             dev.starling.sockets;
     exports dev.starling.peer.mdns to
             dev.starling.simulator,
@@ -64,5 +67,6 @@ module dev.starling.host {
     exports dev.starling.topics;
     exports dev.starling.netcheck to
             dev.starling.apps,
-            dev.starling.node;
+            dev.starling.node,
+            dev.starling.seed;
 }

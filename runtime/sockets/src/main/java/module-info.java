@@ -23,7 +23,8 @@ module dev.starling.sockets {
     exports dev.starling.net.http to
             dev.starling.net;
     exports dev.starling.net.socket to
-            dev.starling.net;
+            dev.starling.net,
+            dev.starling.seed;
     exports dev.starling.net.websocket to
             dev.starling.net;
 }

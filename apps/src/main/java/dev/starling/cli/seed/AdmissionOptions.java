@@ -8,8 +8,8 @@ import dev.starling.display.SizeText;
 import dev.starling.node.profile.Contacts;
 import dev.starling.peer.PeerException;
 import dev.starling.reach.Ticket;
-import dev.starling.relay.CircuitLimit;
 import dev.starling.relay.RelayLimits;
+import dev.starling.seed.SeedOptions;
 import dev.starling.transfer.TransitRelay;
 import dev.starling.turn.TurnLimits;
 import dev.starling.wormhole.mailbox.MailboxLimits;
@@ -40,15 +40,8 @@ final class AdmissionOptions {
             "--turn-max-allocations",
             "--turn-total-rate");
 
-    private static final long RESERVATION_SECONDS = 3600;
-    /** The limit per IP address, which allows for an office or a school. */
-    private static final int RESERVATIONS_OF_IP = 512;
-
     private static final int RESERVATIONS_MAX = 65_536;
-    private static final int CIRCUITS = 4096;
-    private static final int CIRCUITS_OF_PEER = 64;
-    /** The capacity of the mailbox's WebSocket server. */
-    private static final int MAILBOX_CONNECTIONS = 2000;
+
     /** The limit for transit connections and TURN allocations, each of which has a socket. */
     private static final int SOCKETS_MAX = 20_000;
 
@@ -218,13 +211,14 @@ final class AdmissionOptions {
         if (!check.isEnabled(enabled, hasRelayOption())) {
             return Optional.empty();
         }
+        RelayLimits usual = SeedOptions.RELAY_LIMITS;
         RelayLimits limits = new RelayLimits(
-                RESERVATION_SECONDS,
+                usual.reservationSeconds(),
                 check.count("-max-reservations", relayReservations, RelayOptions.PEERS, RESERVATIONS_MAX),
-                RESERVATIONS_OF_IP,
-                check.count("-max-circuits", relayCircuits, CIRCUITS, CIRCUITS),
-                CIRCUITS_OF_PEER,
-                CircuitLimit.NONE,
+                usual.reservationsOfIp(),
+                check.count("-max-circuits", relayCircuits, usual.circuits(), usual.circuits()),
+                usual.circuitsOfPeer(),
+                usual.circuit(),
                 userRate);
         List<String> entries = relayAllow.stream()
                 .map(entry -> Contacts.isName(entry) ? entry : check.resolve(entry))
@@ -255,7 +249,11 @@ final class AdmissionOptions {
                 most.idle());
         return Optional.of(new ServiceSettings.Mailbox(
                 limits,
-                check.count("-max-connections", mailboxConnections, MAILBOX_CONNECTIONS, MAILBOX_CONNECTIONS),
+                check.count(
+                        "-max-connections",
+                        mailboxConnections,
+                        SeedOptions.MAILBOX_CONNECTIONS,
+                        SeedOptions.MAILBOX_CONNECTIONS),
                 check.policy(check.networks(mailboxAllow), mailboxRate)));
     }
 

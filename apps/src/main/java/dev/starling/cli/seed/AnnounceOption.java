@@ -2,14 +2,8 @@ package dev.starling.cli.seed;
 
 import dev.starling.cli.frame.CliCommand;
 import dev.starling.cli.frame.CommandFailed;
-import dev.starling.core.Endpoint;
 import dev.starling.core.IpAddress;
-import dev.starling.encoding.Multiaddr;
-import dev.starling.encoding.MultiaddrProtocol;
-import dev.starling.peer.Peer;
-import dev.starling.peer.listen.OptionalListeners;
 import dev.starling.text.Texts;
-import java.util.List;
 import java.util.Optional;
 import java.util.regex.Pattern;
 import org.jspecify.annotations.Nullable;
@@ -55,21 +49,6 @@ final class AnnounceOption {
                             + " give the public address that others use");
         }
         return Optional.of(ip);
-    }
-
-    /** The libp2p listeners of a peer at the announced address, without the peer id. They have the family of {@code --listen}. */
-    static List<Multiaddr> listeners(Peer peer, IpAddress announced) {
-        boolean v4 = peer.srpEndpoint().ip().v4();
-        return peer.addresses().stream()
-                .filter(address -> !BrowserListener.isDirect(address))
-                .filter(address -> !address.has(MultiaddrProtocol.P2P_CIRCUIT))
-                .flatMap(address -> address.endpoint().stream()
-                        .filter(bound -> bound.ip().v4() == v4)
-                        .map(bound -> address.has(MultiaddrProtocol.QUIC_V1)
-                                ? OptionalListeners.quic(announced, bound.port())
-                                : Multiaddr.of(new Endpoint(announced, bound.port()), "tcp")))
-                .distinct()
-                .toList();
     }
 
     /** Validates the value without resolving a name. */

@@ -1,98 +1,85 @@
 package dev.starling.cli.seed;
 
-import dev.starling.cli.frame.CommandEnvironment;
 import dev.starling.cli.frame.JsonLine;
+import dev.starling.cli.frame.TerminalText;
 import dev.starling.cli.frame.TextStyle;
 import dev.starling.core.Endpoint;
 import dev.starling.core.IpAddress;
 import dev.starling.encoding.Multiaddr;
-import dev.starling.netcheck.AddressScope;
-import dev.starling.peer.Peer;
-import dev.starling.peer.bootstrap.ServiceDirectory;
+import dev.starling.encoding.MultiaddrProtocol;
+import dev.starling.seed.Seed;
+import dev.starling.seed.SeedService;
+import dev.starling.seed.StunServer;
 import java.util.ArrayList;
-import java.util.Comparator;
 import java.util.List;
-import java.util.Map;
 import java.util.Optional;
 
 /**
  * Formats a seed's services and addresses as text and as JSON.
  *
- * @param reflectors the STUN endpoints; may be empty
- * @param turnServer the TURN server, if enabled
- * @param files the mailbox server and the transit relay
  * @param announced the address of {@code --announce}
- * @param reachable the seed's addresses for other peers, best first
  * @param monitoring the address of the monitoring server, if enabled
  */
 record SeedBanner(
-        Peer peer,
-        boolean relays,
-        List<Endpoint> reflectors,
-        Optional<TurnOptions.PreparedServer> turnServer,
-        WormholeOptions.RunningServers files,
-        Optional<IpAddress> announced,
-        List<Endpoint> reachable,
-        Optional<Endpoint> monitoring) {
+        Seed seed, TurnOptions.GeneratedUser turnUser, Optional<IpAddress> announced, Optional<Endpoint> monitoring) {
     JsonLine json() {
-        Endpoint bound = peer.srpEndpoint();
+        Endpoint bound = seed.peer().srpEndpoint();
         JsonLine line = JsonLine.event("listening")
                 .with("address", bound.ip().toString())
                 .with("port", bound.port())
-                .with("peerId", peer.srpId().hex())
-                .with("libp2pPeerId", peer.peerId().toString())
+                .with("peerId", seed.peer().srpId().hex())
+                .with("libp2pPeerId", seed.peer().peerId().toString())
                 .with(
                         "addrs",
-                        reachable.stream()
+                        seed.endpoints().stream()
                                 .map(each -> Multiaddr.of(each, "udp").toString())
                                 .toList());
-        if (relays) {
+        if (seed.runs(SeedService.RELAY)) {
             line.with("relay", addresses());
         }
-        if (!reflectors.isEmpty()) {
+        if (seed.runs(SeedService.STUN)) {
             line.with("stun", texts(announcedReflectors()));
         }
-        if (!BrowserListener.addresses(peer).isEmpty()) {
-            line.with("webrtc", BrowserListener.addresses(peer));
+        if (!browserAddresses().isEmpty()) {
+            line.with("webrtc", browserAddresses());
         }
-        files.json(line);
-        turnServer.ifPresent(ready -> ready.json(line, reflectors.getFirst().port()));
+        mailbox().ifPresent(url -> line.with("mailbox", url));
+        transit().ifPresent(hint -> line.with("transit", hint));
+        // These are the fields of a WebRTC iceServers entry.
+        turn().ifPresent(url -> line.within("turn", entry -> {
+            entry.with("urls", List.of(url));
+            turnUser.printed()
+                    .forEach((name, password) -> entry.with("username", name).with("credential", password));
+        }));
         metricsUrl().ifPresent(url -> line.with("metrics", url));
         return line;
     }
 
-    /**
-     * Returns what the seed tells {@code starling init}.
-     *
-     * @param withTurnUser whether every peer may have the generated TURN user
-     */
-    ServiceDirectory directory(boolean withTurnUser) {
-        Map<String, String> users = turnServer
-                .filter(any -> withTurnUser)
-                .map(TurnOptions.PreparedServer::generated)
-                .orElse(Map.of());
-        return new ServiceDirectory(
-                files.mailbox().map(Endpoint::port).orElse(0),
-                files.transit().map(Endpoint::port).orElse(0),
-                reflectors.isEmpty() ? 0 : reflectors.getFirst().port(),
-                String.join("", users.keySet()),
-                String.join("", users.values()));
+    private Optional<String> turn() {
+        return seed.runs(SeedService.TURN) ? Optional.of("turn:" + seed.turnAddress()) : Optional.empty();
+    }
+
+    private Optional<String> mailbox() {
+        return seed.mailboxes().map(_ -> seed.mailboxUrl().toString());
+    }
+
+    private Optional<String> transit() {
+        return seed.transit().map(_ -> "tcp:" + seed.transitAddress());
     }
 
     /** Returns the addresses as names and values in turn. Unlike the other forms, they never include a password. */
     String[] logFields() {
-        List<String> fields = new ArrayList<>(
-                List.of("peer", peer.peerId().toString(), "bootstrap", String.join(",", texts(reachable))));
-        if (relays) {
+        List<String> fields = new ArrayList<>(List.of(
+                "peer", seed.peer().peerId().toString(), "bootstrap", String.join(",", texts(seed.endpoints()))));
+        if (seed.runs(SeedService.RELAY)) {
             fields.addAll(List.of("relay", String.join(",", addresses())));
         }
-        if (!reflectors.isEmpty()) {
+        if (seed.runs(SeedService.STUN)) {
             fields.addAll(List.of("stun", String.join(",", texts(announcedReflectors()))));
         }
-        turnServer.ifPresent(ready ->
-                fields.addAll(List.of("turn", ready.url(reflectors.getFirst().port()))));
-        files.mailbox().ifPresent(at -> fields.addAll(List.of("mailbox", "ws://" + at + "/v1")));
-        files.transit().ifPresent(at -> fields.addAll(List.of("transit", "tcp:" + at)));
+        turn().ifPresent(value -> fields.addAll(List.of("turn", value)));
+        mailbox().ifPresent(value -> fields.addAll(List.of("mailbox", value)));
+        transit().ifPresent(value -> fields.addAll(List.of("transit", value)));
         metricsUrl().ifPresent(url -> fields.addAll(List.of("metrics", url)));
         return fields.toArray(String[]::new);
     }
@@ -103,45 +90,57 @@ record SeedBanner(
 
     String text(TextStyle paint) {
         StringBuilder text = new StringBuilder()
-                .append(paint.strong("seed " + peer.peerId() + " listens on " + peer.srpEndpoint()))
+                .append(paint.strong("seed " + seed.peer().peerId() + " listens on "
+                        + seed.peer().srpEndpoint()))
                 .append('\n')
                 .append(paint.faint(
-                        "others join with  --bootstrap " + reachable.getFirst() + "  (press Ctrl-C to stop)"));
-        if (relays) {
+                        "others join with  --bootstrap " + seed.endpoints().getFirst() + "  (press Ctrl-C to stop)"));
+        if (seed.runs(SeedService.RELAY)) {
             text.append("\nto use it without flags, run once on each machine:  starling init ")
                     .append(initArgument());
             text.append("\nlibp2p relay at ").append(String.join(", ", addresses()));
         }
-        if (!reflectors.isEmpty()) {
+        if (seed.runs(SeedService.STUN)) {
             text.append("\nanswers STUN at ").append(String.join(", ", texts(announcedReflectors())));
         }
-        turnServer.ifPresent(
-                ready -> text.append(ready.text(reflectors.getFirst().port())));
-        BrowserListener.addresses(peer)
+        turn().ifPresent(url -> text.append("\nTURN server at ").append(url));
+        turnUser.file()
+                .ifPresent(file -> text.append(", user and password in ").append(TerminalText.inline(file.toString())));
+        turnUser.printed().forEach((name, password) -> text.append(", user " + name + ", password " + password));
+        browserAddresses()
                 .forEach(address -> text.append("\nbrowsers connect at ").append(address));
-        text.append(files.text());
+        String flags = mailbox().map(url -> " --relay-url " + url).orElse("")
+                + transit().map(hint -> " --transit-helper " + hint).orElse("");
+        if (!flags.isEmpty()) {
+            text.append("\nsend files with: starling send FILE").append(flags);
+        }
         metricsUrl().ifPresent(url -> text.append("\nmetrics at ").append(url));
         return text.toString();
     }
 
     /** Shells take the brackets of an IPv6 address for a pattern, and cmd.exe knows only double quotes. */
     private String initArgument() {
-        Endpoint best = reachable.getFirst();
+        Endpoint best = seed.endpoints().getFirst();
         return best.ip().v4() ? best.toString() : "\"" + best + "\"";
     }
 
     private List<String> addresses() {
-        return announced
-                .map(ip ->
-                        AnnounceOption.listeners(peer, ip).stream().map(address -> address.withPeerId(peer.peerId())))
-                .orElseGet(() -> peer.addresses().stream())
-                .filter(address -> !BrowserListener.isDirect(address))
+        return relayAddresses(/* browsers= */ false);
+    }
+
+    private List<String> browserAddresses() {
+        return relayAddresses(/* browsers= */ true);
+    }
+
+    private List<String> relayAddresses(boolean browsers) {
+        return seed.relayAddresses().stream()
+                .filter(address -> address.has(MultiaddrProtocol.WEBRTC_DIRECT) == browsers)
                 .map(Multiaddr::toString)
                 .toList();
     }
 
     private List<Endpoint> announcedReflectors() {
-        return reflectors.stream()
+        return seed.stun().map(StunServer::boundEndpoints).orElse(List.of()).stream()
                 .map(bound -> new Endpoint(announced.orElse(bound.ip()), bound.port()))
                 .distinct()
                 .toList();
@@ -149,22 +148,5 @@ record SeedBanner(
 
     private static List<String> texts(List<Endpoint> endpoints) {
         return endpoints.stream().map(Endpoint::toString).toList();
-    }
-
-    /** The announced address, the bound one, or for a wildcard this machine's addresses of the same family, public ones first. */
-    static List<Endpoint> reachable(Peer peer, Optional<IpAddress> announced, CommandEnvironment worlds) {
-        Endpoint bound = peer.srpEndpoint();
-        if (announced.isPresent()) {
-            return List.of(new Endpoint(announced.get(), bound.port()));
-        }
-        if (!bound.ip().isWildcard()) {
-            return List.of(bound);
-        }
-        List<Endpoint> found = worlds.ownAddresses().stream()
-                .filter(ip -> ip.v4() == bound.ip().v4())
-                .sorted(Comparator.comparing(AddressScope::of))
-                .map(ip -> new Endpoint(ip, bound.port()))
-                .toList();
-        return found.isEmpty() ? List.of(bound) : found;
     }
 }

@@ -17,23 +17,18 @@ import dev.starling.cli.session.PeerStatusLine;
 import dev.starling.cli.session.SrpNetworkOptions;
 import dev.starling.core.Endpoint;
 import dev.starling.core.IpAddress;
-import dev.starling.dht.Dht;
-import dev.starling.dht.DhtOptions;
 import dev.starling.netcheck.AddressScope;
-import dev.starling.node.stun.StunService;
-import dev.starling.peer.Peer;
 import dev.starling.peer.PeerException;
-import dev.starling.peer.PeerOptions;
-import dev.starling.peer.bootstrap.ServiceDirectory;
-import dev.starling.peer.protocol.ProtocolHost;
-import dev.starling.reach.RelayService;
+import dev.starling.seed.Seed;
+import dev.starling.seed.SeedOptions;
+import dev.starling.seed.SeedService;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
 import java.util.Set;
 import java.util.TreeMap;
-import java.util.function.Consumer;
+import java.util.concurrent.atomic.AtomicReference;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
@@ -82,8 +77,6 @@ public final class SeedCommand extends CliCommand {
             Optional<IpAddress> announced,
             ServiceSettings settings,
             Map<String, Optional<Object>> fixedOptions) {}
-
-    private record Started(RunningServices services, SeedBanner banner) {}
 
     @Spec
     private @Nullable CommandSpec model;
@@ -264,85 +257,66 @@ public final class SeedCommand extends CliCommand {
     }
 
     private void serve(Console console, Plan plan, NodeLog log, SeedSupervisor supervisor) {
-        Optional<RelayService> relayService =
-                plan.settings.relay().map(wanted -> RelayOptions.create(wanted, plan.stun));
-        relayService.ifPresent(service -> {
-            service.onRefusal(supervisor.refusals);
-            service.onCircuitClosed(supervisor.metrics.circuitDurations::add);
-        });
-        try (PeerSession session = open(console, plan.listen, options -> {
-            options.srpBootstrapNode(true);
-            browsers.enable(options, all);
-            if (log.isEnabled()) {
-                options.onConnection(supervisor.metrics.connections);
-            }
-            relayService.ifPresent(service -> relay.apply(options, plan.listen, service, reservationCapacity, console));
+        AtomicReference<Seed> started = new AtomicReference<>();
+        try (PeerSession session = open(console, plan.listen, (world, identity, common, stop) -> {
+            Seed seed = Seed.start(world, options -> {
+                configure(options, plan, supervisor);
+                options.identity(identity).peer(common).onWarning(console::note).onFailure(stop::because);
+                if (log.isEnabled()) {
+                    options.peer(peer -> peer.onConnection(supervisor.metrics.connections));
+                }
+            });
+            started.set(seed);
+            return seed.peer();
         })) {
-            browsers.start(session.peer(), plan.listen, plan.announced, all, console::note);
-            Started started = start(session, plan, relayService, supervisor);
+            Seed seed = Objects.requireNonNull(started.get());
+            seed.relay().ifPresent(service -> service.onCircuitClosed(supervisor.metrics.circuitDurations::add));
+            RunningServices services = new RunningServices(seed);
+            SeedBanner banner =
+                    new SeedBanner(seed, turn.saveGeneratedUser(seed), plan.announced, supervisor.monitoring());
             PeerStatusLine status = new PeerStatusLine("seed", session.world(), session.peer());
-            try (WormholeOptions.RunningServers _ = started.banner.files();
-                    CommandEnvironment.StatusRegistration _ =
-                            shell().worlds().serveStatus(shell().environment(), network.state, status::text)) {
+            try (CommandEnvironment.StatusRegistration _ =
+                    shell().worlds().serveStatus(shell().environment(), network.state, status::text)) {
                 configurationFile()
-                        .ifPresent(file ->
-                                supervisor.reloadOnHangup(file, () -> reload(plan.fixedOptions), started.services));
-                supervisor.monitor(started.services);
-                announceStart(console, log, started.banner);
-                supervisor.run(started.services, session.stop());
+                        .ifPresent(file -> supervisor.reloadOnHangup(file, () -> reload(plan.fixedOptions), services));
+                supervisor.monitor(services);
+                announceStart(console, log, banner);
+                supervisor.run(services, session.stop());
             }
         }
     }
 
-    /** Starts the services that need a running peer. */
-    private Started start(
-            PeerSession session, Plan plan, Optional<RelayService> relayService, SeedSupervisor supervisor) {
-        Peer peer = session.peer();
-        if (plan.announced.isPresent() && relayService.isPresent()) {
-            ProtocolHost.of(peer)
-                    .setExternalAddresses("announced", AnnounceOption.listeners(peer, plan.announced.get()));
+    private void configure(SeedOptions seed, Plan plan, SeedSupervisor supervisor) {
+        seed.listen(plan.listen.toString())
+                .service(SeedService.DHT, all)
+                .service(SeedService.STUN, !plan.stun.isEmpty())
+                .onRefusal(supervisor.refusals)
+                .portSettingNames(SeedCommand::portOption)
+                // A seed that relays only for some peers does not give its TURN user to all.
+                .publishTurnUser(() -> all && supervisor.settings.isRelayOpen());
+        plan.announced.ifPresent(seed::announce);
+        plan.settings.apply(seed);
+        relay.apply(seed);
+        browsers.apply(seed, all);
+        wormhole.apply(seed);
+        if (!plan.stun.isEmpty()) {
+            seed.port(SeedService.STUN, plan.stun.getFirst().port())
+                    .stunAddresses(plan.stun.stream().map(Endpoint::ip).toList());
         }
-        Optional<Dht> dht = all ? Optional.of(joinDht(peer, plan)) : Optional.empty();
-        Optional<TurnOptions.PreparedServer> turnServer = plan.settings
-                .turn()
-                .map(wanted -> turn.prepare(
-                        this,
-                        plan.stun.getFirst(),
-                        plan.announced,
-                        ProtocolHost.of(peer).identity(),
-                        wanted));
-        Optional<StunService> stunService = plan.stun.isEmpty()
-                ? Optional.empty()
-                : Optional.of(new StunService(
-                        session.world(),
-                        session.stop()::because,
-                        plan.stun,
-                        turnServer.map(TurnOptions.PreparedServer::machine),
-                        supervisor.refusals));
-        List<Endpoint> reachable = SeedBanner.reachable(peer, plan.announced, shell().worlds());
-        WormholeOptions.RunningServers files =
-                wormhole.serve(this, peer, plan.listen, reachable.getFirst(), plan.settings, supervisor.refusals);
-        SeedBanner banner = new SeedBanner(
-                peer,
-                relayService.isPresent(),
-                stunService.map(StunService::bound).orElse(List.of()),
-                turnServer,
-                files,
-                plan.announced,
-                reachable,
-                supervisor.monitoring());
-        // A seed that relays only for some peers does not give its TURN user to all.
-        if (relayService.isPresent()) {
-            ServiceDirectory.serve(peer, () -> banner.directory(all && supervisor.settings.isRelayOpen()));
+        if (turn.wanted(all)) {
+            turn.apply(this, seed, plan.stun.getFirst(), plan.announced);
         }
-        return new Started(
-                new RunningServices(peer, relayService, files.mailboxes(), files.relay(), stunService, dht), banner);
     }
 
-    private static Dht joinDht(Peer peer, Plan plan) {
-        IpAddress ip = plan.announced.orElse(plan.listen.ip());
-        DhtOptions options = ip.isLoopback() || ip.isPrivate() ? DhtOptions.anyLocalDht() : DhtOptions.publicIpfs();
-        return Dht.on(peer, options.mode(DhtOptions.Mode.SERVER));
+    private static String portOption(SeedService service) {
+        return switch (service) {
+            case RELAY, DHT -> "--listen";
+            case QUIC -> "--relay-quic";
+            case WEBRTC -> "--relay-webrtc";
+            case STUN, TURN -> "--stun-listen HOST:PORT";
+            case MAILBOX -> "--mailbox PORT";
+            case TRANSIT -> "--transit PORT";
+        };
     }
 
     private void announceStart(Console console, NodeLog log, SeedBanner banner) {
@@ -352,16 +326,16 @@ public final class SeedCommand extends CliCommand {
             console.note("all services listen on 127.0.0.1, so only this machine can use them; to serve others, add"
                     + " --listen 0.0.0.0:9001");
         } else if (banner.announced().isEmpty()
-                && AddressScope.of(banner.reachable().getFirst().ip()) == AddressScope.LOCAL_NETWORK) {
+                && AddressScope.of(banner.seed().endpoints().getFirst().ip()) == AddressScope.LOCAL_NETWORK) {
             console.note(
                     "these addresses are private, so only this network can use them; if a NAT maps a public address to this"
                             + " machine, as on a cloud server, add --announce PUBLIC-ADDRESS");
         }
     }
 
-    private PeerSession open(Console console, Endpoint listen, Consumer<PeerOptions> more) {
+    private PeerSession open(Console console, Endpoint listen, PeerSession.PeerFactory factory) {
         try {
-            return PeerSession.serving(shell(), console, network, listen, more);
+            return PeerSession.serving(shell(), console, network, factory);
         } catch (PeerException e) {
             if (e.code() == PeerException.Code.CANNOT_BIND
                     && AddressScope.of(listen.ip()) == AddressScope.INTERNET

@@ -6,10 +6,10 @@ import dev.starling.node.monitoring.Histogram;
 import dev.starling.node.monitoring.LoopQuery;
 import dev.starling.node.monitoring.MetricFamily;
 import dev.starling.node.monitoring.Scrape;
-import dev.starling.node.stun.StunService;
 import dev.starling.peer.PeerStatus;
 import dev.starling.peer.counters.CounterCatalog;
 import dev.starling.peer.counters.CounterDefinition;
+import dev.starling.seed.SeedService;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
@@ -36,10 +36,10 @@ final class SeedMetrics {
     List<String> collect(RunningServices services, Scrape scrape) {
         LoopQuery<PeerStatus> status = services.status();
         Optional<LoopQuery<SortedMap<String, Long>>> relay =
-                services.relay().map(server -> LoopQuery.on(services.hostLoop()::execute, server::counters));
+                services.seed().relay().map(server -> LoopQuery.on(services.hostLoop()::execute, server::counters));
         Optional<LoopQuery<SortedMap<String, Long>>> mailbox =
-                services.mailboxes().map(server -> LoopQuery.on(services.hostLoop()::execute, server::counters));
-        Optional<LoopQuery<SortedMap<String, Long>>> stun = services.stun().map(StunService::counters);
+                services.seed().mailboxes().map(server -> LoopQuery.on(services.hostLoop()::execute, server::counters));
+        Optional<LoopQuery<SortedMap<String, Long>>> stun = services.stunCounters();
 
         List<String> stalled = new ArrayList<>();
         await(status, "peer", stalled, answer -> peer(scrape, answer));
@@ -50,12 +50,12 @@ final class SeedMetrics {
         mailbox.ifPresent(query -> await(query, "mailbox", stalled, counters -> mailbox(scrape, counters)));
         stun.ifPresent(query -> await(query, "stun", stalled, counters -> {
             stun(scrape, counters);
-            if (services.stun().orElseThrow().hasTurn()) {
+            if (services.seed().runs(SeedService.TURN)) {
                 turn(scrape, counters);
             }
         }));
-        services.transit().ifPresent(server -> transit(scrape, server.counters()));
-        services.dht().ifPresent(node -> dht(scrape, node));
+        services.seed().transit().ifPresent(server -> transit(scrape, server.counters()));
+        services.seed().dht().ifPresent(node -> dht(scrape, node));
         SeedMetric.RELAY_STATUS.add(scrape, relay.isPresent() ? 1 : 0);
         SeedMetric.RELOADS.add(scrape, reloads.get(), "success");
         SeedMetric.RELOADS.add(scrape, failedReloads.get(), "error");

@@ -6,6 +6,8 @@ import dev.starling.cli.operations.LogFormat;
 import dev.starling.cli.operations.LogLevel;
 import dev.starling.node.profile.Contacts;
 import dev.starling.relay.RelayLimits;
+import dev.starling.seed.SeedOptions;
+import dev.starling.seed.SeedService;
 import dev.starling.transfer.TransitRelay;
 import dev.starling.turn.TurnLimits;
 import dev.starling.wormhole.mailbox.MailboxLimits;
@@ -49,6 +51,18 @@ record ServiceSettings(
     record Mailbox(MailboxLimits limits, int connections, ServicePolicy policy) {}
 
     record Turn(TurnLimits limits, ServicePolicy policy) {}
+
+    /** Selects the services of a new seed, and sets their limits. */
+    void apply(SeedOptions seed) {
+        seed.service(SeedService.RELAY, relay.isPresent())
+                .service(SeedService.MAILBOX, mailbox.isPresent())
+                .service(SeedService.TRANSIT, transit.isPresent())
+                .service(SeedService.TURN, turn.isPresent());
+        relay.ifPresent(wanted -> seed.relay(wanted.limits(), wanted.policy()));
+        mailbox.ifPresent(wanted -> seed.mailbox(wanted.limits(), wanted.connections(), wanted.policy()));
+        transit.ifPresent(seed::transit);
+        turn.ifPresent(wanted -> seed.turn(wanted.limits(), wanted.policy()));
+    }
 
     /** Returns the names of the enabled services that have no allow-list. */
     List<String> openServices() {

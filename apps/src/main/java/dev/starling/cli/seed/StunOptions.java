@@ -33,7 +33,7 @@ public final class StunOptions {
     StunOptions() {}
 
     /**
-     * Returns the endpoints to bind in the server's order, or an empty list if STUN is disabled.
+     * Returns the first endpoint on each of the server's addresses, or an empty list if STUN is disabled.
      *
      * @param also whether another service needs them
      */
@@ -56,17 +56,14 @@ public final class StunOptions {
                     "--stun-listen must be given once, or twice with two addresses of one family and the same port,"
                             + " such as 192.0.2.1:3478 and 192.0.2.2:3478, but it was given as " + all);
         }
-        List<Endpoint> sockets = new ArrayList<>();
-        for (Endpoint each : all) {
-            sockets.add(each);
-            sockets.add(new Endpoint(each.ip(), each.port() == 0 ? 0 : each.port() + 1));
-        }
-        if (seed.port() != 0 && sockets.contains(seed)) {
+        if (first.port() != 0
+                && all.stream()
+                        .anyMatch(each -> each.equals(seed) || new Endpoint(each.ip(), each.port() + 1).equals(seed))) {
             throw command.usage("the seed's port " + seed.port()
                     + " is one of the two ports that its STUN server needs; choose another port with"
                     + " --listen, or move the STUN server with --stun-listen");
         }
-        return sockets;
+        return all;
     }
 
     private static boolean isValidPair(Endpoint one, Endpoint other) {

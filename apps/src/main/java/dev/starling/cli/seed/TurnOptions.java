@@ -3,26 +3,18 @@ package dev.starling.cli.seed;
 import dev.starling.cli.frame.CliCommand;
 import dev.starling.cli.frame.CommandEnvironment;
 import dev.starling.cli.frame.CommandFailed;
-import dev.starling.cli.frame.JsonLine;
 import dev.starling.cli.frame.SecretFile;
-import dev.starling.cli.frame.TerminalText;
-import dev.starling.core.Bytes;
 import dev.starling.core.Endpoint;
 import dev.starling.core.IpAddress;
-import dev.starling.identity.Hashes;
-import dev.starling.identity.Identity;
 import dev.starling.net.FileProblems;
 import dev.starling.net.disk.StagedFile;
-import dev.starling.turn.TurnServerMachine;
-import dev.starling.turn.TurnUsers;
+import dev.starling.seed.Seed;
+import dev.starling.seed.SeedOptions;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
-import java.util.Arrays;
-import java.util.Base64;
-import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -31,8 +23,6 @@ import picocli.CommandLine.Option;
 
 /** The options of a seed's TURN server. */
 final class TurnOptions {
-    private static final String REALM = "starling";
-    private static final int PASSWORD_BYTES = 18;
 
     @Option(
             names = "--turn",
@@ -104,79 +94,34 @@ final class TurnOptions {
         }
     }
 
-    /**
-     * A configured server that has not started yet.
-     *
-     * @param generated the generated credentials; empty if the operator has given some
-     * @param file the file that has the generated credentials, which are then not printed
-     */
-    record PreparedServer(TurnServerMachine machine, Endpoint at, Map<String, String> generated, Optional<Path> file) {
-        /** Returns the credentials to print. */
-        private Map<String, String> printed() {
-            return file.isPresent() ? Map.of() : generated;
+    /** Adds the users and the public address of the server that listens at this endpoint. */
+    void apply(CliCommand command, SeedOptions seed, Endpoint listen, Optional<IpAddress> announced) {
+        seed.turnAddress(address == null && announced.isPresent() ? announced.get() : own(command, listen));
+        for (String user : users) {
+            int colon = user.indexOf(':');
+            seed.turnUser(user.substring(0, colon), user.substring(colon + 1));
         }
-
-        /** Adds the fields of a WebRTC {@code iceServers} entry. */
-        void json(JsonLine line, int port) {
-            line.within("turn", turn -> {
-                turn.with("urls", List.of(url(port)));
-                printed()
-                        .forEach((name, password) -> turn.with("username", name).with("credential", password));
-            });
-        }
-
-        String text(int port) {
-            return "\nTURN server at " + url(port)
-                    + file.map(path -> ", user and password in " + TerminalText.inline(path.toString()))
-                            .orElse("")
-                    + (printed().isEmpty()
-                            ? ""
-                            : ", user " + String.join("", printed().keySet()) + ", password "
-                                    + String.join("", printed().values()));
-        }
-
-        String url(int port) {
-            return "turn:" + new Endpoint(at.ip(), port);
+        if (secret != null) {
+            seed.turnSecret(SecretFile.read(secret, command));
         }
     }
 
     /**
-     * Creates the server for the STUN sockets.
+     * What the banner shows of the generated user.
      *
-     * @param identity the source of the generated password, which therefore lasts as long as the seed's key
+     * @param printed its password by its name; empty if there is no such user, or it is in a file
      */
-    PreparedServer prepare(
-            CliCommand command,
-            Endpoint listen,
-            Optional<IpAddress> announced,
-            Identity identity,
-            ServiceSettings.Turn settings) {
-        IpAddress own = address == null && announced.isPresent() ? announced.get() : own(command, listen);
-        Map<String, String> passwords = new LinkedHashMap<>();
-        for (String user : users) {
-            int colon = user.indexOf(':');
-            passwords.put(user.substring(0, colon), user.substring(colon + 1));
+    record GeneratedUser(Map<String, String> printed, Optional<Path> file) {}
+
+    /** Writes the generated user to the credentials file, if there are both. */
+    GeneratedUser saveGeneratedUser(Seed seed) {
+        Map<String, String> generated = users.isEmpty() ? seed.turnUsers() : Map.of();
+        Path file = credentialsFile;
+        if (file == null || generated.isEmpty()) {
+            return new GeneratedUser(generated, Optional.empty());
         }
-        Optional<String> shared = Optional.ofNullable(secret).map(file -> SecretFile.read(file, command));
-        Map<String, String> generated = new LinkedHashMap<>();
-        if (passwords.isEmpty() && shared.isEmpty()) {
-            byte[] digest =
-                    Hashes.sha256(identity.sign(Bytes.utf8("starling turn user").toArray()));
-            generated.put(REALM, Base64.getUrlEncoder().encodeToString(Arrays.copyOf(digest, PASSWORD_BYTES)));
-            passwords.putAll(generated);
-        }
-        TurnServerMachine machine = new TurnServerMachine(
-                new TurnUsers(REALM, passwords, shared),
-                settings.limits(),
-                own,
-                command.shell().worlds().ownAddresses());
-        machine.configure(settings.limits(), settings.policy());
-        Endpoint at = new Endpoint(own, listen.port());
-        if (credentialsFile == null || generated.isEmpty()) {
-            return new PreparedServer(machine, at, generated, Optional.empty());
-        }
-        writePrivately(credentialsFile, REALM + ":" + generated.get(REALM) + "\n");
-        return new PreparedServer(machine, at, generated, Optional.of(credentialsFile));
+        generated.forEach((name, password) -> writePrivately(file, name + ":" + password + "\n"));
+        return new GeneratedUser(Map.of(), Optional.of(file));
     }
 
     private static void writePrivately(Path file, String text) {

@@ -62,13 +62,25 @@ public final class PeerSession implements AutoCloseable {
      */
     public static PeerSession open(
             Shell shell, Console console, SrpNetworkOptions network, Endpoint listen, Consumer<PeerOptions> more) {
-        return open(shell, console, network, listen, /* serves= */ false, more);
+        return open(
+                shell,
+                console,
+                network,
+                /* serves= */ false,
+                (world, identity, common, _) -> world.peer(
+                        identity,
+                        common.andThen(options -> options.listen(listen.toString()))
+                                .andThen(more)));
+    }
+
+    /** Opens the session's peer, given the options that all commands share. */
+    public interface PeerFactory {
+        Peer open(World world, Identity identity, Consumer<PeerOptions> common, StopSignal stop);
     }
 
     /** Opens a peer for a long-running server. A failure with one client is logged and does not stop it. */
-    public static PeerSession serving(
-            Shell shell, Console console, SrpNetworkOptions network, Endpoint listen, Consumer<PeerOptions> more) {
-        return open(shell, console, network, listen, /* serves= */ true, more);
+    public static PeerSession serving(Shell shell, Console console, SrpNetworkOptions network, PeerFactory factory) {
+        return open(shell, console, network, /* serves= */ true, factory);
     }
 
     /** Returns the error for a peer that terminated unexpectedly. The cause has already been logged. */
@@ -77,12 +89,7 @@ public final class PeerSession implements AutoCloseable {
     }
 
     private static PeerSession open(
-            Shell shell,
-            Console console,
-            SrpNetworkOptions network,
-            Endpoint listen,
-            boolean serves,
-            Consumer<PeerOptions> more) {
+            Shell shell, Console console, SrpNetworkOptions network, boolean serves, PeerFactory factory) {
         StopSignal stop = new StopSignal();
         shell.worlds().signalsTo(stop);
         List<String> bootstrap = network.bootstrap.stream()
@@ -101,16 +108,18 @@ public final class PeerSession implements AutoCloseable {
                     : ProfileIdentity.stored(shell)
                             .map(own -> serves ? seedIdentity(own) : own)
                             .orElseGet(world::newIdentity);
-            Peer peer = world.peer(identity, options -> {
-                options.listen(listen.toString())
-                        .bootstrap(bootstrap)
-                        .mapPorts(network.router.mapPorts)
-                        .onPortMapping(console::note);
-                if (state != null) {
-                    options.store(state.store());
-                }
-                more.accept(options);
-            });
+            Peer peer = factory.open(
+                    world,
+                    identity,
+                    options -> {
+                        options.bootstrap(bootstrap)
+                                .mapPorts(network.router.mapPorts)
+                                .onPortMapping(console::note);
+                        if (state != null) {
+                            options.store(state.store());
+                        }
+                    },
+                    stop);
             return new PeerSession(stop, world, state, peer, claim);
         } catch (RuntimeException | Error e) {
             try (claim) {

@@ -32,11 +32,6 @@ public final class WebRtcSupport {
         return options -> enable(options, chosen.andThen(more -> more.trustCandidates(trustCandidates)));
     }
 
-    /** Adds the transports to a seed, which also forwards the offers of exported pages. */
-    public static void enableForSeed(PeerOptions options) {
-        enable(options, settings -> settings.forwardOffers(true));
-    }
-
     /** Returns a factory for plain connections that uses the servers of {@code --ice}. */
     public static WebRtc open(CliCommand command, Peer peer, List<String> urls, boolean trustCandidates) {
         return WebRtc.open(

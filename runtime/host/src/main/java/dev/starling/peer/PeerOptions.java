@@ -8,6 +8,7 @@ import dev.starling.encoding.Multiaddr;
 import dev.starling.encoding.Multiaddr.Component;
 import dev.starling.encoding.MultiaddrProtocol;
 import dev.starling.mux.YamuxConfig;
+import dev.starling.peer.listen.StartupHook;
 import dev.starling.peer.protocol.HostProtocol;
 import dev.starling.peer.protocol.ProtocolHost;
 import dev.starling.resources.ResourceLimits;
@@ -426,7 +427,7 @@ public final class PeerOptions {
         return !libp2pListenAddresses().isEmpty()
                 || !streamBootstrap.isEmpty()
                 || (!withSrp && !seeds.isEmpty())
-                || !protocols.isEmpty()
+                || !protocols.stream().allMatch(StartupHook.class::isInstance)
                 || mdns;
     }
 

@@ -147,6 +147,16 @@ public final class SimulatedWorld implements World {
     }
 
     /**
+     * Makes peers that are opened from now on behave as on the real network where the default simulation is more lenient.
+     * In particular, their default listeners include QUIC. New tests should call this first. It is not the default because
+     * it changes the runs of existing programs. See docs/reference/simulator-differences.md.
+     */
+    public SimulatedWorld strict() {
+        simulator.strict = true;
+        return quic();
+    }
+
+    /**
      * Sets the range of the one-way latency, which is drawn uniformly once for each pair of sites.
      *
      * @throws IllegalArgumentException if {@code min} is negative or greater than {@code max}

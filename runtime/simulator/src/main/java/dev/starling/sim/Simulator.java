@@ -54,6 +54,9 @@ public final class Simulator {
     private final SegmentNetwork wire;
     private long loopLagNs;
     private boolean quic;
+    /** See {@link SimulatedWorld#strict}. */
+    boolean strict;
+
     private final OutputStack outbox = new OutputStack();
     private final ArrayDeque<SimEvent> afterwards = new ArrayDeque<>();
     private boolean happening;

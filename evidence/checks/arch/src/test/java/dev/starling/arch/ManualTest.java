@@ -69,6 +69,7 @@ class ManualTest {
                     "peer",
                     "reach",
                     "rpc",
+                    "seed",
                     "sim",
                     "sockets",
                     "topics",

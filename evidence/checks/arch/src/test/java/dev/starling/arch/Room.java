@@ -20,6 +20,8 @@ enum Room {
     /** Request and response, HTTP and sockets over streams. */
     SERVICES("tools.jackson.core", "javax.net", "com.sun.net.httpserver"),
     NET("*"),
+    /** The services of a seed. */
+    SEED,
     SIM,
     TRACE("*"),
     MICROMETER("io.micrometer"),
@@ -77,13 +79,15 @@ enum Room {
             case NET, SIM, MICROMETER, SERVICES, CHAT -> EnumSet.of(PEER, PROTOCOLS, CORE);
             case PROGRAMS -> EnumSet.of(PEER, OVERLAYS, COMPUTE, PROTOCOLS, CORE);
             case NODE -> EnumSet.of(NET, PROGRAMS, COMPUTE, PEER, PROTOCOLS, CORE);
+            case SEED -> EnumSet.of(NET, PEER, PROTOCOLS, CORE);
             case LAB -> EnumSet.of(SIM, OVERLAYS, PROTOCOLS, CORE);
             case CLUSTER -> EnumSet.of(LAB, CORE);
             case TESTBED -> EnumSet.of(PROGRAMS, LAB, SIM, NET, PEER, OVERLAYS, TRACE, PROTOCOLS, CORE);
             // Each world in one class only, which another rule checks.
             case APPS ->
                 EnumSet.of(
-                        CHAT, NODE, PEER, PROGRAMS, COMPUTE, LAB, CLUSTER, TESTBED, TRACE, PROTOCOLS, CORE, NET, SIM);
+                        CHAT, NODE, SEED, PEER, PROGRAMS, COMPUTE, LAB, CLUSTER, TESTBED, TRACE, PROTOCOLS, CORE, NET,
+                        SIM);
         };
     }
 

@@ -22,6 +22,7 @@ import dev.starling.peer.StreamHandler;
 import dev.starling.peer.Subscription;
 import dev.starling.peer.libp2p.HostOptions;
 import dev.starling.peer.libp2p.Libp2pHost;
+import dev.starling.peer.listen.StartupHook;
 import dev.starling.peer.names.RepeatedLookup;
 import dev.starling.peer.protocol.ProtocolHost;
 import dev.starling.peer.srp.SrpHost;
@@ -201,6 +202,13 @@ final class DefaultPeer implements Peer, ProtocolHost.Composable {
             host().startWithoutListening();
         }
         withSrp().ifPresent(present -> options.bootstrapNames().forEach(name -> introduce(present, name)));
+    }
+
+    List<StartupHook> startupHooks() {
+        return options.protocols().stream()
+                .filter(StartupHook.class::isInstance)
+                .map(StartupHook.class::cast)
+                .toList();
     }
 
     /** Resolves a bootstrap host name for the Stream Relay Protocol, which accepts only IP addresses. */

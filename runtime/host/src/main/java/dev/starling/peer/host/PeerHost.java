@@ -72,6 +72,7 @@ public final class PeerHost {
         }
         try {
             peer.listen();
+            peer.startupHooks().forEach(hook -> hook.started(outer, driver.datagrams(), driver::links));
         } catch (RuntimeException | Error e) {
             outer.close();
             throw e;

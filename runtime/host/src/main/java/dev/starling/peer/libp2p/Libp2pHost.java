@@ -157,7 +157,7 @@ public final class Libp2pHost implements AutoCloseable {
         for (Multiaddr address : options.peerOptions().libp2pListenAddresses()) {
             hostAddresses.add(links.listen(address, swarm::incoming));
         }
-        if (driver.links() instanceof OnDemandListener world) {
+        if (driver.links() instanceof OnDemandListener world && world.opensOptionalListeners()) {
             ListenerSetup.of(options.peerOptions(), world).forEach(optional -> listenIfPossible(optional, world));
         } else {
             options.peerOptions().defaultLibp2pListenAddresses().forEach(this::listenIfPossible);

@@ -9,7 +9,7 @@ import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.List;
 
-/** Selects the listeners that a peer in the real world opens if it can. */
+/** Selects the listeners that a peer opens if it can. */
 final class ListenerSetup {
     private ListenerSetup() {}
 

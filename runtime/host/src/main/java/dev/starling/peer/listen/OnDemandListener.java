@@ -4,8 +4,13 @@ import dev.starling.encoding.Multiaddr;
 import dev.starling.peer.link.LinkAcceptor;
 import dev.starling.peer.link.Listening;
 
-/** Opens {@link OptionalListeners}. The real world's link driver implements it; other worlds have no such listeners. */
+/** Opens {@link OptionalListeners}. A world's link driver implements it. */
 public interface OnDemandListener {
+    /** Returns whether this world opens optional listeners. A simulation does so only if it is strict. */
+    default boolean opensOptionalListeners() {
+        return true;
+    }
+
     /** Binds the port, but prepares the transport only for its first connection, so that an unused listener costs little. */
     Listening listenOnDemand(Multiaddr address, LinkAcceptor acceptor);
 

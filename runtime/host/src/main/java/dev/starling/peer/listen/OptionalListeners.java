@@ -13,7 +13,7 @@ import java.util.function.Consumer;
 
 /**
  * Listen addresses without which a peer can run. It is passed to {@code PeerOptions.protocol}, and the host binds its
- * addresses after the required ones. A simulated world ignores them.
+ * addresses after the required ones. A simulated world ignores them unless it is strict.
  *
  * @param failures receives a message for each address that cannot be bound
  */

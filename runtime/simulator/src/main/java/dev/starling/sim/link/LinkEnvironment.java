@@ -27,6 +27,9 @@ public interface LinkEnvironment {
 
     IpAddress ip();
 
+    /** Returns whether the world is strict. */
+    boolean strict();
+
     TcpStack tcp();
 
     /** Returns the host's simulated QUIC stack, or null if QUIC is disabled. */

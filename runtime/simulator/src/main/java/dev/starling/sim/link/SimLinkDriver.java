@@ -17,6 +17,9 @@ import dev.starling.peer.link.Listening;
 import dev.starling.peer.link.LocalDiscovery;
 import dev.starling.peer.link.Resolving;
 import dev.starling.peer.link.TextLink;
+import dev.starling.peer.link.TextServer;
+import dev.starling.peer.listen.OnDemandListener;
+import dev.starling.peer.listen.VirtualHost;
 import dev.starling.peer.mdns.MdnsDiscovery;
 import dev.starling.sim.tcp.TcpStack;
 import dev.starling.sim.time.SimEvent;
@@ -30,12 +33,13 @@ import java.util.Set;
 import java.util.SortedMap;
 import java.util.SplittableRandom;
 import java.util.function.Consumer;
+import java.util.function.Function;
 import java.util.function.LongSupplier;
 import java.util.function.ToIntFunction;
 import org.jspecify.annotations.Nullable;
 
 /** The link driver of one simulated node. */
-public final class SimLinkDriver implements LinkDriver {
+public final class SimLinkDriver implements LinkDriver, OnDemandListener, VirtualHost {
     private static final int LOOPS = 3;
     private static final int MDNS_PORT = 5353;
 
@@ -150,7 +154,40 @@ public final class SimLinkDriver implements LinkDriver {
     @Deprecated
     @Override
     public TextLink converse(URI server, TextLink.Handler handler) {
-        return environment.texts().converse(loop, server, handler);
+        return environment.texts().converse(this, server, handler);
+    }
+
+    @Override
+    public IpAddress ip() {
+        return environment.ip();
+    }
+
+    @Override
+    public Listening listenForText(Endpoint local, Function<IpAddress, TextServer> server) {
+        environment.texts().addHosted();
+        return listen(
+                new TransportAddress(local, TransportAddress.Kind.WEB_SOCKET).multiaddr(),
+                link -> SimTextConnection.serve(link, server));
+    }
+
+    @Override
+    public boolean opensOptionalListeners() {
+        return environment.strict();
+    }
+
+    @Override
+    public Listening listenOnDemand(Multiaddr address, LinkAcceptor acceptor) {
+        return listen(address, acceptor);
+    }
+
+    @Override
+    public boolean hasIpv6() {
+        return false;
+    }
+
+    @Override
+    public void inform(String message) {
+        System.getLogger("dev.starling.sim").log(System.Logger.Level.INFO, message);
     }
 
     @Override

@@ -11,26 +11,36 @@ import java.util.Map;
 
 /**
  * The registry of simulated text servers, which stand in for WebSocket servers. Messages have a fixed latency and are
- * never lost.
+ * never lost. Servers on simulated hosts are reached through the simulated network instead.
  */
 public final class SimTextServers {
     private static final long ONE_WAY_NS = Duration.ofMillis(20).toNanos();
 
     private final Map<URI, TextServer> servers = new HashMap<>();
 
+    private boolean anyHosted;
+
     public SimTextServers() {}
+
+    /** Records that a simulated host runs a server, so that unregistered addresses are dialed from now on. */
+    void addHosted() {
+        anyHosted = true;
+    }
 
     /** Registers a server at an address. */
     public void serve(URI address, TextServer server) {
         servers.put(address, server);
     }
 
-    TextLink converse(LinkLoop loop, URI address, TextLink.Handler handler) {
+    TextLink converse(SimLinkDriver driver, URI address, TextLink.Handler handler) {
         if (!String.valueOf(address.getScheme()).startsWith("ws")) {
             throw new PeerException(
                     PeerException.Code.BAD_ADDRESS, address + " is not a WebSocket URL such as ws://HOST:4000/v1");
         }
-        ClientSide client = new ClientSide(loop, address, handler);
+        if (anyHosted && !servers.containsKey(address)) {
+            return new SimTextClient(driver, address, handler);
+        }
+        ClientSide client = new ClientSide(driver.hostLoop(), address, handler);
         client.later(client::begin);
         return client;
     }

@@ -1,4 +1,4 @@
-package dev.starling.node.stun;
+package dev.starling.seed;
 
 import dev.starling.admission.Refusal;
 import dev.starling.admission.ServicePolicy;
@@ -7,9 +7,8 @@ import dev.starling.core.DatagramOutput;
 import dev.starling.core.Endpoint;
 import dev.starling.core.Env;
 import dev.starling.core.Machine;
-import dev.starling.node.monitoring.LoopQuery;
 import dev.starling.peer.PeerException;
-import dev.starling.peer.World;
+import dev.starling.peer.link.DatagramDriver;
 import dev.starling.peer.link.DatagramJob;
 import dev.starling.peer.link.DatagramRun;
 import dev.starling.stun.StunServerMachine;
@@ -22,8 +21,8 @@ import java.util.function.Consumer;
 import java.util.function.Supplier;
 import java.util.stream.IntStream;
 
-/** A seed's running STUN server, which may also be a TURN server. It ends with its world. */
-public final class StunService {
+/** A seed's running STUN server, which may also be a TURN server. This class is thread-safe, and its methods do not block. */
+public final class StunServer {
     private static final int DATAGRAM_BYTES_MAX = 2048;
 
     private final DatagramRun<Void> run;
@@ -31,45 +30,25 @@ public final class StunService {
     private final Optional<TurnServerMachine> turn;
     private final Supplier<SortedMap<String, Long>> counters;
 
-    /** Starts the server. If it ends unexpectedly later, {@code failed} receives the error. */
-    public StunService(
-            World world,
-            Consumer<PeerException> failed,
-            List<Endpoint> sockets,
-            Optional<TurnServerMachine> turn,
-            Consumer<Refusal> refusals) {
+    StunServer(
+            DatagramDriver datagrams, List<Endpoint> sockets, Optional<TurnServerMachine> turn, SeedOptions options) {
         this.turn = turn;
+        Machine<DatagramInput<Void>, DatagramOutput<Void>> server;
         if (turn.isPresent()) {
             counters = turn.get()::counters;
-            run = start(world, failed, sockets, new TurnDriver(turn.get(), refusals));
+            server = new TurnDriver(turn.get(), options.refusals);
         } else {
             StunServerMachine stun = new StunServerMachine(StunServerMachine.Config.DEFAULT);
             counters = stun::counters;
-            run = start(world, failed, sockets, stun);
+            server = stun;
         }
-        bound = IntStream.range(0, sockets.size()).mapToObj(run::local).toList();
-    }
-
-    private static DatagramRun<Void> start(
-            World world,
-            Consumer<PeerException> failed,
-            List<Endpoint> sockets,
-            Machine<DatagramInput<Void>, DatagramOutput<Void>> server) {
-        Consumer<Throwable> broken = cause -> failed.accept(new PeerException(
+        Consumer<Throwable> broken = cause -> options.failures.accept(new PeerException(
                 PeerException.Code.CLOSED,
                 "the STUN server terminated unexpectedly (" + cause
                         + "), which is a bug in Starling; please restart the seed and report it"));
-        try {
-            DatagramRun<Void> run = world.newDatagramDriver()
-                    .open(new DatagramJob<>("stun", server, sockets, DATAGRAM_BYTES_MAX, nothing -> {}, broken));
-            run.begin();
-            return run;
-        } catch (PeerException e) {
-            throw new PeerException(
-                    PeerException.Code.CANNOT_BIND,
-                    "cannot start the STUN server on " + sockets + ": " + e.getMessage()
-                            + "; choose other ports with --stun-listen HOST:PORT");
-        }
+        run = datagrams.open(new DatagramJob<>("stun", server, sockets, DATAGRAM_BYTES_MAX, nothing -> {}, broken));
+        run.begin();
+        bound = IntStream.range(0, sockets.size()).mapToObj(run::local).toList();
     }
 
     /** Reports the refusals of the state machine, which must not log. */
@@ -87,19 +66,23 @@ public final class StunService {
         }
     }
 
-    public List<Endpoint> bound() {
+    /** Returns the local endpoints of the server's two or four sockets. */
+    public List<Endpoint> boundEndpoints() {
         return bound;
     }
 
-    public boolean hasTurn() {
-        return turn.isPresent();
-    }
-
+    /** Replaces the limits and the allow-list of the TURN server, if it runs. */
     public void configure(TurnLimits limits, ServicePolicy policy) {
         turn.ifPresent(machine -> run.onLoop(() -> machine.configure(limits, policy)));
     }
 
-    public LoopQuery<SortedMap<String, Long>> counters() {
-        return LoopQuery.on(run::onLoop, counters);
+    /** Runs a task, which must not block, on the server's event loop. */
+    public void execute(Runnable task) {
+        run.onLoop(task);
+    }
+
+    /** Returns the server's counters. Call this only in a task of {@link #execute}. */
+    public SortedMap<String, Long> counters() {
+        return counters.get();
     }
 }

@@ -1,0 +1,203 @@
+package dev.starling.seed;
+
+import dev.starling.core.Bytes;
+import dev.starling.core.Endpoint;
+import dev.starling.core.IpAddress;
+import dev.starling.dht.Dht;
+import dev.starling.dht.DhtOptions;
+import dev.starling.encoding.Multiaddr;
+import dev.starling.identity.Hashes;
+import dev.starling.net.HostAddresses;
+import dev.starling.net.web.MailboxWebServer;
+import dev.starling.netcheck.AddressScope;
+import dev.starling.peer.Peer;
+import dev.starling.peer.PeerException;
+import dev.starling.peer.bootstrap.ServiceDirectory;
+import dev.starling.peer.link.DatagramDriver;
+import dev.starling.peer.link.Listening;
+import dev.starling.peer.listen.VirtualHost;
+import dev.starling.peer.protocol.ProtocolHost;
+import dev.starling.reach.RelayService;
+import dev.starling.transfer.Mailboxes;
+import dev.starling.transfer.TransitRelay;
+import dev.starling.turn.TurnServerMachine;
+import dev.starling.turn.TurnUsers;
+import java.io.IOException;
+import java.util.Arrays;
+import java.util.Base64;
+import java.util.Comparator;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+
+/** The services of one run of a seed. They use the sockets of its peer, and therefore end with it. A disabled service is empty. */
+final class SeedServices {
+    /** The TURN realm, and the name of the generated user. */
+    static final String REALM = "starling";
+
+    private static final int PASSWORD_BYTES = 18;
+
+    final Peer peer;
+    final List<Endpoint> endpoints;
+    final Optional<RelayService> relay;
+    List<Multiaddr> relayAddresses = List.of();
+    Optional<Dht> dht = Optional.empty();
+    Optional<StunServer> stun = Optional.empty();
+    Optional<Endpoint> stunEndpoint = Optional.empty();
+    Optional<Endpoint> turnEndpoint = Optional.empty();
+    Optional<String> generatedPassword = Optional.empty();
+    Optional<Mailboxes> mailboxes = Optional.empty();
+    Optional<Endpoint> mailboxEndpoint = Optional.empty();
+    Optional<TransitRelay> transit = Optional.empty();
+    Optional<Endpoint> transitEndpoint = Optional.empty();
+
+    private final SeedOptions options;
+    private final SeedPorts ports;
+    private final Optional<VirtualHost> simulated;
+    private Optional<MailboxWebServer> webServer = Optional.empty();
+
+    SeedServices(
+            Peer peer,
+            SeedOptions options,
+            SeedPorts ports,
+            Optional<RelayService> relay,
+            Optional<VirtualHost> simulated) {
+        this.peer = peer;
+        this.options = options;
+        this.ports = ports;
+        this.relay = relay;
+        this.simulated = simulated;
+        Endpoint bound = peer.srpEndpoint();
+        endpoints = reachable(bound.ip()).stream()
+                .map(ip -> new Endpoint(ip, bound.port()))
+                .toList();
+    }
+
+    void start(DatagramDriver datagrams) {
+        if (relay.isPresent()) {
+            relayAddresses = new RelayListeners(options, ports).start(ProtocolHost.of(peer));
+        }
+        if (options.runs(SeedService.DHT)) {
+            IpAddress ip = options.announced.orElse(ports.listen.ip());
+            DhtOptions scope = ip.isLoopback() || ip.isPrivate() ? DhtOptions.anyLocalDht() : DhtOptions.publicIpfs();
+            dht = Optional.of(Dht.on(peer, scope.mode(DhtOptions.Mode.SERVER)));
+        }
+        if (options.runs(SeedService.STUN)) {
+            startStun(datagrams);
+        }
+        if (options.runs(SeedService.TRANSIT)) {
+            startTransit();
+        }
+        if (options.runs(SeedService.MAILBOX)) {
+            startMailbox();
+        }
+        if (relay.isPresent()) {
+            ServiceDirectory.serve(peer, this::directory);
+        }
+    }
+
+    private List<IpAddress> localAddresses() {
+        return simulated.map(host -> List.of(host.ip())).orElseGet(HostAddresses::localAddresses);
+    }
+
+    /** Returns the announced address, the bound one, or for a wildcard the machine's addresses of that family, public ones first. */
+    private List<IpAddress> reachable(IpAddress bound) {
+        if (options.announced.isPresent() || !bound.isWildcard()) {
+            return List.of(options.announced.orElse(bound));
+        }
+        List<IpAddress> found = localAddresses().stream()
+                .filter(ip -> ip.v4() == bound.v4())
+                .sorted(Comparator.comparing(AddressScope::of))
+                .toList();
+        return found.isEmpty() ? List.of(bound) : found;
+    }
+
+    private void startStun(DatagramDriver datagrams) {
+        List<Endpoint> sockets = ports.stunSockets();
+        IpAddress ip = reachable(sockets.getFirst().ip()).getFirst();
+        Optional<IpAddress> turnIp =
+                options.runs(SeedService.TURN) ? Optional.of(options.turnAddress.orElse(ip)) : Optional.empty();
+        try {
+            StunServer server = new StunServer(datagrams, sockets, turnIp.map(this::turnMachine), options);
+            int port = server.boundEndpoints().getFirst().port();
+            stun = Optional.of(server);
+            stunEndpoint = Optional.of(new Endpoint(ip, port));
+            turnEndpoint = turnIp.map(address -> new Endpoint(address, port));
+        } catch (PeerException e) {
+            throw ports.cannotStart(SeedService.STUN, "the STUN server on " + sockets, e);
+        }
+    }
+
+    private TurnServerMachine turnMachine(IpAddress ip) {
+        Map<String, String> users = options.turnUsers;
+        if (users.isEmpty() && options.turnSecret.isEmpty()) {
+            // The password derives from the identity, so that it lasts as long as the seed's key.
+            byte[] digest = Hashes.sha256(
+                    peer.identity().sign(Bytes.utf8("starling turn user").toArray()));
+            String password = Base64.getUrlEncoder().encodeToString(Arrays.copyOf(digest, PASSWORD_BYTES));
+            generatedPassword = Optional.of(password);
+            users = Map.of(REALM, password);
+        }
+        TurnServerMachine machine = new TurnServerMachine(
+                new TurnUsers(REALM, users, options.turnSecret), options.turnLimits, ip, localAddresses());
+        machine.configure(options.turnLimits, options.turnPolicy);
+        return machine;
+    }
+
+    private void startTransit() {
+        Endpoint local = ports.of(SeedService.TRANSIT);
+        try {
+            TransitRelay server = TransitRelay.on(peer, Multiaddr.of(local, "tcp"), options.transit);
+            server.onRefusal(options.refusals);
+            transit = Optional.of(server);
+            transitEndpoint = at(port(server.addresses()));
+        } catch (PeerException e) {
+            throw ports.cannotStart(SeedService.TRANSIT, "the transit relay on " + local, e);
+        }
+    }
+
+    private void startMailbox() {
+        Mailboxes server = Mailboxes.on(peer, options.mailboxLimits, "");
+        server.configure(options.mailboxLimits, options.mailboxConnections, options.mailboxPolicy);
+        server.onRefusal(options.refusals);
+        mailboxes = Optional.of(server);
+        Endpoint local = ports.of(SeedService.MAILBOX);
+        try {
+            if (simulated.isPresent()) {
+                Listening listener = simulated.get().listenForText(local, ip -> client -> server.enter(client, ip));
+                mailboxEndpoint = at(port(listener.addresses()));
+            } else {
+                MailboxWebServer opened =
+                        MailboxWebServer.open(server, local.ip().toString(), local.port());
+                webServer = Optional.of(opened);
+                mailboxEndpoint = at(opened.port());
+            }
+        } catch (IOException | PeerException e) {
+            throw ports.cannotStart(SeedService.MAILBOX, "the mailbox server on " + local, e);
+        }
+    }
+
+    private static int port(List<Multiaddr> bound) {
+        return bound.getFirst().endpoint().orElseThrow().port();
+    }
+
+    private Optional<Endpoint> at(int port) {
+        return Optional.of(new Endpoint(endpoints.getFirst().ip(), port));
+    }
+
+    private ServiceDirectory directory() {
+        Optional<String> password = generatedPassword.filter(any -> options.publishesTurnUser.getAsBoolean());
+        return new ServiceDirectory(
+                mailboxEndpoint.map(Endpoint::port).orElse(0),
+                transitEndpoint.map(Endpoint::port).orElse(0),
+                stunEndpoint.map(Endpoint::port).orElse(0),
+                password.isPresent() ? REALM : "",
+                password.orElse(""));
+    }
+
+    /** Stops the servers whose clients the peer does not know. */
+    void stop() {
+        webServer.ifPresent(MailboxWebServer::close);
+        transit.ifPresent(TransitRelay::close);
+    }
+}
