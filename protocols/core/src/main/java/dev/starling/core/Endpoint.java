@@ -64,4 +64,10 @@ public record Endpoint(IpAddress ip, int port) implements Comparable<Endpoint> {
     public String toString() {
         return ip.v4() ? ip + ":" + port : "[" + ip + "]:" + port;
     }
+
+    // Every packet calls this method, and the generated one is slow until the optimizing compiler has run.
+    @Override
+    public final boolean equals(Object other) {
+        return other instanceof Endpoint that && port == that.port && ip.equals(that.ip);
+    }
 }

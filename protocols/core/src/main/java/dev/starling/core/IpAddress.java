@@ -289,4 +289,15 @@ public record IpAddress(long high, long low, boolean v4) implements Comparable<I
     public IpAddress leadsTo() {
         return unwrapIpv4();
     }
+
+    // Every packet calls these two methods, and the generated ones are slow until the optimizing compiler has run.
+    @Override
+    public final boolean equals(Object other) {
+        return other instanceof IpAddress that && low == that.low && high == that.high && v4 == that.v4;
+    }
+
+    @Override
+    public final int hashCode() {
+        return 31 * (31 * Long.hashCode(high) + Long.hashCode(low)) + Boolean.hashCode(v4);
+    }
 }

@@ -4,12 +4,14 @@ import dev.starling.core.Bytes;
 import java.security.GeneralSecurityException;
 import java.security.Provider;
 import java.util.Optional;
+import java.util.concurrent.atomic.AtomicReference;
 import javax.crypto.Cipher;
 import javax.crypto.spec.GCMParameterSpec;
 import javax.crypto.spec.SecretKeySpec;
 import org.bouncycastle.crypto.digests.SHA256Digest;
 import org.bouncycastle.crypto.generators.PKCS5S2ParametersGenerator;
 import org.bouncycastle.crypto.params.KeyParameter;
+import org.jspecify.annotations.Nullable;
 
 /**
  * Password-based encryption with AES-256-GCM. The key is derived with PBKDF2-HMAC-SHA-256 and 100,000 iterations, which
@@ -29,6 +31,9 @@ public final class PasswordSeal {
 
     /** Cached because looking up the provider takes longer than encrypting a message. */
     private final Provider provider;
+
+    /** A cipher for the next decryption. Encryption cannot share one, because a cipher rejects the nonce that it used last. */
+    private final AtomicReference<@Nullable Cipher> spare = new AtomicReference<>();
 
     /**
      * Derives the key, which is slow.
@@ -58,7 +63,8 @@ public final class PasswordSeal {
      */
     public byte[] seal(byte[] iv, byte[] message) {
         try {
-            return cipher(Cipher.ENCRYPT_MODE, iv).doFinal(message);
+            return init(Cipher.getInstance(CIPHER, provider), Cipher.ENCRYPT_MODE, iv)
+                    .doFinal(message);
         } catch (GeneralSecurityException everyJdkHasIt) {
             throw new IllegalStateException(everyJdkHasIt);
         }
@@ -67,14 +73,17 @@ public final class PasswordSeal {
     /** Decrypts a message. Returns empty if it was encrypted with another password or has been modified. */
     public Optional<byte[]> open(byte[] iv, byte[] sealed) {
         try {
-            return Optional.of(cipher(Cipher.DECRYPT_MODE, iv).doFinal(sealed));
+            Cipher taken = spare.getAndSet(null);
+            Cipher cipher = taken == null ? Cipher.getInstance(CIPHER, provider) : taken;
+            byte[] message = init(cipher, Cipher.DECRYPT_MODE, iv).doFinal(sealed);
+            spare.set(cipher);
+            return Optional.of(message);
         } catch (GeneralSecurityException anotherPassword) {
             return Optional.empty();
         }
     }
 
-    private Cipher cipher(int mode, byte[] iv) throws GeneralSecurityException {
-        Cipher cipher = Cipher.getInstance(CIPHER, provider);
+    private Cipher init(Cipher cipher, int mode, byte[] iv) throws GeneralSecurityException {
         cipher.init(mode, new SecretKeySpec(key, "AES"), new GCMParameterSpec(TAG_BITS, iv));
         return cipher;
     }

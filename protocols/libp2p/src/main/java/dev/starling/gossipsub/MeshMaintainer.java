@@ -195,10 +195,13 @@ final class MeshMaintainer {
             pruneExcess(topic);
         }
         if (topic.mesh.size() >= config.low()) {
-            long outbound = topic.mesh.stream().filter(peer -> peer.outbound).count();
+            int outbound = 0;
+            for (GossipPeer peer : topic.mesh) {
+                outbound += peer.outbound ? 1 : 0;
+            }
             context.choose(
                             topic.subscribers,
-                            (int) (config.outbound() - outbound),
+                            config.outbound() - outbound,
                             peer -> peer.outbound && canGraft(topic, peer))
                     .forEach(peer -> graft(topic, peer));
         }

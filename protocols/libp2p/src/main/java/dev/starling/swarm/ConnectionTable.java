@@ -285,8 +285,14 @@ final class ConnectionTable {
     /** Schedules the closing of the peer's redundant connections. */
     private void scheduleDuplicates(PeerId peer) {
         List<ConnectionEntry> existing = byPeer.getOrDefault(peer, List.of());
-        boolean hasPreferred = existing.stream().anyMatch(k -> dialedBySmaller(k) && !k.relayed && !k.leaving);
-        boolean direct = existing.stream().anyMatch(k -> !k.relayed && !k.leaving);
+        boolean hasPreferred = false;
+        boolean direct = false;
+        for (ConnectionEntry entry : existing) {
+            if (!entry.relayed && !entry.leaving) {
+                direct = true;
+                hasPreferred |= dialedBySmaller(entry);
+            }
+        }
         for (ConnectionEntry entry : existing) {
             boolean relay = entry.relayed && direct;
             boolean duplicate = hasPreferred && !entry.additional && !dialedBySmaller(entry);

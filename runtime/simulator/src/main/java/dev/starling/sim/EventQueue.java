@@ -3,6 +3,7 @@ package dev.starling.sim;
 import dev.starling.sim.time.TimeHeap;
 import java.util.ArrayDeque;
 import java.util.Arrays;
+import java.util.BitSet;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -49,6 +50,10 @@ public final class EventQueue {
 
     private final @Nullable Slot[] fine = new Slot[SLOTS];
     private final @Nullable Slot[] coarse = new Slot[SLOTS];
+
+    /** The fine slots that hold events. A small network leaves most of them empty. */
+    private final BitSet occupied = new BitSet(SLOTS);
+
     private final TimeHeap far = new TimeHeap();
     private final TimeHeap late = new TimeHeap();
     private final ArrayDeque<Slot> free = new ArrayDeque<>();
@@ -100,14 +105,20 @@ public final class EventQueue {
         if (slot <= fineAt) {
             late.add(timeNs, event);
         } else if (timeNs >>> COARSE_BITS == coarseAt) {
-            put(fine, free, (int) slot & MASK, timeNs, event);
-            fineCount++;
+            putFine(timeNs, event);
         } else if ((timeNs >>> COARSE_BITS) - coarseAt < SLOTS) {
             put(coarse, freeCoarse, (int) (timeNs >>> COARSE_BITS) & MASK, timeNs, event);
             coarseCount++;
         } else {
             far.add(timeNs, event);
         }
+    }
+
+    private void putFine(long timeNs, Object event) {
+        int index = (int) (timeNs >>> FINE_BITS) & MASK;
+        put(fine, free, index, timeNs, event);
+        occupied.set(index);
+        fineCount++;
     }
 
     private static void put(@Nullable Slot[] wheel, ArrayDeque<Slot> used, int index, long timeNs, Object event) {
@@ -178,14 +189,11 @@ public final class EventQueue {
     }
 
     private void nextFine() {
-        long slotNumber = Math.max(fineAt + 1, coarseAt << SLOTS_BITS);
-        while (fine[(int) slotNumber & MASK] == null) {
-            slotNumber++;
-        }
-        int index = (int) slotNumber & MASK;
+        int index = occupied.nextSetBit((int) (fineAt + 1) & MASK);
+        occupied.clear(index);
         Slot slot = fine[index];
         fine[index] = null;
-        fineAt = slotNumber;
+        fineAt = (coarseAt << SLOTS_BITS) + index;
         if (slot == null) {
             throw new IllegalStateException("an empty slot");
         }
@@ -215,8 +223,7 @@ public final class EventQueue {
             long time = far.firstTime();
             Object event = far.removeFirst();
             if (time >>> COARSE_BITS == coarseAt) {
-                put(fine, free, (int) (time >>> FINE_BITS) & MASK, time, event);
-                fineCount++;
+                putFine(time, event);
             } else {
                 putFirst((int) (time >>> COARSE_BITS) & MASK, time, event);
                 coarseCount++;
@@ -227,8 +234,7 @@ public final class EventQueue {
             for (int i = 0; i < slot.count; i++) {
                 Object item = slot.items[i];
                 if (item != null) {
-                    put(fine, free, (int) (slot.times[i] >>> FINE_BITS) & MASK, slot.times[i], item);
-                    fineCount++;
+                    putFine(slot.times[i], item);
                 }
                 slot.items[i] = null;
             }

@@ -392,6 +392,9 @@ final class NatDevice {
 
     /** Tracks a TCP segment that may open or close a connection between an internal and a remote endpoint. */
     void trackTcp(long nowNs, Endpoint inner, Endpoint remote, PacketType passage, boolean outward) {
+        if (passage == PacketType.DATAGRAM || passage == PacketType.SEGMENT) {
+            return;
+        }
         Mapping mapping = moved.get(new MappingKey(inner, remote.ip(), remote.port()));
         mapping = mapping == null ? byKey.get(keyOf(inner, remote)) : mapping;
         Filter filter = mapping == null ? null : mapping.filters.get(filterOf(remote));
@@ -399,9 +402,7 @@ final class NatDevice {
             return;
         }
         switch (passage) {
-            case DATAGRAM, SEGMENT -> {
-                return;
-            }
+            case DATAGRAM, SEGMENT -> {}
             case SYN -> {
                 filter.finishedOut = false;
                 filter.finishedIn = false;

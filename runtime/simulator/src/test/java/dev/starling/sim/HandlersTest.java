@@ -9,6 +9,7 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.CountDownLatch;
+import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.atomic.AtomicInteger;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Tag;
@@ -154,6 +155,34 @@ class HandlersTest {
                         .anyMatch(frame -> frame.getMethodName().equals("blockElsewhere")));
         impatient.close();
         assertThat(impatient.handlers()).isZero();
+    }
+
+    @Test
+    void a_runnable_handler_may_exceed_the_watchdog_timeout() {
+        HandlerScheduler impatient = new HandlerScheduler(simulator.time(), Duration.ofMillis(200));
+        impatient.spawn("slow", () -> {
+            long endNs = System.nanoTime() + Duration.ofMillis(400).toNanos();
+            while (System.nanoTime() - endNs < 0) {
+                Thread.onSpinWait();
+            }
+        });
+        assertThat(impatient.drive(() -> simulator.runUntil(() -> impatient.handlers() == 0, Duration.ofSeconds(1))))
+                .isTrue();
+        impatient.close();
+    }
+
+    @Test
+    void a_handler_in_an_endless_loop_is_reported() {
+        HandlerScheduler impatient = new HandlerScheduler(simulator.time(), Duration.ofMillis(4));
+        AtomicBoolean stop = new AtomicBoolean();
+        impatient.spawn("endless", () -> {
+            while (!stop.get()) {
+                Thread.onSpinWait();
+            }
+        });
+        assertThatThrownBy(() -> simulator.run(Duration.ofSeconds(1))).hasMessageContaining("endless");
+        stop.set(true);
+        impatient.close();
     }
 
     private static void blockElsewhere(CountDownLatch latch) {

@@ -46,6 +46,10 @@ record Exemption(String name, Forbidden forbidden, String reason) {
                     Forbidden.THREADS,
                     "marks the threads that may use caches; no result depends on it"),
             new Exemption(
+                    "identity.PasswordSeal",
+                    Forbidden.THREADS,
+                    "threads share a spare cipher; no result depends on it"),
+            new Exemption(
                     "identity.CurveProvider",
                     Forbidden.THREADS,
                     "all threads share a count and checked keys: no outcome depends on either"),

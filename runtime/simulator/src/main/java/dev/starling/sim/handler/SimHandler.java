@@ -3,6 +3,7 @@ package dev.starling.sim.handler;
 import dev.starling.identity.simulation.SimulationScope;
 import dev.starling.sim.time.ExecutionContext;
 import dev.starling.sim.time.SimProcess;
+import java.time.Duration;
 import java.util.concurrent.locks.LockSupport;
 import org.jspecify.annotations.Nullable;
 
@@ -26,6 +27,7 @@ public final class SimHandler {
     private volatile boolean running;
     private volatile boolean ended;
     private volatile boolean overdue;
+    private volatile Duration overdueAfter = Duration.ZERO;
     private boolean started;
     private boolean interruptRequested;
     private Runnable onEnd = () -> {};
@@ -164,17 +166,29 @@ public final class SimHandler {
     private IllegalStateException blockedElsewhere() {
         IllegalStateException stuck =
                 new IllegalStateException("the handler \"" + name() + "\" blocked the simulation for "
-                        + scheduler.watchdog().timeout().toMillis()
+                        + overdueAfter.toMillis()
                         + " ms of real time; in a simulation, handlers must wait"
                         + " only through Starling's methods, such as World.sleep");
         stuck.setStackTrace(thread.getStackTrace());
         return stuck;
     }
 
-    /** Called by the watchdog to make the event loop stop waiting for this handler. */
-    public void markOverdue() {
-        overdue = true;
-        LockSupport.unpark(loop);
+    /** Returns whether this handler has the turn but waits for something other than the simulator or a processor. */
+    boolean isBlockedElsewhere() {
+        return switch (thread.getState()) {
+            // A platform thread that has been given the turn appears parked until the kernel schedules it.
+            case BLOCKED, WAITING, TIMED_WAITING -> running && !equals(LockSupport.getBlocker(thread));
+            case NEW, RUNNABLE, TERMINATED -> false;
+        };
+    }
+
+    /** Called by the watchdog to make the event loop stop waiting for this handler, unless it has yielded meanwhile. */
+    void markOverdue(Duration after) {
+        if (running) {
+            overdueAfter = after;
+            overdue = true;
+            LockSupport.unpark(loop);
+        }
     }
 
     private void yieldToLoop() {

@@ -59,7 +59,7 @@ public final class VirtualWaitPoint implements WaitPoint {
     @Override
     public void signal() {
         time.context().checkThread();
-        for (SimHandler handler : List.copyOf(waiting)) {
+        for (SimHandler handler : waiting) {
             time.at(time.nowNs(), () -> wake(handler));
         }
     }
