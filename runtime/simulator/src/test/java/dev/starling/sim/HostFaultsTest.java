@@ -97,9 +97,9 @@ class HostFaultsTest {
     @Test
     void data_that_is_written_during_a_short_outage_arrives_after_it() {
         Stream stream = openLoggedStream();
-        laptop.disconnect(SECOND.multipliedBy(2));
+        laptop.disconnect(SECOND.dividedBy(4));
         stream.write(new byte[1]);
-        world.run(SECOND.multipliedBy(2));
+        world.run(SECOND.dividedBy(4));
         assertThat(log).isEmpty();
         world.run(SECOND.multipliedBy(5));
         assertThat(log).containsExactly("byte");
