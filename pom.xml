@@ -36,6 +36,7 @@
     <module>protocols/overlays</module>
     <module>features/net</module>
     <module>features/seed</module>
+    <module>features/inspector</module>
     <module>dist/library</module>
     <module>runtime/micrometer</module>
     <module>dist/bom</module>
@@ -185,6 +186,11 @@
       <dependency>
         <groupId>dev.starling</groupId>
         <artifactId>starling-services</artifactId>
+        <version>${project.version}</version>
+      </dependency>
+      <dependency>
+        <groupId>dev.starling</groupId>
+        <artifactId>starling-inspector</artifactId>
         <version>${project.version}</version>
       </dependency>
       <dependency>

@@ -83,6 +83,11 @@
       </dependency>
       <dependency>
         <groupId>dev.starling</groupId>
+        <artifactId>starling-inspector</artifactId>
+        <version>${project.version}</version>
+      </dependency>
+      <dependency>
+        <groupId>dev.starling</groupId>
         <artifactId>starling-ipfs</artifactId>
         <version>${project.version}</version>
       </dependency>

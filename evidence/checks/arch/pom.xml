@@ -25,6 +25,10 @@
     </dependency>
     <dependency>
       <groupId>dev.starling</groupId>
+      <artifactId>starling-inspector</artifactId>
+    </dependency>
+    <dependency>
+      <groupId>dev.starling</groupId>
       <artifactId>starling-webrtc</artifactId>
     </dependency>
     <dependency>

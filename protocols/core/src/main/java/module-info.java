@@ -37,6 +37,7 @@ module dev.starling.core {
             dev.starling.bittorrent,
             dev.starling.documents,
             dev.starling.host,
+            dev.starling.inspector,
             dev.starling.ipfs,
             dev.starling.lab,
             dev.starling.libp2p,

@@ -56,6 +56,8 @@ module dev.starling.host {
             dev.starling.sockets;
     exports dev.starling.peer.names to
             dev.starling.webrtc;
+    exports dev.starling.peer.observe to
+            dev.starling.inspector;
     exports dev.starling.peer.protocol;
     exports dev.starling.peer.proxy to
             dev.starling.sockets,

@@ -9,6 +9,7 @@ module dev.starling.testbed {
     requires transitive dev.starling.sim;
     requires transitive dev.starling.trace;
     requires transitive dev.starling.net;
+    requires dev.starling.inspector;
     requires tools.jackson.core;
     requires tools.jackson.databind;
     requires tools.jackson.dataformat.yaml;

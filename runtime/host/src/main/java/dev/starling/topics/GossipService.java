@@ -22,6 +22,7 @@ import dev.starling.peer.Pending;
 import dev.starling.peer.Subscription;
 import dev.starling.peer.link.LinkLoop;
 import dev.starling.peer.link.LoopEnv;
+import dev.starling.peer.observe.PeerObservers;
 import dev.starling.peer.protocol.HostConnection;
 import dev.starling.peer.protocol.HostProtocol;
 import dev.starling.peer.protocol.Inbox;
@@ -59,6 +60,7 @@ final class GossipService implements HostProtocol, OutboundStream.Listener, Inbo
     private static final Duration INSPECT_TIMEOUT = Duration.ofSeconds(5);
 
     private final ProtocolHost host;
+    private final PeerObservers observers;
     private final LinkLoop home;
     private final GossipConfig config;
     private final GossipMachine machine;
@@ -83,6 +85,7 @@ final class GossipService implements HostProtocol, OutboundStream.Listener, Inbo
     GossipService(ProtocolHost host, GossipConfig config) {
         this.host = host;
         this.config = config;
+        observers = host instanceof PeerObservers.Source source ? source.observers() : new PeerObservers();
         home = host.eventLoop();
         machine = new GossipMachine(host.identity(), config);
         env = new LoopEnv<>(home, outputs::add);
@@ -316,6 +319,7 @@ final class GossipService implements HostProtocol, OutboundStream.Listener, Inbo
     // ---- machine outputs
 
     private void perform(GossipOutput output) {
+        observers.gossipOutput(output);
         switch (output) {
             case GossipOutput.Send(List<PeerId> to, Bytes frame, GossipOutput.Weight weight) -> {
                 for (PeerId peer : to) {
@@ -426,6 +430,7 @@ final class GossipService implements HostProtocol, OutboundStream.Listener, Inbo
     Pending<Sent> publish(String topic, Bytes message) {
         Pending<Sent> sent = host.pending();
         long token = tokens.incrementAndGet();
+        observers.topicPublish(token, topic, message);
         home.execute(() -> {
             publishing.put(token, sent);
             feed(new GossipInput.Publish(token, topic, message));

@@ -65,6 +65,7 @@ public final class SimulatedWorld implements World {
     private boolean endAsked;
     private final RandomGenerator identities;
     private final RandomGenerator random;
+    private final List<Consumer<Peer>> peerListeners = new ArrayList<>();
     private final PeerPlacement placement;
     private final Map<Peer, OpenPeer> peers = new LinkedHashMap<>();
 
@@ -322,7 +323,14 @@ public final class SimulatedWorld implements World {
         // Create the peer's node now, even if it has no sockets yet.
         driver.node();
         peers.put(host.peer(), new OpenPeer(driver, identity, options));
+        List.copyOf(peerListeners).forEach(listener -> listener.accept(host.peer()));
         return host.peer();
+    }
+
+    /** Calls a listener, which must not block, with each open peer, and later with each peer that opens or restarts. */
+    public void onPeer(Consumer<Peer> listener) {
+        peerListeners.add(listener);
+        List.copyOf(peers.keySet()).forEach(listener);
     }
 
     /** Opens {@code count} peers with new identities. The callback configures each of them. */

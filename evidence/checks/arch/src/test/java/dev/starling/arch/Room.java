@@ -25,6 +25,8 @@ enum Room {
     SIM,
     TRACE("*"),
     MICROMETER("io.micrometer"),
+    /** The web page of an application's peers. */
+    INSPECTOR("tools.jackson.core"),
     PROGRAMS,
     /** Chat rooms, and rooms for browsers over WebRTC. */
     CHAT,
@@ -80,9 +82,10 @@ enum Room {
             case PROGRAMS -> EnumSet.of(PEER, OVERLAYS, COMPUTE, PROTOCOLS, CORE);
             case NODE -> EnumSet.of(NET, PROGRAMS, COMPUTE, PEER, PROTOCOLS, CORE);
             case SEED -> EnumSet.of(NET, PEER, PROTOCOLS, CORE);
+            case INSPECTOR -> EnumSet.of(NET, SIM, PEER, PROTOCOLS, CORE);
             case LAB -> EnumSet.of(SIM, OVERLAYS, PROTOCOLS, CORE);
             case CLUSTER -> EnumSet.of(LAB, CORE);
-            case TESTBED -> EnumSet.of(PROGRAMS, LAB, SIM, NET, PEER, OVERLAYS, TRACE, PROTOCOLS, CORE);
+            case TESTBED -> EnumSet.of(INSPECTOR, PROGRAMS, LAB, SIM, NET, PEER, OVERLAYS, TRACE, PROTOCOLS, CORE);
             // Each world in one class only, which another rule checks.
             case APPS ->
                 EnumSet.of(

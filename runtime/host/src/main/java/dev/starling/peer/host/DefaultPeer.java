@@ -24,6 +24,8 @@ import dev.starling.peer.libp2p.HostOptions;
 import dev.starling.peer.libp2p.Libp2pHost;
 import dev.starling.peer.listen.StartupHook;
 import dev.starling.peer.names.RepeatedLookup;
+import dev.starling.peer.observe.ObservedDriver;
+import dev.starling.peer.observe.PeerObservers;
 import dev.starling.peer.protocol.ProtocolHost;
 import dev.starling.peer.srp.SrpHost;
 import dev.starling.srp.ClusterKeys;
@@ -43,14 +45,14 @@ import org.jspecify.annotations.Nullable;
  * The implementation of {@link Peer}. It combines an identity with the SRP and libp2p stacks, and reaches its world
  * only through a {@link WorldDriver}.
  */
-final class DefaultPeer implements Peer, ProtocolHost.Composable {
+final class DefaultPeer implements Peer, ProtocolHost.Composable, PeerObservers.Source {
     private static final int LABEL_DIGITS = 8;
     private static final String AGENT = "starling/0.1";
     private static final Duration CONNECT_WAIT = Duration.ofSeconds(30);
 
     private final Identity identity;
     private final PeerOptions options;
-    private final WorldDriver driver;
+    private final ObservedDriver driver;
     private final Bytes id;
     /** Null if the Stream Relay Protocol is disabled. */
     private final @Nullable SrpHost srp;
@@ -68,9 +70,9 @@ final class DefaultPeer implements Peer, ProtocolHost.Composable {
     DefaultPeer(Identity identity, PeerOptions options, WorldDriver driver) {
         this.identity = identity;
         this.options = options;
-        this.driver = driver;
+        this.driver = ObservedDriver.of(driver);
         id = identity.srpId();
-        srp = options.isSrpEnabled() ? new SrpHost(identity, label(), options, driver) : null;
+        srp = options.isSrpEnabled() ? new SrpHost(identity, label(), options, this.driver) : null;
     }
 
     /** Returns the SRP host, if that protocol is enabled. */
@@ -90,6 +92,11 @@ final class DefaultPeer implements Peer, ProtocolHost.Composable {
         return new PeerException(
                 PeerException.Code.UNSUPPORTED,
                 "peer " + label() + " was opened without the Stream Relay Protocol; leave out the option srp(false)");
+    }
+
+    @Override
+    public PeerObservers observers() {
+        return driver.observers();
     }
 
     @Override
@@ -321,6 +328,7 @@ final class DefaultPeer implements Peer, ProtocolHost.Composable {
     void closed(String reason) {
         if (closedBecause == null) {
             closedBecause = reason;
+            observers().closed(reason);
             withSrp().ifPresent(present -> present.closed(reason));
         }
     }

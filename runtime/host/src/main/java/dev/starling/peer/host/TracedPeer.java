@@ -20,6 +20,7 @@ import dev.starling.peer.Stream;
 import dev.starling.peer.StreamHandler;
 import dev.starling.peer.Subscription;
 import dev.starling.peer.Traced;
+import dev.starling.peer.observe.PeerObservers;
 import dev.starling.peer.protocol.ProtocolHost;
 import dev.starling.srp.ClusterKeys;
 import java.time.Duration;
@@ -37,7 +38,7 @@ import org.jspecify.annotations.Nullable;
  * A decorator that records a peer's dials and streams as spans. All stream tracing is in this layer, so a peer without
  * tracing pays nothing for it.
  */
-final class TracedPeer implements Peer, ProtocolHost.Composable {
+final class TracedPeer implements Peer, ProtocolHost.Composable, PeerObservers.Source {
     private final DefaultPeer peer;
     private final Tracing tracing;
     private final Map<String, StreamHandler> handlers = new ConcurrentHashMap<>();
@@ -50,6 +51,11 @@ final class TracedPeer implements Peer, ProtocolHost.Composable {
 
     static Peer of(DefaultPeer peer, Tracing tracing) {
         return new TracedPeer(peer, tracing);
+    }
+
+    @Override
+    public PeerObservers observers() {
+        return peer.observers();
     }
 
     @Override

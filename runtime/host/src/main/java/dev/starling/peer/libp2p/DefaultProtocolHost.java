@@ -24,6 +24,7 @@ import dev.starling.peer.link.Listening;
 import dev.starling.peer.link.TextLink;
 import dev.starling.peer.names.NameService;
 import dev.starling.peer.names.RepeatedLookup;
+import dev.starling.peer.observe.PeerObservers;
 import dev.starling.peer.protocol.DatagramDoor;
 import dev.starling.peer.protocol.HostConnection;
 import dev.starling.peer.protocol.HostProtocol;
@@ -49,7 +50,18 @@ record DefaultProtocolHost(
         TransportRegistry links,
         WorldDriver driver,
         SwarmDriver swarm)
-        implements ProtocolHost, ProxyDialer, BootstrapStatus, NameService, HandlerFailures, HeapBudgets.Source {
+        implements ProtocolHost,
+                ProxyDialer,
+                BootstrapStatus,
+                NameService,
+                HandlerFailures,
+                HeapBudgets.Source,
+                PeerObservers.Source {
+    @Override
+    public PeerObservers observers() {
+        return host.observers();
+    }
+
     @Override
     public HeapBudgets budgets() {
         return host.budgets();

@@ -142,6 +142,7 @@ final class HostedConnection implements HostConnection, LinkHandler {
         handling = true;
         try {
             for (ConnectionInput next = input; next != null; next = later.poll()) {
+                host.observers().connectionInput(this, next);
                 machine.handle(next, env.refreshTime());
             }
         } finally {
@@ -256,6 +257,7 @@ final class HostedConnection implements HostConnection, LinkHandler {
     }
 
     private void out(ConnectionOutput output) {
+        host.observers().connectionOutput(this, output);
         switch (output) {
             case ConnectionOutput.Down(ByteBuffer data) -> writer.write(data);
             case ConnectionOutput.Ready(Secured channel, String id) -> {
@@ -330,6 +332,7 @@ final class HostedConnection implements HostConnection, LinkHandler {
         closeReason = lost == 0 ? reason : reason + "; " + lost + " bytes that were written have not been delivered";
         over = true;
         open = false;
+        host.observers().connectionEnded(this, code, closeReason);
         streams.connectionClosed(code, closeReason);
         remoteIdentify.failIfMissing(PeerException.Code.CLOSED, "the connection is closed: " + closeReason);
         host.undelivered(lost);
@@ -515,7 +518,9 @@ final class HostedConnection implements HostConnection, LinkHandler {
         if (direct != null) {
             return direct.open(timeout, protocols);
         }
-        return PendingStreamOpens.await(() -> requestStream(list), loop(), list, timeout);
+        HostedStream stream = PendingStreamOpens.await(() -> requestStream(list), loop(), list, timeout);
+        host.observers().streamOpened(this, stream.number());
+        return stream;
     }
 
     private Pending<HostedStream> requestStream(List<String> list) {

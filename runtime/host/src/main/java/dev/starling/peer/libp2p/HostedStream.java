@@ -77,6 +77,10 @@ final class HostedStream implements Stream, StreamListener, OutgoingMessage.Sour
         writable = connection.host().waitPoint();
     }
 
+    long number() {
+        return number;
+    }
+
     boolean outbound() {
         return outbound;
     }

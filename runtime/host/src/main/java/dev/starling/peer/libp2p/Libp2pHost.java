@@ -28,6 +28,8 @@ import dev.starling.peer.link.Listening;
 import dev.starling.peer.link.LocalDiscovery;
 import dev.starling.peer.listen.OnDemandListener;
 import dev.starling.peer.listen.OptionalListeners;
+import dev.starling.peer.observe.ObservedDriver;
+import dev.starling.peer.observe.PeerObservers;
 import dev.starling.peer.protocol.DatagramDoor;
 import dev.starling.peer.protocol.HostProtocol;
 import dev.starling.peer.protocol.ProtocolHost;
@@ -61,7 +63,7 @@ public final class Libp2pHost implements AutoCloseable {
     private static final List<String> SECURITY = List.of("noise", "tls");
 
     private final HostOptions options;
-    private final WorldDriver driver;
+    private final ObservedDriver driver;
     private final HeapBudgets budgets;
     private final TransportRegistry links;
     private final ProtocolRegistry protocols;
@@ -93,7 +95,7 @@ public final class Libp2pHost implements AutoCloseable {
                             + options.peerOptions().security());
         }
         this.options = options;
-        this.driver = driver;
+        this.driver = ObservedDriver.of(driver);
         PathDelay delay = options.peerOptions().pathDelay();
         LinkDriver world = driver.links();
         budgets = HeapBudgets.of(world);
@@ -132,6 +134,10 @@ public final class Libp2pHost implements AutoCloseable {
         } catch (PeerException alreadyHandled) {
             count("protocol-left-to-the-application");
         }
+    }
+
+    PeerObservers observers() {
+        return driver.observers();
     }
 
     HeapBudgets budgets() {

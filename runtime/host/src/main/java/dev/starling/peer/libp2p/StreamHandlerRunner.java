@@ -4,6 +4,7 @@ import dev.starling.peer.PeerException;
 import dev.starling.peer.StreamHandler;
 import dev.starling.peer.host.WaitPoint;
 import dev.starling.peer.host.WorldDriver;
+import dev.starling.peer.observe.PeerObservers;
 import java.time.Duration;
 import java.util.Locale;
 import java.util.concurrent.atomic.AtomicInteger;
@@ -42,7 +43,7 @@ final class StreamHandlerRunner {
 
     private void run(HostedStream stream, StreamHandler handler) {
         try {
-            handler.serve(stream);
+            serveObserved(stream, handler);
             if (stream.isClosing()) {
                 stream.end();
             } else {
@@ -59,6 +60,19 @@ final class StreamHandlerRunner {
             stream.reset();
             counter.accept("handler-failed");
             failures.report("the handler of " + stream.protocol(), e);
+        }
+    }
+
+    private static void serveObserved(HostedStream stream, StreamHandler handler) throws Exception {
+        PeerObservers observers = stream.connection().host().observers();
+        observers.handlerStarted(stream.connection(), stream.number());
+        try {
+            handler.serve(stream);
+        } catch (Exception e) {
+            observers.handlerFailed(e);
+            throw e;
+        } finally {
+            observers.handlerEnded();
         }
     }
 

@@ -138,6 +138,7 @@ final class SwarmDriver implements ConnectionLifecycleListener {
         handling = true;
         try {
             for (SwarmInput next = later.poll(); next != null; next = later.poll()) {
+                host.observers().swarmInput(next);
                 machine.handle(next, env.refreshTime());
             }
         } finally {
@@ -156,6 +157,7 @@ final class SwarmDriver implements ConnectionLifecycleListener {
     }
 
     private void out(SwarmOutput output) {
+        host.observers().swarmOutput(output);
         switch (output) {
             case SwarmOutput.Dial(long link, Multiaddr address, Optional<PeerId> expected) ->
                 dial(new Attempt(

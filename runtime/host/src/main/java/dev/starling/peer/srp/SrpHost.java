@@ -26,6 +26,7 @@ import dev.starling.peer.host.WorldDriver;
 import dev.starling.peer.link.DatagramJob;
 import dev.starling.peer.link.DatagramRun;
 import dev.starling.peer.link.LocalNetwork;
+import dev.starling.peer.observe.ObservedDriver;
 import dev.starling.peer.protocol.DatagramDoor;
 import dev.starling.srp.ClusterKeys;
 import dev.starling.srp.NatType;
@@ -59,7 +60,7 @@ public final class SrpHost {
     private final Identity identity;
     private final String label;
     private final PeerOptions options;
-    private final WorldDriver driver;
+    private final ObservedDriver driver;
     private final SrpMachine machine;
     private final @Nullable PeerStore store;
     private final SrpStatePersister persister;
@@ -84,7 +85,7 @@ public final class SrpHost {
     private volatile @Nullable String closedBecause;
 
     /** Creates the host without starting it. */
-    public SrpHost(Identity identity, String label, PeerOptions options, WorldDriver driver) {
+    public SrpHost(Identity identity, String label, PeerOptions options, ObservedDriver driver) {
         this.identity = identity;
         this.label = label;
         this.options = options;
@@ -100,7 +101,7 @@ public final class SrpHost {
         spans = options.tracing().on() ? new PacketTracer(options.tracing(), label, identity.srpId()) : null;
         ready = new Pending<>(driver.waitPoint());
         linksChanged = driver.waitPoint();
-        running = LegacyDriverAdapter.of(driver);
+        running = LegacyDriverAdapter.of(driver.world());
     }
 
     /**
@@ -225,6 +226,7 @@ public final class SrpHost {
         if (reason != null) {
             throw new PeerException(PeerException.Code.CLOSED, "peer " + label + " is closed: " + reason);
         }
+        driver.observers().srpCommand(command);
         if (!run().command(command)) {
             throw new PeerException(
                     PeerException.Code.BUSY, "the command queue of peer " + label + " is full; try again later");
@@ -381,6 +383,7 @@ public final class SrpHost {
 
     /** Handles an event of the machine. Runs on the machine's event loop and must not block. */
     public void onEvent(SrpEvent event) {
+        driver.observers().srpEvent(event);
         persister.onEvent(event);
         deliveryLog.onEvent(event);
         switch (event) {
@@ -410,8 +413,13 @@ public final class SrpHost {
     }
 
     private void traced(SrpEvent.Stored stored) {
+        Endpoint from = stored.from();
+        if (from != null && !driver.observers().isEmpty()) {
+            machine.idAt(from)
+                    .ifPresent(id ->
+                            driver.observers().srpPacketStored(stored.packet().packetId(), id));
+        }
         if (spans != null) {
-            Endpoint from = stored.from();
             spans.stored(
                     stored.packet(), from == null ? null : machine.idAt(from).orElse(null));
         }

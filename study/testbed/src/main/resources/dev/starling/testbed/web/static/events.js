@@ -1,10 +1,11 @@
 // The events of the space–time diagram, in typed arrays for 100,000 messages and more. The oldest are evicted first.
+import { SENT, RECEIVED, LOST } from './draw-spacetime.js';
 
 const MAX = 150_000;
 
 const ARRAYS = ['sent', 'end', 'from', 'to', 'kind', 'state', 'bytes', 'why'];
 
-export const SENT = 0, RECEIVED = 1, LOST = 2;
+export { SENT, RECEIVED, LOST };
 
 export class Events {
   constructor() {

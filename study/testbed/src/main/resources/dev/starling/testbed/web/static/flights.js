@@ -76,35 +76,3 @@ export function paintSpecks(context, screen, flights) {
     }
   }
 }
-
-export function paintDots(context, screen, flights) {
-  context.lineWidth = 1.6;
-  for (const flight of flights) {
-    const [one, other] = [screen(flight.from), screen(flight.to)];
-    if (one && other) {
-      paintDot(context, one, other, flight);
-    }
-  }
-  context.globalAlpha = 1;
-}
-
-function paintDot(context, one, other, { kind, lost, share }) {
-  const way = lost ? Math.min(share, .5) : share;
-  const x = one.x + (other.x - one.x) * way;
-  const y = one.y + (other.y - one.y) * way;
-  context.globalAlpha = lost && share > .5 ? 2 * (1 - share) : Math.min(1, 4 * (1 - share) + .2);
-  context.strokeStyle = context.fillStyle = lost ? colour('bad') : kindColour(kind);
-  const back = Math.max(0, way - .12);
-  context.beginPath();
-  context.moveTo(one.x + (other.x - one.x) * back, one.y + (other.y - one.y) * back);
-  context.lineTo(x, y);
-  context.stroke();
-  context.beginPath();
-  if (lost && share > .5) {
-    context.moveTo(x - 5, y - 5); context.lineTo(x + 5, y + 5); context.moveTo(x + 5, y - 5); context.lineTo(x - 5, y + 5);
-    context.stroke();
-  } else {
-    context.arc(x, y, 3.2, 0, 2 * Math.PI);
-    context.fill();
-  }
-}

@@ -3,46 +3,17 @@
 import { store, nameOf } from './store.js';
 import { colour } from './colours.js';
 import { colourOf } from './words.js';
+import { letters, strokeLinks, below, shape, paintDead } from './draw-network.js';
 
 const CUTS_MAX = 150;
 /** Above this number of peers, individual peers are drawn simplified. */
 export const CROWD = 300;
-/** Below this radius, a circle looks like a square. */
-const ROUND = 2.5;
-
-export const letters = ({ hall }, size, weight = '') => `${weight} ${hall ? 1.8 * size : size}px system-ui, sans-serif`.trim();
 
 /** Returns the radius of a peer. In small networks, the layout prevents overlaps. */
 export function radius({ scale, hall }) {
   const most = hall ? 24 : 13;
   const count = store.peers.size;
   return Math.max(1.2, Math.min(most, count <= CROWD ? 8 * scale : (count > 3000 ? 3 : 4.5) * Math.sqrt(scale) * (hall ? 1.4 : 1)));
-}
-
-export function strokeLinks(context, { screen, width, height }, links, style, thickness, dash = []) {
-  context.strokeStyle = style;
-  context.lineWidth = thickness;
-  context.setLineDash(dash);
-  // Stroke wide lines individually, because computing their intersections within one path is slow.
-  const atOnce = thickness > 1 ? 1 : 500;
-  let count = 0;
-  context.beginPath();
-  for (const [one, other] of links) {
-    const from = screen(one);
-    const to = screen(other);
-    if (!from || !to || Math.max(from.x, to.x) < 0 || Math.min(from.x, to.x) > width
-      || Math.max(from.y, to.y) < 0 || Math.min(from.y, to.y) > height) {
-      continue;
-    }
-    context.moveTo(from.x, from.y);
-    context.lineTo(to.x, to.y);
-    if (++count % atOnce === 0) {
-      context.stroke();
-      context.beginPath();
-    }
-  }
-  context.stroke();
-  context.setLineDash([]);
 }
 
 export function paintLinks(context, scene) {
@@ -72,30 +43,11 @@ export function paintGhosts(context, scene, numbers) {
   const r = radius(scene);
   for (const number of numbers) {
     const { x, y } = scene.screen(number);
-    context.fillStyle = colour('ground');
-    context.beginPath();
-    context.arc(x, y, r, 0, 2 * Math.PI);
-    context.fill();
-    context.strokeStyle = colourOf('dead');
-    context.lineWidth = Math.max(1.4, r / 4);
-    context.beginPath();
-    context.moveTo(x - r * .65, y - r * .65); context.lineTo(x + r * .65, y + r * .65);
-    context.moveTo(x + r * .65, y - r * .65); context.lineTo(x - r * .65, y + r * .65);
-    context.stroke();
+    paintDead(context, { x, y }, r, colourOf('dead'));
     if (r > 5) {
       below(context, scene, { x, y: y + r }, `${number < 0 ? nameOf(number) : number} †`, colourOf('dead'));
     }
   }
-}
-
-function below(context, scene, { x, y }, text, style) {
-  context.font = letters(scene, 11);
-  context.textAlign = 'center';
-  context.strokeStyle = colour('ground');
-  context.lineWidth = 3;
-  context.fillStyle = style;
-  context.strokeText(text, x, y + (scene.hall ? 20 : 12));
-  context.fillText(text, x, y + (scene.hall ? 20 : 12));
 }
 
 /** @param groups the peers and seeds, by legend label */
@@ -129,26 +81,6 @@ function paintNumbers(context, r, peers) {
   context.textAlign = 'center';
   context.fillStyle = colour('on-peer');
   peers.forEach(([number, { x, y }]) => context.fillText(String(number), x, y + .36 * size));
-}
-
-function shape(context, { x, y }, r, seed) {
-  if (r < ROUND && !seed) {
-    const side = Math.round(1.8 * r);
-    context.fillRect(Math.round(x - side / 2), Math.round(y - side / 2), side, side);
-    return;
-  }
-  context.beginPath();
-  if (seed) {
-    const tip = Math.max(5, 1.35 * r);
-    context.moveTo(x, y - tip);
-    context.lineTo(x + tip, y);
-    context.lineTo(x, y + tip);
-    context.lineTo(x - tip, y);
-    context.closePath();
-  } else {
-    context.arc(x, y, r, 0, 2 * Math.PI);
-  }
-  context.fill();
 }
 
 export function paintRing(context, scene, number, style, label) {

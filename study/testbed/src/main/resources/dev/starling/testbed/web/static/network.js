@@ -4,10 +4,11 @@ import { colour } from './colours.js';
 import { look } from './api.js';
 import { way } from './spread.js';
 import { wordOf } from './words.js';
-import { fly, land, landsAt, inFlight, forgetFlights, flightsShown, paintDots, paintSpecks } from './flights.js';
+import { fly, land, landsAt, inFlight, forgetFlights, flightsShown, paintSpecks } from './flights.js';
 import { inHall } from './full-screen.js';
 import { showLegend, paintLegend } from './legend.js';
-import { CROWD, radius, strokeLinks, paintLinks, paintWay, paintGhosts, paintNodes, paintRing } from './network-paint.js';
+import { strokeLinks, paintDots } from './draw-network.js';
+import { CROWD, radius, paintLinks, paintWay, paintGhosts, paintNodes, paintRing } from './network-paint.js';
 
 const $ = id => document.getElementById(id);
 const still = $('net-still');

@@ -143,23 +143,3 @@ export function painted(svg, ground) {
   }
   return canvas;
 }
-
-/** Returns a function that places labels, from left to right, in the first free row. Labels that do not fit are omitted. */
-export function inRows(count) {
-  const ends = new Array(count).fill(-Infinity);
-  return (context, text, x, y) => {
-    const row = ends.findIndex(end => end < x);
-    if (row >= 0) {
-      context.textAlign = 'left';
-      context.fillText(text, x, y + 12 * row);
-      ends[row] = x + context.measureText(text).width + 6;
-    }
-  };
-}
-
-/** Returns the distance from a point to a line segment. */
-export function distanceToLine(px, py, x1, y1, x2, y2) {
-  const length = (x2 - x1) ** 2 + (y2 - y1) ** 2;
-  const share = length ? Math.max(0, Math.min(1, ((px - x1) * (x2 - x1) + (py - y1) * (y2 - y1)) / length)) : 0;
-  return Math.hypot(px - x1 - share * (x2 - x1), py - y1 - share * (y2 - y1));
-}

@@ -6,8 +6,9 @@ import { SENT, LOST } from './events.js';
 import { events, read } from './log.js';
 import { table, whileOpen } from './tables.js';
 import { select } from './network.js';
-import { distanceToLine } from './picture.js';
-import { LEFT, TOP, paintAxes, strokeArrows, paintMarks, paintChosen, paintCut } from './spacetime-paint.js';
+import { inHall } from './full-screen.js';
+import { TOP, paintAxes, strokeArrows, distanceToLine } from './draw-spacetime.js';
+import { LEFT, describeLane, paintMarks, paintChosen, paintCut } from './spacetime-paint.js';
 import { load as loadSnapshots, latest } from './snapshots.js';
 
 const $ = id => document.getElementById(id);
@@ -72,7 +73,7 @@ function makeLanes() {
 const x = timeNs => LEFT + (timeNs - t0) / (t1 - t0) * (size.w - LEFT - 10);
 const timeAt = px => t0 + (px - LEFT) / (size.w - LEFT - 10) * (t1 - t0);
 const y = lane => TOP + (lane - row0 + .5) * rowHeight;
-const scene = () => ({ x, y, size, t0, t1, lanes, laneOf, rowHeight });
+const scene = () => ({ x, y, size, t0, t1, lanes, laneOf, rowHeight, events, left: LEFT, hall: inHall() });
 
 const chosenSnapshot = () => latest().find(each => 's' + each.id === $('st-cut').value);
 
@@ -123,7 +124,7 @@ function draw() {
 export const picture = () => ({ width: size.w, height: size.h, paint: (context, dpr) => { context.setTransform(dpr, 0, 0, dpr, 0, 0); paint(context); } });
 
 function paint(context) {
-  paintAxes(context, scene());
+  paintAxes(context, scene(), describeLane);
   context.save();
   context.beginPath();
   context.rect(LEFT, TOP - 4, size.w - LEFT, size.h - TOP + 4);

@@ -242,5 +242,4 @@ function cutOff(number) {
 export const nameOf = number => number < 0 ? 'seed ' + -number : 'peer ' + number;
 
 export const nodeOf = number => store.peers.get(number) ?? store.seeds.get(number);
-export const seconds = ns => (ns / 1e9).toFixed(3) + ' s';
-export const millis = value => value == null ? '–' : value >= 100 ? value.toFixed(0) + ' ms' : value.toFixed(2) + ' ms';
+export { seconds, millis } from './units.js';

@@ -3,6 +3,7 @@ import { store, live, onChange, millis, seconds, nameOf } from './store.js';
 import { get } from './api.js';
 import { choose } from './spread.js';
 import { table, element, counted } from './tables.js';
+import { drawWaterfall } from './draw-trace.js';
 
 const $ = id => document.getElementById(id);
 const BARS_MAX = 400;
@@ -157,27 +158,9 @@ function draw(spans) {
 /** Replaces the negative numbers of seeds with their names. */
 const what = node => node.data.name.replace(/-\d+/g, seed => nameOf(Number(seed)));
 
-const label = (node, left) => `${nameOf(node.data.peer).replace('peer ', '')} · ${what(node)}`.slice(0, Math.floor((left - 9 * Math.min(node.depth, 8)) / 6.2));
-
 function waterfall(ordered, start, end, width) {
-  const rows = ordered.slice(0, BARS_MAX);
-  const left = width > 600 ? 240 : 186; // The x position at which the bars start, after their labels.
-  const x = d3.scaleLinear([0, (end - start) / 1e6 || 1], [left, width - 70]);
-  const svg = d3.create('svg').attr('class', 'bars').attr('role', 'img').attr('aria-label', 'Waterfall; the table below has the same')
-    .attr('width', width).attr('height', 30 + rows.length * 19);
-  for (const tick of x.ticks(Math.min(6, Math.floor((width - 70 - left) / 60)))) {
-    svg.append('line').attr('class', 'grid').attr('x1', x(tick)).attr('x2', x(tick)).attr('y1', 20).attr('y2', 30 + rows.length * 19);
-    svg.append('text').attr('class', 'dim').attr('x', x(tick)).attr('y', 13).attr('text-anchor', 'middle').text(tick + ' ms');
-  }
-  const row = svg.selectAll('g').data(rows).join('g').attr('transform', (node, index) => `translate(0 ${26 + index * 19})`);
-  row.append('text').attr('x', node => Math.min(node.depth, 8) * 9).attr('y', 12).text(node => label(node, left));
-  row.append('rect').attr('class', node => node.data.failed ? 'span bad' : 'span').attr('rx', 3).attr('y', 3).attr('height', 11)
-    .attr('x', node => x((node.data.startNs - start) / 1e6))
-    .attr('width', node => Math.max(2, x(node.data.durationNs / 1e6) - x(0)));
-  row.append('text').attr('class', 'dim').attr('y', 12)
-    .attr('x', node => x((node.data.startNs + node.data.durationNs - start) / 1e6) + 5).text(node => millis(node.data.durationNs / 1e6));
-  row.append('title').text(node => Object.entries(node.data.attributes).map(([key, text]) => `${key}: ${text}`).join('\n'));
-  return wrap(svg, ordered.length > rows.length ? `the first ${rows.length} of ${ordered.length} spans` : '');
+  const rows = ordered.slice(0, BARS_MAX).map(node => ({ ...node.data, depth: node.depth, label: `${nameOf(node.data.peer).replace('peer ', '')} · ${what(node)}` }));
+  return wrap(d3.select(drawWaterfall(rows, start, end, width)), ordered.length > rows.length ? `the first ${rows.length} of ${ordered.length} spans` : '');
 }
 
 function tree(root, count, width, slow) {
