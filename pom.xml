@@ -37,6 +37,7 @@
     <module>features/net</module>
     <module>features/seed</module>
     <module>features/inspector</module>
+    <module>features/junit</module>
     <module>dist/library</module>
     <module>runtime/micrometer</module>
     <module>dist/bom</module>
@@ -191,6 +192,11 @@
       <dependency>
         <groupId>dev.starling</groupId>
         <artifactId>starling-inspector</artifactId>
+        <version>${project.version}</version>
+      </dependency>
+      <dependency>
+        <groupId>dev.starling</groupId>
+        <artifactId>starling-junit</artifactId>
         <version>${project.version}</version>
       </dependency>
       <dependency>

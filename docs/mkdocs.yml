@@ -16,6 +16,7 @@ nav:
       - docs/tutorials/two-peers.md
       - docs/tutorials/two-homes.md
       - docs/tutorials/simulated-test.md
+      - docs/tutorials/find-a-bug.md
       - docs/tutorials/write-a-protocol.md
   - Troubleshooting: docs/how-to/troubleshooting.md
   - RPC and HTTP: docs/how-to/http-and-rpc.md

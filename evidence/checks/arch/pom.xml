@@ -29,6 +29,10 @@
     </dependency>
     <dependency>
       <groupId>dev.starling</groupId>
+      <artifactId>starling-junit</artifactId>
+    </dependency>
+    <dependency>
+      <groupId>dev.starling</groupId>
       <artifactId>starling-webrtc</artifactId>
     </dependency>
     <dependency>
@@ -45,6 +49,12 @@
       <groupId>org.slf4j</groupId>
       <artifactId>slf4j-nop</artifactId>
       <version>2.0.17</version>
+      <scope>test</scope>
+    </dependency>
+    <dependency>
+      <groupId>org.junit.platform</groupId>
+      <artifactId>junit-platform-launcher</artifactId>
+      <version>${junit.version}</version>
       <scope>test</scope>
     </dependency>
   </dependencies>

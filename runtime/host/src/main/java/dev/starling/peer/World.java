@@ -69,7 +69,10 @@ public interface World extends AutoCloseable {
      */
     Identity newIdentity();
 
-    /** Returns the real or virtual time since this world was created. */
+    /**
+     * Returns the real or virtual time since this world was created, by the monotonic clock of the caller's machine. That clock may
+     * stop while the machine sleeps.
+     */
     Duration elapsed();
 
     /**

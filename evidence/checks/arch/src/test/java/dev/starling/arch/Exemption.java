@@ -85,6 +85,8 @@ record Exemption(String name, Forbidden forbidden, String reason) {
                     "trace.CollectorClient",
                     Forbidden.SOCKETS,
                     "posts spans that are over to the server that a user names; no peer speaks or waits there"),
+            new Exemption("junit.SimulationExtension", Forbidden.EXECUTORS, "runs separate worlds on all processors"),
+            new Exemption("junit.Campaign", Forbidden.EXECUTORS, "distributes seeds among those threads"),
             socketTypes("sim.disk.DiskChannel"),
             socketTypes("sim.disk.DiskProvider"),
             socketTypes("sockets.ConfigurableSocket"),

@@ -29,13 +29,22 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.TestFactory;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.platform.engine.discovery.DiscoverySelectors;
+import org.junit.platform.launcher.core.LauncherDiscoveryRequestBuilder;
+import org.junit.platform.launcher.core.LauncherFactory;
+import org.junit.platform.launcher.listeners.SummaryGeneratingListener;
 
 /**
- * Compiles and runs the Java code of the README, the tutorials and the how-to guides, as it stands on the page. A block is a whole class or
+ * Compiles and runs the Java code of the README, the tutorials and the how-to guides, as it stands on the page. A block is a whole class, a test method or
  * a method body. A {@code text} block after it is its expected output, and a comment "Compiled only" before it keeps it from running.
+ * If a {@code diff} block fixes a simulation test, the original must fail as the page says, and the fixed version must pass.
  */
 class ManualTest {
-    private record Example(String page, String name, String source, boolean runs, Optional<String> output) {}
+    private record Example(
+            String page, String name, String source, boolean runs, Optional<String> output, Optional<String> failure) {}
+
+    private static final Pattern DIFF = Pattern.compile("```diff\n((?:-.*\n)+)((?:\\+.*\n)+)```");
+    private static final Pattern FAILURE = Pattern.compile("Seed \\d+ failed at .*? s: (.*)");
 
     private static final Pattern BLOCK =
             Pattern.compile("(?s)(<!-- Compiled only[^>]*>\n)?```java\n(.*?)```(?:[^`#]*```text\n(.*?)```)?");
@@ -55,6 +64,7 @@ class ManualTest {
                     Path path = Path.of(arguments[0]);
                     %s
                 }
+                %s
             }
             """;
     private static final String IMPORTS = Stream.of(
@@ -62,6 +72,7 @@ class ManualTest {
                     "documents",
                     "http",
                     "ipfs",
+                    "junit",
                     "net",
                     "net.files",
                     "net.tunnel",
@@ -117,9 +128,31 @@ class ManualTest {
             Matcher declared = CLASS_NAME.matcher(code);
             boolean whole = declared.find();
             String name = whole ? declared.group(1) : "Example" + EXAMPLES.size();
-            String source = whole ? code : WRAPPER.formatted(IMPORTS, name, code);
+            String source = whole
+                    ? code
+                    : code.startsWith("@")
+                            ? WRAPPER.formatted(IMPORTS, name, "", code)
+                            : WRAPPER.formatted(IMPORTS, name, code, "");
+            Matcher diff = DIFF.matcher(Sources.read(page));
+            Optional<String> failure = Optional.empty();
+            if (diff.find()) {
+                String fixed = source.replace(
+                                diff.group(1).replaceAll("(?m)^-", ""),
+                                diff.group(2).replaceAll("(?m)^\\+", ""))
+                        .replace(name, "Fixed" + name);
+                EXAMPLES.add(new Example(Sources.name(page), "Fixed" + name, fixed, true, Optional.empty(), failure));
+                failure = FAILURE.matcher(Sources.read(page))
+                        .results()
+                        .map(match -> match.group(1))
+                        .findFirst();
+            }
             EXAMPLES.add(new Example(
-                    Sources.name(page), name, source, block.group(1) == null, Optional.ofNullable(block.group(3))));
+                    Sources.name(page),
+                    name,
+                    source,
+                    block.group(1) == null,
+                    Optional.ofNullable(block.group(3)),
+                    failure));
         }
     }
 
@@ -136,12 +169,14 @@ class ManualTest {
 
     @TestFactory
     @Tag("system")
-    Stream<DynamicTest> the_examples_on_real_sockets_run() {
+    Stream<DynamicTest> the_examples_with_real_sockets_or_many_seeds_run() {
         return tests(ManualTest::needsSystemTier);
     }
 
     private static boolean needsSystemTier(Example example) {
-        return example.source().contains("RealWorld.open()") && !example.page().equals("README.md");
+        return example.source().contains("@SimulationTest")
+                || (example.source().contains("RealWorld.open()")
+                        && !example.page().equals("README.md"));
     }
 
     private static Stream<DynamicTest> tests(Predicate<Example> selected) {
@@ -156,7 +191,12 @@ class ManualTest {
         URL[] classes = {folder.toUri().toURL()};
         try (URLClassLoader loader = new URLClassLoader(classes, ManualTest.class.getClassLoader())) {
             System.setOut(new PrintStream(printed, true, UTF_8));
-            invoke(loader.loadClass(example.name()));
+            Class<?> type = loader.loadClass(example.name());
+            if (example.source().contains("@SimulationTest")) {
+                simulate(type, example.failure());
+            } else {
+                invoke(type);
+            }
         } finally {
             System.setOut(original);
         }
@@ -177,5 +217,24 @@ class ManualTest {
             String[] arguments = {folder.resolve(type.getName() + "-state").toString()};
             type.getMethod("main", String[].class).invoke(null, (Object) arguments);
         }
+    }
+
+    private static void simulate(Class<?> type, Optional<String> failure) {
+        SummaryGeneratingListener listener = new SummaryGeneratingListener();
+        LauncherFactory.create()
+                .execute(
+                        LauncherDiscoveryRequestBuilder.request()
+                                .selectors(DiscoverySelectors.selectClass(type))
+                                .configurationParameter("starling.seeds", failure.isPresent() ? "50" : "10")
+                                .configurationParameter("starling.shrink-seconds", "0")
+                                .build(),
+                        listener);
+        List<String> messages = listener.getSummary().getFailures().stream()
+                .map(failed -> failed.getException().toString())
+                .toList();
+        assertThat(listener.getSummary().getTestsStartedCount()).isOne();
+        failure.ifPresentOrElse(
+                text -> assertThat(messages).singleElement().asString().contains(text),
+                () -> assertThat(messages).isEmpty());
     }
 }

@@ -27,6 +27,8 @@ enum Room {
     MICROMETER("io.micrometer"),
     /** The web page of an application's peers. */
     INSPECTOR("tools.jackson.core"),
+    /** The JUnit extension. */
+    JUNIT("org.junit", "org.opentest4j"),
     PROGRAMS,
     /** Chat rooms, and rooms for browsers over WebRTC. */
     CHAT,
@@ -82,6 +84,7 @@ enum Room {
             case PROGRAMS -> EnumSet.of(PEER, OVERLAYS, COMPUTE, PROTOCOLS, CORE);
             case NODE -> EnumSet.of(NET, PROGRAMS, COMPUTE, PEER, PROTOCOLS, CORE);
             case SEED -> EnumSet.of(NET, PEER, PROTOCOLS, CORE);
+            case JUNIT -> EnumSet.of(INSPECTOR, SEED, SIM, PEER, CORE);
             case INSPECTOR -> EnumSet.of(NET, SIM, PEER, PROTOCOLS, CORE);
             case LAB -> EnumSet.of(SIM, OVERLAYS, PROTOCOLS, CORE);
             case CLUSTER -> EnumSet.of(LAB, CORE);

@@ -1,0 +1,68 @@
+package dev.starling.junit;
+
+import dev.starling.sim.Simulator;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.SortedMap;
+import java.util.TreeMap;
+import java.util.function.BooleanSupplier;
+import org.jspecify.annotations.Nullable;
+import org.junit.jupiter.api.function.ThrowingSupplier;
+
+/** Evaluates the invariants and the coverage conditions of one run at a fixed interval of virtual time. */
+final class Checks {
+    static final Duration INTERVAL = Duration.ofMillis(100);
+
+    private final List<Runnable> periodic = new ArrayList<>();
+    private final SortedMap<String, Boolean> conditions = new TreeMap<>();
+    private @Nullable Violation violation;
+
+    void start(Simulator simulator, Runnable alsoEachTime) {
+        simulator.at(simulator.nowNs() + INTERVAL.toNanos(), () -> {
+            start(simulator, alsoEachTime);
+            alsoEachTime.run();
+            evaluate();
+        });
+    }
+
+    void stop() {
+        periodic.clear();
+        violation = null;
+    }
+
+    void invariant(String name, ThrowingSupplier<Boolean> check) {
+        String message = "the invariant \"" + name + "\" was violated";
+        periodic.add(() -> violation = violation == null ? attempt(message, check) : violation);
+    }
+
+    void poll(String name, BooleanSupplier condition) {
+        mark(name, false);
+        periodic.add(() -> conditions.computeIfPresent(name, (key, reached) -> reached || condition.getAsBoolean()));
+    }
+
+    void mark(String name, boolean reached) {
+        conditions.merge(name, reached, Boolean::logicalOr);
+    }
+
+    SortedMap<String, Boolean> conditions() {
+        return new TreeMap<>(conditions);
+    }
+
+    /** Throws the first violation, also if the test has caught it before. */
+    void evaluate() {
+        periodic.forEach(Runnable::run);
+        if (violation != null) {
+            throw violation;
+        }
+    }
+
+    /** Returns the violation if a check is false or throws. */
+    static @Nullable Violation attempt(String message, ThrowingSupplier<Boolean> check) {
+        try {
+            return check.get() ? null : new Violation(message, null);
+        } catch (Throwable thrown) {
+            return new Violation(message, thrown);
+        }
+    }
+}

@@ -1,0 +1,48 @@
+package dev.starling.junit;
+
+import java.util.Map;
+import java.util.Set;
+import java.util.SortedMap;
+import java.util.TreeMap;
+import java.util.stream.Collectors;
+
+/** Counts the runs that reached each fault and each condition. It is not thread-safe. */
+final class Coverage {
+    private final SortedMap<String, Long> effects = new TreeMap<>();
+    private final SortedMap<String, Long> conditions = new TreeMap<>();
+    long runs;
+    long failed;
+    long skipped;
+
+    Coverage(Set<FaultKind> kinds) {
+        kinds.forEach(kind -> effects.put(kind.code(), 0L));
+    }
+
+    void add(RunResult result) {
+        runs++;
+        failed += result.failure().isPresent() ? 1 : 0;
+        skipped += result.skipped() ? 1 : 0;
+        result.effects().forEach(effect -> effects.merge(effect, 1L, Long::sum));
+        result.conditions().forEach((name, reached) -> conditions.merge(name, reached ? 1L : 0L, Long::sum));
+    }
+
+    String counts() {
+        return (runs - failed - skipped) + " of " + runs + " runs passed"
+                + (skipped == 0 ? "" : ", " + skipped + " skipped by an assumption");
+    }
+
+    String details() {
+        return line("Runs in which a fault had an effect", effects, true)
+                + line("Faults that never had an effect", effects, false)
+                + line("Runs that reached a condition", conditions, true)
+                + line("Conditions that were NEVER reached", conditions, false);
+    }
+
+    private static String line(String title, Map<String, Long> counts, boolean reached) {
+        String list = counts.entrySet().stream()
+                .filter(entry -> (entry.getValue() > 0) == reached)
+                .map(entry -> entry.getKey() + (reached ? " (" + entry.getValue() + ")" : ""))
+                .collect(Collectors.joining(", "));
+        return list.isEmpty() ? "" : "\n  " + title + ": " + list;
+    }
+}

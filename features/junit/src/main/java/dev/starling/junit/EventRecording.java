@@ -1,0 +1,60 @@
+package dev.starling.junit;
+
+import dev.starling.sim.TraceHash;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Optional;
+import java.util.function.Supplier;
+
+/** The events of one run, for comparison with a second. Beyond a limit, only their hash is kept. */
+final class EventRecording implements TraceHash.Listener {
+    private static final int EVENTS_MAX = 500_000;
+    private static final int CONTEXT = 4;
+
+    private record Event(long timeNs, Supplier<String> description, long hash) {}
+
+    private final List<Event> events = new ArrayList<>();
+    private long total;
+
+    @Override
+    public void event(long timeNs, Supplier<String> description, long hash) {
+        total = 31 * (31 * total + timeNs) + hash;
+        if (events.size() < EVENTS_MAX) {
+            events.add(new Event(timeNs, description, total));
+        }
+    }
+
+    /** Describes the first event that differs, with the events before it, or returns empty if the runs are equal. */
+    Optional<String> firstDifference(EventRecording second) {
+        if (total == second.total) {
+            return Optional.empty();
+        }
+        int index = 0;
+        while (index < Math.min(events.size(), second.events.size())
+                && events.get(index).hash() == second.events.get(index).hash()) {
+            index++;
+        }
+        if (index == EVENTS_MAX) {
+            return Optional.of(
+                    "They differ after the first " + EVENTS_MAX + " events, which are all that is recorded.");
+        }
+        StringBuilder text = new StringBuilder("They first differ at event " + (index + 1) + ":");
+        for (int before = Math.max(0, index - CONTEXT); before < index; before++) {
+            text.append("\n  both runs ").append(line(before));
+        }
+        text.append("\n  first run ")
+                .append(line(index))
+                .append("\n  second run")
+                .append(second.line(index));
+        return Optional.of(text
+                + (line(index).equals(second.line(index)) ? ", with other content or a slightly different time" : ""));
+    }
+
+    private String line(int index) {
+        return index >= events.size()
+                ? "  the run has ended"
+                : RunLog.timed(
+                        events.get(index).timeNs() / 1_000_000,
+                        events.get(index).description().get());
+    }
+}

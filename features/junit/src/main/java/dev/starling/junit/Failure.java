@@ -1,0 +1,56 @@
+package dev.starling.junit;
+
+import java.util.Arrays;
+import java.util.List;
+import java.util.Objects;
+import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Why and when a run has failed.
+ *
+ * @param signature equal for two runs that fail in the same check or at the same place, so that shrinking stays with one bug
+ * @param repeatable false if the run is known not to be deterministic
+ */
+record Failure(String text, String signature, @Nullable Throwable cause, long timeMs, boolean repeatable) {
+    private static final int CAUSES_MAX = 20;
+    private static final List<String> FRAMEWORKS =
+            List.of("java.", "jdk.", "org.junit.", "org.assertj.", "org.hamcrest.", "kotlin.");
+
+    static Failure of(Throwable thrown, long timeMs) {
+        List<Throwable> chain = Stream.iterate(thrown, Objects::nonNull, Throwable::getCause)
+                .limit(CAUSES_MAX)
+                .toList();
+        Throwable top =
+                chain.stream().filter(Violation.class::isInstance).findFirst().orElse(thrown);
+        Throwable root = chain.getLast();
+        String place = Arrays.stream(root.getStackTrace())
+                .filter(frame -> FRAMEWORKS.stream().noneMatch(frame.getClassName()::startsWith))
+                .findFirst()
+                .map(StackTraceElement::toString)
+                .orElse("");
+        String signature =
+                root instanceof Violation ? message(root) : root.getClass().getName() + " at " + place;
+        return new Failure(message(top) + (root.equals(top) ? "" : ": " + message(root)), signature, top, timeMs, true);
+    }
+
+    static Failure nondeterministic(String evidence, @Nullable Failure original) {
+        String text = "the test is not deterministic. " + evidence
+                + "\nUse the World's threads, clock and random generator. Avoid static state, and do not iterate over hash tables whose keys have no hashCode method.";
+        return original == null
+                ? new Failure(text, "nondeterministic", null, 0, false)
+                : new Failure(
+                        text + "\nOne run also failed: " + original.text,
+                        "nondeterministic",
+                        original.cause,
+                        original.timeMs,
+                        false);
+    }
+
+    private static String message(Throwable thrown) {
+        return (thrown instanceof AssertionError && thrown.getMessage() != null
+                        ? thrown.getMessage()
+                        : thrown.toString())
+                .strip();
+    }
+}

@@ -1,0 +1,151 @@
+package dev.starling.junit;
+
+import dev.starling.inspector.Inspector;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.Comparator;
+import java.util.List;
+import java.util.Objects;
+import java.util.Optional;
+import java.util.concurrent.TimeUnit;
+import java.util.function.Consumer;
+import java.util.stream.Stream;
+
+/** Turns a failed run into the test's error: it confirms and shrinks the run, writes its page, and describes how to replay it. */
+final class FailureReporter {
+    private final Class<?> testClass;
+    private final String method;
+    private final Settings settings;
+    private final Runner runner;
+    private final Consumer<String> output;
+
+    FailureReporter(Class<?> testClass, String method, Settings settings, Runner runner, Consumer<String> output) {
+        this.testClass = testClass;
+        this.method = method;
+        this.settings = settings;
+        this.runner = runner;
+        this.output = output;
+    }
+
+    AssertionError report(RunResult found) {
+        RunResult failed = confirm(found);
+        String note = "";
+        if (isRepeatable(failed) && !failed.faults().isEmpty()) {
+            output.accept("shrinking the schedule of seed " + failed.seed());
+            long beganNs = System.nanoTime();
+            Shrinker shrinker = new Shrinker(
+                    failed,
+                    runner::run,
+                    () -> TimeUnit.NANOSECONDS.toSeconds(System.nanoTime() - beganNs) >= settings.shrinkSeconds);
+            failed = shrinker.shrink();
+            note = ", shrunk from " + found.faults().size()
+                    + (shrinker.isComplete() ? "" : " until starling.shrink-seconds had passed");
+        }
+        String text = describe(failed, note);
+        StringBuilder page = new StringBuilder();
+        runner.inspect(failed.spec(), (result, inspector) -> {
+            inspector.failure(text);
+            page.append(write(inspector, result));
+        });
+        return error(failed, text + "\n" + page);
+    }
+
+    /** Runs exactly once, so that a breakpoint is reached only in the run of interest. */
+    Optional<AssertionError> replay(RunSpec spec) {
+        StringBuilder page = new StringBuilder();
+        RunResult replayed = runner.inspect(spec, (result, inspector) -> {
+            result.failure().ifPresent(failure -> inspector.failure(describe(result, "")));
+            page.append(write(inspector, result));
+        });
+        if (replayed.failure().isEmpty()) {
+            output.accept("the replay of " + replayed.spec()
+                    + (replayed.skipped() ? " was skipped by an assumption. " : " passed. ") + page);
+        }
+        return replayed.failure().map(failure -> error(replayed, describe(replayed, "") + "\n" + page));
+    }
+
+    private RunResult confirm(RunResult found) {
+        if (!isRepeatable(found) || found.faults().isEmpty()) {
+            return found;
+        }
+        RunResult again = runner.runTwice(found.spec());
+        return !isRepeatable(again) || again.signature().equals(found.signature())
+                ? again
+                : found.nondeterministic("The failure did not recur when its seed was repeated.");
+    }
+
+    private static boolean isRepeatable(RunResult result) {
+        return result.failure().map(Failure::repeatable).orElse(true);
+    }
+
+    private String describe(RunResult result, String note) {
+        Failure failure = result.failure().orElseThrow();
+        List<String> lines = new ArrayList<>();
+        lines.add("Seed " + result.seed() + " failed"
+                + (failure.repeatable() ? " at " + Fault.seconds(failure.timeMs()) : "") + ": " + failure.text());
+        if (!result.nodes().isEmpty()) {
+            lines.add("Nodes: " + result.nodes());
+        }
+        if (failure.repeatable()) {
+            lines.add(result.faults().isEmpty() ? "It fails without any fault." : "Faults" + note + ":");
+            result.faults().stream()
+                    .sorted(Comparator.comparingLong(Fault::startMs))
+                    .forEach(fault ->
+                            lines.add(RunLog.timed(result.faultsBeganMs() + fault.startMs(), fault.describe())));
+        }
+        lines.add(
+                (failure.repeatable()
+                        ? "Replay: " + command("replay=" + result.spec())
+                        : "Repeat: " + command("first-seed=" + result.seed(), "seeds=1")));
+        return String.join("\n", lines);
+    }
+
+    /** Returns the command that runs this test with the given settings. Gradle passes only the environment on to tests. */
+    private String command(String... assignments) {
+        StringBuilder options = new StringBuilder();
+        for (String assignment : assignments) {
+            String[] parts = assignment.split("=", 2);
+            options.append(
+                    settings.gradle ? Settings.variable(parts[0]) + "=" + parts[1] + " " : " -Dstarling." + assignment);
+        }
+        if (settings.gradle) {
+            return options + "./gradlew test --rerun --tests " + quote(testClass.getName() + "." + method);
+        }
+        boolean submodule = Stream.iterate(Path.of("").toAbsolutePath(), Objects::nonNull, Path::getParent)
+                .skip(1)
+                .anyMatch(folder -> Files.exists(folder.resolve("pom.xml")));
+        String name = testClass.getName().substring(testClass.getName().lastIndexOf('.') + 1);
+        return "mvn test -Dtest=" + quote(name + "#" + method)
+                + (submodule ? " -Dsurefire.failIfNoSpecifiedTests=false" : "") + options;
+    }
+
+    private static String quote(String word) {
+        return "'" + word.replace("'", "'\\''") + "'";
+    }
+
+    private String write(Inspector inspector, RunResult result) {
+        String name = (testClass.getName() + "." + method).replaceAll("[^\\w.]", "-");
+        Path file = settings.reports.resolve(
+                name.substring(0, Math.min(name.length(), 200)) + "-" + result.seed() + ".html");
+        inspector.title(testClass.getSimpleName() + "." + method + ", seed " + result.seed());
+        try {
+            Files.createDirectories(settings.reports);
+            inspector.write(file);
+            return "Page: " + file.toUri();
+        } catch (IOException | RuntimeException e) {
+            return "The page could not be written (" + e + "); set starling.reports to a writable folder.";
+        }
+    }
+
+    private static AssertionError error(RunResult result, String text) {
+        String log = result.lastLines().isEmpty() || !isRepeatable(result)
+                ? ""
+                : "\nThe log ends with:\n" + String.join("\n", result.lastLines());
+        AssertionError error =
+                new AssertionError(text + log, result.failure().orElseThrow().cause());
+        error.setStackTrace(new StackTraceElement[0]);
+        return error;
+    }
+}

@@ -1,0 +1,109 @@
+package dev.starling.junit;
+
+import java.math.BigDecimal;
+import java.util.Arrays;
+import java.util.List;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
+import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * One entry of a schedule. Its text form is {@code KIND:NODES[/OTHERS]@START[+DURATION][=AMOUNT]}, with times in milliseconds.
+ *
+ * @param nodes the affected node, or one side of a partition
+ * @param others the other side of a partition
+ * @param startMs the time since the faults began
+ * @param amount a percentage, a time in milliseconds or a number of disk operations, depending on the kind
+ */
+record Fault(FaultKind kind, List<String> nodes, List<String> others, long startMs, long durationMs, long amount) {
+    private static final Pattern TEXT =
+            Pattern.compile("([a-z-]+):([^/@]+)(?:/([^@]+))?@(\\d{1,12})(?:\\+(\\d{1,12}))?(?:=(-?\\d{1,12}))?");
+
+    static Fault parse(String text) {
+        Matcher parts = TEXT.matcher(text);
+        if (!parts.matches()) {
+            throw new IllegalArgumentException(
+                    "\"" + text
+                            + "\" is not a fault; write KIND:NODE@START+DURATION with milliseconds, such as outage:alice@5000+2000");
+        }
+        List<String> codes =
+                Arrays.stream(FaultKind.values()).map(FaultKind::code).toList();
+        if (!codes.contains(parts.group(1))) {
+            throw new IllegalArgumentException(
+                    "unknown kind of fault in \"" + text + "\"; use one of: " + String.join(", ", codes));
+        }
+        FaultKind kind = FaultKind.values()[codes.indexOf(parts.group(1))];
+        if (kind.isPartition() == (parts.group(3) == null)) {
+            throw new IllegalArgumentException(
+                    "\"" + text
+                            + "\" is not a fault; a partition needs two sides, as in alice/bob+seed, and other faults have one");
+        }
+        return new Fault(
+                kind,
+                names(parts.group(2)),
+                names(parts.group(3)),
+                number(parts.group(4)),
+                number(parts.group(5)),
+                number(parts.group(6)));
+    }
+
+    private static List<String> names(@Nullable String text) {
+        return text == null ? List.of() : List.of(text.split("\\+", -1));
+    }
+
+    private static long number(@Nullable String text) {
+        return text == null ? 0 : Long.parseLong(text);
+    }
+
+    Fault withTimes(long start, long duration) {
+        return new Fault(kind, nodes, others, start, duration, amount);
+    }
+
+    Fault withSides(List<String> one, List<String> other) {
+        return new Fault(kind, one, other, startMs, durationMs, amount);
+    }
+
+    List<String> allNodes() {
+        return Stream.concat(nodes.stream(), others.stream()).toList();
+    }
+
+    String describe() {
+        String node = String.join(", ", nodes);
+        String other = String.join(", ", others);
+        String lasts = seconds(durationMs);
+        String offset = seconds(Math.abs(amount)) + (amount < 0 ? " behind" : " ahead");
+        return switch (kind) {
+            case CRASH -> node + " loses power for " + lasts;
+            case CRASH_DURING_WRITE ->
+                node + " loses power for " + lasts + " at its disk operation " + (amount + 1) + " from now";
+            case KILL -> node + " is killed, and restarts after " + lasts;
+            case OUTAGE -> node + " is offline for " + lasts;
+            case PARTITION -> "a partition separates " + node + " from " + other + " for " + lasts;
+            case ONE_WAY_PARTITION -> "packets from " + node + " to " + other + " are lost for " + lasts;
+            case PACKET_LOSS -> node + " loses " + amount + " % of its packets for " + lasts;
+            case PACKET_DELAY -> "the packets of " + node + " are up to " + seconds(amount) + " late for " + lasts;
+            case CONNECTION_RESET -> "the TCP connections of " + node + " are reset";
+            case NAT_REBOOT -> "the NAT of " + node + " reboots";
+            case ADDRESS_CHANGE -> node + " gets a new public address";
+            case SUSPENSION -> node + " sleeps for " + lasts;
+            case PAUSE -> node + " is frozen for " + lasts;
+            case CLOCK_SKEW -> "the clock of " + node + " is " + offset + " from now on";
+            case CLOCK_JUMP -> "the clock of " + node + " is " + offset + " for " + lasts;
+            case SLOW_DNS -> "the DNS queries of " + node + " take " + seconds(amount) + " for " + lasts;
+            case SILENT_DNS -> "the DNS queries of " + node + " get no response for " + lasts;
+            case DISK_FULL -> "the disk of " + node + " is full for " + lasts;
+            case DISK_ERROR -> amount + " % of the disk operations of " + node + " fail for " + lasts;
+        };
+    }
+
+    static String seconds(long millis) {
+        return BigDecimal.valueOf(millis, 3).stripTrailingZeros().toPlainString() + " s";
+    }
+
+    @Override
+    public String toString() {
+        return kind.code() + ":" + String.join("+", nodes) + (others.isEmpty() ? "" : "/" + String.join("+", others))
+                + "@" + startMs + (durationMs == 0 ? "" : "+" + durationMs) + (amount == 0 ? "" : "=" + amount);
+    }
+}

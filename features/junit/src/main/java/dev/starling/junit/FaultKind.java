@@ -1,0 +1,66 @@
+package dev.starling.junit;
+
+import java.util.Locale;
+
+/** A kind of fault in a schedule. Later releases may add kinds. The constants are immutable and thread-safe. */
+public enum FaultKind {
+    /** The machine loses power, and boots again later. Its peers are not notified, and writes that were not synced are kept, torn or lost. */
+    CRASH,
+    /** Like {@link #CRASH}, but between two of the program's next disk operations. */
+    CRASH_DURING_WRITE,
+    /** The process is killed and later restarted. Its TCP connections are reset, and the disk keeps everything. */
+    KILL,
+    /** The machine is disconnected from the network. */
+    OUTAGE,
+    /** Two groups of machines cannot reach each other. Machines in neither group reach both. */
+    PARTITION,
+    /** Packets from one group of machines to another are lost, but not those in the opposite direction. */
+    ONE_WAY_PARTITION,
+    /** Between 5 % and 50 % of a machine's packets are lost. */
+    PACKET_LOSS,
+    /** Each packet of a machine is delayed by a random time of up to 3 s, which also reorders them. */
+    PACKET_DELAY,
+    /** All TCP connections of a machine are reset. */
+    CONNECTION_RESET,
+    /** The machine's NAT forgets its mappings. */
+    NAT_REBOOT,
+    /** The machine's NAT gets a new public address. */
+    ADDRESS_CHANGE,
+    /** The machine sleeps. Its wall clock keeps running, and its monotonic clock stops. */
+    SUSPENSION,
+    /** The machine is frozen while both clocks keep running, so its timeouts expire late and all at once. */
+    PAUSE,
+    /** The wall clock is off by up to 30 s for the rest of the run. */
+    CLOCK_SKEW,
+    /** The wall clock jumps forwards or backwards by up to two days, and is corrected later. */
+    CLOCK_JUMP,
+    /** The name server takes between 1 s and 20 s to respond. */
+    SLOW_DNS,
+    /** The name server does not respond. */
+    SILENT_DNS,
+    /** The disk has no free space. */
+    DISK_FULL,
+    /** Some or all disk operations fail. */
+    DISK_ERROR;
+
+    /** Returns the name in reports and replay codes. */
+    String code() {
+        return name().toLowerCase(Locale.ROOT).replace('_', '-');
+    }
+
+    boolean hasDuration() {
+        return this != CONNECTION_RESET && this != NAT_REBOOT && this != ADDRESS_CHANGE && this != CLOCK_SKEW;
+    }
+
+    boolean isPartition() {
+        return this == PARTITION || this == ONE_WAY_PARTITION;
+    }
+
+    /** Returns whether a fault can pass unnoticed. A host then counts its effects under {@link #code}. */
+    boolean isCountedByHost() {
+        return switch (this) {
+            case CONNECTION_RESET, NAT_REBOOT, ADDRESS_CHANGE, SLOW_DNS, SILENT_DNS, DISK_FULL, DISK_ERROR -> true;
+            default -> false;
+        };
+    }
+}

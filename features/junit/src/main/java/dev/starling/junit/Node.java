@@ -1,0 +1,200 @@
+package dev.starling.junit;
+
+import dev.starling.encoding.PeerId;
+import dev.starling.identity.Identity;
+import dev.starling.peer.Peer;
+import dev.starling.peer.PeerOptions;
+import dev.starling.sim.NatKind;
+import dev.starling.sim.SimulatedHost;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.EnumSet;
+import java.util.List;
+import java.util.Optional;
+import java.util.Set;
+import java.util.SplittableRandom;
+import java.util.function.Consumer;
+import java.util.random.RandomGenerator;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * A machine of a {@link Simulation} with the program that it runs. After a crash, the program starts again with the same identity and
+ * disk. This class is not thread-safe; use it only in the test method and in the simulation's tasks.
+ */
+public final class Node {
+    /** The {@code main} method of a node. */
+    @FunctionalInterface
+    public interface Program {
+        /**
+         * Runs in its own task at each start of the node, and may block. Its peers and tasks keep running after it returns.
+         *
+         * @throws Exception to fail the test
+         */
+        void run(Node node) throws Exception;
+    }
+
+    /** The number of identities for each name. A small pool lets the simulator cache signatures across seeds. */
+    private static final int IDENTITIES = 16;
+
+    private final Simulation simulation;
+    private final SimulatedHost host;
+    private final NatKind nat;
+    private final Program program;
+    private final Identity identity;
+    private final RandomGenerator random;
+    private final Set<FaultKind> excluded = EnumSet.noneOf(FaultKind.class);
+    private @Nullable Peer peer;
+    private int starts;
+    private int pendingRestarts;
+
+    Node(Simulation simulation, String name, NatKind nat, Program program) {
+        this.simulation = simulation;
+        this.nat = nat;
+        this.program = program;
+        host = simulation.world().nextNat(nat).newHost(name);
+        random = simulation.world().simulator().random("node " + name, 0);
+        long number = (long) simulation.nodes().size() * IDENTITIES + simulation.seed() % IDENTITIES;
+        identity = Identity.generate(new SplittableRandom(number));
+        if (nat == NatKind.OPEN) {
+            excluded.addAll(List.of(FaultKind.NAT_REBOOT, FaultKind.ADDRESS_CHANGE));
+        }
+    }
+
+    /** Returns the name in reports and replay codes. */
+    public String name() {
+        return host.name();
+    }
+
+    /** Returns the identity, which is the same after each start. */
+    public Identity identity() {
+        return identity;
+    }
+
+    /** Returns the peer id, which is known before the program has run. */
+    public PeerId peerId() {
+        return identity.peerId();
+    }
+
+    /** Returns the machine, on which a test can also cause faults of its own. */
+    public SimulatedHost host() {
+        return host;
+    }
+
+    /** Returns a folder on the {@linkplain SimulatedHost#folder simulated disk}, which outlives crashes. */
+    public Path folder() {
+        return host.folder();
+    }
+
+    /** Returns this node's own random generator. A schedule shrinks better if the nodes do not share one. */
+    public RandomGenerator random() {
+        return random;
+    }
+
+    /** Opens this node's peer with the default options. See {@link #openPeer(Consumer)}. */
+    public Peer openPeer() {
+        return openPeer(options -> {});
+    }
+
+    /**
+     * Opens a peer with this node's identity, which bootstraps from the {@linkplain Simulation#seedNode seed node}.
+     *
+     * @throws IllegalStateException if the caller is not this node's program or one of its tasks
+     */
+    public Peer openPeer(Consumer<PeerOptions> options) {
+        String bootstrap = simulation.bootstrapAddress();
+        return register(simulation.world().peer(identity, all -> options.accept(all.bootstrap(bootstrap))));
+    }
+
+    /**
+     * Makes a peer that the program has opened through {@code World} this node's {@link #peer}, and returns it.
+     *
+     * @throws IllegalStateException if the peer is on another machine
+     */
+    public Peer register(Peer opened) {
+        if (!simulation.world().host(opened).equals(host)) {
+            throw new IllegalStateException(
+                    "the peer of " + this + " must be opened by that node's program, so that a restart opens it again");
+        }
+        peer = opened;
+        simulation.log.peer(name(), opened);
+        return opened;
+    }
+
+    /** Returns the peer, or empty while the node is down or has no open peer. */
+    public Optional<Peer> peer() {
+        return Optional.ofNullable(peer).filter(simulation.world()::contains);
+    }
+
+    /** Returns false between a crash or kill and the restart. */
+    public boolean isRunning() {
+        return pendingRestarts == 0;
+    }
+
+    /** Returns how often the program has begun to run. */
+    public int starts() {
+        return starts;
+    }
+
+    /** Adds a line to the report and the page of this run. It must be the same in each run of a seed. */
+    public void log(String text) {
+        simulation.log.line(name(), text);
+    }
+
+    /** Keeps random schedules from injecting the given kinds of faults into this node, and returns this node. */
+    public Node excludeFaults(FaultKind... kinds) {
+        excluded.addAll(List.of(kinds));
+        return this;
+    }
+
+    /** {@linkplain SimulatedHost#crash Cuts the power} now, and starts the program again after the given virtual time. Does not block. */
+    public void crash(Duration downtime) {
+        restartAfter(downtime);
+        host.crash();
+    }
+
+    /** {@linkplain SimulatedHost#kill Kills the process} now, and starts the program again after the given virtual time. Does not block. */
+    public void kill(Duration downtime) {
+        restartAfter(downtime);
+        host.kill();
+    }
+
+    void restartAfter(Duration downtime) {
+        simulation.world().at(simulation.now().plus(downtime), () -> {
+            if (--pendingRestarts == 0) {
+                log("restarts");
+                start();
+            }
+        });
+        pendingRestarts++;
+    }
+
+    void start() {
+        host.spawn(name(), () -> {
+            starts++;
+            try {
+                program.run(this);
+            } catch (Exception | AssertionError e) {
+                throw new Violation("the program of " + this + " failed", e);
+            }
+        });
+    }
+
+    /** Stops the node for good. */
+    void stop() {
+        pendingRestarts++;
+        host.crash();
+    }
+
+    boolean canHave(FaultKind kind) {
+        return !excluded.contains(kind);
+    }
+
+    NatKind nat() {
+        return nat;
+    }
+
+    @Override
+    public String toString() {
+        return name();
+    }
+}

@@ -1,0 +1,144 @@
+package dev.starling.junit;
+
+import dev.starling.inspector.Inspector;
+import dev.starling.sim.NatKind;
+import dev.starling.sim.SimulatedWorld;
+import java.time.Duration;
+import java.util.List;
+import java.util.Optional;
+import java.util.Set;
+import java.util.concurrent.CancellationException;
+import java.util.function.BiConsumer;
+import java.util.stream.Collectors;
+import org.junit.jupiter.api.function.ThrowingConsumer;
+import org.opentest4j.TestAbortedException;
+
+/** Runs a test once in a new world. It is thread-safe. */
+final class Runner {
+    /** The maximum delay between the event loops of a peer, in those seeds that have several. */
+    private static final Duration LOOP_LAG = Duration.ofMillis(5);
+
+    private final ThrowingConsumer<Simulation> test;
+    private final Set<FaultKind> kinds;
+    private volatile boolean cancelled;
+
+    Runner(ThrowingConsumer<Simulation> test, Set<FaultKind> kinds) {
+        this.test = test;
+        this.kinds = kinds;
+    }
+
+    /** Makes all present and future runs throw a {@link CancellationException}. */
+    void cancel() {
+        cancelled = true;
+    }
+
+    RunResult run(RunSpec spec) {
+        return run(spec, Optional.empty(), Optional.empty());
+    }
+
+    /** Runs the test twice, and fails it if the runs differ. */
+    RunResult runTwice(RunSpec spec) {
+        EventRecording firstEvents = new EventRecording();
+        EventRecording secondEvents = new EventRecording();
+        RunResult first = run(spec, Optional.of(firstEvents), Optional.empty());
+        if (!first.failure().map(Failure::repeatable).orElse(true)) {
+            return first;
+        }
+        RunResult second = run(spec, Optional.of(secondEvents), Optional.empty());
+        RunResult worse = first.failure().isPresent() ? first : second;
+        return firstEvents
+                .firstDifference(secondEvents)
+                .or(() -> first.signature().equals(second.signature())
+                        ? Optional.empty()
+                        : Optional.of("They had the same events, but different results."))
+                .map(difference -> worse.nondeterministic("Two runs of this seed should be equal. " + difference))
+                .orElse(first);
+    }
+
+    /** Runs the test with an inspector, which the callback gets at the end of the run. */
+    RunResult inspect(RunSpec spec, BiConsumer<RunResult, Inspector> atEnd) {
+        return run(spec, Optional.empty(), Optional.of(atEnd));
+    }
+
+    private RunResult run(
+            RunSpec spec, Optional<EventRecording> events, Optional<BiConsumer<RunResult, Inspector>> atEnd) {
+        SimulatedWorld world = SimulatedWorld.seeded(spec.seed()).strict().fixedHandshakeKeys();
+        if (world.simulator().random("event loops", 0).nextBoolean()) {
+            world.loopLag(LOOP_LAG);
+        }
+        events.ifPresent(world.simulator().trace()::onEvent);
+        Optional<Inspector> inspector = atEnd.map(callback -> Inspector.of(world));
+        Simulation simulation = new Simulation(world, spec, kinds, new RunLog(world, inspector, events));
+        RunResult result = execute(simulation);
+        try {
+            inspector.ifPresent(page -> atEnd.orElseThrow().accept(result, page));
+        } finally {
+            inspector.ifPresent(Inspector::close);
+            close(simulation, result);
+        }
+        checkCancelled();
+        List<String> foreign = world.foreignThreads();
+        return foreign.isEmpty()
+                ? result
+                : result.nondeterministic("These threads have used the simulation, which does not schedule them: "
+                        + String.join(", ", foreign) + ".");
+    }
+
+    private RunResult execute(Simulation simulation) {
+        Optional<Failure> failure = Optional.empty();
+        boolean skipped = false;
+        simulation.checks.start(simulation.world().simulator(), this::checkCancelled);
+        try {
+            test.accept(simulation);
+            simulation.checks.evaluate();
+            if (simulation.nodes().stream().anyMatch(node -> node.starts() == 0)
+                    && simulation.now().isZero()) {
+                throw new IllegalStateException(
+                        "the test has ended before its nodes ran; call Simulation.runWithFaults");
+            }
+        } catch (TestAbortedException assumption) {
+            skipped = true;
+        } catch (Throwable thrown) {
+            failure = Optional.of(Failure.of(thrown, simulation.now().toMillis()));
+        }
+        simulation.checks.stop();
+        String nodes = simulation.nodes().stream()
+                .map(node -> node
+                        + (node.nat() == NatKind.OPEN
+                                ? " (public)"
+                                : " (NAT " + node.nat().name() + ")"))
+                .collect(Collectors.joining(", "));
+        ScheduleInjector injector = simulation.injector;
+        return new RunResult(
+                simulation.seed(),
+                injector.schedule(),
+                injector.began().toMillis(),
+                nodes,
+                injector.reached(),
+                simulation.checks.conditions(),
+                simulation.log.lastLines(),
+                skipped,
+                failure);
+    }
+
+    /** Crashes the nodes first, so that their programs do not see the world close. */
+    private static void close(Simulation simulation, RunResult result) {
+        try (SimulatedWorld world = simulation.world()) {
+            world.simulator().trace().onEvent((timeNs, description, hash) -> {});
+            simulation.nodes().forEach(Node::stop);
+        } catch (RuntimeException e) {
+            // A failure may have left a peer in the middle of an event.
+            result.failure()
+                    .map(Failure::cause)
+                    .orElseThrow(() ->
+                            new IllegalStateException("the world of seed " + result.seed() + " could not be closed", e))
+                    .addSuppressed(e);
+        }
+    }
+
+    private void checkCancelled() {
+        if (cancelled) {
+            throw new CancellationException("the test was interrupted");
+        }
+    }
+}

@@ -1,0 +1,98 @@
+package dev.starling.junit;
+
+import java.nio.file.Path;
+import java.util.Arrays;
+import java.util.EnumSet;
+import java.util.List;
+import java.util.Locale;
+import java.util.Optional;
+import java.util.Set;
+import java.util.SplittableRandom;
+import java.util.function.Function;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
+
+/** The settings of one test: those of its annotation, overridden by the properties that {@link SimulationTest} lists. */
+final class Settings {
+    static final long UNLIMITED = Long.MAX_VALUE;
+    private static final int DEFAULT_SEEDS = 100;
+    private static final Pattern SHARD = Pattern.compile("([1-9]\\d{0,5})/(\\d{1,6})");
+
+    final long seeds;
+    final long seconds;
+    final long firstSeed;
+    final int shard;
+    final int shards;
+    final int threads;
+    final long shrinkSeconds;
+    final boolean keepGoing;
+    final Set<FaultKind> kinds = EnumSet.allOf(FaultKind.class);
+    final List<RunSpec> regressions;
+    final Optional<RunSpec> replay;
+    final boolean gradle;
+    final Path reports;
+    private final Function<String, Optional<String>> properties;
+
+    Settings(SimulationTest annotation, Function<String, Optional<String>> properties) {
+        this.properties = properties;
+        if (annotation.seeds() < 0 || annotation.seconds() < 0) {
+            throw new IllegalArgumentException("seeds and seconds must not be negative in " + annotation);
+        }
+        boolean overridden = get("seeds").isPresent() || get("seconds").isPresent();
+        seconds = number("seconds", 1, overridden || annotation.seconds() == 0 ? UNLIMITED : annotation.seconds());
+        long defaultSeeds = seconds == UNLIMITED ? DEFAULT_SEEDS : UNLIMITED;
+        seeds = number("seeds", 1, overridden || annotation.seeds() == 0 ? defaultSeeds : annotation.seeds());
+        firstSeed = get("first-seed").equals(Optional.of("random"))
+                ? new SplittableRandom().nextLong(1L << 40)
+                : number("first-seed", 0, 1);
+        threads = (int) Math.min(number("threads", 1, Runtime.getRuntime().availableProcessors()), 1024);
+        shrinkSeconds = number("shrink-seconds", 0, 60);
+        Matcher share = SHARD.matcher(get("shard").orElse("1/1"));
+        if (!share.matches() || Integer.parseInt(share.group(1)) > Integer.parseInt(share.group(2))) {
+            throw invalid("shard", "this machine's number, counted from 1, and the number of machines, such as 2/4");
+        }
+        shard = Integer.parseInt(share.group(1));
+        shards = Integer.parseInt(share.group(2));
+        keepGoing = switch (get("keep-going").orElse("false")) {
+            case "true" -> true;
+            case "false" -> false;
+            default -> throw invalid("keep-going", "true or false");
+        };
+        if (annotation.faults().length > 0) {
+            kinds.retainAll(List.of(annotation.faults()));
+        }
+        kinds.removeAll(List.of(annotation.excludedFaults()));
+        regressions =
+                Arrays.stream(annotation.regressions()).map(RunSpec::parse).toList();
+        replay = get("replay").map(RunSpec::parse);
+        gradle = properties.apply("org.gradle.test.worker").isPresent();
+        reports = Path.of(get("reports").orElse(gradle ? "build/starling" : "target/starling"))
+                .toAbsolutePath();
+    }
+
+    /** Returns the environment variable for a setting. */
+    static String variable(String name) {
+        return "STARLING_" + name.toUpperCase(Locale.ROOT).replace('-', '_');
+    }
+
+    private Optional<String> get(String name) {
+        return properties
+                .apply("starling." + name)
+                .or(() -> Optional.ofNullable(System.getenv(variable(name))))
+                .map(String::strip)
+                .filter(value -> !value.isEmpty());
+    }
+
+    private long number(String name, long min, long otherwise) {
+        Optional<String> text = get(name);
+        if (text.isPresent() && (!text.get().matches("\\d{1,17}") || Long.parseLong(text.get()) < min)) {
+            throw invalid(name, "a whole number of at least " + min + ", with at most 17 digits");
+        }
+        return text.map(Long::parseLong).orElse(otherwise);
+    }
+
+    private IllegalArgumentException invalid(String name, String expected) {
+        return new IllegalArgumentException(
+                "starling." + name + " cannot be \"" + get(name).orElse("") + "\"; set it to " + expected);
+    }
+}

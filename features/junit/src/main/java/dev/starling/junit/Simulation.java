@@ -1,0 +1,258 @@
+package dev.starling.junit;
+
+import dev.starling.core.Endpoint;
+import dev.starling.peer.PeerException;
+import dev.starling.seed.Seed;
+import dev.starling.seed.SeedOptions;
+import dev.starling.sim.NatKind;
+import dev.starling.sim.SimulatedWorld;
+import java.time.Duration;
+import java.util.Collections;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import java.util.Set;
+import java.util.function.BooleanSupplier;
+import java.util.function.Consumer;
+import java.util.regex.Pattern;
+import org.jspecify.annotations.Nullable;
+import org.junit.jupiter.api.function.Executable;
+import org.junit.jupiter.api.function.ThrowingSupplier;
+
+/**
+ * One run of a {@link SimulationTest}. The test adds {@linkplain #node nodes} and {@linkplain #invariant(String, BooleanSupplier) invariants},
+ * calls {@link #runWithFaults}, and then states with {@link #eventually(String, Duration, BooleanSupplier) eventually} how the application
+ * must recover. An exception in any program, handler or task fails the run.
+ *
+ * <p>All durations are virtual time. Only {@code runWithFaults} and {@code eventually} block, and only the test method may call them. This
+ * class is not thread-safe; use it only in the test method and in the simulation's tasks, of which exactly one runs at a time.
+ */
+public final class Simulation {
+    private static final String SEED_HOST = "seed.test";
+    private static final Pattern NAME = Pattern.compile("[\\p{L}\\p{N}_.-]+");
+    private static final List<NatKind> NATS = List.of(
+            NatKind.OPEN,
+            NatKind.FULL,
+            NatKind.PRC,
+            NatKind.PRC,
+            NatKind.PRC,
+            NatKind.PRC_PRC,
+            NatKind.SYM,
+            NatKind.SYM);
+
+    final RunLog log;
+    final Checks checks = new Checks();
+    final ScheduleInjector injector;
+    private final SimulatedWorld world;
+    private final RunSpec spec;
+    private final Set<FaultKind> kinds;
+    private final Map<String, Node> nodes = new LinkedHashMap<>();
+    private @Nullable Seed services;
+    private String bootstrapAddress = "";
+    private boolean faultsBegun;
+    private boolean healed;
+
+    Simulation(SimulatedWorld world, RunSpec spec, Set<FaultKind> kinds, RunLog log) {
+        this.world = world;
+        this.spec = spec;
+        this.kinds = kinds;
+        this.log = log;
+        injector = new ScheduleInjector(world, nodes, log);
+    }
+
+    /** Returns the world, which is {@linkplain SimulatedWorld#strict strict}. The extension closes it. */
+    public SimulatedWorld world() {
+        return world;
+    }
+
+    /** Returns the number from which all randomness of this run derives. */
+    public long seed() {
+        return spec.seed();
+    }
+
+    /** Returns the time since the start. Unlike {@code World.elapsed()} and {@code World.clock()}, it is the same on all nodes. */
+    public Duration now() {
+        return log.now();
+    }
+
+    /** Adds a node that is public or behind a cone, double or symmetric NAT, depending on the seed. See {@link #node(String, NatKind, Node.Program)}. */
+    public Node node(String name, Node.Program program) {
+        return node(name, NATS.get(world.simulator().random("nat of " + name, 0).nextInt(NATS.size())), program);
+    }
+
+    /**
+     * Adds a node. Its program starts when virtual time next passes, so it can refer to nodes that the test adds later. Only nodes that
+     * exist when {@link #runWithFaults} is called get faults.
+     *
+     * @throws IllegalArgumentException if the name is in use, or has characters other than letters, digits, '-', '_' and '.'
+     */
+    public Node node(String name, NatKind nat, Node.Program program) {
+        seedNode();
+        return add(name, nat, program);
+    }
+
+    private Node add(String name, NatKind nat, Node.Program program) {
+        if (!NAME.matcher(name).matches() || nodes.containsKey(name)) {
+            throw new IllegalArgumentException("a node cannot have the name \"" + name
+                    + "\"; use letters, digits, '-', '_' and '.', and none of " + nodes.keySet());
+        }
+        Node node = new Node(this, name, nat, program);
+        nodes.put(name, node);
+        node.start();
+        return node;
+    }
+
+    /** Returns all nodes in order of creation, beginning with the seed node. */
+    public List<Node> nodes() {
+        return List.copyOf(nodes.values());
+    }
+
+    /** Returns the public node named {@code seed}, which runs a complete {@link Seed} and gets faults like any other. It starts on first use. */
+    public Node seedNode() {
+        Node node = nodes.get("seed");
+        return node == null ? seedNode(options -> {}) : node;
+    }
+
+    /**
+     * Starts the seed node with further options.
+     *
+     * @throws IllegalStateException if it has already started
+     */
+    public Node seedNode(Consumer<SeedOptions> options) {
+        if (!nodes.isEmpty()) {
+            throw new IllegalStateException(
+                    "the seed node has already started; configure it before you add another node");
+        }
+        Node seedNode = add("seed", NatKind.OPEN, node -> {
+            Seed started = Seed.start(world, all -> options.accept(all.identity(node.identity())));
+            Endpoint address = started.endpoints().getFirst();
+            world.dns().address(SEED_HOST, address.ip());
+            bootstrapAddress = SEED_HOST + ":" + address.port();
+            node.register(started.peer());
+            services = started;
+        });
+        world.runUntil(() -> services != null, Duration.ofMinutes(1));
+        return seedNode.excludeFaults(
+                FaultKind.SLOW_DNS,
+                FaultKind.SILENT_DNS,
+                FaultKind.DISK_FULL,
+                FaultKind.DISK_ERROR,
+                FaultKind.CRASH_DURING_WRITE);
+    }
+
+    /** Returns the services of the seed node's latest start. Their addresses never change. */
+    public Seed seedServices() {
+        seedNode();
+        return Objects.requireNonNull(services);
+    }
+
+    /** Returns the seed node's address for {@code PeerOptions.bootstrap}. It has a host name, so that DNS faults take effect. */
+    public String bootstrapAddress() {
+        seedNode();
+        return bootstrapAddress;
+    }
+
+    /** Adds a condition that must always be true. It is checked every 100 ms and at the end of the test, and must not block. */
+    public void invariant(String name, BooleanSupplier condition) {
+        checks.invariant(name, condition::getAsBoolean);
+    }
+
+    /** Like {@link #invariant(String, BooleanSupplier)}, with assertions whose message appears in the report. */
+    public void invariant(String name, Executable assertions) {
+        checks.invariant(name, passing(assertions));
+    }
+
+    /** Marks a situation that some seeds should reach. The test's summary says in how many of them {@code reached} was true. */
+    public void sometimes(String name, boolean reached) {
+        checks.mark(name, reached);
+    }
+
+    /** Like {@link #sometimes(String, boolean)}, with a condition that is checked together with the invariants. */
+    public void sometimes(String name, BooleanSupplier condition) {
+        checks.poll(name, condition);
+    }
+
+    /** Adds a line that belongs to no node to the report and the page. It must be the same in each run of a seed. */
+    public void log(String text) {
+        log.line(null, text);
+    }
+
+    /**
+     * Runs the simulation under this seed's schedule of faults. When this method returns, all nodes run and the network and the disks work.
+     * Only clock skew and changed addresses remain.
+     *
+     * @throws IllegalArgumentException if the period is shorter than a second
+     * @throws IllegalStateException if it has been called before, or there are no nodes
+     */
+    public void runWithFaults(Duration period) {
+        if (period.toSeconds() < 1) {
+            throw new IllegalArgumentException("faults need a period of at least one second, not " + period);
+        }
+        if (faultsBegun || nodes.isEmpty()) {
+            throw new IllegalStateException(
+                    "call runWithFaults once, after adding the application's nodes with Simulation.node");
+        }
+        faultsBegun = true;
+        ScheduleGenerator generator =
+                new ScheduleGenerator(world.simulator().random("schedule", 0), nodes.values(), period.toMillis());
+        injector.start(Objects.requireNonNullElseGet(spec.faults(), () -> generator.generate(kinds)), period);
+        world.run(period);
+        healed = true;
+        log("all faults have ended");
+    }
+
+    /** Returns whether {@link #runWithFaults} has finished. A workload usually stops then, so that the application can settle. */
+    public boolean isHealed() {
+        return healed;
+    }
+
+    /**
+     * Runs the simulation until a condition is true, which is checked every 100 ms. The condition may block. If it throws an
+     * {@link AssertionError} or a {@link PeerException}, it counts as false.
+     *
+     * @return the time that has passed
+     * @throws AssertionError if the condition is still false after the timeout
+     */
+    public Duration eventually(String name, Duration timeout, BooleanSupplier condition) {
+        return await(name, timeout, condition::getAsBoolean);
+    }
+
+    /** Like {@link #eventually(String, Duration, BooleanSupplier)}, with assertions whose last message appears in the report. */
+    public Duration eventually(String name, Duration timeout, Executable assertions) {
+        return await(name, timeout, passing(assertions));
+    }
+
+    private Duration await(String name, Duration timeout, ThrowingSupplier<Boolean> check) {
+        String message = "\"" + name + "\" did not become true within " + Fault.seconds(timeout.toMillis());
+        Duration began = now();
+        while (true) {
+            Violation violation = Checks.attempt(message, check);
+            Duration left = timeout.minus(now().minus(began));
+            if (violation == null) {
+                if (left.isNegative()) {
+                    throw new Violation(message, null);
+                }
+                return now().minus(began);
+            }
+            Throwable cause = violation.getCause();
+            if (cause instanceof Violation invariant) {
+                throw invariant;
+            }
+            if (cause != null && !(cause instanceof AssertionError || cause instanceof PeerException)) {
+                throw new Violation("the check of \"" + name + "\" failed", cause);
+            }
+            if (!left.isPositive()) {
+                throw violation;
+            }
+            world.run(Collections.min(List.of(left, Checks.INTERVAL)));
+        }
+    }
+
+    private static ThrowingSupplier<Boolean> passing(Executable assertions) {
+        return () -> {
+            assertions.execute();
+            return true;
+        };
+    }
+}

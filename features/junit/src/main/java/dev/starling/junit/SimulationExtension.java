@@ -1,0 +1,135 @@
+package dev.starling.junit;
+
+import java.io.Closeable;
+import java.io.IOException;
+import java.lang.annotation.Annotation;
+import java.lang.reflect.Constructor;
+import java.lang.reflect.Method;
+import java.util.ArrayList;
+import java.util.Arrays;
+import java.util.List;
+import java.util.Objects;
+import java.util.concurrent.ExecutionException;
+import java.util.concurrent.ExecutorService;
+import java.util.concurrent.Executors;
+import java.util.function.Consumer;
+import org.jspecify.annotations.Nullable;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Assertions;
+import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.extension.ExecutableInvoker;
+import org.junit.jupiter.api.extension.ExtensionContext;
+import org.junit.jupiter.api.extension.InvocationInterceptor;
+import org.junit.jupiter.api.extension.ParameterContext;
+import org.junit.jupiter.api.extension.ParameterResolver;
+import org.junit.jupiter.api.extension.ReflectiveInvocationContext;
+import org.junit.platform.commons.support.AnnotationSupport;
+import org.junit.platform.commons.support.HierarchyTraversalMode;
+
+/** Replaces JUnit's single invocation of a {@link SimulationTest} with a campaign, or with one replay. */
+final class SimulationExtension implements InvocationInterceptor, ParameterResolver {
+    private static final ThreadLocal<@Nullable Simulation> CURRENT = new ThreadLocal<>();
+
+    @Override
+    public boolean supportsParameter(ParameterContext parameter, ExtensionContext context) {
+        return parameter.getParameter().getType() == Simulation.class;
+    }
+
+    /** Returns null for JUnit's own invocations, which are skipped. */
+    @Override
+    public @Nullable Object resolveParameter(ParameterContext parameter, ExtensionContext context) {
+        return CURRENT.get();
+    }
+
+    @Override
+    public void interceptBeforeEachMethod(
+            Invocation<@Nullable Void> invocation,
+            ReflectiveInvocationContext<Method> method,
+            ExtensionContext context) {
+        invocation.skip();
+    }
+
+    @Override
+    public void interceptAfterEachMethod(
+            Invocation<@Nullable Void> invocation,
+            ReflectiveInvocationContext<Method> method,
+            ExtensionContext context) {
+        invocation.skip();
+    }
+
+    @Override
+    public void interceptTestMethod(
+            Invocation<@Nullable Void> invocation, ReflectiveInvocationContext<Method> method, ExtensionContext context)
+            throws Throwable {
+        invocation.skip();
+        Method test = method.getExecutable();
+        Settings settings = new Settings(
+                AnnotationSupport.findAnnotation(test, SimulationTest.class).orElseThrow(),
+                context::getConfigurationParameter);
+        Runner runner = new Runner(simulation -> invoke(simulation, context), settings.kinds);
+        Consumer<String> output = text ->
+                System.out.println(context.getRequiredTestClass().getSimpleName() + "." + test.getName() + ": " + text);
+        FailureReporter reporter =
+                new FailureReporter(context.getRequiredTestClass(), test.getName(), settings, runner, output);
+        // All runs use these threads, so that this one can respond to JUnit's timeout.
+        ExecutorService workers = Executors.newFixedThreadPool(
+                settings.threads,
+                Thread.ofPlatform().daemon().name("simulation-", 1).factory());
+        List<AssertionError> errors = new ArrayList<>();
+        try {
+            if (settings.replay.isPresent()) {
+                workers.submit(() -> reporter.replay(settings.replay.orElseThrow()))
+                        .get()
+                        .ifPresent(errors::add);
+            } else {
+                for (RunResult failed : new Campaign(settings, runner, output).run(workers)) {
+                    errors.add(workers.submit(() -> reporter.report(failed)).get());
+                }
+            }
+        } catch (ExecutionException e) {
+            throw Objects.requireNonNullElse(e.getCause(), e);
+        } finally {
+            runner.cancel();
+            workers.shutdown();
+        }
+        if (errors.size() == 1) {
+            throw errors.getFirst();
+        }
+        Assertions.assertAll(errors.stream().map(error -> () -> {
+            throw error;
+        }));
+    }
+
+    /** Runs the test method on new instances of its class and of the enclosing classes, between their lifecycle methods. */
+    private static void invoke(Simulation simulation, ExtensionContext context) throws IOException {
+        ExecutableInvoker invoker = context.getExecutableInvoker();
+        CURRENT.set(simulation);
+        List<Object> instances = new ArrayList<>();
+        Closeable afterEach = () -> instances
+                .reversed()
+                .forEach(instance -> invokeAll(invoker, instance, AfterEach.class, HierarchyTraversalMode.BOTTOM_UP));
+        try (afterEach) {
+            for (Object original : context.getRequiredTestInstances().getAllInstances()) {
+                Constructor<?> constructor = Arrays.stream(original.getClass().getDeclaredConstructors())
+                        .filter(one -> !one.isSynthetic())
+                        .findFirst()
+                        .orElseThrow();
+                instances.add(invoker.invoke(constructor, instances.isEmpty() ? null : instances.getLast()));
+            }
+            instances.forEach(
+                    instance -> invokeAll(invoker, instance, BeforeEach.class, HierarchyTraversalMode.TOP_DOWN));
+            invoker.invoke(context.getRequiredTestMethod(), instances.getLast());
+        } finally {
+            CURRENT.remove();
+        }
+    }
+
+    private static void invokeAll(
+            ExecutableInvoker invoker,
+            Object instance,
+            Class<? extends Annotation> annotation,
+            HierarchyTraversalMode order) {
+        AnnotationSupport.findAnnotatedMethods(instance.getClass(), annotation, order)
+                .forEach(method -> invoker.invoke(method, instance));
+    }
+}

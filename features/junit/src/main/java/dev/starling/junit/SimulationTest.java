@@ -1,0 +1,53 @@
+package dev.starling.junit;
+
+import java.lang.annotation.Documented;
+import java.lang.annotation.ElementType;
+import java.lang.annotation.Retention;
+import java.lang.annotation.RetentionPolicy;
+import java.lang.annotation.Target;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.extension.ExtendWith;
+
+/**
+ * Runs a test method in the simulator for many seeds, each with its own random schedule of faults. The method takes a
+ * {@link Simulation}. If a seed fails, the extension shrinks its schedule, writes a web page of the run, and reports the command that
+ * replays it. It also repeats some seeds, and fails the test if the two runs differ.
+ *
+ * <p>Seeds run in parallel. Each run has a new instance of the test class, with its own {@code @BeforeEach} and {@code @AfterEach} calls,
+ * which may also take the simulation. Other extensions can provide parameters, but do not inject that instance's fields.
+ *
+ * <p>These system properties or JUnit configuration parameters override the annotation. Each is also an environment variable, such as
+ * {@code STARLING_FIRST_SEED} for {@code starling.first-seed}.
+ *
+ * <ul>
+ *   <li>{@code starling.seeds} and {@code starling.seconds} limit the number of seeds and the real time of each test.
+ *   <li>{@code starling.first-seed} is a number or {@code random}. The default is 1.
+ *   <li>{@code starling.shard}, such as {@code 2/4}, selects this machine's share of the seeds.
+ *   <li>{@code starling.threads} is the number of parallel runs. The default is the number of processors.
+ *   <li>{@code starling.keep-going=true} continues after a failure, and reports each distinct one.
+ *   <li>{@code starling.shrink-seconds} limits the real time for shrinking a schedule. The default is 60.
+ *   <li>{@code starling.replay} runs one seed, optionally with a given schedule, and writes its page even if it passes.
+ *   <li>{@code starling.reports} is the folder for the pages. The default is {@code starling} in the build folder.
+ * </ul>
+ */
+@Documented
+@Retention(RetentionPolicy.RUNTIME)
+@Target({ElementType.METHOD, ElementType.ANNOTATION_TYPE})
+@Test
+@ExtendWith(SimulationExtension.class)
+public @interface SimulationTest {
+    /** The number of seeds. The default of 0 means 100, or no limit if {@link #seconds} is set. */
+    int seeds() default 0;
+
+    /** The real time after which no further seed starts, or 0 for no limit. */
+    int seconds() default 0;
+
+    /** The kinds of faults from which each seed draws a random subset. The default is all kinds. */
+    FaultKind[] faults() default {};
+
+    /** The kinds of faults that are never injected. */
+    FaultKind[] excludedFaults() default {};
+
+    /** The replay codes of earlier failures, which run before the seeds. */
+    String[] regressions() default {};
+}

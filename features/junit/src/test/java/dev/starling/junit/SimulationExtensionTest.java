@@ -1,0 +1,245 @@
+package dev.starling.junit;
+
+import static java.nio.charset.StandardCharsets.UTF_8;
+import static org.assertj.core.api.Assertions.assertThat;
+
+import java.io.ByteArrayOutputStream;
+import java.io.IOException;
+import java.io.PrintStream;
+import java.net.URI;
+import java.nio.file.Files;
+import java.nio.file.OpenOption;
+import java.nio.file.Path;
+import java.nio.file.StandardOpenOption;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.concurrent.CopyOnWriteArrayList;
+import java.util.stream.Collectors;
+import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Disabled;
+import org.junit.jupiter.api.Nested;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+import org.junit.platform.engine.discovery.DiscoverySelectors;
+import org.junit.platform.launcher.core.LauncherDiscoveryRequestBuilder;
+import org.junit.platform.launcher.core.LauncherFactory;
+import org.junit.platform.launcher.listeners.SummaryGeneratingListener;
+
+/** Runs the examples at the end of this class through JUnit, and checks what a user sees. */
+class SimulationExtensionTest {
+    private static final Duration SECOND = Duration.ofSeconds(1);
+    private static final Duration PERIOD = Duration.ofSeconds(20);
+    private static final List<Long> SEEDS = new CopyOnWriteArrayList<>();
+
+    @TempDir
+    private Path reports;
+
+    private final ByteArrayOutputStream printed = new ByteArrayOutputStream();
+
+    /** Returns the failure's message, or an empty string if the test has passed. */
+    private String run(String method, String... settings) {
+        var request = LauncherDiscoveryRequestBuilder.request()
+                .selectors(DiscoverySelectors.selectMethod(Examples.class, method, Simulation.class))
+                .configurationParameter("junit.jupiter.conditions.deactivate", "*DisabledCondition")
+                .configurationParameter("starling.reports", reports.toString())
+                .enableImplicitConfigurationParameters(false);
+        for (int i = 0; i < settings.length; i += 2) {
+            request.configurationParameter("starling." + settings[i], settings[i + 1]);
+        }
+        SummaryGeneratingListener listener = new SummaryGeneratingListener();
+        PrintStream original = System.out;
+        SEEDS.clear();
+        try {
+            System.setOut(new PrintStream(printed, true, UTF_8));
+            LauncherFactory.create().execute(request.build(), listener);
+        } finally {
+            System.setOut(original);
+        }
+        assertThat(listener.getSummary().getTestsStartedCount()).isOne();
+        return listener.getSummary().getFailures().stream()
+                .map(failure -> failure.getException().getMessage())
+                .collect(Collectors.joining());
+    }
+
+    private static String after(String prefix, String text) {
+        return text.substring(text.indexOf(prefix) + prefix.length())
+                .lines()
+                .findFirst()
+                .orElseThrow();
+    }
+
+    @Test
+    void a_failure_is_shrunk_to_its_cause_and_comes_with_a_page_and_a_command_that_replays_it() {
+        String report = run("writes_without_sync");
+        String code = after("-Dstarling.replay=", report);
+        assertThat(report)
+                .contains(
+                        "the invariant \"nothing is lost\" was violated",
+                        "writer loses power",
+                        "$Examples#writes_without_sync'");
+        assertThat(code).matches("\\d+,crash[a-z-]*:writer@[^,]+");
+        assertThat(Path.of(URI.create(after("Page: ", report))))
+                .content()
+                .contains("nothing is lost", "writer loses power");
+        assertThat(after("Seed", run("writes_without_sync", "replay", code))).isEqualTo(after("Seed", report));
+        assertThat(run("writes_with_sync", "replay", code)).isEmpty();
+    }
+
+    @Test
+    void a_correct_application_passes_and_the_summary_says_what_was_reached() {
+        assertThat(run("writes_with_sync")).isEmpty();
+        String summary = printed.toString(UTF_8);
+        assertThat(summary).contains("30 of 30 runs passed", "a restart (", "NEVER reached: a miracle");
+        assertThat(after("had an effect:", summary)).contains("crash (", "disk-error (", "suspension (");
+        assertThat(after("never had an effect:", summary)).contains("slow-dns");
+    }
+
+    @Test
+    void a_missed_recovery_reports_its_last_assertion() {
+        assertThat(run("never_recovers"))
+                .contains(
+                        "at 21 s: \"it recovers\" did not become true within 1 s",
+                        "still broken",
+                        "without any fault",
+                        "replay=1,none");
+    }
+
+    @Test
+    void shards_split_the_seeds_and_regressions_run_first() {
+        assertThat(run("records_its_seed", "seeds", "8", "first-seed", "11", "shard", "2/3", "threads", "1"))
+                .isEmpty();
+        assertThat(SEEDS).containsExactly(99L, 12L, 12L, 15L, 18L);
+    }
+
+    @Test
+    void a_time_budget_replaces_the_count() {
+        assertThat(run("records_its_seed", "seconds", "1")).isEmpty();
+        assertThat(printed.toString(UTF_8)).doesNotContain(" in 0 s");
+    }
+
+    @Test
+    void keep_going_reports_the_earliest_seed_of_each_failure() {
+        assertThat(run("fails_in_two_places")).contains("Seed 3 failed").doesNotContain("Seed 5");
+        assertThat(run("fails_in_two_places", "keep-going", "true"))
+                .contains("Seed 3 failed", "Seed 5 failed")
+                .doesNotContain("Seed 6");
+    }
+
+    @Test
+    void state_that_outlives_a_run_is_reported_with_the_first_event_that_differs() {
+        assertThat(run("uses_static_state"))
+                .contains("not deterministic", "the task \"leaky\" runs", "leaky: run 1", "leaky: run 2");
+    }
+
+    @Test
+    void a_foreign_thread_fails_the_test_by_name() {
+        assertThat(run("uses_a_thread")).contains("not deterministic", "my pool");
+    }
+
+    @Test
+    void invalid_settings_name_the_value_and_the_remedy() {
+        assertThat(run("records_its_seed", "shard", "0/2")).contains("starling.shard", "0/2", "such as 2/4");
+        assertThat(run("records_its_seed", "seeds", "many")).contains("starling.seeds", "many", "whole number");
+        assertThat(run("writes_with_sync", "replay", "1,flood:writer@1")).contains("flood", "use one of: crash");
+        assertThat(run("writes_with_sync", "replay", "1,crash:nobody@1+1")).contains("nobody", "[seed, writer]");
+    }
+
+    @SimulationTest(seeds = 10)
+    void every_schedule_has_a_replay_code_and_respects_exclusions(Simulation simulation) {
+        simulation.node("one", node -> {});
+        simulation.node("spared", node -> {}).excludeFaults(FaultKind.values());
+        simulation.runWithFaults(PERIOD);
+        List<Fault> faults = simulation.injector.schedule();
+        assertThat(RunSpec.parse(new RunSpec(1, faults).toString()).faults()).isEqualTo(faults);
+        assertThat(faults).isNotEmpty().noneMatch(fault -> fault.allNodes().contains("spared"));
+        assertThat(simulation.nodes()).allMatch(Node::isRunning);
+    }
+
+    @Nested
+    class Lifecycle {
+        private final List<Long> seeds = new ArrayList<>();
+
+        @BeforeEach
+        void prepare(Simulation simulation) {
+            seeds.add(simulation.seed());
+        }
+
+        @SimulationTest(seeds = 4)
+        void each_run_has_its_own_instance_and_setup(Simulation simulation) {
+            assertThat(seeds).containsExactly(simulation.seed());
+        }
+    }
+
+    @Disabled("The enclosing class runs these tests, and several of them fail on purpose.")
+    static class Examples {
+        private int acknowledged;
+        private boolean lost;
+
+        private void write(Simulation simulation, OpenOption option) {
+            Node writer = simulation.node("writer", node -> {
+                Path file = node.folder().resolve("log");
+                lost |= (Files.exists(file) ? Files.size(file) : 0) < acknowledged;
+                while (true) {
+                    try {
+                        Files.writeString(file, "x", StandardOpenOption.CREATE, StandardOpenOption.APPEND, option);
+                        acknowledged++;
+                    } catch (IOException e) {
+                        node.log(e.toString());
+                    }
+                    simulation.world().sleep(SECOND);
+                }
+            });
+            simulation.invariant("nothing is lost", () -> !lost);
+            simulation.sometimes("a restart", () -> writer.starts() > 1);
+            simulation.sometimes("a miracle", false);
+            simulation.runWithFaults(PERIOD);
+            int before = acknowledged;
+            simulation.eventually("writing continues", SECOND, () -> acknowledged > before);
+        }
+
+        @SimulationTest
+        void writes_without_sync(Simulation simulation) {
+            write(simulation, StandardOpenOption.WRITE);
+        }
+
+        @SimulationTest(seeds = 30)
+        void writes_with_sync(Simulation simulation) {
+            write(simulation, StandardOpenOption.SYNC);
+        }
+
+        @SimulationTest
+        void never_recovers(Simulation simulation) {
+            simulation.node("one", node -> {});
+            simulation.runWithFaults(PERIOD);
+            simulation.eventually(
+                    "it recovers", SECOND, () -> assertThat("still broken").isEmpty());
+        }
+
+        @SimulationTest(seeds = 1, regressions = "99")
+        void records_its_seed(Simulation simulation) {
+            SEEDS.add(simulation.seed());
+        }
+
+        @SimulationTest(seeds = 10)
+        void fails_in_two_places(Simulation simulation) {
+            assertThat(simulation.seed() % 3).isPositive();
+            assertThat(simulation.seed() % 5).isPositive();
+        }
+
+        @SimulationTest(seeds = 1)
+        void uses_static_state(Simulation simulation) {
+            SEEDS.add(simulation.seed());
+            simulation.node("leaky", node -> node.log("run " + SEEDS.size()));
+            simulation.world().run(SECOND);
+        }
+
+        @SimulationTest(seeds = 1)
+        void uses_a_thread(Simulation simulation) throws InterruptedException {
+            Thread.ofPlatform()
+                    .name("my pool")
+                    .start(() -> simulation.world().pending().complete(true))
+                    .join();
+        }
+    }
+}
