@@ -157,4 +157,16 @@ class HostFaultsTest {
                         .isOpen())
                 .isTrue();
     }
+
+    @Test
+    void a_lost_connection_is_not_a_failure_of_a_handler_that_uses_java_io() {
+        server.handle("/echo", stream -> stream.input().transferTo(stream.output()));
+        client.open(server.addresses().getFirst(), "/echo").write(new byte[1]);
+        world.run(SECOND);
+        laptop.resetConnections();
+        world.run(SECOND);
+        assertThat(server.status().counters())
+                .containsKey("host.handler-closed")
+                .doesNotContainKey("host.handler-failed");
+    }
 }

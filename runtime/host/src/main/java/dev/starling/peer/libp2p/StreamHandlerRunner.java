@@ -5,6 +5,7 @@ import dev.starling.peer.StreamHandler;
 import dev.starling.peer.host.WaitPoint;
 import dev.starling.peer.host.WorldDriver;
 import dev.starling.peer.observe.PeerObservers;
+import java.io.IOException;
 import java.time.Duration;
 import java.util.Locale;
 import java.util.concurrent.atomic.AtomicInteger;
@@ -49,17 +50,20 @@ final class StreamHandlerRunner {
             } else {
                 stream.close();
             }
-        } catch (PeerException e) {
-            if (stream.isClosing()) {
-                stream.end();
+        } catch (Exception e) {
+            // The stream's java.io views wrap its exceptions.
+            if ((e instanceof IOException ? e.getCause() : e) instanceof PeerException broken) {
+                if (stream.isClosing()) {
+                    stream.end();
+                } else {
+                    stream.reset();
+                }
+                counter.accept("handler-" + broken.code().name().toLowerCase(Locale.ROOT));
             } else {
                 stream.reset();
+                counter.accept("handler-failed");
+                failures.report("the handler of " + stream.protocol(), e);
             }
-            counter.accept("handler-" + e.code().name().toLowerCase(Locale.ROOT));
-        } catch (Exception e) {
-            stream.reset();
-            counter.accept("handler-failed");
-            failures.report("the handler of " + stream.protocol(), e);
         }
     }
 
