@@ -105,10 +105,11 @@ final class DialBackConnection implements ConnectionLifecycleListener {
         home.execute(() -> {
             // A transport with built-in security has not checked the peer id.
             if (!made.remote().equals(peer)) {
-                made.close();
+                made.loop().execute(() -> made.abort("wrong-peer", "a different peer responded"));
                 fail("a different peer responded at that address: " + made.remote());
             } else if (!answered) {
                 answered = true;
+                made.admit(() -> {});
                 answer.connected(made);
             }
         });

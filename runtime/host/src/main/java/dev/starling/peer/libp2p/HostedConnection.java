@@ -12,6 +12,7 @@ import dev.starling.peer.RelayLimit;
 import dev.starling.peer.Stream;
 import dev.starling.peer.flow.HeapBudgets;
 import dev.starling.peer.libp2p.PendingStreamOpens.OpenRequest;
+import dev.starling.peer.libp2p.buffer.AdmissionQueue;
 import dev.starling.peer.libp2p.buffer.LazyQueue;
 import dev.starling.peer.libp2p.resources.ConnectionResources;
 import dev.starling.peer.link.Link;
@@ -63,6 +64,7 @@ final class HostedConnection implements HostConnection, LinkHandler {
     /** The inputs that wait until the machine has finished the current one. */
     private final LazyQueue<ConnectionInput> later = new LazyQueue<>();
 
+    private final AdmissionQueue admission = new AdmissionQueue();
     private final ConnectionStreams streams;
     private final IdentifyPushState pushState;
     private final RemoteIdentifyState remoteIdentify;
@@ -124,6 +126,21 @@ final class HostedConnection implements HostConnection, LinkHandler {
         feed(new ConnectionInput.Begin());
         feed(new ConnectionInput.Room(LinkWriter.UNSENT_BYTES_MAX));
         link.reading(true);
+    }
+
+    /** Lets the remote peer's streams reach their handlers, after a task on this loop. May be called from any thread. */
+    void admit(Runnable first) {
+        admission.admit();
+        loop().execute(() -> {
+            first.run();
+            List<ConnectionOutput> early = admission.take();
+            if (!early.isEmpty() && !over) {
+                handling = true; // The handlers' inputs wait, so that newer outputs do not overtake these.
+                early.forEach(this::out);
+                handling = false;
+                feed(new ConnectionInput.Tick());
+            }
+        });
     }
 
     /** Passes an input to the machine, or queues it if the machine is busy. */
@@ -257,6 +274,9 @@ final class HostedConnection implements HostConnection, LinkHandler {
     }
 
     private void out(ConnectionOutput output) {
+        if (admission.holds(output)) {
+            return;
+        }
         host.observers().connectionOutput(this, output);
         switch (output) {
             case ConnectionOutput.Down(ByteBuffer data) -> writer.write(data);

@@ -381,7 +381,7 @@ final class SwarmDriver implements ConnectionLifecycleListener {
         established.put(connection.number(), connection);
         searches.connectionOpened(connection);
         host.publishEvent(new ConnectionEvent.Opened(connection));
-        on(connection, () -> host.protocols().opened(connection));
+        connection.admit(() -> host.protocols().opened(connection));
         changed();
     }
 
