@@ -52,6 +52,7 @@
     <module>apps</module>
     <module>evidence/checks/arch</module>
     <module>evidence/checks/fuzz</module>
+    <module>evidence/checks/simulation</module>
   </modules>
 
   <properties>
@@ -96,6 +97,7 @@
     <!-- What tests may do besides: pass null, name an address, compare identities, and matters of style. -->
     <errorprone.tests>-XepCompilingTestOnlyCode -Xep:NullAway:OFF -Xep:AddressSelection:OFF -Xep:AvoidCommonTypeNames:OFF -Xep:ByteBufferBackingArray:OFF -Xep:CanonicalDuration:OFF -Xep:ClassCanBeStatic:OFF -Xep:ClosingStandardOutputStreams:OFF -Xep:DefaultCharset:OFF -Xep:ImmutableEnumChecker:OFF -Xep:InlineFormatString:OFF -Xep:InputStreamSlowMultibyteRead:OFF -Xep:IntLongMath:OFF -Xep:JavaTimeDefaultTimeZone:OFF -Xep:JavaUtilDate:OFF -Xep:JdkObsolete:OFF -Xep:ListRemoveAmbiguous:OFF -Xep:LongDoubleConversion:OFF -Xep:NonApiType:OFF -Xep:ObjectToString:OFF -Xep:OperatorPrecedence:OFF -Xep:RefactorSwitch:OFF -Xep:ReferenceEquality:OFF -Xep:ShortCircuitBoolean:OFF -Xep:ThreadPriorityCheck:OFF -Xep:UnnecessaryParentheses:OFF -Xep:VoidUsed:OFF -Xep:WaitNotInLoop:OFF</errorprone.tests>
     <chicory.version>1.7.5</chicory.version>
+    <surefire.timeout>900</surefire.timeout>
     <surefire.args>-Xmx1g</surefire.args>
     <!-- The fast tier's JVMs end before the optimizing compiler pays off. -->
     <surefire.tuning>-XX:TieredStopAtLevel=1 -XX:+UseSerialGC</surefire.tuning>
@@ -515,7 +517,7 @@
           <trimStackTrace>false</trimStackTrace>
           <!-- A module's tests take a few minutes at most. What stands still is ended, and so is a test with a @Timeout that does
                not mind being interrupted. -->
-          <forkedProcessTimeoutInSeconds>900</forkedProcessTimeoutInSeconds>
+          <forkedProcessTimeoutInSeconds>${surefire.timeout}</forkedProcessTimeoutInSeconds>
           <properties>
             <configurationParameters>junit.jupiter.execution.timeout.thread.mode.default = SEPARATE_THREAD</configurationParameters>
           </properties>

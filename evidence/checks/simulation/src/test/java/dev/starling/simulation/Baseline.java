@@ -1,0 +1,41 @@
+package dev.starling.simulation;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import dev.starling.junit.Node;
+import dev.starling.junit.Simulation;
+import java.time.Duration;
+import java.util.Map;
+import java.util.TreeMap;
+import java.util.regex.Pattern;
+
+/** Checks that peers release their resources. Call it last, because it disconnects all nodes for good. */
+final class Baseline {
+    private static final Duration RELEASE = Duration.ofMinutes(3);
+    private static final Duration STEP = Duration.ofSeconds(5);
+    private static final Pattern GAUGE =
+            Pattern.compile("resources\\.system\\.(streams\\.\\w+|memory|connections\\.in\\w*)");
+
+    private Baseline() {}
+
+    /** Requires that no connection, stream or reserved memory is left once the nodes have noticed that they are alone. */
+    static void check(Simulation simulation) {
+        simulation.log("all nodes go offline, to check their resources");
+        simulation.nodes().forEach(node -> node.host().disconnect(RELEASE.multipliedBy(2)));
+        simulation.eventually("all resources are released", RELEASE, () -> {
+            simulation.world().run(STEP);
+            for (Node node : simulation.nodes()) {
+                node.peer().ifPresent(peer -> {
+                    assertThat(peer.connections())
+                            .as("the connections of %s", node)
+                            .isEmpty();
+                    Map<String, Long> held = new TreeMap<>(peer.status().counters());
+                    held.entrySet()
+                            .removeIf(entry -> entry.getValue() == 0
+                                    || !GAUGE.matcher(entry.getKey()).matches());
+                    assertThat(held).as("the resources of %s", node).isEmpty();
+                });
+            }
+        });
+    }
+}

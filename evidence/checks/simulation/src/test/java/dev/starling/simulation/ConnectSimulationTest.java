@@ -1,0 +1,60 @@
+package dev.starling.simulation;
+
+import static java.time.Duration.ofMinutes;
+import static java.time.Duration.ofSeconds;
+
+import dev.starling.encoding.Multiaddr;
+import dev.starling.junit.FaultKind;
+import dev.starling.junit.Node;
+import dev.starling.junit.Simulation;
+import dev.starling.junit.SimulationTest;
+import dev.starling.peer.Peer;
+import java.util.List;
+
+class ConnectSimulationTest {
+    private boolean connected;
+
+    /** A reset is left out, because it is a rejection, which ends a connect at once. */
+    @SimulationTest(seeds = 3, excludedFaults = FaultKind.CONNECTION_RESET)
+    void one_connect_by_peer_id_outlasts_all_faults_of_the_caller(Simulation simulation) {
+        Node server = simulation.node("server", Node::openPeer).excludeFaults(FaultKind.values());
+        simulation.seedNode().excludeFaults(FaultKind.values());
+        simulation.eventually(
+                "the server is reachable",
+                ofMinutes(1),
+                () -> server.peer()
+                        .filter(peer -> peer.awaitReachable(ofSeconds(30)))
+                        .isPresent());
+        simulation.node("client", node -> {
+            connected = false;
+            Peer peer = node.openPeer(
+                    options -> options.security(List.of(node.random().nextBoolean() ? "tls" : "noise")));
+            peer.connect(server.peerId(), ofMinutes(2));
+            connected = true;
+        });
+        simulation.runWithFaults(ofSeconds(20));
+        simulation.eventually("the client is connected", ofSeconds(30), () -> connected);
+    }
+
+    @SimulationTest(
+            seeds = 3,
+            faults = {FaultKind.CLOCK_SKEW, FaultKind.CLOCK_JUMP, FaultKind.SLOW_DNS})
+    void wrong_clocks_and_slow_name_servers_fail_no_dial(Simulation simulation) {
+        Multiaddr seed =
+                Multiaddr.parse("/dns4/" + simulation.bootstrapAddress().replace(":", "/tcp/") + "/p2p/"
+                        + simulation.seedNode().peerId());
+        simulation.node("client", node -> {
+            String security = node.random().nextBoolean() ? "tls" : "noise";
+            Peer peer = node.register(
+                    simulation.world().peer(node.identity(), options -> options.security(List.of(security))));
+            while (!simulation.isHealed()) {
+                // The slowest name server takes 20 s, and two of them can follow each other.
+                peer.dialNewConnection(List.of(seed), ofSeconds(50)).close();
+                new Operations(simulation, node).pause(ofSeconds(20));
+            }
+            connected = true;
+        });
+        simulation.runWithFaults(ofMinutes(2));
+        simulation.eventually("the last dial has ended", ofMinutes(2), () -> connected);
+    }
+}
