@@ -11,20 +11,26 @@ import java.util.concurrent.TimeUnit;
 import java.util.function.Consumer;
 
 /**
- * Polls the network interfaces on one thread for all watchers with the same settings, so that a thousand peers in a
- * process cost one poll. The thread ends with the last watcher.
+ * Polls the network interfaces on one thread for a world's watchers with the same settings, so that a thousand peers
+ * cost one poll. Worlds do not share the thread, because they may be in different network namespaces.
+ * The thread ends with the last watcher.
  */
 final class InterfacePoller {
-    /** The pollers by settings. Its monitor guards the fields of all of them. */
-    private static final Map<LocalNetworks, InterfacePoller> ALL = new HashMap<>(2);
+    /** A world, which its clock identifies, and the settings. */
+    private record Key(WorldClock world, LocalNetworks networks) {}
 
+    /** The running pollers. This map's monitor guards the fields of all of them. */
+    private static final Map<Key, InterfacePoller> ALL = new HashMap<>(2);
+
+    private final Key key;
     private final LocalNetworks networks;
     private final List<Watcher> watchers = new ArrayList<>(4);
     /** Signals that a watcher was added or the last one was removed. */
     private final Semaphore changed = new Semaphore(0);
 
-    private InterfacePoller(LocalNetworks networks) {
-        this.networks = networks;
+    private InterfacePoller(Key key) {
+        this.key = key;
+        networks = key.networks();
     }
 
     private static final class Watcher {
@@ -36,13 +42,14 @@ final class InterfacePoller {
         }
     }
 
-    static Watch watch(LocalNetworks networks, Consumer<? super List<LocalNetwork>> listener) {
+    static Watch watch(WorldClock world, LocalNetworks networks, Consumer<? super List<LocalNetwork>> listener) {
+        Key key = new Key(world, networks);
         Watcher watcher = new Watcher(listener);
         synchronized (ALL) {
-            InterfacePoller poller = ALL.get(networks);
+            InterfacePoller poller = ALL.get(key);
             if (poller == null) {
-                poller = new InterfacePoller(networks);
-                ALL.put(networks, poller);
+                poller = new InterfacePoller(key);
+                ALL.put(key, poller);
                 Thread.ofVirtual().name("starling-networks").start(poller::run);
             }
             poller.watchers.add(watcher);
@@ -56,7 +63,7 @@ final class InterfacePoller {
         synchronized (ALL) {
             if (watchers.remove(watcher) && watchers.isEmpty()) {
                 // The next watcher starts a new poller, even if this thread has not ended yet.
-                ALL.remove(networks);
+                ALL.remove(key);
                 changed.release();
             }
         }

@@ -72,7 +72,7 @@ public record LocalNetworks(Predicate<NetworkInterface> permitted, boolean ipv4,
     }
 
     /** Reports the networks immediately and after each poll, on a shared thread, until the watch is closed. */
-    Watch watch(Consumer<? super List<LocalNetwork>> watcher) {
-        return InterfacePoller.watch(this, watcher);
+    Watch watch(WorldClock world, Consumer<? super List<LocalNetwork>> watcher) {
+        return InterfacePoller.watch(world, this, watcher);
     }
 }

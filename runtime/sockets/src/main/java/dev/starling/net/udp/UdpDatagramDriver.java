@@ -69,7 +69,7 @@ public final class UdpDatagramDriver implements DatagramDriver {
     @Override
     public Watch networks(Consumer<? super List<LocalNetwork>> watcher) {
         refuseIfClosed();
-        Watch watch = networks.watch(watcher);
+        Watch watch = networks.watch(clock, watcher);
         watches.add(watch);
         return () -> {
             watch.close();

@@ -17,12 +17,14 @@ import org.junit.jupiter.api.Test;
 /** Whoever wants to know the machine's networks is told at once and after each look, and all together cost one look. */
 @Tag("system")
 class InterfacePollerTest {
+    private static final WorldClock WORLD = WorldClock.system();
+
     private static final long SOON_NS = 10_000_000L;
 
     private final Set<Thread> threads = ConcurrentHashMap.newKeySet();
 
     private Watch watch(LocalNetworks networks, BlockingQueue<Integer> told) {
-        return networks.watch(now -> {
+        return networks.watch(WORLD, now -> {
             threads.add(Thread.currentThread());
             told.add(now.size());
         });
@@ -62,7 +64,7 @@ class InterfacePollerTest {
     void while_nothing_changes_each_look_tells_the_same_list() throws InterruptedException {
         LocalNetworks loopback = new LocalNetworks(one -> one.getName().startsWith("lo"), true, true, SOON_NS);
         BlockingQueue<List<LocalNetwork>> told = new LinkedBlockingQueue<>();
-        try (Watch ignored = loopback.watch(told::add)) {
+        try (Watch ignored = loopback.watch(WORLD, told::add)) {
             List<LocalNetwork> first = told.poll(20, TimeUnit.SECONDS);
             assertThat(first).isNotEmpty();
             assertThat(told.poll(20, TimeUnit.SECONDS)).isSameAs(first);
@@ -88,7 +90,7 @@ class InterfacePollerTest {
         LocalNetworks networks = new LocalNetworks(one -> true, true, true, SOON_NS);
         BlockingQueue<Integer> told = new LinkedBlockingQueue<>();
         BlockingQueue<Integer> failing = new LinkedBlockingQueue<>();
-        Watch broken = networks.watch(now -> {
+        Watch broken = networks.watch(WORLD, now -> {
             failing.add(now.size());
             throw new IllegalStateException("a watcher that fails, as this test wants it");
         });
