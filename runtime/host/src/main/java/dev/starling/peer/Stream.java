@@ -72,8 +72,8 @@ public interface Stream extends AutoCloseable {
     void closeWrite();
 
     /**
-     * Stops reading, without blocking. Further inbound data is discarded, so it does not block the remote writer. This
-     * method is idempotent.
+     * Stops reading, without blocking. Further inbound data is discarded, so it does not block the remote writer. QUIC and
+     * WebRTC discard only a limited amount, and then reset the stream. This method is idempotent.
      */
     void closeRead();
 

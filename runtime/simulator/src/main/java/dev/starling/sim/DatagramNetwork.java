@@ -101,6 +101,15 @@ final class DatagramNetwork {
     void send(SimNode<?, ?> node, SimSocket socket, Endpoint to, byte[] data) {
         sent++;
         bytes += data.length;
+        if (socket.local.ip().isLoopback() && !to.ip().isLoopback() && !node.host.has(to.ip())) {
+            // The kernel has no route from a loopback address to another host.
+            lose(node, to, data, Drop.UNREACHABLE);
+            return;
+        }
+        if (socket.wildcard && to.ip().isLoopback()) {
+            locally(node, node.host, new Endpoint(to.ip(), socket.local.port()), to, data);
+            return;
+        }
         if (node.host.site.isPortMappingServer(to)) {
             requestPortMapping(node, socket, to, data);
             return;
@@ -272,6 +281,10 @@ final class DatagramNetwork {
         SimSocket socket = host.at(to);
         if (socket == null) {
             lose(sender, to, data, Drop.PORT_CLOSED);
+            return;
+        }
+        if (host.strict && data.length > socket.node.datagramBytesMax) {
+            lose(sender, to, data, Drop.MTU);
             return;
         }
         delivered++;

@@ -33,11 +33,6 @@ record NodeLinkEnvironment(Simulator simulator, SimNode<?, ?> node) implements L
     }
 
     @Override
-    public boolean strict() {
-        return simulator.strict;
-    }
-
-    @Override
     public TcpStack tcp() {
         return node.host.tcp(simulator.wire());
     }

@@ -99,6 +99,9 @@ final class SegmentNetwork implements TcpNetwork {
     public long send(TcpSegment segment) {
         long nowNs = simulator.nowNs();
         segment.sentNs = nowNs;
+        if (segment.owner != null) {
+            segment.remote = segment.owner.path();
+        }
         if (segment.firstSentNs < 0) {
             segment.firstSentNs = nowNs;
         }
@@ -173,7 +176,10 @@ final class SegmentNetwork implements TcpNetwork {
                         true,
                         network.faults().random()));
         TcpConnection owner = segment.owner;
-        if (outcome.reset() && owner != null && segment.kind != TcpSegment.Kind.RST) {
+        if (segment.quicId != null && (outcome.reset() || !Arrays.equals(outcome.data(), data))) {
+            // QUIC authenticates every packet, so the network can only drop it.
+            lose(segment, Drop.RULE, arrivesNs);
+        } else if (outcome.reset() && owner != null && segment.kind != TcpSegment.Kind.RST) {
             owner.tornDown();
         } else if (outcome.dropped()) {
             lose(segment, Drop.RULE, arrivesNs);
@@ -318,6 +324,11 @@ final class SegmentNetwork implements TcpNetwork {
             case LOSS, BURST, QUEUE, RULE -> true;
             case NO_SOCKET, NAT_OUT, NAT_IN, HAIRPIN, UNREACHABLE, PORT_CLOSED, MTU, PARTITION -> false;
         };
+    }
+
+    @Override
+    public void loseAtPort(TcpSegment segment) {
+        lose(segment, Drop.PORT_CLOSED, simulator.nowNs());
     }
 
     @Override

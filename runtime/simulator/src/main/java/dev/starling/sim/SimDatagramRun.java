@@ -32,6 +32,7 @@ final class SimDatagramRun<C, E> implements DatagramRun<C> {
         this.node = node;
         this.job = job;
         this.traffic = traffic;
+        node.datagramBytesMax = job.datagramBytesMax();
         for (Endpoint listen : job.sockets()) {
             try {
                 initialSockets.add(node.bind(initialSockets.size(), listen));

@@ -20,6 +20,9 @@ final class SimHost implements AddressOwner, TcpNode {
     final NetworkSite site;
     final IpAddress ip;
     private @Nullable SimSocket[] sockets = new SimSocket[1];
+    /** Whether datagram sockets follow the kernel's rules for addresses. See {@link SimulatedWorld#strict}. */
+    boolean strict;
+
     private int count;
     private int next;
     /** The number of running nodes on this host. */
@@ -30,6 +33,12 @@ final class SimHost implements AddressOwner, TcpNode {
         @Override
         public IpAddress ip() {
             return host.ip;
+        }
+
+        @Override
+        public boolean hasOtherSocket(int port) {
+            return host.strict
+                    && Arrays.stream(host.sockets).anyMatch(socket -> socket != null && socket.local.port() == port);
         }
 
         @Override
@@ -130,7 +139,9 @@ final class SimHost implements AddressOwner, TcpNode {
             SimSocket socket = sockets[i];
             if (socket != null
                     && socket.local.port() == port
-                    && socket.local.ip().equals(at)) {
+                    && (socket.local.ip().equals(at)
+                            || (socket.wildcard && at.isLoopback())
+                            || (strict && at.isWildcard()))) {
                 return i;
             }
         }
@@ -156,22 +167,27 @@ final class SimHost implements AddressOwner, TcpNode {
     /** Binds a socket to a port, or to any free port for 0. Returns null if the port is in use or no port is free. */
     @Nullable
     SimSocket bind(SimNode<?, ?> node, int number, IpAddress at, int wanted) {
-        int port = wanted == 0 ? ephemeral(at) : find(at, wanted) >= 0 ? -1 : wanted;
+        int port = wanted == 0 ? ephemeral(at) : isTaken(at, wanted) ? -1 : wanted;
         if (port < 0) {
             return null;
         }
         if (count == sockets.length) {
             sockets = Arrays.copyOf(sockets, 2 * count);
         }
-        SimSocket socket = new SimSocket(node, number, new Endpoint(at, port), null);
+        SimSocket socket = new SimSocket(node, number, new Endpoint(at.isWildcard() ? ip : at, port), null);
+        socket.wildcard = at.isWildcard();
         sockets[count++] = socket;
         return socket;
+    }
+
+    private boolean isTaken(IpAddress at, int port) {
+        return find(at, port) >= 0 || (strict && quic != null && quic.listensOn(port));
     }
 
     private int ephemeral(IpAddress at) {
         for (int i = 0; i < EPHEMERAL; i++) {
             int port = FIRST_EPHEMERAL + next++ % EPHEMERAL;
-            if (find(at, port) < 0) {
+            if (!isTaken(at, port)) {
                 return port;
             }
         }

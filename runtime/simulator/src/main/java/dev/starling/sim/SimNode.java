@@ -47,6 +47,11 @@ public final class SimNode<C, E> implements Env<DatagramOutput<E>> {
     private long tickNs = NEVER;
 
     private @Nullable DatagramCounters traffic;
+    /** The address of the sockets that the machine opens itself. */
+    private IpAddress baseIp;
+    /** The size above which a strict world drops a received datagram. */
+    int datagramBytesMax = Integer.MAX_VALUE;
+
     private boolean handling;
     private boolean dead;
     private int[] drops = NO_DROPS;
@@ -62,9 +67,11 @@ public final class SimNode<C, E> implements Env<DatagramOutput<E>> {
         this.simulator = simulator;
         this.number = number;
         this.host = host;
+        baseIp = host.ip;
         this.machine = machine;
         this.events = events;
         this.random = random;
+        host.strict |= simulator.strict;
         host.nodeStarted();
     }
 
@@ -120,7 +127,7 @@ public final class SimNode<C, E> implements Env<DatagramOutput<E>> {
      * @throws IllegalArgumentException if the port is in use or the socket is already open
      */
     public void open(int socket, int port) {
-        feed(new DatagramInput.SocketOpened<>(socket, bind(socket, new Endpoint(host.ip, port))));
+        feed(new DatagramInput.SocketOpened<>(socket, bind(socket, new Endpoint(baseIp, port))));
     }
 
     /**
@@ -138,11 +145,18 @@ public final class SimNode<C, E> implements Env<DatagramOutput<E>> {
     }
 
     /**
-     * Binds a socket without notifying the machine. A wildcard or foreign address is replaced with the host's first
-     * address.
+     * Binds a socket without notifying the machine. Unless the world is strict, a wildcard, loopback or foreign address is
+     * replaced with the host's first address.
      */
     Endpoint bind(int socket, Endpoint wanted) {
-        IpAddress ip = host.has(wanted.ip()) ? wanted.ip() : host.ip;
+        IpAddress ip = host.strict || host.has(wanted.ip()) ? wanted.ip() : host.ip;
+        if (!host.has(ip) && !ip.isWildcard() && !ip.isLoopback()) {
+            throw new IllegalArgumentException("cannot listen on " + wanted + ": the host's address is " + host.ip
+                    + "; listen on that address or on 0.0.0.0");
+        }
+        if (host.strict && socket == 0) {
+            baseIp = ip;
+        }
         int port = wanted.port();
         SimSocket open = host.bind(this, socket, ip, port);
         if (open == null) {

@@ -10,6 +10,8 @@ final class SimSocket {
     final Endpoint local;
     /** The multicast group that the socket has joined, or null. */
     final @Nullable Endpoint group;
+    /** Whether the socket also receives on loopback. */
+    boolean wildcard;
 
     SimSocket(SimNode<?, ?> node, int number, Endpoint local, @Nullable Endpoint group) {
         this.node = node;

@@ -1,12 +1,16 @@
 package dev.starling.sim;
 
+import dev.starling.identity.Identity;
 import dev.starling.peer.PeerException;
+import dev.starling.peer.PeerOptions;
 import dev.starling.peer.host.PeerHost;
 import dev.starling.peer.host.WaitPoint;
 import dev.starling.peer.host.WorldDriver;
 import dev.starling.peer.link.DatagramDriver;
 import dev.starling.peer.link.LinkDriver;
 import dev.starling.sim.handler.HandlerScheduler;
+import dev.starling.sim.link.SimLinkDriver;
+import dev.starling.sim.tcp.QuicHello;
 import dev.starling.sim.time.SimProcess;
 import java.util.SortedMap;
 import java.util.TreeMap;
@@ -23,6 +27,7 @@ final class SimulatedPeerDriver implements WorldDriver {
     final SimHost simHost;
     final SimProcess process;
     private @Nullable PeerHost host;
+    private @Nullable QuicHello hello;
     private boolean closed;
     private long warnings;
 
@@ -34,6 +39,11 @@ final class SimulatedPeerDriver implements WorldDriver {
         simHost.process = process;
         process.onCrash(this::crashed);
         datagrams = new SimDatagramDriver(simulator, simHost);
+    }
+
+    /** Gives the peer of a strict world the QUIC model and the real world's default listeners. */
+    void modelQuic(Identity identity, PeerOptions options) {
+        hello = new QuicHello(identity.publicKey(), options.yamux().streams().inboundMax());
     }
 
     void attach(PeerHost peer) {
@@ -61,7 +71,11 @@ final class SimulatedPeerDriver implements WorldDriver {
 
     @Override
     public LinkDriver links() {
-        return node().links();
+        SimLinkDriver links = (SimLinkDriver) node().links();
+        if (hello != null) {
+            links.identify(hello);
+        }
+        return links;
     }
 
     @Override

@@ -131,7 +131,7 @@ public final class SimulatedWorld implements World {
     /**
      * Enables {@code /udp/…/quic-v1} addresses for peers that are opened from now on. QUIC is only modelled: NATs and
      * paths see datagrams, but the connection is established, secured and multiplexed as over TCP. This takes two more
-     * round trips than real QUIC.
+     * round trips than real QUIC. {@link #strict} has a closer model.
      */
     public SimulatedWorld quic() {
         simulator.quic(true);
@@ -316,6 +316,9 @@ public final class SimulatedWorld implements World {
         Connectivity.install(set);
         Peer[] opened = new Peer[1];
         SimulatedPeerDriver driver = new SimulatedPeerDriver(simulator, place, handlers, () -> peers.remove(opened[0]));
+        if (simulator.strict) {
+            driver.modelQuic(identity, set);
+        }
         PeerHost host = new PeerHost(identity, set, driver);
         opened[0] = host.peer();
         driver.attach(host);

@@ -27,9 +27,6 @@ public interface LinkEnvironment {
 
     IpAddress ip();
 
-    /** Returns whether the world is strict. */
-    boolean strict();
-
     TcpStack tcp();
 
     /** Returns the host's simulated QUIC stack, or null if QUIC is disabled. */

@@ -4,6 +4,7 @@ import dev.starling.core.IpAddress;
 import dev.starling.encoding.Multiaddr;
 import dev.starling.peer.link.Dialing;
 import dev.starling.peer.link.LinkAcceptor;
+import dev.starling.sim.tcp.QuicHello;
 import dev.starling.sim.tcp.TcpConnection;
 import dev.starling.sim.tcp.TcpStack;
 import java.util.function.ToIntFunction;
@@ -21,6 +22,10 @@ public final class SimDial implements Dialing, TcpConnection.DialListener {
     private final ToIntFunction<TransportAddress> port;
     private @Nullable TcpConnection connection;
     private @Nullable SimLink link;
+    /** The identity that a QUIC dial presents. */
+    @Nullable
+    QuicHello hello;
+
     private boolean webSocket;
     private boolean done;
 
@@ -32,6 +37,7 @@ public final class SimDial implements Dialing, TcpConnection.DialListener {
             Failure failure,
             ToIntFunction<TransportAddress> port) {
         this.port = port;
+        hello = driver.hello();
         this.driver = driver;
         this.address = address;
         this.acceptor = acceptor;
@@ -53,9 +59,10 @@ public final class SimDial implements Dialing, TcpConnection.DialListener {
             webSocket = to.webSocket();
             int from = port.applyAsInt(to);
             TcpStack host = driver.host(to.kind());
-            connection = host.connect(from, to.endpoint(), this);
+            QuicHello presented = to.kind() == TransportAddress.Kind.QUIC ? hello : null;
+            connection = host.connect(from, to.endpoint(), presented, this);
             if (connection == null && from != 0) {
-                connection = host.connect(0, to.endpoint(), this);
+                connection = host.connect(0, to.endpoint(), presented, this);
             }
             if (connection == null) {
                 failed("no-port");
@@ -72,7 +79,7 @@ public final class SimDial implements Dialing, TcpConnection.DialListener {
 
     @Override
     public void connected(TcpConnection made) {
-        SimLink opened = new SimLink(driver, made);
+        SimLink opened = SimLink.of(driver, made);
         link = opened;
         if (webSocket) {
             opened.webSocket();

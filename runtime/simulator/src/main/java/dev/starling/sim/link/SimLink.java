@@ -13,7 +13,7 @@ import java.util.Objects;
 import org.jspecify.annotations.Nullable;
 
 /** A simulated link. Its methods never call the handler directly; the event in which the call takes effect does. */
-public final class SimLink implements Link, TcpConnectionListener {
+public sealed class SimLink implements Link, TcpConnectionListener permits SimQuicLink {
     private final SimLinkDriver driver;
     private final TcpConnection connection;
     private final SimLinkLoop loop;
@@ -30,11 +30,16 @@ public final class SimLink implements Link, TcpConnectionListener {
     private boolean over;
 
     /** Creates a link. The caller must set its handler before the next event. */
-    public SimLink(SimLinkDriver driver, TcpConnection connection) {
+    static SimLink of(SimLinkDriver driver, TcpConnection connection) {
+        SimLink link = connection.isQuic() ? new SimQuicLink(driver, connection) : new SimLink(driver, connection);
+        connection.serve(link);
+        return link;
+    }
+
+    SimLink(SimLinkDriver driver, TcpConnection connection) {
         this.driver = driver;
         this.connection = connection;
         loop = driver.loopOfLink();
-        connection.serve(this);
     }
 
     /** Marks this link as a WebSocket. */

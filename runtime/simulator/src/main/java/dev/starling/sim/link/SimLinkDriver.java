@@ -8,6 +8,7 @@ import dev.starling.discovery.MdnsEvent;
 import dev.starling.encoding.Multiaddr;
 import dev.starling.encoding.MultiaddrProtocol;
 import dev.starling.encoding.PeerId;
+import dev.starling.identity.Identity;
 import dev.starling.peer.PeerException;
 import dev.starling.peer.link.Dialing;
 import dev.starling.peer.link.LinkAcceptor;
@@ -21,6 +22,7 @@ import dev.starling.peer.link.TextServer;
 import dev.starling.peer.listen.OnDemandListener;
 import dev.starling.peer.listen.VirtualHost;
 import dev.starling.peer.mdns.MdnsDiscovery;
+import dev.starling.sim.tcp.QuicHello;
 import dev.starling.sim.tcp.TcpStack;
 import dev.starling.sim.time.SimEvent;
 import dev.starling.sim.time.VirtualTime;
@@ -57,6 +59,7 @@ public final class SimLinkDriver implements LinkDriver, OnDemandListener, Virtua
     private final Set<SimListener> listening = new LinkedHashSet<>(2);
     private final Set<SimDial> dialing = new LinkedHashSet<>(2);
     private LinkEnvironment.@Nullable Datagrams discovery;
+    private @Nullable QuicHello hello;
     private boolean closed;
 
     public SimLinkDriver(LinkEnvironment environment) {
@@ -92,6 +95,16 @@ public final class SimLinkDriver implements LinkDriver, OnDemandListener, Virtua
 
     public SimLinkLoop loopOfLink() {
         return loops.isEmpty() ? loop : loops.get(links++ % LOOPS);
+    }
+
+    /** Sets the peer's side of QUIC handshakes. Without it, QUIC is either absent or secured like TCP. */
+    public void identify(QuicHello value) {
+        hello = value;
+    }
+
+    @Nullable
+    QuicHello hello() {
+        return hello;
     }
 
     /** Returns the stack that handles the given transport. */
@@ -172,7 +185,7 @@ public final class SimLinkDriver implements LinkDriver, OnDemandListener, Virtua
 
     @Override
     public boolean opensOptionalListeners() {
-        return environment.strict();
+        return hello != null;
     }
 
     @Override
@@ -265,7 +278,16 @@ public final class SimLinkDriver implements LinkDriver, OnDemandListener, Virtua
         return dial(address, connected, failure, to -> 0);
     }
 
-    private Dialing dial(
+    @Override
+    public Dialing dialUnnamed(Multiaddr address, LinkAcceptor connected, Dialing.Failure failure) {
+        SimDial attempt = dial(address, connected, failure, to -> 0);
+        if (hello != null && address.has(MultiaddrProtocol.QUIC_V1)) {
+            attempt.hello = new QuicHello(Identity.generate(loop.random()).publicKey(), hello.inboundStreams());
+        }
+        return attempt;
+    }
+
+    private SimDial dial(
             Multiaddr address, LinkAcceptor connected, Dialing.Failure failure, ToIntFunction<TransportAddress> port) {
         SimDial attempt = new SimDial(this, address, connected, failure, port);
         dialing.add(attempt);

@@ -4,6 +4,7 @@ import dev.starling.core.Endpoint;
 import dev.starling.encoding.Multiaddr;
 import dev.starling.peer.link.LinkAcceptor;
 import dev.starling.peer.link.Listening;
+import dev.starling.sim.tcp.QuicHello;
 import dev.starling.sim.tcp.TcpConnection;
 import dev.starling.sim.tcp.TcpStack;
 import java.util.List;
@@ -30,13 +31,18 @@ public final class SimListener implements Listening, TcpStack.Listener {
 
     @Override
     public void accepted(TcpConnection connection) {
-        SimLink link = new SimLink(driver, connection);
+        SimLink link = SimLink.of(driver, connection);
         if (over == TransportAddress.Kind.WEB_SOCKET) {
             link.webSocket();
             link.handler(WsUpgrade.listener(link, () -> serve(link)));
         } else {
             serve(link);
         }
+    }
+
+    @Override
+    public @Nullable QuicHello hello() {
+        return over == TransportAddress.Kind.QUIC ? driver.hello() : null;
     }
 
     @Override

@@ -3,7 +3,10 @@ package dev.starling.sim.tcp;
 import static dev.starling.util.Nanos.SECOND;
 
 import dev.starling.core.Endpoint;
+import dev.starling.peer.flow.QuicSettings;
+import dev.starling.sim.time.SimEvent;
 import dev.starling.sim.time.VirtualTime;
+import java.util.Objects;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -42,6 +45,13 @@ public final class TcpConnection {
     public final long begunNs;
     public final TcpSender sending;
     public final TcpReceiver receiving;
+    /** The end that has dialed. With QUIC, it stands for the connection id. */
+    TcpConnection dialer = this;
+    /** The destination of segments, which follows a QUIC client's address. */
+    private Endpoint path;
+
+    private final @Nullable QuicHello hello;
+
     private State state = State.SYN_SENT;
     private @Nullable DialListener dialListener;
     private @Nullable TcpConnectionListener link;
@@ -51,7 +61,14 @@ public final class TcpConnection {
     private @Nullable TcpConnection otherEnd;
     private boolean allDelivered;
 
-    public TcpConnection(TcpStack host, Endpoint local, Endpoint remote, @Nullable DialListener dialListener) {
+    public TcpConnection(
+            TcpStack host,
+            Endpoint local,
+            Endpoint remote,
+            @Nullable QuicHello hello,
+            @Nullable DialListener dialListener) {
+        this.hello = hello;
+        path = remote;
         this.host = host;
         this.local = local;
         this.remote = remote;
@@ -59,6 +76,47 @@ public final class TcpConnection {
         begunNs = host.wire.time().nowNs();
         sending = new TcpSender(this);
         receiving = new TcpReceiver(this);
+    }
+
+    /** Returns whether this connection carries the QUIC model of a strict world. */
+    public boolean isQuic() {
+        return hello != null;
+    }
+
+    public boolean isDialer() {
+        return dialer == this;
+    }
+
+    /** Returns the remote side's part of a completed QUIC handshake. */
+    public QuicHello remoteHello() {
+        return Objects.requireNonNull(Objects.requireNonNull(otherEnd).hello);
+    }
+
+    public Endpoint path() {
+        return path;
+    }
+
+    TcpParameters parameters() {
+        return isQuic() ? TcpParameters.QUIC : wire().model();
+    }
+
+    /** Starts the timeout of a QUIC handshake. */
+    void limitHandshake() {
+        if (isQuic()) {
+            time().schedule(begunNs + QuicSettings.HANDSHAKE_TIMEOUT.toNanos(), (SimEvent) () -> {
+                if (state != State.ESTABLISHED) {
+                    fail("timeout", "the handshake did not complete in time");
+                }
+            });
+        }
+    }
+
+    /** Follows a QUIC client to a new address (RFC 9000 §9). Returns false for a packet from any other unknown address. */
+    boolean acceptsFrom(Endpoint from) {
+        if (!isDialer() && state == State.ESTABLISHED) {
+            path = from;
+        }
+        return path.equals(from);
     }
 
     public TcpNetwork wire() {
@@ -90,6 +148,7 @@ public final class TcpConnection {
     }
 
     public void dial() {
+        limitHandshake();
         wire().send(TcpSegment.control(TcpSegment.Kind.SYN, this));
     }
 
@@ -137,7 +196,11 @@ public final class TcpConnection {
         if (state == State.SYN_SENT) {
             state = State.ESTABLISHED;
             otherEnd = segment.owner;
-            sendControl(TcpSegment.Kind.ACK);
+            // A QUIC client completes the handshake only with its first data, so the listener never sees a cancelled
+            // dial.
+            if (!isQuic()) {
+                sendControl(TcpSegment.Kind.ACK);
+            }
             connected();
         } else {
             answered();
@@ -183,7 +246,7 @@ public final class TcpConnection {
         }
         switch (segment.kind) {
             case SYN, SYN_ACK, ACK -> {
-                if (segment.attempts >= wire().model().synRetries()) {
+                if (segment.attempts >= parameters().synRetries()) {
                     fail("timeout", "no answer after " + segment.attempts + " retransmissions");
                 } else if (state == stateOf(segment.kind)) {
                     segment.attempts++;

@@ -33,7 +33,7 @@ public final class TcpReceiver implements SimEvent {
 
     public TcpReceiver(TcpConnection connection) {
         this.connection = connection;
-        window = connection.wire().model().receiveBytes();
+        window = connection.parameters().receiveBytes();
     }
 
     /** Returns whether all data up to the FIN has arrived. */
@@ -143,7 +143,7 @@ public final class TcpReceiver implements SimEvent {
         }
         long twice = 2 * (read - measuredFrom);
         if (twice > window) {
-            window = (int) Math.min(twice, connection.wire().model().receiveBytesMax());
+            window = (int) Math.min(twice, connection.parameters().receiveBytesMax());
         }
         measuredNs = now;
         measuredFrom = read;

@@ -40,7 +40,9 @@ public final class TcpSegment implements SimEvent {
     public final @Nullable TcpConnection owner;
 
     public final Endpoint local;
-    public final Endpoint remote;
+    public Endpoint remote;
+    /** The connection id in the QUIC model, and otherwise null. */
+    public @Nullable TcpConnection quicId;
     /** The sequence number of the first byte, counted from 0. */
     public final long seq;
 
@@ -81,6 +83,7 @@ public final class TcpSegment implements SimEvent {
         this.wire = wire;
         this.host = host;
         this.owner = owner;
+        quicId = owner != null && owner.isQuic() ? owner.dialer : null;
         this.local = local;
         this.remote = remote;
         this.seq = seq;

@@ -30,6 +30,8 @@ public final class TcpSender implements SimEvent {
     private @Nullable Deque<TcpSegment> retransmitQueue;
 
     private long writtenBytes;
+    private long ackedBytes;
+    private long lastAckNs;
     /** The sequence number up to which data has been flushed and may be sent. */
     private long flushed;
 
@@ -68,7 +70,7 @@ public final class TcpSender implements SimEvent {
 
     public TcpSender(TcpConnection connection) {
         this.connection = connection;
-        TcpParameters model = connection.wire().model();
+        TcpParameters model = connection.parameters();
         edge = model.receiveBytes();
         int segment = connection.wire().segmentBytes(connection.host.host);
         window = Math.min((long) INITIAL_WINDOW_SEGMENTS * segment, model.windowBytesMax());
@@ -114,6 +116,16 @@ public final class TcpSender implements SimEvent {
     /** Returns whether the FIN has been sent. */
     public boolean ended() {
         return ended;
+    }
+
+    public long unacknowledgedBytes() {
+        takeAcks();
+        return writtenBytes - ackedBytes;
+    }
+
+    public long sinceLastAckNs() {
+        takeAcks();
+        return nowNs() - lastAckNs;
     }
 
     /** Discards all unsent data. */
@@ -283,6 +295,8 @@ public final class TcpSender implements SimEvent {
                 grow(first.bytes());
             }
             inFlight -= first.bytes();
+            ackedBytes += first.bytes();
+            lastAckNs = first.atNs();
             first = known.peek();
         }
         if (first == null) {
@@ -292,7 +306,7 @@ public final class TcpSender implements SimEvent {
 
     /** Grows the window by slow start, and later by one segment per round trip. An unused window does not grow. */
     private void grow(int bytes) {
-        long most = connection.wire().model().windowBytesMax();
+        long most = connection.parameters().windowBytesMax();
         if (window < threshold) {
             window = Math.min(most, window + bytes);
             return;
@@ -313,9 +327,9 @@ public final class TcpSender implements SimEvent {
 
     private long timeoutNs(TcpSegment segment) {
         long first = connection.roundTripNs()
-                + connection.wire().model().rtoBeyondRtt().toNanos();
+                + connection.parameters().rtoBeyondRtt().toNanos();
         long rtoNs = Math.min(first << Math.min(segment.attempts, 16), RTO_MAX_NS);
-        long endNs = segment.firstSentNs + connection.wire().model().giveUp().toNanos();
+        long endNs = segment.firstSentNs + connection.parameters().giveUp().toNanos();
         return Math.min(segment.sentNs + rtoNs, endNs);
     }
 
@@ -328,7 +342,7 @@ public final class TcpSender implements SimEvent {
         }
         if (segment.timedOut
                 && nowNs() - segment.firstSentNs
-                        >= connection.wire().model().giveUp().toNanos()) {
+                        >= connection.parameters().giveUp().toNanos()) {
             connection.fail("timeout", "bytes were not acknowledged in time");
             return;
         }

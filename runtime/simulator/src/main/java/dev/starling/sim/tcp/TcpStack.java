@@ -5,6 +5,7 @@ import dev.starling.core.IpAddress;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.TreeMap;
 import org.jspecify.annotations.Nullable;
 
@@ -19,8 +20,12 @@ public final class TcpStack {
     /** The time for which Linux retransmits a SYN-ACK. */
     private static final long HALF_OPEN_NS = 63_000_000_000L;
 
-    /** The key of a connection. It includes the local address because of loopback. */
-    private record Key(Endpoint local, Endpoint remote) {}
+    /**
+     * The key of a connection. It includes the local address because of loopback.
+     *
+     * @param remote the remote endpoint, or the connection id in the QUIC model
+     */
+    private record Key(Endpoint local, Object remote) {}
 
     /** The callback for accepted connections. */
     public interface Listener {
@@ -28,6 +33,10 @@ public final class TcpStack {
 
         /** Returns the owner of the port and of the connections that it accepts. */
         Object owner();
+
+        /** Returns the listener's side of a handshake in the QUIC model, and otherwise null. */
+        @Nullable
+        QuicHello hello();
     }
 
     /** A listening port, bound to one address or to all. */
@@ -61,17 +70,25 @@ public final class TcpStack {
      * @return the port, or −1 if it is in use
      */
     public int listen(@Nullable IpAddress only, int wanted, Listener listener) {
-        int port = wanted == 0 ? freeToListen() : listeners.containsKey(wanted) ? -1 : wanted;
+        int port = wanted == 0 ? freeToListen() : isTaken(wanted) ? -1 : wanted;
         if (port > 0) {
             listeners.put(port, new ListeningPort(only, listener));
         }
         return port;
     }
 
+    public boolean listensOn(int port) {
+        return listeners.containsKey(port);
+    }
+
+    private boolean isTaken(int port) {
+        return listensOn(port) || host.hasOtherSocket(port);
+    }
+
     private int freeToListen() {
         for (int i = 0; i < EPHEMERAL; i++) {
             int port = FIRST_EPHEMERAL + next++ % EPHEMERAL;
-            if (!listeners.containsKey(port)) {
+            if (!isTaken(port)) {
                 return port;
             }
         }
@@ -89,14 +106,15 @@ public final class TcpStack {
      * @return the connection, or null if no local port is free for this destination
      */
     @Nullable
-    public TcpConnection connect(int port, Endpoint remote, TcpConnection.DialListener opening) {
+    public TcpConnection connect(
+            int port, Endpoint remote, @Nullable QuicHello hello, TcpConnection.DialListener opening) {
         IpAddress ip = remote.ip().isLoopback() ? remote.ip() : host.ip();
         Endpoint local = port == 0 ? freeToConnect(ip, remote) : new Endpoint(ip, port);
         if (local == null || connections.containsKey(new Key(local, remote))) {
             return null;
         }
-        TcpConnection connection = new TcpConnection(this, local, remote, opening);
-        connections.put(new Key(local, remote), connection);
+        TcpConnection connection = new TcpConnection(this, local, remote, hello, opening);
+        connections.put(key(connection), connection);
         connection.dial();
         return connection;
     }
@@ -106,9 +124,7 @@ public final class TcpStack {
             Endpoint local = new Endpoint(ip, FIRST_EPHEMERAL + next++ % EPHEMERAL);
             // Skip the destination's own port, because a host would otherwise connect to itself where nothing is
             // listening.
-            if (!local.equals(remote)
-                    && !listeners.containsKey(local.port())
-                    && !connections.containsKey(new Key(local, remote))) {
+            if (!local.equals(remote) && !isTaken(local.port()) && !connections.containsKey(new Key(local, remote))) {
                 return local;
             }
         }
@@ -117,6 +133,10 @@ public final class TcpStack {
 
     /** Handles an arriving segment. */
     public void receive(TcpSegment segment, Endpoint from, Endpoint to) {
+        if (segment.quicId != null) {
+            receiveQuic(segment, segment.quicId, from, to);
+            return;
+        }
         TcpConnection connection = connections.get(new Key(to, from));
         if (connection != null) {
             connection.receive(segment);
@@ -124,6 +144,30 @@ public final class TcpStack {
             begin(segment, from, to);
         } else if (segment.kind != TcpSegment.Kind.RST) {
             wire.send(TcpSegment.resetForUnknown(this, to, from));
+        }
+    }
+
+    private void receiveQuic(TcpSegment segment, TcpConnection id, Endpoint from, Endpoint to) {
+        TcpConnection connection = connections.get(new Key(to, id));
+        ListeningPort open = listeners.get(to.port());
+        QuicHello hello = connection == null && open != null && open.at(to.ip())
+                ? open.listener().hello()
+                : null;
+        if (connection != null && connection.acceptsFrom(from)) {
+            connection.receive(segment);
+        } else if (hello != null && segment.kind == TcpSegment.Kind.SYN) {
+            begin(segment, from, to);
+        } else {
+            wire.loseAtPort(segment);
+            // The token of a stateless reset derives from the listener's key and address.
+            if (hello != null
+                    && segment.kind == TcpSegment.Kind.DATA
+                    && segment.owner != null
+                    && segment.owner.remoteHello().key().equals(hello.key())) {
+                TcpSegment reset = TcpSegment.resetForUnknown(this, to, from);
+                reset.quicId = id;
+                wire.send(reset);
+            }
         }
     }
 
@@ -137,8 +181,11 @@ public final class TcpStack {
             wire.loseInQueue(syn);
             return;
         }
-        Key key = new Key(to, from);
-        TcpConnection connection = new TcpConnection(this, to, from, null);
+        TcpConnection connection = new TcpConnection(
+                this, to, from, syn.quicId == null ? null : open.listener().hello(), null);
+        connection.dialer = Objects.requireNonNull(syn.owner);
+        connection.limitHandshake();
+        Key key = key(connection);
         connections.put(key, connection);
         halfOpen.put(key, connection);
         connection.owner = open.listener().owner();
@@ -166,7 +213,7 @@ public final class TcpStack {
     }
 
     private static Key key(TcpConnection connection) {
-        return new Key(connection.local, connection.remote);
+        return new Key(connection.local, connection.isQuic() ? connection.dialer : connection.remote);
     }
 
     public void remove(TcpConnection connection) {

@@ -1,6 +1,7 @@
 package dev.starling.net.quic;
 
 import dev.starling.core.Env;
+import dev.starling.peer.flow.QuicSettings;
 import dev.starling.peer.link.LinkLoop;
 import io.netty.buffer.ByteBuf;
 import io.netty.buffer.Unpooled;
@@ -23,17 +24,6 @@ import java.time.Duration;
 final class KeepAlive {
     private static final String PING_PROPOSAL = "\u0013/multistream/1.0.0\n\u0011/ipfs/ping/1.0.0\n";
     private static final int PING_BYTES = 32;
-
-    /** The number of checks per idle timeout. */
-    private static final int CHECKS_PER_TIMEOUT = 6;
-
-    /**
-     * The number of input bursts between two checks from which a dialed connection is busy. If a busy connection falls
-     * silent, the dialer's address may have changed, which the listener learns only from the dialer's next packet.
-     */
-    private static final int BUSY_BURSTS = 32;
-
-    private static final long BUSY_PERIOD_NS = 1_000_000_000L;
 
     private final ActivePath path;
     private final boolean dialed;
@@ -62,17 +52,17 @@ final class KeepAlive {
         this.dialed = dialed;
         this.loop = loop;
         this.channel = channel;
-        periodNs = idle.toNanos() / CHECKS_PER_TIMEOUT;
-        quietMax = dialed ? 2 : CHECKS_PER_TIMEOUT - 2;
+        periodNs = idle.toNanos() / QuicSettings.CHECKS_PER_TIMEOUT;
+        quietMax = QuicSettings.quietChecksMax(dialed);
         timer = loop.timer(this::check);
         timer.at(loop.nowNs() + periodNs);
     }
 
     /** Counts a burst of input. */
     void countActivity() {
-        if (dialed && !busy && ++bursts == BUSY_BURSTS) {
+        if (dialed && !busy && ++bursts == QuicSettings.BUSY_BURSTS) {
             busy = true;
-            timer.at(loop.nowNs() + Math.min(periodNs, BUSY_PERIOD_NS));
+            timer.at(loop.nowNs() + Math.min(periodNs, QuicSettings.BUSY_PERIOD_NS));
         }
     }
 
@@ -88,7 +78,7 @@ final class KeepAlive {
         }
         received = now.recv();
         bursts = 0;
-        timer.at(loop.nowNs() + (busy ? Math.min(periodNs, BUSY_PERIOD_NS) : periodNs));
+        timer.at(loop.nowNs() + (busy ? Math.min(periodNs, QuicSettings.BUSY_PERIOD_NS) : periodNs));
     }
 
     /** Sends a ping, unless the remote peer allows no further stream. The callback runs once, at any response. */

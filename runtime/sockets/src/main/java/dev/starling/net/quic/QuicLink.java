@@ -4,6 +4,7 @@ import dev.starling.encoding.Multiaddr;
 import dev.starling.mux.YamuxMachine;
 import dev.starling.net.tcp.LinkCounters;
 import dev.starling.net.tcp.LinkFault;
+import dev.starling.peer.flow.QuicSettings;
 import dev.starling.peer.link.LinkAcceptor;
 import dev.starling.peer.link.LinkHandler;
 import dev.starling.peer.link.LinkLoop;
@@ -39,7 +40,7 @@ import org.jspecify.annotations.Nullable;
  */
 final class QuicLink extends ChannelInboundHandlerAdapter implements SecuredLink {
     /** The value of {@code Connection.muxer}. libp2p has no protocol id for a transport's native multiplexing. */
-    private static final String MUXER = "/quic-v1";
+    private static final String MUXER = QuicSettings.MUXER;
 
     /** The longest time for which an abort waits for room in the congestion window. */
     static final long CLOSE_DELAY_NS_MAX = 500_000_000L;

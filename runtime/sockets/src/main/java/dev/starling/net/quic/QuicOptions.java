@@ -1,5 +1,6 @@
 package dev.starling.net.quic;
 
+import dev.starling.peer.flow.QuicSettings;
 import java.time.Duration;
 
 /**
@@ -31,7 +32,16 @@ record QuicOptions(
         int handshakesPerIp,
         int retryFrom) {
     static final QuicOptions DEFAULT = new QuicOptions(
-            1 << 20, 24 << 20, 256 << 10, 256, 20_000, Duration.ofSeconds(30), Duration.ofSeconds(10), 512, 64, 64);
+            QuicSettings.STREAM_BYTES,
+            QuicSettings.CONNECTION_BYTES,
+            QuicSettings.UNSENT_BYTES,
+            256,
+            20_000,
+            QuicSettings.IDLE_TIMEOUT,
+            QuicSettings.HANDSHAKE_TIMEOUT,
+            512,
+            64,
+            64);
 
     QuicOptions handshakes(int max, int perIp, int retry) {
         return new QuicOptions(

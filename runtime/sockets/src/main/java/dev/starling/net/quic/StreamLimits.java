@@ -1,6 +1,6 @@
 package dev.starling.net.quic;
 
-import dev.starling.peer.flow.ReceiveWindow;
+import dev.starling.peer.flow.QuicSettings;
 import java.util.LinkedHashMap;
 import java.util.Map;
 
@@ -12,15 +12,6 @@ import java.util.Map;
 final class StreamLimits {
     /** The limit of a stream that was reset. Netty reports STOP_SENDING only to a write, which a sender at its limit does not make. */
     static final long RESET = -1;
-
-    /**
-     * While few streams are open, each may send this much without waiting for a notice. What a stalled reader leaves of it stays in
-     * quiche, and must fit into half of the connection's window.
-     */
-    private static final int GENEROUS_BYTES = 1 << 20;
-
-    private static final int MANY_STREAMS = 10;
-    private static final int FEW_STREAMS = 6;
 
     private static final long INITIAL_LIMIT_ID = -3;
     /** Added to a stream id, which is below 2^62. */
@@ -35,8 +26,7 @@ final class StreamLimits {
 
     /** Adapts the limit that all streams have in any case to the number of open streams. */
     void adaptTo(int streams) {
-        int threshold = ownInitialLimit == GENEROUS_BYTES ? MANY_STREAMS : FEW_STREAMS;
-        long limit = streams > threshold ? ReceiveWindow.INITIAL_BYTES : GENEROUS_BYTES;
+        long limit = QuicSettings.initialLimit(ownInitialLimit, streams);
         if (limit != ownInitialLimit) {
             ownInitialLimit = limit;
             unsent.put(INITIAL_LIMIT_ID, limit);

@@ -1,5 +1,6 @@
 package dev.starling.net.quic.stream;
 
+import dev.starling.peer.flow.QuicSettings;
 import dev.starling.peer.flow.ReceiveWindow;
 import io.netty.buffer.ByteBuf;
 import java.nio.ByteBuffer;
@@ -8,8 +9,6 @@ import java.util.function.Consumer;
 
 /** The receiving part of a stream (RFC 9000 §3.2): the data that has left quiche, and the final size. */
 public final class ReceivingPart {
-    /** The data that is discarded after the application has stopped reading. Beyond this, the stream is reset. */
-    private static final int UNWANTED_BYTES_MAX = 1 << 20;
 
     public final ReceiveWindow window;
     private final ArrayDeque<ByteBuf> buffers = new ArrayDeque<>(2);
@@ -32,7 +31,7 @@ public final class ReceivingPart {
             discarded += data.readableBytes();
             data.release();
         }
-        return received <= finalSize && discarded <= UNWANTED_BYTES_MAX;
+        return received <= finalSize && discarded <= QuicSettings.UNWANTED_BYTES_MAX;
     }
 
     /** Records the final size from a notice or a FIN. */
