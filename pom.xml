@@ -51,6 +51,7 @@
     <module>launcher/prelinker</module>
     <module>apps</module>
     <module>evidence/checks/arch</module>
+    <module>evidence/checks/conformance</module>
     <module>evidence/checks/fuzz</module>
     <module>evidence/checks/simulation</module>
   </modules>

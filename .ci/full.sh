@@ -48,6 +48,7 @@ part system
 step 300 evidence/system/tutorial/run
 step 300 evidence/system/file-transfer/run
 step 300 evidence/system/ipv6/run
+step 600 evidence/checks/conformance/run
 step 300 evidence/system/operations/run
 step 600 evidence/system/tunnels/run
 step 400 evidence/system/compute/run
