@@ -26,9 +26,11 @@ final class ChaCha20 {
     /** Returns the authenticator whose key is the first half of block 0 (§2.6). */
     Poly1305 authenticator() {
         computeBlock(0);
-        byte[] key = new byte[32];
-        Pack.intToLittleEndian(block, 0, 8, key, 0);
-        return new Poly1305(key);
+        return new Poly1305(word(0), word(2), word(4), word(6));
+    }
+
+    private long word(int at) {
+        return Integer.toUnsignedLong(block[at]) | (long) block[at + 1] << 32;
     }
 
     /** Encrypts or decrypts the message, starting with block 1. The two ranges may overlap. */

@@ -1,8 +1,6 @@
 package dev.starling.identity;
 
 import dev.starling.identity.simulation.SimulationScope;
-import java.nio.ByteBuffer;
-import java.nio.ByteOrder;
 import java.security.GeneralSecurityException;
 import java.security.InvalidAlgorithmParameterException;
 import java.security.InvalidKeyException;
@@ -10,6 +8,7 @@ import javax.crypto.Cipher;
 import javax.crypto.spec.ChaCha20ParameterSpec;
 import javax.crypto.spec.IvParameterSpec;
 import javax.crypto.spec.SecretKeySpec;
+import org.bouncycastle.util.Pack;
 
 /**
  * The ChaCha20-Poly1305 AEAD (RFC 8439) with a fixed key and Noise nonces: four zero bytes followed by a 64-bit
@@ -224,11 +223,9 @@ public final class ChaCha20Poly1305 {
     private static void authenticate(Poly1305 mac, byte[] ad, byte[] sealed, int from, int length) {
         mac.update(ad, 0, ad.length);
         mac.update(sealed, from, length);
-        byte[] lengths = ByteBuffer.allocate(Poly1305.BLOCK_BYTES)
-                .order(ByteOrder.LITTLE_ENDIAN)
-                .putLong(ad.length)
-                .putLong(length)
-                .array();
+        byte[] lengths = new byte[Poly1305.BLOCK_BYTES];
+        Pack.intToLittleEndian(ad.length, lengths, 0);
+        Pack.intToLittleEndian(length, lengths, Long.BYTES);
         mac.update(lengths, 0, lengths.length);
     }
 

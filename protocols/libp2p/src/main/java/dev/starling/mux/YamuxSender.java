@@ -181,7 +181,8 @@ final class YamuxSender {
         while (!control.isEmpty() && fits(env)) {
             putControl(control.removeFirst(), env);
         }
-        return fits(env);
+        // Most inputs send nothing, and must not allocate a scratch buffer.
+        return scratch.position() == 0 ? hasRoomForHeader() : fits(env);
     }
 
     private void putResets(Env<? super MuxOutput> env) {
@@ -318,6 +319,10 @@ final class YamuxSender {
             emit(env);
             ensureCapacity(YamuxCodec.HEADER_BYTES);
         }
+        return hasRoomForHeader();
+    }
+
+    private boolean hasRoomForHeader() {
         return room - RESERVE >= YamuxCodec.HEADER_BYTES;
     }
 
@@ -330,7 +335,8 @@ final class YamuxSender {
         if (needed > scratch.capacity() && scratch.capacity() < config.frameBytesMax()) {
             int doubled = Math.max(SMALL_BYTES, 2 * scratch.capacity());
             int wider = Math.min(config.frameBytesMax(), Math.max(needed, doubled));
-            scratch = ByteBuffer.allocate(wider).put(scratch.flip());
+            ByteBuffer grown = ByteBuffer.allocate(wider);
+            scratch = scratch.position() == 0 ? grown : grown.put(scratch.flip());
         }
     }
 
