@@ -1,0 +1,74 @@
+package dev.starling.simulation;
+
+import static java.time.Duration.ofMinutes;
+import static java.time.Duration.ofSeconds;
+import static org.assertj.core.api.Assertions.assertThat;
+
+import dev.starling.junit.Node;
+import dev.starling.junit.Simulation;
+import dev.starling.junit.SimulationTest;
+import dev.starling.peer.Peer;
+import dev.starling.peer.PeerGroup;
+import dev.starling.peer.Publication;
+import dev.starling.sim.MemoryStore;
+import dev.starling.srp.ClusterKeys;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import java.util.TreeMap;
+import java.util.TreeSet;
+
+class GroupSimulationTest {
+    private static final ClusterKeys KEYS = ClusterKeys.derive("club", "secret").strict();
+
+    /** The messages that each member has received in any of its starts. */
+    private final Map<String, Set<String>> received = new TreeMap<>();
+
+    private final Map<String, String> authors = new TreeMap<>();
+    private int published;
+
+    @SimulationTest(seeds = 3)
+    void every_stored_message_reaches_every_member_within_five_minutes_after_the_faults(Simulation simulation) {
+        for (String name : List.of("ann", "ben", "cat")) {
+            MemoryStore store = new MemoryStore();
+            received.put(name, new TreeSet<>());
+            simulation.node(name, node -> run(simulation, node, node.openPeer(options -> options.store(store))));
+        }
+        simulation.runWithFaults(ofMinutes(1));
+        simulation.eventually(
+                "all messages have arrived",
+                ofMinutes(5),
+                () -> received.forEach((member, texts) -> assertThat(authors.keySet().stream()
+                                .filter(text -> !texts.contains(text)
+                                        && !authors.get(text).equals(member)))
+                        .as("missing at %s", member)
+                        .isEmpty()));
+    }
+
+    private void run(Simulation simulation, Node node, Peer peer) {
+        PeerGroup group = peer.joinGroup(KEYS);
+        Set<String> sinceStart = new HashSet<>();
+        group.subscribe(message -> {
+            String text = message.text().strip();
+            assertThat(sinceStart.add(text))
+                    .withFailMessage("%s got %s twice", node, text)
+                    .isTrue();
+            assertThat(message.verified()).isTrue();
+            received.get(node.name()).add(text);
+            simulation.sometimes("a message arrives after a restart", node.starts() > 1);
+        });
+        Operations operations = new Operations(simulation, node);
+        while (!simulation.isHealed()) {
+            String text = node + " " + published++;
+            // Some messages need several packets.
+            Publication publication =
+                    group.publish(text + " ".repeat(node.random().nextInt(4) == 0 ? 2_000 : 0));
+            if (publication.stored().await(ofSeconds(10)).isPresent()) {
+                node.log("published " + text);
+                authors.put(text, node.name());
+            }
+            operations.pause(ofSeconds(20));
+        }
+    }
+}

@@ -1,0 +1,59 @@
+package dev.starling.simulation;
+
+import static java.time.Duration.ofMinutes;
+import static java.time.Duration.ofSeconds;
+import static org.assertj.core.api.Assertions.assertThat;
+
+import dev.starling.encoding.PeerId;
+import dev.starling.junit.Node;
+import dev.starling.junit.Simulation;
+import dev.starling.junit.SimulationTest;
+import dev.starling.topics.Gossip;
+import dev.starling.topics.Topic;
+import java.util.HashMap;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import java.util.TreeSet;
+
+class TopicSimulationTest {
+    private static final List<String> NAMES = List.of("ann", "ben", "cat");
+
+    private final Map<String, PeerId> authors = new HashMap<>();
+    private final Set<String> workingPaths = new TreeSet<>();
+
+    @SimulationTest(seeds = 3)
+    void messages_arrive_at_most_once_and_all_members_hear_each_other_within_two_minutes_after_the_faults(
+            Simulation simulation) {
+        NAMES.forEach(name -> simulation.node(name, node -> join(simulation, node)));
+        simulation.runWithFaults(ofMinutes(1));
+        simulation.eventually(
+                "each member hears the others",
+                ofMinutes(2),
+                () -> assertThat(workingPaths).hasSize(6));
+        Baseline.check(simulation);
+    }
+
+    private void join(Simulation simulation, Node node) {
+        Topic topic = Gossip.on(node.openPeer()).topic("news");
+        Set<String> received = new HashSet<>();
+        topic.subscribe(message -> {
+            assertThat(received.add(message.text()))
+                    .withFailMessage("%s got %s twice", node, message.text())
+                    .isTrue();
+            assertThat(message.from()).contains(authors.get(message.text()));
+            simulation.sometimes(
+                    "a message is forwarded", !message.from().orElseThrow().equals(message.via()));
+            if (message.text().endsWith("healed")) {
+                workingPaths.add(message.text().substring(0, 3) + " to " + node);
+            }
+        });
+        while (workingPaths.size() < 6) {
+            new Operations(simulation, node).pause(ofSeconds(5));
+            String text = node + " " + authors.size() + (simulation.isHealed() ? " healed" : "");
+            authors.put(text, node.peerId());
+            topic.publish(text);
+        }
+    }
+}
