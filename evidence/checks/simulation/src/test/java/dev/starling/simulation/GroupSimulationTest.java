@@ -1,5 +1,6 @@
 package dev.starling.simulation;
 
+import dev.starling.junit.FaultKind;
 import static java.time.Duration.ofMinutes;
 import static java.time.Duration.ofSeconds;
 import static org.assertj.core.api.Assertions.assertThat;
@@ -20,7 +21,7 @@ import java.util.TreeMap;
 import java.util.TreeSet;
 
 class GroupSimulationTest {
-    private static final ClusterKeys KEYS = ClusterKeys.derive("club", "secret").strict();
+    private static final ClusterKeys KEYS = ClusterKeys.derive("club", "secret");
 
     /** The messages that each member has received in any of its starts. */
     private final Map<String, Set<String>> received = new TreeMap<>();
@@ -30,10 +31,15 @@ class GroupSimulationTest {
 
     @SimulationTest(seeds = 3)
     void every_stored_message_reaches_every_member_within_five_minutes_after_the_faults(Simulation simulation) {
-        for (String name : List.of("ann", "ben", "cat")) {
+        ClusterKeys keys = simulation.seed() % 2 == 0 ? KEYS : KEYS.strict();
+for (String name : List.of("ann", "ben", "cat")) {
             MemoryStore store = new MemoryStore();
             received.put(name, new TreeSet<>());
-            simulation.node(name, node -> run(simulation, node, node.openPeer(options -> options.store(store))));
+            Node member = simulation.node(name, node -> run(simulation, node, node.openPeer(options -> options.store(store)).joinGroup(keys)));
+if (keys.isStrict()) {
+// The replay protection of a strict group rejects messages that have expired by the wall clock.
+member.excludeFaults(FaultKind.CLOCK_JUMP);
+}
         }
         simulation.runWithFaults(ofMinutes(1));
         simulation.eventually(
@@ -46,8 +52,7 @@ class GroupSimulationTest {
                         .isEmpty()));
     }
 
-    private void run(Simulation simulation, Node node, Peer peer) {
-        PeerGroup group = peer.joinGroup(KEYS);
+    private void run(Simulation simulation, Node node, PeerGroup group) {
         Set<String> sinceStart = new HashSet<>();
         group.subscribe(message -> {
             String text = message.text().strip();
