@@ -6,11 +6,10 @@ import dev.starling.peer.PeerException;
 import dev.starling.peer.PeerOptions;
 import dev.starling.peer.Pending;
 import dev.starling.peer.World;
-import dev.starling.peer.host.PeerHost;
 import dev.starling.peer.link.DatagramDriver;
 import dev.starling.peer.link.LinkDriver;
 import dev.starling.peer.link.TextServer;
-import dev.starling.reach.Connectivity;
+import dev.starling.sim.OpenPeers.OpenPeer;
 import dev.starling.sim.concurrent.VirtualExecutor;
 import dev.starling.sim.concurrent.VirtualLock;
 import dev.starling.sim.concurrent.VirtualQueue;
@@ -21,9 +20,7 @@ import java.time.Clock;
 import java.time.Duration;
 import java.time.ZoneOffset;
 import java.util.ArrayList;
-import java.util.LinkedHashMap;
 import java.util.List;
-import java.util.Map;
 import java.util.Set;
 import java.util.concurrent.BlockingQueue;
 import java.util.concurrent.ScheduledExecutorService;
@@ -52,9 +49,6 @@ import org.jspecify.annotations.Nullable;
 public final class SimulatedWorld implements World {
     private static final Duration WATCHDOG = Duration.ofSeconds(10);
 
-    /** The state of an open peer. */
-    private record OpenPeer(SimulatedPeerDriver driver, Identity identity, Consumer<PeerOptions> options) {}
-
     private static final Duration FOREVER = Duration.ofSeconds(Long.MAX_VALUE);
 
     private final Simulator simulator;
@@ -65,15 +59,16 @@ public final class SimulatedWorld implements World {
     private boolean endAsked;
     private final RandomGenerator identities;
     private final RandomGenerator random;
-    private final List<Consumer<Peer>> peerListeners = new ArrayList<>();
+
     private final PeerPlacement placement;
-    private final Map<Peer, OpenPeer> peers = new LinkedHashMap<>();
+    private final OpenPeers peers;
 
     private SimulatedWorld(long seed) {
         simulator = new Simulator(seed, LinkModel.DEFAULT);
         handlers = new HandlerScheduler(simulator.time(), WATCHDOG);
         identities = simulator.random("identities", 0);
         random = simulator.random("application", 0);
+        peers = new OpenPeers(simulator, handlers);
         placement = new PeerPlacement(simulator, handlers);
     }
 
@@ -309,31 +304,12 @@ public final class SimulatedWorld implements World {
     public Peer peer(Identity identity, Consumer<PeerOptions> options) {
         PeerOptions set = new PeerOptions();
         options.accept(set);
-        return open(identity, set, options, placement.place(set));
-    }
-
-    private Peer open(Identity identity, PeerOptions set, Consumer<PeerOptions> options, SimHost place) {
-        Connectivity.install(set);
-        Peer[] opened = new Peer[1];
-        SimulatedPeerDriver driver = new SimulatedPeerDriver(simulator, place, handlers, () -> peers.remove(opened[0]));
-        if (simulator.strict) {
-            driver.modelQuic(identity, set);
-        }
-        PeerHost host = new PeerHost(identity, set, driver);
-        opened[0] = host.peer();
-        driver.attach(host);
-        host.open();
-        // Create the peer's node now, even if it has no sockets yet.
-        driver.node();
-        peers.put(host.peer(), new OpenPeer(driver, identity, options));
-        List.copyOf(peerListeners).forEach(listener -> listener.accept(host.peer()));
-        return host.peer();
+        return peers.open(identity, set, options, placement.place(set));
     }
 
     /** Calls a listener, which must not block, with each open peer, and later with each peer that opens or restarts. */
     public void onPeer(Consumer<Peer> listener) {
-        peerListeners.add(listener);
-        List.copyOf(peers.keySet()).forEach(listener);
+        peers.addListener(listener);
     }
 
     /** Opens {@code count} peers with new identities. The callback configures each of them. */
@@ -366,7 +342,7 @@ public final class SimulatedWorld implements World {
 
     /** Returns whether a peer was opened in this world and has not left, crashed or been closed. */
     public boolean contains(Peer peer) {
-        return peers.containsKey(peer);
+        return peers.contains(peer);
     }
 
     /**
@@ -375,7 +351,7 @@ public final class SimulatedWorld implements World {
      * @throws PeerException with {@code UNKNOWN_PEER} if the peer is not open in this world
      */
     public SimNode<?, ?> node(Peer peer) {
-        return requireOpen(peer).driver().node();
+        return peers.get(peer).driver().node();
     }
 
     /**
@@ -384,28 +360,13 @@ public final class SimulatedWorld implements World {
      * @throws PeerException with {@code UNKNOWN_PEER} if the peer is not open in this world
      */
     public SimulatedHost host(Peer peer) {
-        SimHost host = requireOpen(peer).driver().simHost;
+        SimHost host = peers.get(peer).driver().simHost;
         return placement.handle(host, host.toString());
     }
 
     /** Creates a machine without a peer, placed as the next peer would be. {@link SimulatedHost#spawn} runs programs on it. */
     public SimulatedHost newHost(String name) {
         return placement.handle(placement.placeOnNewHost(new PeerOptions()), name);
-    }
-
-    private OpenPeer requireOpen(Peer peer) {
-        OpenPeer openPeer = peers.get(peer);
-        if (openPeer == null) {
-            throw new PeerException(
-                    PeerException.Code.UNKNOWN_PEER,
-                    "not an open peer of this world: " + peer
-                            + "; pass a peer that this world has opened and that is not closed");
-        }
-        return openPeer;
-    }
-
-    private static Absent absent(OpenPeer openPeer) {
-        return new Absent(openPeer.identity(), openPeer.options(), openPeer.driver().simHost);
     }
 
     /**
@@ -417,9 +378,9 @@ public final class SimulatedWorld implements World {
      * @throws PeerException with {@code UNKNOWN_PEER} if the peer is not open in this world
      */
     public Absent crash(Peer peer) {
-        OpenPeer openPeer = requireOpen(peer);
+        OpenPeer openPeer = peers.get(peer);
         host(peer).stop(openPeer.driver().process, true);
-        return absent(openPeer);
+        return openPeer.absent();
     }
 
     /**
@@ -430,9 +391,9 @@ public final class SimulatedWorld implements World {
      * @throws PeerException with {@code UNKNOWN_PEER} if the peer is not open in this world
      */
     public Absent leave(Peer peer) {
-        OpenPeer openPeer = requireOpen(peer);
+        OpenPeer openPeer = peers.get(peer);
         peer.close();
-        return absent(openPeer);
+        return openPeer.absent();
     }
 
     /**
@@ -441,24 +402,18 @@ public final class SimulatedWorld implements World {
      * handlers again.
      */
     public Peer restart(Absent absent) {
-        return reopen(absent, absent.options());
+        return peers.reopen(absent, absent.options());
     }
 
     /** Reopens a peer like {@link #restart}, but with an empty store, so that only its identity survives. */
     public Peer restartWithoutState(Absent absent) {
         MemoryStore empty = new MemoryStore();
-        return reopen(absent, options -> {
+        return peers.reopen(absent, options -> {
             absent.options().accept(options);
             if (options.store() != null) {
                 options.store(empty);
             }
         });
-    }
-
-    private Peer reopen(Absent absent, Consumer<PeerOptions> options) {
-        PeerOptions set = new PeerOptions();
-        options.accept(set);
-        return open(absent.identity(), set, options, absent.host());
     }
 
     /**
@@ -478,9 +433,7 @@ public final class SimulatedWorld implements World {
      * @throws PeerException with {@code UNKNOWN_PEER} if a peer is not open in this world
      */
     public void partition(List<List<Peer>> groups) {
-        for (OpenPeer openPeer : peers.values()) {
-            simulator.partitionGroup(openPeer.driver().node(), 0);
-        }
+        peers.all().forEach(peer -> simulator.partitionGroup(node(peer), 0));
         int group = 1;
         for (List<Peer> members : groups) {
             for (Peer peer : members) {
@@ -579,7 +532,7 @@ public final class SimulatedWorld implements World {
      * @throws PeerException with {@code UNKNOWN_PEER} if the peer is not open in this world
      */
     public void spawn(Peer peer, String name, Runnable body) {
-        requireOpen(peer).driver().spawn(name, body);
+        peers.get(peer).driver().spawn(name, body);
     }
 
     /**
@@ -632,7 +585,7 @@ public final class SimulatedWorld implements World {
             return;
         }
         placement.resumeAll();
-        List.copyOf(peers.keySet()).forEach(Peer::close);
+        peers.all().forEach(Peer::close);
         handlers.close();
     }
 

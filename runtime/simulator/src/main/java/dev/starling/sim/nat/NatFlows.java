@@ -1,4 +1,4 @@
-package dev.starling.sim;
+package dev.starling.sim.nat;
 
 import dev.starling.core.Endpoint;
 import dev.starling.core.IpAddress;
@@ -11,11 +11,11 @@ import org.jspecify.annotations.Nullable;
  * The entry types of a NAT's table: mappings, and the flows under each mapping. The keys that every packet uses define their own
  * equality, because the generated methods are slow until the optimizing compiler has run.
  */
-final class NatFlows {
+public final class NatFlows {
     private NatFlows() {}
 
     /** The key of a mapping. The parts of the remote endpoint that the mapping behaviour ignores are null or 0. */
-    record MappingKey(Endpoint inner, @Nullable IpAddress address, int port) {
+    public record MappingKey(Endpoint inner, @Nullable IpAddress address, int port) {
         @Override
         public boolean equals(Object other) {
             return other instanceof MappingKey that
@@ -31,7 +31,7 @@ final class NatFlows {
     }
 
     /** The key of a flow, with the parts of the remote endpoint on which the filtering depends. */
-    record FilterKey(@Nullable IpAddress address, int port) {
+    public record FilterKey(@Nullable IpAddress address, int port) {
         @Override
         public boolean equals(Object other) {
             return other instanceof FilterKey that && port == that.port && Objects.equals(address, that.address);
@@ -44,7 +44,7 @@ final class NatFlows {
     }
 
     /** The key of an external port. It includes the remote endpoint only as far as ports are overloaded. */
-    record Slot(Endpoint external, @Nullable IpAddress address, int port) {
+    public record Slot(Endpoint external, @Nullable IpAddress address, int port) {
         @Override
         public boolean equals(Object other) {
             return other instanceof Slot that
@@ -60,35 +60,35 @@ final class NatFlows {
     }
 
     /** A tuple that an early inbound packet has reserved. */
-    record Reservation(Endpoint external, Endpoint remote) {}
+    public record Reservation(Endpoint external, Endpoint remote) {}
 
     /** The state of one flow. */
-    static final class Filter {
-        final long firstOutNs;
-        boolean replied;
-        long expiresNs;
+    public static final class Filter {
+        public final long firstOutNs;
+        public boolean replied;
+        public long expiresNs;
         /** For TCP, the directions in which a FIN has been seen. */
-        boolean finishedOut;
+        public boolean finishedOut;
 
-        boolean finishedIn;
-        boolean reset;
+        public boolean finishedIn;
+        public boolean reset;
 
-        Filter(long firstOutNs) {
+        public Filter(long firstOutNs) {
             this.firstOutNs = firstOutNs;
         }
     }
 
     /** A mapping from an internal endpoint to an external port. */
-    static final class Mapping {
-        final Endpoint inner;
-        final Endpoint external;
-        final MappingKey key;
-        final Slot slot;
-        final long createdNs;
-        long expiresNs;
-        Map<FilterKey, Filter> filters = new LinkedHashMap<>(2);
+    public static final class Mapping {
+        public final Endpoint inner;
+        public final Endpoint external;
+        public final MappingKey key;
+        public final Slot slot;
+        public final long createdNs;
+        public long expiresNs;
+        public Map<FilterKey, Filter> filters = new LinkedHashMap<>(2);
 
-        Mapping(Endpoint inner, Endpoint external, MappingKey key, Slot slot, long createdNs) {
+        public Mapping(Endpoint inner, Endpoint external, MappingKey key, Slot slot, long createdNs) {
             this.inner = inner;
             this.external = external;
             this.key = key;

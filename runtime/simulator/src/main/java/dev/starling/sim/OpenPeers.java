@@ -1,0 +1,82 @@
+package dev.starling.sim;
+
+import dev.starling.identity.Identity;
+import dev.starling.peer.Peer;
+import dev.starling.peer.PeerException;
+import dev.starling.peer.PeerOptions;
+import dev.starling.peer.host.PeerHost;
+import dev.starling.reach.Connectivity;
+import dev.starling.sim.handler.HandlerScheduler;
+import java.util.ArrayList;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.function.Consumer;
+
+/** Opens the peers of a world on their hosts, and tracks them until they close or crash. */
+final class OpenPeers {
+    /** An open peer's driver, and what a restart needs. */
+    record OpenPeer(SimulatedPeerDriver driver, Identity identity, Consumer<PeerOptions> options) {
+        Absent absent() {
+            return new Absent(identity, options, driver.simHost);
+        }
+    }
+
+    private final Simulator simulator;
+    private final HandlerScheduler handlers;
+    private final Map<Peer, OpenPeer> peers = new LinkedHashMap<>();
+    private final List<Consumer<Peer>> peerListeners = new ArrayList<>();
+
+    OpenPeers(Simulator simulator, HandlerScheduler handlers) {
+        this.simulator = simulator;
+        this.handlers = handlers;
+    }
+
+    Peer open(Identity identity, PeerOptions set, Consumer<PeerOptions> options, SimHost place) {
+        Connectivity.install(set);
+        Peer[] opened = new Peer[1];
+        SimulatedPeerDriver driver = new SimulatedPeerDriver(simulator, place, handlers, () -> peers.remove(opened[0]));
+        if (simulator.strict) {
+            driver.modelQuic(identity, set);
+        }
+        PeerHost host = new PeerHost(identity, set, driver);
+        opened[0] = host.peer();
+        driver.attach(host);
+        host.open();
+        // Create the peer's node now, even if it has no sockets yet.
+        driver.node();
+        peers.put(host.peer(), new OpenPeer(driver, identity, options));
+        List.copyOf(peerListeners).forEach(listener -> listener.accept(host.peer()));
+        return host.peer();
+    }
+
+    Peer reopen(Absent absent, Consumer<PeerOptions> options) {
+        PeerOptions set = new PeerOptions();
+        options.accept(set);
+        return open(absent.identity(), set, options, absent.host());
+    }
+
+    OpenPeer get(Peer peer) {
+        OpenPeer openPeer = peers.get(peer);
+        if (openPeer == null) {
+            throw new PeerException(
+                    PeerException.Code.UNKNOWN_PEER,
+                    "not an open peer of this world: " + peer
+                            + "; pass a peer that this world has opened and that is not closed");
+        }
+        return openPeer;
+    }
+
+    boolean contains(Peer peer) {
+        return peers.containsKey(peer);
+    }
+
+    List<Peer> all() {
+        return List.copyOf(peers.keySet());
+    }
+
+    void addListener(Consumer<Peer> listener) {
+        peerListeners.add(listener);
+        all().forEach(listener);
+    }
+}
