@@ -8,9 +8,9 @@ import dev.starling.encoding.Multiaddr;
 import dev.starling.encoding.Multiaddr.Component;
 import dev.starling.encoding.MultiaddrProtocol;
 import dev.starling.mux.YamuxConfig;
-import dev.starling.peer.listen.StartupHook;
 import dev.starling.peer.protocol.HostProtocol;
 import dev.starling.peer.protocol.ProtocolHost;
+import dev.starling.peer.startup.Libp2pOptional;
 import dev.starling.resources.ResourceLimits;
 import dev.starling.srp.SrpConfig;
 import dev.starling.swarm.SwarmConfig;
@@ -427,7 +427,7 @@ public final class PeerOptions {
         return !libp2pListenAddresses().isEmpty()
                 || !streamBootstrap.isEmpty()
                 || (!withSrp && !seeds.isEmpty())
-                || !protocols.stream().allMatch(StartupHook.class::isInstance)
+                || !protocols.stream().allMatch(Libp2pOptional.class::isInstance)
                 || mdns;
     }
 

@@ -7,7 +7,7 @@ import java.util.List;
 /**
  * A class that may do what its room may not.
  *
- * @param name the top-level class, below the root package
+ * @param name the top-level class or the package, below the root package
  * @param forbidden what it may do
  * @param reason why that does no harm
  */
@@ -87,8 +87,9 @@ record Exemption(String name, Forbidden forbidden, String reason) {
                     "posts spans that are over to the server that a user names; no peer speaks or waits there"),
             new Exemption("junit.SimulationExtension", Forbidden.EXECUTORS, "runs separate worlds on all processors"),
             new Exemption("junit.Campaign", Forbidden.EXECUTORS, "distributes seeds among those threads"),
-            socketTypes("sim.disk.DiskChannel"),
-            socketTypes("sim.disk.DiskProvider"),
+            new Exemption("sim.SimulatedHost", Forbidden.FILES, "returns a path on the simulated disk"),
+            new Exemption("sim.disk", Forbidden.FILES, "implements a file system in memory"),
+            socketTypes("sim.disk"),
             socketTypes("sockets.ConfigurableSocket"),
             socketTypes("sockets.PeerServerSocketFactory"),
             socketTypes("sockets.PeerSocketAddress"),
@@ -123,7 +124,9 @@ record Exemption(String name, Forbidden forbidden, String reason) {
     /** Whether this exemption is for {@code type} or a class inside it. */
     boolean covers(JavaClass type, String root) {
         String full = root + "." + name;
-        return type.getName().equals(full) || type.getName().startsWith(full + "$");
+        return type.getName().equals(full)
+                || type.getName().startsWith(full + "$")
+                || type.getPackageName().equals(full);
     }
 
     /** The classes that are not exempt from {@code forbidden}. */

@@ -14,9 +14,9 @@ import org.junit.jupiter.params.provider.MethodSource;
 /** What machines do not touch, so that a seed replays them, and what only the real world does. */
 final class PurityTest {
     static final Set<Room> ALL_BUT_NET = EnumSet.complementOf(EnumSet.of(Room.NET));
-    /** A program reads and writes the files that its user names; the laboratory and the testbed write reports. */
-    static final Set<Room> WITHOUT_FILES =
-            EnumSet.complementOf(EnumSet.of(Room.NET, Room.NODE, Room.LAB, Room.TESTBED, Room.APPS));
+    /** A program reads and writes the files that its user names; the laboratory, the testbed, the inspector and the JUnit extension write reports. */
+    static final Set<Room> WITHOUT_FILES = EnumSet.complementOf(
+            EnumSet.of(Room.NET, Room.NODE, Room.LAB, Room.TESTBED, Room.INSPECTOR, Room.JUNIT, Room.APPS));
 
     static Stream<Forbidden> forbiddenToMachines() {
         return Stream.of(Forbidden.CLOCK, Forbidden.OWN_RANDOMNESS, Forbidden.THREADS, Forbidden.IO, Forbidden.LOGGING);
