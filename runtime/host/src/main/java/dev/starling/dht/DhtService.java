@@ -331,7 +331,10 @@ final class DhtService implements HostProtocol {
 
     /** Returns whether a node may respond later, although none has so far. */
     private boolean mayRecover() {
-        return serverSeen || BootstrapStatus.problemOf(host).isPresent();
+        return serverSeen
+                || BootstrapStatus.problemOf(host).isPresent()
+                || host.connections().stream()
+                        .anyMatch(connection -> !connection.identified().isDone());
     }
 
     private void runMaintenance() {

@@ -90,6 +90,7 @@ final class RunningQueries {
         private final BooleanSupplier repeats;
         private boolean deferred;
         private boolean answered;
+        private boolean seeksClosest;
 
         Query(LongFunction<KadWish> command, Consumer<KadNews> events, BooleanSupplier repeats) {
             this.command = command;
@@ -116,11 +117,19 @@ final class RunningQueries {
                 onEvent(new KadNews.Failed(KadNews.Reason.INVALID, String.valueOf(invalid.getMessage())));
                 return;
             }
+            seeksClosest = made instanceof KadWish.Closest;
             machine.accept(new KadInput.Begin(number, made));
         }
 
         void onEvent(KadNews event) {
             answered |= event instanceof KadNews.Heard;
+            if (seeksClosest
+                    && !answered
+                    && event instanceof KadNews.Done done
+                    && done.peers().isEmpty()) {
+                onEvent(new KadNews.Failed(KadNews.Reason.ALONE, "no other DHT node is known or has responded"));
+                return;
+            }
             if (event instanceof KadNews.Failed failure
                     && !answered
                     && failure.reason() != KadNews.Reason.INVALID
