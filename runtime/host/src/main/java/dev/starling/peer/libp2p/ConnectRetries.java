@@ -20,6 +20,9 @@ final class ConnectRetries {
     /** The delay between rounds. The swarm's backoff for each address applies as well. */
     private static final long RETRY_DELAY_NS = 1_000_000_000L;
 
+    /** A peer rejects a handshake promptly. One that breaks after this time has more likely outlasted an outage or a suspension. */
+    private static final long STALLED_NS = 2_000_000_000L;
+
     private final LinkLoop home;
     private final PeerSearches searches;
     private final Map<Long, Retry> open = new LinkedHashMap<>();
@@ -50,7 +53,12 @@ final class ConnectRetries {
         all.forEach(retry -> retry.request.callback().failed(cause));
     }
 
-    private record FailedRound(PeerException cause, List<Attempt> attempts, boolean namesUnanswered) {
+    private record FailedRound(PeerException cause, List<Attempt> attempts, boolean namesUnanswered, long tookNs) {
+        boolean brokeAfterStall() {
+            return tookNs > STALLED_NS
+                    && attempts.stream().anyMatch(attempt -> attempt.code().endsWith("reset"));
+        }
+
         boolean has(DialOutcome outcome) {
             return attempts.stream().anyMatch(attempt -> DialOutcome.of(attempt) == outcome);
         }
@@ -69,6 +77,7 @@ final class ConnectRetries {
         private final List<Attempt> attempts = new ArrayList<>(0);
         private boolean namesUnanswered;
         private boolean repeated;
+        private long roundStartNs;
         private @Nullable FailedRound lastRound;
 
         Retry(long token, ConnectRequest request) {
@@ -86,6 +95,7 @@ final class ConnectRetries {
                 return;
             }
             attempts.clear();
+            roundStartNs = home.nowNs();
             namesUnanswered = false;
             searches.submit(token, request.with(remainingNs(), this));
         }
@@ -108,7 +118,8 @@ final class ConnectRetries {
 
         @Override
         public void failed(PeerException cause) {
-            FailedRound round = new FailedRound(cause, List.copyOf(attempts), namesUnanswered);
+            FailedRound round =
+                    new FailedRound(cause, List.copyOf(attempts), namesUnanswered, home.nowNs() - roundStartNs);
             // A round that met only the backoff of the previous one must not hide the real cause.
             if (lastRound == null || !round.triedNothing()) {
                 lastRound = round;
@@ -136,6 +147,7 @@ final class ConnectRetries {
                             .anyMatch(attempt -> attempt.code().equals("relay-no-reservation"));
             return awaitsReservation
                     || round.namesUnanswered()
+                    || round.brokeAfterStall()
                     || round.has(DialOutcome.SILENT)
                     || (request.trusted() && round.has(DialOutcome.NO_ROUTE) && !round.has(DialOutcome.REJECTED));
         }
