@@ -19,12 +19,7 @@ class ConnectSimulationTest {
     void one_connect_by_peer_id_outlasts_all_faults_of_the_caller(Simulation simulation) {
         Node server = simulation.node("server", Node::openPeer).excludeFaults(FaultKind.values());
         simulation.seedNode().excludeFaults(FaultKind.values());
-        simulation.eventually(
-                "the server is reachable",
-                ofMinutes(1),
-                () -> server.peer()
-                        .filter(peer -> peer.awaitReachable(ofSeconds(30)))
-                        .isPresent());
+        awaitReachable(simulation, server);
         simulation.node("client", node -> {
             connected = false;
             Peer peer = node.openPeer(
@@ -56,5 +51,33 @@ class ConnectSimulationTest {
         });
         simulation.runWithFaults(ofMinutes(2));
         simulation.eventually("the last dial has ended", ofMinutes(2), () -> connected);
+    }
+
+    @SimulationTest(
+            seeds = 3,
+            faults = {FaultKind.SUSPENSION, FaultKind.PAUSE, FaultKind.OUTAGE})
+    void a_connect_waits_for_a_silent_peer_that_has_a_reservation(Simulation simulation) {
+        simulation.seedNode().excludeFaults(FaultKind.values());
+        Node server = simulation.node("server", Node::openPeer);
+        awaitReachable(simulation, server);
+        simulation
+                .node("client", node -> {
+                    // The relay has not noticed the silence yet. Later it would reject the request.
+                    new Operations(simulation, node).pause(ofSeconds(2));
+                    node.openPeer().connect(server.peerId(), ofMinutes(3));
+                    connected = true;
+                })
+                .excludeFaults(FaultKind.values());
+        simulation.runWithFaults(ofSeconds(45));
+        simulation.eventually("the client is connected", ofSeconds(90), () -> connected);
+    }
+
+    private static void awaitReachable(Simulation simulation, Node server) {
+        simulation.eventually(
+                "the server is reachable",
+                ofMinutes(1),
+                () -> server.peer()
+                        .filter(peer -> peer.awaitReachable(ofSeconds(30)))
+                        .isPresent());
     }
 }

@@ -9,6 +9,7 @@ import dev.starling.dht.Dht;
 import dev.starling.dht.DhtOptions;
 import dev.starling.encoding.Multihash;
 import dev.starling.encoding.PeerId;
+import dev.starling.junit.FaultKind;
 import dev.starling.junit.Node;
 import dev.starling.junit.Simulation;
 import dev.starling.junit.SimulationTest;
@@ -48,6 +49,22 @@ class DhtSimulationTest {
         simulation.runWithFaults(ofMinutes(1));
         simulation.eventually("the reader finds both records", ofMinutes(3), () -> found);
         Baseline.check(simulation);
+    }
+
+    @SimulationTest(seeds = 3)
+    void one_query_outlasts_all_faults_of_the_caller(Simulation simulation) {
+        Node seed = simulation.seedNode().excludeFaults(FaultKind.values());
+        simulation.node("client", node -> {
+            found = false;
+            Dht dht = Dht.on(node.openPeer());
+            new Operations(simulation, node).pause(ofSeconds(10));
+            assertThat(dht.findClosestPeers(CONTENT.bytes()).await(ofMinutes(3)))
+                    .extracting(KadPeer::id)
+                    .contains(seed.peerId());
+            found = true;
+        });
+        simulation.runWithFaults(ofMinutes(1));
+        simulation.eventually("the query has ended", ofMinutes(1), () -> found);
     }
 
     private void write(Simulation simulation, Node node) {

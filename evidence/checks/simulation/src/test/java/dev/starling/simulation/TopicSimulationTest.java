@@ -5,9 +5,11 @@ import static java.time.Duration.ofSeconds;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.starling.encoding.PeerId;
+import dev.starling.junit.FaultKind;
 import dev.starling.junit.Node;
 import dev.starling.junit.Simulation;
 import dev.starling.junit.SimulationTest;
+import dev.starling.sim.NatKind;
 import dev.starling.topics.Gossip;
 import dev.starling.topics.Topic;
 import java.util.HashMap;
@@ -26,7 +28,7 @@ class TopicSimulationTest {
     @SimulationTest(seeds = 3)
     void messages_arrive_at_most_once_and_all_members_hear_each_other_within_two_minutes_after_the_faults(
             Simulation simulation) {
-        NAMES.forEach(name -> simulation.node(name, node -> join(simulation, node)));
+        NAMES.forEach(name -> simulation.node(name, node -> join(simulation, node, 6)));
         simulation.runWithFaults(ofMinutes(1));
         simulation.eventually(
                 "each member hears the others",
@@ -35,7 +37,22 @@ class TopicSimulationTest {
         Baseline.check(simulation);
     }
 
-    private void join(Simulation simulation, Node node) {
+    /** The faults last longer than the cache of seen messages, after which only sequence numbers detect a replay. */
+    @SimulationTest(
+            seeds = 3,
+            faults = {FaultKind.CLOCK_JUMP, FaultKind.KILL})
+    void a_restart_with_a_corrected_clock_does_not_silence_an_author(Simulation simulation) {
+        simulation.seedNode().excludeFaults(FaultKind.values());
+        simulation.node("ann", node -> join(simulation, node, 2));
+        simulation.node("ben", NatKind.OPEN, node -> join(simulation, node, 2)).excludeFaults(FaultKind.values());
+        simulation.runWithFaults(ofMinutes(3));
+        simulation.eventually(
+                "each member hears the other",
+                ofMinutes(3),
+                () -> assertThat(workingPaths).hasSize(2));
+    }
+
+    private void join(Simulation simulation, Node node, int paths) {
         Topic topic = Gossip.on(node.openPeer()).topic("news");
         Set<String> received = new HashSet<>();
         topic.subscribe(message -> {
@@ -49,7 +66,7 @@ class TopicSimulationTest {
                 workingPaths.add(message.text().substring(0, 3) + " to " + node);
             }
         });
-        while (workingPaths.size() < 6) {
+        while (workingPaths.size() < paths) {
             new Operations(simulation, node).pause(ofSeconds(5));
             String text = node + " " + authors.size() + (simulation.isHealed() ? " healed" : "");
             authors.put(text, node.peerId());
