@@ -22,6 +22,9 @@ module dev.starling.host {
     exports dev.starling.peer.counters to
             dev.starling.apps,
             dev.starling.micrometer;
+    exports dev.starling.peer.disk to
+            dev.starling.simulator,
+            dev.starling.sockets;
     exports dev.starling.peer.flow to
             dev.starling.apps,
             dev.starling.chat,

@@ -2,6 +2,7 @@ package dev.starling.sim;
 
 import dev.starling.peer.PeerException;
 import dev.starling.peer.PeerOptions;
+import dev.starling.peer.World;
 import dev.starling.sim.handler.HandlerScheduler;
 import dev.starling.sim.time.SimProcess;
 import java.util.ArrayList;
@@ -15,6 +16,7 @@ import org.jspecify.annotations.Nullable;
 
 /** Chooses the host of each new peer or driver: its NAT, its carrier, and the peers that share its network. */
 final class PeerPlacement {
+    final World world;
     private final Simulator simulator;
     private final RandomGenerator kinds;
     private final HandlerScheduler handlers;
@@ -43,7 +45,8 @@ final class PeerPlacement {
     @Nullable
     SimHost beside;
 
-    PeerPlacement(Simulator simulator, HandlerScheduler handlers) {
+    PeerPlacement(World world, Simulator simulator, HandlerScheduler handlers) {
+        this.world = world;
         this.handlers = handlers;
         this.simulator = simulator;
         kinds = simulator.random("nat kinds", 0);

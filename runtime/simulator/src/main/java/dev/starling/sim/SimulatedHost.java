@@ -76,7 +76,11 @@ public final class SimulatedHost {
     private Disk disk() {
         if (disk == null) {
             disk = new Disk(
-                    simulator.time(), host.clock, simulator.random("disk of " + name, host.site.number), this::count);
+                    placement.world,
+                    simulator.time(),
+                    host.clock,
+                    simulator.random("disk of " + name, host.site.number),
+                    this::count);
         }
         return disk;
     }

@@ -69,7 +69,7 @@ public final class SimulatedWorld implements World {
         identities = simulator.random("identities", 0);
         random = simulator.random("application", 0);
         peers = new OpenPeers(simulator, handlers);
-        placement = new PeerPlacement(simulator, handlers);
+        placement = new PeerPlacement(this, simulator, handlers);
     }
 
     /**

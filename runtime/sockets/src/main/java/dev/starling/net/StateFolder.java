@@ -25,6 +25,8 @@ import java.util.regex.Pattern;
  *
  * <p>If the folder is full, read-only or owned by another user, the peer continues in memory with a warning. Only three
  * things are refused: a folder that is in use, a private key that other users can read, and a damaged key.
+ *
+ * <p>In a simulation, use a path in {@code SimulatedHost.folder()}. The folder then takes its thread and its clock from the simulation.
  */
 public final class StateFolder implements AutoCloseable {
     private static final System.Logger LOG = System.getLogger("dev.starling.net");

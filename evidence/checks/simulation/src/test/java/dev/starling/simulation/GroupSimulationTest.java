@@ -1,17 +1,15 @@
 package dev.starling.simulation;
 
-import dev.starling.junit.FaultKind;
 import static java.time.Duration.ofMinutes;
 import static java.time.Duration.ofSeconds;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import dev.starling.junit.FaultKind;
 import dev.starling.junit.Node;
 import dev.starling.junit.Simulation;
 import dev.starling.junit.SimulationTest;
-import dev.starling.peer.Peer;
 import dev.starling.peer.PeerGroup;
 import dev.starling.peer.Publication;
-import dev.starling.sim.MemoryStore;
 import dev.starling.srp.ClusterKeys;
 import java.util.HashSet;
 import java.util.List;
@@ -32,14 +30,16 @@ class GroupSimulationTest {
     @SimulationTest(seeds = 3)
     void every_stored_message_reaches_every_member_within_five_minutes_after_the_faults(Simulation simulation) {
         ClusterKeys keys = simulation.seed() % 2 == 0 ? KEYS : KEYS.strict();
-for (String name : List.of("ann", "ben", "cat")) {
-            MemoryStore store = new MemoryStore();
+        for (String name : List.of("ann", "ben", "cat")) {
+
             received.put(name, new TreeSet<>());
-            Node member = simulation.node(name, node -> run(simulation, node, node.openPeer(options -> options.store(store)).joinGroup(keys)));
-if (keys.isStrict()) {
-// The replay protection of a strict group rejects messages that have expired by the wall clock.
-member.excludeFaults(FaultKind.CLOCK_JUMP);
-}
+            Node member = simulation.node(
+                    name,
+                    node -> run(simulation, node, Operations.openWithState(node).joinGroup(keys)));
+            if (keys.isStrict()) {
+                // The replay protection of a strict group rejects messages that have expired by the wall clock.
+                member.excludeFaults(FaultKind.CLOCK_JUMP);
+            }
         }
         simulation.runWithFaults(ofMinutes(1));
         simulation.eventually(
@@ -69,7 +69,10 @@ member.excludeFaults(FaultKind.CLOCK_JUMP);
             // Some messages need several packets.
             Publication publication =
                     group.publish(text + " ".repeat(node.random().nextInt(4) == 0 ? 2_000 : 0));
-            if (publication.stored().await(ofSeconds(10)).isPresent()) {
+            if (operations
+                    .attempt("publish", ofSeconds(10), publication.stored()::await)
+                    .flatMap(id -> id)
+                    .isPresent()) {
                 node.log("published " + text);
                 authors.put(text, node.name());
             }

@@ -4,6 +4,8 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.starling.junit.Node;
 import dev.starling.junit.Simulation;
+import dev.starling.net.StateFolder;
+import dev.starling.peer.Peer;
 import dev.starling.peer.PeerException;
 import dev.starling.peer.Pending;
 import dev.starling.peer.World;
@@ -58,5 +60,14 @@ final class Operations {
     /** Sleeps for a random time of up to twice the mean. */
     void pause(Duration mean) {
         world.sleep(Duration.ofMillis(node.random().nextLong(1, 2 * mean.toMillis())));
+    }
+
+    /** Opens the node's peer with a state folder on its disk. */
+    static Peer openWithState(Node node) {
+        StateFolder folder = StateFolder.open(node.folder(), warning -> {
+            node.log(warning);
+            assertThat(warning).doesNotContain("bug in Starling");
+        });
+        return node.openPeer(options -> options.store(folder.store()));
     }
 }

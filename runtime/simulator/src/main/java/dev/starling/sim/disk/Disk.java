@@ -1,5 +1,6 @@
 package dev.starling.sim.disk;
 
+import dev.starling.peer.World;
 import dev.starling.sim.time.HostClock;
 import dev.starling.sim.time.SimProcess;
 import dev.starling.sim.time.VirtualTime;
@@ -25,6 +26,7 @@ public final class Disk {
     private record JournalEntry(long position, long timeNs, Runnable undo) {}
 
     final Inode root;
+    final World world;
     private final VirtualTime time;
     private final HostClock clock;
     private final RandomGenerator random;
@@ -42,7 +44,8 @@ public final class Disk {
     private Runnable interrupt = () -> {};
 
     /** Creates an empty disk, which reports the name of each effect of a fault to {@code effects}. */
-    public Disk(VirtualTime time, HostClock clock, RandomGenerator random, Consumer<String> effects) {
+    public Disk(World world, VirtualTime time, HostClock clock, RandomGenerator random, Consumer<String> effects) {
+        this.world = world;
         this.time = time;
         this.clock = clock;
         this.random = random;
@@ -94,6 +97,11 @@ public final class Disk {
         return generation;
     }
 
+    @Nullable
+    SimProcess caller() {
+        return time.context().process();
+    }
+
     boolean isFull() {
         return time.nowNs() < fullUntilNs;
     }
@@ -109,7 +117,7 @@ public final class Disk {
     /** Begins an operation on the medium. Faults affect only processes, so that a test can always inspect and prepare the disk. */
     void beginRead(Path path) throws IOException {
         time.context().checkThread();
-        SimProcess caller = time.context().process();
+        SimProcess caller = caller();
         if (caller != null && caller.crashed()) {
             throw error(path, "The process has crashed");
         }
@@ -127,7 +135,7 @@ public final class Disk {
     }
 
     void requireSpace(Path path) throws IOException {
-        if (isFull() && time.context().process() != null) {
+        if (isFull() && caller() != null) {
             effects.accept("disk-full");
             throw error(path, "No space left on device");
         }

@@ -1,5 +1,8 @@
 package dev.starling.sim.disk;
 
+import dev.starling.peer.World;
+import dev.starling.peer.disk.VirtualDisk;
+import dev.starling.sim.time.SimProcess;
 import java.nio.file.FileStore;
 import java.nio.file.FileSystem;
 import java.nio.file.FileSystems;
@@ -11,15 +14,29 @@ import java.nio.file.attribute.UserPrincipalLookupService;
 import java.util.Arrays;
 import java.util.List;
 import java.util.Set;
+import java.util.function.BooleanSupplier;
 
 /** The file system of a simulated disk. It has POSIX paths on every platform, and its working directory is the root. */
-final class DiskFileSystem extends FileSystem {
+final class DiskFileSystem extends FileSystem implements VirtualDisk {
+    private final Disk disk;
     private final DiskProvider provider;
     private final FileStore store;
 
     DiskFileSystem(Disk disk) {
+        this.disk = disk;
         provider = new DiskProvider(disk);
         store = new DiskFileStore(disk);
+    }
+
+    @Override
+    public World world() {
+        return disk.world;
+    }
+
+    @Override
+    public BooleanSupplier crashWatch() {
+        SimProcess caller = disk.caller();
+        return () -> caller != null && caller.crashed();
     }
 
     @Override

@@ -1,5 +1,6 @@
 package dev.starling.net.store;
 
+import dev.starling.peer.disk.VirtualDisk;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -15,7 +16,7 @@ record FileOwner(String name, boolean isMe) {
 
     static FileOwner of(Path file) throws IOException {
         UserPrincipal owner = Files.getOwner(file);
-        return new FileOwner(owner.getName(), owner.equals(me()));
+        return new FileOwner(owner.getName(), file.getFileSystem() instanceof VirtualDisk || owner.equals(me()));
     }
 
     /**

@@ -2,9 +2,11 @@ package dev.starling.net.store;
 
 import dev.starling.net.disk.OwnerOnly;
 import dev.starling.peer.PeerException;
+import dev.starling.peer.disk.VirtualDisk;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.nio.channels.FileChannel;
+import java.nio.channels.OverlappingFileLockException;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -84,7 +86,8 @@ final class FolderLock implements AutoCloseable {
      */
     static FolderLock acquire(Path folder) throws IOException {
         Path real = folder.toRealPath();
-        if (!HELD.add(real)) {
+        // A simulated process can end without the JVM, so only its file lock counts.
+        if (!(real.getFileSystem() instanceof VirtualDisk) && !HELD.add(real)) {
             throw inUse(folder, "this process already");
         }
         try {
@@ -105,8 +108,13 @@ final class FolderLock implements AutoCloseable {
                 String holder = read(channel);
                 throw inUse(folder, holder.isEmpty() ? "another process" : "process " + holder);
             }
-            write(channel);
+            if (!(folder.getFileSystem() instanceof VirtualDisk)) {
+                write(channel);
+            }
             return channel;
+        } catch (OverlappingFileLockException own) {
+            channel.close();
+            throw inUse(folder, "this process already");
         } catch (IOException | RuntimeException e) {
             channel.close();
             throw e;

@@ -5,7 +5,6 @@ import dev.starling.peer.PeerException;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.security.SecureRandom;
 import java.util.Optional;
 import java.util.concurrent.locks.ReentrantLock;
 import java.util.function.Consumer;
@@ -54,7 +53,7 @@ public final class FolderState implements AutoCloseable {
             warnings.accept("cannot store a secret key in " + folder.root() + ": " + StorageProblem.reason(unwritable)
                     + ". This peer uses a temporary key, so its peer id changes when the process ends. To fix this: "
                     + advice(unwritable) + ".");
-            return Identity.generate(new SecureRandom());
+            return StoreRuntime.of(folder.root()).newIdentity();
         });
     }
 
@@ -140,7 +139,7 @@ public final class FolderState implements AutoCloseable {
                     name -> new DiskFolder(folder.root().resolve(SHELVES).resolve(name)),
                     settings,
                     storeWarnings,
-                    System::nanoTime,
+                    StoreRuntime.of(folder.root()),
                     this::storeClosed);
             store = opened;
             return opened;

@@ -2,7 +2,6 @@ package dev.starling.net.store;
 
 import dev.starling.core.Bytes;
 import dev.starling.core.Env;
-import dev.starling.net.socket.Uninterruptibly;
 import dev.starling.peer.PeerStore;
 import dev.starling.peer.Shelf;
 import dev.starling.srp.SrpPacket;
@@ -14,10 +13,9 @@ import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.locks.Condition;
-import java.util.concurrent.locks.ReentrantLock;
+import java.util.concurrent.locks.Lock;
 import java.util.function.Consumer;
 import java.util.function.Function;
-import java.util.function.LongSupplier;
 import java.util.regex.Pattern;
 import org.jspecify.annotations.Nullable;
 
@@ -35,12 +33,12 @@ public final class FolderStore implements PeerStore {
     private final StoreSettings settings;
     private final Consumer<? super String> warnings;
     private final Runnable onClose;
-    private final LongSupplier clock;
-    private final Thread thread;
+    private final StoreRuntime runtime;
+    private final Runnable awaitEnd;
     private final CompletableFuture<SrpState> opened = new CompletableFuture<>();
 
-    private final ReentrantLock lock = new ReentrantLock();
-    private final Condition workAvailable = lock.newCondition();
+    private final Lock lock;
+    private final Condition workAvailable;
     private List<PacketChange> changes = new ArrayList<>();
     private List<Consumer<Boolean>> callbacks = new ArrayList<>();
     private PeersFile.@Nullable Content peers;
@@ -51,6 +49,9 @@ public final class FolderStore implements PeerStore {
     private boolean lost;
     private long dropped;
     private boolean closing;
+    /** False after a bug. Accessed only by the store's thread. */
+    private boolean usable = true;
+
     private volatile StoreStatus status = StoreStatus.NEW;
 
     /**
@@ -67,17 +68,17 @@ public final class FolderStore implements PeerStore {
             Function<String, LogFolder> shelfFolders,
             StoreSettings settings,
             Consumer<? super String> warnings,
-            LongSupplier clock,
+            StoreRuntime runtime,
             Runnable onClose) {
         this.writer = writer;
         this.shelfFolders = shelfFolders;
         this.settings = settings;
         this.warnings = warnings;
-        this.clock = clock;
+        this.runtime = runtime;
+        lock = runtime.newLock();
+        workAvailable = lock.newCondition();
         this.onClose = onClose;
-        thread = new Thread(this::run, name);
-        thread.setDaemon(true);
-        thread.start();
+        awaitEnd = runtime.start(name, this::open, this::run);
     }
 
     @Override
@@ -115,7 +116,7 @@ public final class FolderStore implements PeerStore {
 
     private void add(PacketChange change) {
         if (changes.isEmpty()) {
-            oldestChangeNs = clock.getAsLong();
+            oldestChangeNs = runtime.nowNs();
         }
         changes.add(change);
         if (changes.size() == 1 || changes.size() == settings.commitPackets()) {
@@ -252,7 +253,7 @@ public final class FolderStore implements PeerStore {
         } finally {
             lock.unlock();
         }
-        Uninterruptibly.await(thread::join);
+        awaitEnd.run();
         onClose.run();
     }
 
@@ -267,16 +268,18 @@ public final class FolderStore implements PeerStore {
             boolean last,
             long dropped) {}
 
-    private void run() {
-        boolean usable = true;
+    private void open() {
         try {
-            opened.complete(writer.open(clock.getAsLong()));
+            opened.complete(writer.open(runtime.nowNs()));
         } catch (RuntimeException | Error broken) {
             usable = reportBug(broken);
             opened.complete(SrpState.EMPTY);
         }
+    }
+
+    private void run() {
         while (true) {
-            Group group = next(usable);
+            Group group = next();
             boolean durable = false;
             if (usable) {
                 try {
@@ -287,7 +290,7 @@ public final class FolderStore implements PeerStore {
                         writer.book(group.book());
                     }
                     boolean asked = !group.callbacks().isEmpty();
-                    durable = writer.commit(group.changes(), group.peers(), asked, group.last(), clock.getAsLong());
+                    durable = writer.commit(group.changes(), group.peers(), asked, group.last(), runtime.nowNs());
                     releaseShelves();
                     status = writer.status(group.dropped());
                 } catch (RuntimeException | Error broken) {
@@ -304,6 +307,9 @@ public final class FolderStore implements PeerStore {
 
     /** Handles a bug, as opposed to an I/O error. The peer is warned and continues without a store. */
     private boolean reportBug(Throwable defect) {
+        if (defect instanceof Error unwinding && runtime.crashed()) {
+            throw unwinding;
+        }
         status = new StoreStatus(false, 0, 0, 0, 0, 0, status.dropped());
         warnings.accept("the store failed because of a bug in Starling; please report it: " + defect
                 + ". Continuing in memory: what is published from now on is lost when this process ends.");
@@ -320,11 +326,11 @@ public final class FolderStore implements PeerStore {
         }
     }
 
-    private Group next(boolean usable) {
+    private Group next() {
         lock.lock();
         try {
             long waitNs;
-            while ((waitNs = untilDueNs(usable)) > 0) {
+            while ((waitNs = untilDueNs()) > 0) {
                 try {
                     workAvailable.awaitNanos(waitNs);
                 } catch (InterruptedException ignored) {
@@ -345,7 +351,7 @@ public final class FolderStore implements PeerStore {
         }
     }
 
-    private long untilDueNs(boolean usable) {
+    private long untilDueNs() {
         if (closing || !callbacks.isEmpty()) {
             return 0;
         }
@@ -359,7 +365,7 @@ public final class FolderStore implements PeerStore {
                 || changes.size() >= settings.commitPackets()) {
             return 0;
         }
-        long now = clock.getAsLong();
+        long now = runtime.nowNs();
         long wakeAtNs = writer.wakeAtNs();
         long untilWakeNs = wakeAtNs == Env.NEVER ? Env.NEVER : wakeAtNs - now;
         return changes.isEmpty() ? untilWakeNs : Math.min(untilWakeNs, oldestChangeNs + settings.commitDelayNs() - now);

@@ -9,7 +9,6 @@ import java.nio.file.FileSystemException;
 import java.nio.file.Files;
 import java.nio.file.NoSuchFileException;
 import java.nio.file.Path;
-import java.security.SecureRandom;
 import java.util.Optional;
 
 /**
@@ -73,7 +72,7 @@ final class IdentityFile {
 
     /** Generates and stores a new identity. */
     Identity create() throws IOException {
-        Identity identity = Identity.generate(new SecureRandom());
+        Identity identity = StoreRuntime.of(folder.root()).newIdentity();
         write(identity);
         return identity;
     }

@@ -1,0 +1,85 @@
+package dev.starling.simulation;
+
+import static java.time.Duration.ofMinutes;
+import static java.time.Duration.ofSeconds;
+import static org.assertj.core.api.Assertions.assertThat;
+
+import dev.starling.documents.Documents;
+import dev.starling.documents.OpenDocument;
+import dev.starling.junit.FaultKind;
+import dev.starling.junit.Node;
+import dev.starling.junit.Simulation;
+import dev.starling.junit.SimulationTest;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import java.util.TreeMap;
+import java.util.TreeSet;
+
+class DocumentSimulationTest {
+    private final Map<String, OpenDocument> replicas = new TreeMap<>();
+    private final Set<String> stored = new TreeSet<>();
+    private int edits;
+
+    @SimulationTest(seeds = 3)
+    void replicas_converge_within_three_minutes_and_hold_each_stored_edit_once(Simulation simulation) {
+        for (String name : List.of("ann", "ben")) {
+            simulation.node(name, node -> edit(simulation, node));
+        }
+        simulation.runWithFaults(ofMinutes(1));
+        simulation.eventually("the replicas are equal and complete", ofMinutes(3), () -> {
+            assertThat(words("ann"))
+                    .isEqualTo(words("ben"))
+                    .doesNotHaveDuplicates()
+                    .containsAll(stored);
+        });
+        Baseline.check(simulation);
+    }
+
+    @SimulationTest(
+            seeds = 3,
+            faults = {
+                FaultKind.CRASH,
+                FaultKind.CRASH_DURING_WRITE,
+                FaultKind.KILL,
+                FaultKind.DISK_FULL,
+                FaultKind.DISK_ERROR
+            })
+    void a_lone_replica_keeps_its_stored_edits_on_a_failing_disk(Simulation simulation) {
+        simulation.seedNode().excludeFaults(FaultKind.values());
+        Node ann = simulation.node("ann", node -> edit(simulation, node));
+        simulation.runWithFaults(ofSeconds(30));
+        simulation.eventually(
+                "storing works again",
+                ofMinutes(2),
+                () -> replicas.containsKey("ann") && replicas.get("ann").awaitStored(ofSeconds(1)));
+        ann.crash(ofSeconds(1));
+        simulation.world().run(ofSeconds(2));
+        assertThat(words("ann")).doesNotHaveDuplicates().containsAll(stored);
+    }
+
+    private List<String> words(String name) {
+        assertThat(replicas).containsKey(name);
+        return replicas.get(name)
+                .withLock(document -> document.text("text").toString().lines().toList());
+    }
+
+    private void edit(Simulation simulation, Node node) {
+        replicas.remove(node.name());
+        OpenDocument replica = Documents.on(Operations.openWithState(node))
+                .onProblem(node::log)
+                .open("notes", "secret");
+        replicas.put(node.name(), replica);
+        while (!simulation.isHealed()) {
+            String word = node.name() + edits++;
+            replica.edit(document -> document.text("text").insert(0, word + "\n"));
+            boolean durable = replica.awaitStored(ofSeconds(5));
+            node.log(word + (durable ? " is stored" : " is not stored"));
+            simulation.sometimes("an edit cannot be stored", !durable);
+            if (durable) {
+                stored.add(word);
+            }
+            new Operations(simulation, node).pause(ofSeconds(4));
+        }
+    }
+}
