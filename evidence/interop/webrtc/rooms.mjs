@@ -236,6 +236,15 @@ export async function checkRooms (test, quickTest, seed) {
     await peer.terminate()
     await shows(cone, '#status', 'The command that served this room has ended')
     await shows(cone, '#status', 'the peer is not connected to the seed')
+    // The page must remember the end although an attempt fails in another way, as one can while the peer is leaving.
+    await cone.evaluate(() => {
+      const { prototype } = RTCPeerConnection, { setRemoteDescription } = prototype
+      prototype.setRemoteDescription = () => Promise.reject(new DOMException('another failure'))
+      window.restore = () => { prototype.setRemoteDescription = setRemoteDescription }
+    })
+    await shows(cone, '#status', 'another failure')
+    await cone.evaluate(() => window.restore())
+    await shows(cone, '#status', 'The command that served this room has ended')
     const restarted = await cursors()
     require(restarted.link === peer.link, 'the link has changed')
     await cone.waitForFunction(() => window.starlingRoom.connected, null, TIMEOUT)

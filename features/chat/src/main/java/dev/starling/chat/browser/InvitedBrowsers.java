@@ -129,7 +129,10 @@ public final class InvitedBrowsers {
                 answer(stream, rtc, iceServers.get());
             } catch (PeerException e) {
                 room.notes.accept("refused a browser: " + e.getMessage());
-                stream.reset();
+                // A reset rejects the invitation. After an empty response, the page only tries again.
+                if (e.code() == PeerException.Code.PROTOCOL) {
+                    stream.reset();
+                }
             }
         });
     }
@@ -145,6 +148,10 @@ public final class InvitedBrowsers {
         if (length < 0) {
             throw new PeerException(
                     PeerException.Code.PROTOCOL, "its invitation is for another room or an earlier secret");
+        }
+        if (room.isClosed()) {
+            // A dismissed page reconnects at once, and its new connection would delay the end of this peer.
+            return;
         }
         String sdp = room.answer(rtc, Bytes.of(offer, 0, length).text(), true).localDescription();
         byte[] answer = Bytes.utf8(

@@ -45,6 +45,10 @@ public final class WebRtcRoom implements AutoCloseable {
         return name;
     }
 
+    boolean isClosed() {
+        return closed;
+    }
+
     public boolean hasSecret() {
         return !password.isEmpty();
     }
@@ -108,7 +112,7 @@ public final class WebRtcRoom implements AutoCloseable {
 
     private void admit(DataChannel channel, boolean ownPage, AtomicInteger channels) {
         if (closed) {
-            // A dismissed page reconnects at once, while this peer still waits for the others.
+            // The offer of this connection was answered before the room closed.
             channel.close();
             return;
         }

@@ -69,7 +69,7 @@ final class OfferForwarder {
                 .loop()
                 .execute(() -> connection.open(
                         List.of(PROTOCOL),
-                        new StreamUse<>(new SignallingStream(TIMEOUT), new Exchange(channel, offer))));
+                        new StreamUse<>(new SignallingStream(TIMEOUT), new Exchange(connection, channel, offer))));
     }
 
     private Optional<HostConnection> target(String label) {
@@ -99,11 +99,13 @@ final class OfferForwarder {
 
     /** The stream to the peer, on the loop of its connection. */
     private final class Exchange implements StreamUse.Result<Boolean> {
+        private final HostConnection connection;
         private final Channel channel;
         private final byte[] offer;
         private final ByteArrayOutputStream response = new ByteArrayOutputStream();
 
-        Exchange(Channel channel, byte[] offer) {
+        Exchange(HostConnection connection, Channel channel, byte[] offer) {
+            this.connection = connection;
             this.channel = channel;
             this.offer = offer;
         }
@@ -126,8 +128,12 @@ final class OfferForwarder {
             if (code.equals(StreamUse.DONE) && response.size() > 0 && response.size() <= MESSAGE_BYTES_MAX) {
                 runner.loop().count("offer-forwarded");
                 respond(channel, response.toByteArray(), false);
-            } else {
+            } else if (code.startsWith("reset") && connection.isOpen()) {
                 refuse(channel, "the peer did not accept the invitation");
+            } else {
+                // A peer that is leaving, busy or unreachable has not judged the invitation, so the user must not
+                // discard it.
+                refuse(channel, "the peer did not answer the offer");
             }
         }
     }

@@ -5,6 +5,8 @@ import { PIECE, concatenate, isUsable, joining } from './way.js'
 const SYNC = 0, AWARENESS = 1, QUERY = 3, GLIMPSE = 64, DOORS = 65
 const STEP_1 = 0, STEP_2 = 1, UPDATE = 2
 const GOING_AWAY = 1001, TRY_LATER = 1013, FORBIDDEN = 4403
+/** The time that a peer may take to exit after it has announced its end. */
+const LEAVING_MS = 10000
 // An acknowledgement repeats the document's delete set, so the next request waits longer after a long one.
 const REQUEST_MS_MIN = 100, REQUEST_MS_MAX = 700, RESPONSE_BYTES_PER_MS = 20
 const RENEWAL_MS = 15000
@@ -87,6 +89,8 @@ export class Room extends EventTarget {
   #doors = []
   #at = 0
   #failures = 0
+  /** When a peer announced its end, or null if a peer has sent a message since. */
+  #endedMs = null
   /** Doubles when an attempt times out, so that a slow network or device still connects. */
   #connectMs = QUIET_MS
   #socket = null
@@ -193,6 +197,7 @@ export class Room extends EventTarget {
     socket.onmessage = event => {
       if (socket !== this.#socket) return
       this.#failures = 0
+      this.#endedMs = null
       this.failure = null
       this.#heardMs = performance.now()
       const bytes = new Uint8Array(event.data)
@@ -231,8 +236,10 @@ export class Room extends EventTarget {
   }
 
   #failed({ kind, detail }) {
-    // Silence is expected from a peer that has announced its end.
-    this.failure = { kind: kind === 'silent' && this.failure?.kind === 'ended' ? 'ended' : kind, detail }
+    if (kind === 'ended') this.#endedMs = performance.now()
+    // Silence is expected from a peer that has announced its end. While it leaves, it also resets offers, which looks like a rejection.
+    const expected = this.#endedMs !== null && (kind === 'silent' || (kind === 'rejected' && performance.now() - this.#endedMs < LEAVING_MS))
+    this.failure = { kind: expected ? 'ended' : kind, detail }
     this.#tell('status')
   }
 
