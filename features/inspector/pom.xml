@@ -38,5 +38,10 @@
       <artifactId>jackson-databind</artifactId>
       <scope>test</scope>
     </dependency>
+    <dependency>
+      <groupId>dev.starling</groupId>
+      <artifactId>starling-seed</artifactId>
+      <scope>test</scope>
+    </dependency>
   </dependencies>
 </project>

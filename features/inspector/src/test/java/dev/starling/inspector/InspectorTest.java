@@ -12,6 +12,8 @@ import dev.starling.peer.PeerException;
 import dev.starling.peer.PeerGroup;
 import dev.starling.peer.Stream;
 import dev.starling.peer.World;
+import dev.starling.seed.Seed;
+import dev.starling.sim.NatKind;
 import dev.starling.sim.SimulatedWorld;
 import dev.starling.topics.Gossip;
 import dev.starling.topics.Topic;
@@ -123,6 +125,33 @@ final class InspectorTest {
                         "carol>bob received inner 5",
                         "bob>alice received inner 5");
         assertThat(run.spans()).hasSize(4).contains("alice open / bob serve / bob open / carol serve");
+    }
+
+    @Test
+    void a_stream_through_a_relay_is_shown_between_its_own_peers() throws IOException {
+        Seed seed = Seed.start(world);
+        world.nat(1, NatKind.SYM);
+        Peer alice = world.peer(options -> options.label("alice").bootstrap(seed.address()));
+        Peer bob = echoing(world.peer(options -> options.label("bob").bootstrap(seed.address())));
+        assertThat(bob.awaitReachable(SECOND.multipliedBy(60))).isTrue();
+        exchange(alice.connect(bob.addresses(), SECOND.multipliedBy(30)).open(ECHO), "relayed");
+        world.run(SECOND.multipliedBy(30));
+
+        WrittenRun run = written();
+        assertThat(run.messages()).containsExactly("alice>bob received relayed", "bob>alice received relayed");
+        assertThat(run.rows("links", row -> row.get(5).asBoolean() ? run.lane(row.get(2)) : ""))
+                .contains("alice", "bob");
+    }
+
+    @Test
+    void the_end_of_a_stream_is_a_message_if_it_arrives_after_the_data() throws IOException {
+        Stream stream = peer("alice").open(peer("bob").addresses().getFirst(), ECHO);
+        stream.write("data".getBytes(UTF_8));
+        world.run(SECOND);
+        exchange(stream, "");
+
+        assertThat(written().rows("messages", row -> row.get(7).asString()))
+                .containsExactly("data", "end of stream", "data");
     }
 
     @Test
@@ -238,6 +267,7 @@ final class InspectorTest {
 
         assertThat(written().notes())
                 .anyMatch(line -> line.startsWith("bob warning the handler of /short/1 threw"))
+                .anyMatch(line -> line.startsWith("alice warning connect failed"))
                 .anyMatch(line -> line.startsWith("alice connection cannot connect"));
     }
 

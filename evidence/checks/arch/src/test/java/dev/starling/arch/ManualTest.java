@@ -71,6 +71,7 @@ class ManualTest {
                     "document",
                     "documents",
                     "http",
+                    "inspector",
                     "ipfs",
                     "junit",
                     "net",

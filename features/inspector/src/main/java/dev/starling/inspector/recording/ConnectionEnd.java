@@ -53,7 +53,7 @@ final class ConnectionEnd {
             case ConnectionOutput.Opened opened -> begin(opened.stream(), opened.protocol(), true);
             case ConnectionOutput.Accepted(long stream, String protocol) -> begin(stream, protocol, false);
             case ConnectionOutput.Data(long stream, ByteBuffer data) -> with(stream, end -> end.received(data));
-            case ConnectionOutput.Finished(long stream) -> with(stream, StreamEnd::closedRead);
+            case ConnectionOutput.Finished(long stream) -> with(stream, StreamEnd::finished);
             case ConnectionOutput.WasReset(long stream, String code) ->
                 remove(stream, end -> end.aborted("the stream was ended by the remote peer (" + code + ")"));
             case ConnectionOutput.Gone(long stream) -> remove(stream, StreamEnd::released);

@@ -123,7 +123,7 @@ interface Entry {
     record Note(long timeNs, @Nullable Lane lane, String type, String text, long span) implements Entry {
         @Override
         public Object[] row() {
-            return new Object[] {timeNs, lane == null ? (Object) (-1) : lane, type, text, span};
+            return new Object[] {timeNs, lane == null ? -1 : lane, type, text, span};
         }
     }
 

@@ -7,6 +7,7 @@ import dev.starling.inspector.recording.Entry.Link;
 import dev.starling.inspector.recording.Entry.Span;
 import dev.starling.inspector.recording.Publications.Publication;
 import dev.starling.peer.Connection;
+import dev.starling.peer.PeerException;
 import dev.starling.peer.observe.PeerObserver;
 import dev.starling.peer.observe.PeerObservers;
 import dev.starling.srp.SrpCommand;
@@ -90,7 +91,7 @@ final class PeerRecorder implements PeerObserver {
                 }
                 case SwarmOutput.Drop drop -> endDial(drop.link(), drop.reason());
                 case SwarmOutput.Unreachable failed ->
-                    recording.warnings.add(
+                    recording.connectFailures.add(
                             recording.note(lane, "connection", "cannot connect: " + failed.reason(), null));
                 default -> {}
             }
@@ -139,6 +140,14 @@ final class PeerRecorder implements PeerObserver {
         ConnectionEnd end = connections.get(connection.number());
         if (end != null) {
             action.accept(end);
+        }
+    }
+
+    @Override
+    public void connectFailed(PeerException cause) {
+        synchronized (recorder) {
+            recording.warnings.add(
+                    recording.note(lane, "warning", "connect failed: " + cause.getMessage(), recorder.servedSpan()));
         }
     }
 

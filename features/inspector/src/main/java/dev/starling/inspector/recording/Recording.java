@@ -19,6 +19,7 @@ final class Recording {
     final History lifecycle = new History("notes", "starts and stops of peers", 20_000);
     final History log = new History("notes", "log lines", 10_000);
     final History warnings = new History("notes", "warnings", 5000);
+    final History connectFailures = new History("notes", "failed connection attempts", 5000);
     final History faults = new History("faults", "faults", 5000);
     final boolean simulated;
     private final LongSupplier clock;
@@ -33,7 +34,16 @@ final class Recording {
 
     List<History> histories() {
         return List.of(
-                messages, backgroundMessages, spans, backgroundSpans, closedLinks, lifecycle, log, warnings, faults);
+                messages,
+                backgroundMessages,
+                spans,
+                backgroundSpans,
+                closedLinks,
+                lifecycle,
+                log,
+                warnings,
+                connectFailures,
+                faults);
     }
 
     long nowNs() {

@@ -27,7 +27,8 @@ final class StreamEnd {
     /** The bytes of the first message in flight that have arrived. */
     private long arrivedBytes;
 
-    private boolean writeClosed;
+    private long lastArrivalNs;
+    private long writeClosedNs = Entry.OPEN;
     private boolean readClosed;
     private @Nullable String endReason;
 
@@ -97,6 +98,7 @@ final class StreamEnd {
 
     private void arrived(int bytes) {
         arrivedBytes += bytes;
+        lastArrivalNs = recording.nowNs();
         while (!inFlight.isEmpty() && inFlight.getFirst().bytes <= arrivedBytes) {
             Message message = inFlight.removeFirst();
             arrivedBytes -= message.bytes;
@@ -105,18 +107,32 @@ final class StreamEnd {
     }
 
     void closedWrite() {
-        writeClosed = true;
+        writeClosedNs = recording.nowNs();
         endIfClosed();
     }
 
-    /** Called for the remote FIN, and when the local reader stops. */
+    /** Handles the remote FIN. It is a message of its own only if a reader had to wait for it after the data. */
+    void finished() {
+        long nowNs = recording.nowNs();
+        if (remote != null
+                && remote.writeClosedNs != Entry.OPEN
+                && !readClosed
+                && !span.kind.background()
+                && nowNs - remote.lastArrivalNs >= COALESCE_NS) {
+            Message fin = recording.message(remote.span, span.remote, span.lane, remote.writeClosedNs);
+            fin.text = "end of stream";
+            fin.received(nowNs);
+        }
+        closedRead();
+    }
+
     void closedRead() {
         readClosed = true;
         endIfClosed();
     }
 
     private void endIfClosed() {
-        if (writeClosed && readClosed) {
+        if (writeClosedNs != Entry.OPEN && readClosed) {
             span.end(recording.nowNs(), "");
         }
     }

@@ -336,7 +336,12 @@ public final class Libp2pHost implements AutoCloseable {
             throw new PeerException(
                     PeerException.Code.CLOSED, "the local peer is closed, so it can no longer be used; open a new one");
         }
-        return swarm.connect(peer, to, forceNew, timeout);
+        try {
+            return swarm.connect(peer, to, forceNew, timeout);
+        } catch (PeerException e) {
+            observers().connectFailed(e);
+            throw e;
+        }
     }
 
     /**

@@ -3,6 +3,7 @@ package dev.starling.peer.observe;
 import dev.starling.core.Bytes;
 import dev.starling.gossipsub.GossipOutput;
 import dev.starling.peer.Connection;
+import dev.starling.peer.PeerException;
 import dev.starling.srp.SrpCommand;
 import dev.starling.srp.SrpEvent;
 import dev.starling.swarm.ConnectionInput;
@@ -30,6 +31,9 @@ public interface PeerObserver {
 
     /** Called once when a connection ends, even if its handshake is incomplete. */
     void connectionEnded(Connection connection, String code, String reason);
+
+    /** Called on the application's thread when its attempt to connect has failed. */
+    void connectFailed(PeerException cause);
 
     /** Called on the application's thread when it has opened a stream. */
     void streamOpened(Connection connection, long stream);

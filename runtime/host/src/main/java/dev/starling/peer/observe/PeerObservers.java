@@ -3,6 +3,7 @@ package dev.starling.peer.observe;
 import dev.starling.core.Bytes;
 import dev.starling.gossipsub.GossipOutput;
 import dev.starling.peer.Connection;
+import dev.starling.peer.PeerException;
 import dev.starling.srp.SrpCommand;
 import dev.starling.srp.SrpEvent;
 import dev.starling.swarm.ConnectionInput;
@@ -75,6 +76,13 @@ public final class PeerObservers implements PeerObserver {
     public void connectionEnded(Connection connection, String code, String reason) {
         for (PeerObserver observer : all) {
             observer.connectionEnded(connection, code, reason);
+        }
+    }
+
+    @Override
+    public void connectFailed(PeerException cause) {
+        for (PeerObserver observer : all) {
+            observer.connectFailed(cause);
         }
     }
 

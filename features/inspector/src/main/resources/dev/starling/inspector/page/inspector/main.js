@@ -2,7 +2,6 @@
 import { theme, applyTheme } from './colours.js';
 import { browserStorage, tabStorage } from './storage.js';
 import { element, counted } from './tables.js';
-import { seconds } from './units.js';
 import { button, fill } from './dom.js';
 import { run, load } from './run.js';
 import { $, state, update, onChange, showRange, styleOf } from './state.js';
@@ -28,7 +27,7 @@ function drawHeader() {
   $('failure').hidden = !run.failure;
   if (run.failure) {
     const [headline, ...rest] = run.failure.text.trim().split('\n');
-    setText('failure-headline', `Failed at ${seconds(run.failure.start)}: ${headline}`);
+    setText('failure-headline', headline || 'The run has failed.');
     setText('failure-text', rest.join('\n'));
   }
   $('dropped').hidden = !run.dropped.length;

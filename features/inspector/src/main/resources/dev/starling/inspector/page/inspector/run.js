@@ -4,6 +4,7 @@ import { millis } from './units.js';
 
 /** The state of a message of which only one end was observed. */
 const ONE_SIDED = 3;
+const OVERDUE_NS = 2e9;
 
 /** The columns of each table, as Entry.java and Snapshot.java write them. */
 const COLUMNS = {
@@ -23,11 +24,13 @@ export const byStart = (one, other) => one.start - other.start;
 export const nameOf = lane => run.lanes[lane]?.name ?? '';
 export const covers = ({ start, end }, time) => start <= time && time < end;
 export const routeOf = link => `${link.transport}, ${link.relayed ? 'relayed' : 'direct'}`;
-export const contentOf = message => message.bytes ? `${message.bytes} B${message.text && `: ${message.text}`}` : 'no data';
+export const contentOf = message => message.bytes ? `${message.bytes} B${message.text && `: ${message.text}`}` : message.text || 'no data';
+/** Returns whether a message was lost, or is overdue at the end of the recording, as in a partition that no peer has noticed. */
+export const isMissing = ({ state, start }) => state === LOST || state === SENT && run.nowNs - start > OVERDUE_NS;
 
 export function outcomeOf({ state, start, end, reason }) {
   switch (state) {
-    case SENT: return 'has not arrived';
+    case SENT: return 'not delivered so far';
     case LOST: return `not delivered: ${reason}`;
     case ONE_SIDED: return 'observed at one end only';
     default: return `arrived after ${millis((end - start) / 1e6)}`;
@@ -84,7 +87,7 @@ function buildTraces() {
   const roots = [];
   for (const span of run.spans) {
     (run.spanById.get(span.parent)?.children ?? roots).push(span);
-    const lost = span.messages.find(message => message.state === LOST);
+    const lost = span.messages.find(isMissing);
     span.error ||= lost ? outcomeOf(lost) : '';
   }
   run.traces = roots.map(root => {
@@ -107,7 +110,7 @@ function buildLog() {
   const links = run.links.flatMap(link => [
     { start: link.start, lane: link.lane, type: 'connection', text: `connected with ${nameOf(link.remote)} (${routeOf(link)})` },
     { start: link.end, lane: link.lane, type: 'connection', text: `disconnected from ${nameOf(link.remote)} (${routeOf(link)}): ${link.reason}` }]);
-  const lost = run.messages.filter(message => message.state === LOST && !run.kinds[message.kind].background).map(message => (
+  const lost = run.messages.filter(message => isMissing(message) && !run.kinds[message.kind].background).map(message => (
     { start: message.start, lane: message.from, type: 'lost', text: `${run.kinds[message.kind].name} to ${nameOf(message.to)} (${contentOf(message)}) was ${outcomeOf(message)}` }));
   const failure = run.failure ? [{ ...run.failure, text: `Failure: ${run.failure.text.split('\n')[0]}` }] : [];
   return [...faults, ...run.notes, ...links, ...lost, ...failure].filter(line => line.start <= run.nowNs).sort(byStart);

@@ -5,7 +5,7 @@ import { SENT, RECEIVED, LOST, TOP, paintAxes, strokeArrows, inRows, distanceToL
 import { table, counted } from './tables.js';
 import { seconds } from './units.js';
 import { prepare, shorten, fill } from './dom.js';
-import { run, nameOf, contentOf, outcomeOf, byStart } from './run.js';
+import { run, nameOf, contentOf, outcomeOf, isMissing, byStart } from './run.js';
 import { $, state, update, goTo, showRange, isShown, styleOf, shownLanes } from './state.js';
 
 const ROW_MIN = 16;
@@ -49,8 +49,7 @@ function layOut(w, h) {
   };
 }
 
-/** A message that is overdue is drawn like a lost one, because it may explain the failure. */
-const drawnState = message => message.state !== SENT ? message.state : run.nowNs - message.start > 2e9 ? LOST : SENT;
+const drawnState = message => isMissing(message) ? LOST : message.state;
 const yOf = lane => scene.y(scene.laneOf.get(lane));
 const timeAt = px => state.from + (px - scene.left) / (scene.size.w - scene.left - 10) * (state.to - state.from);
 const inView = ({ start, end }) => start <= scene.t1 && end >= scene.t0;
@@ -98,7 +97,9 @@ function paintMessages(context) {
     const width = kind.background || !heads ? 1 : 1.4;
     const having = test => list.filter(i => test(events.state[i]));
     context.globalAlpha = Math.max(.15, Math.min(kind.background ? .6 : .9, 300 / list.length));
-    strokeArrows(context, scene, having(each => each <= RECEIVED), styleOf(kind), heads, width);
+    const observed = having(each => each <= RECEIVED);
+    strokeArrows(context, scene, observed.filter(i => messages[i].bytes), styleOf(kind), heads, width);
+    strokeArrows(context, scene, observed.filter(i => !messages[i].bytes), styleOf(kind), heads, .4);
     strokeArrows(context, scene, having(each => each > LOST), styleOf(kind), heads, width, [2, 3]);
     context.globalAlpha = kind.background ? .4 : 1;
     strokeArrows(context, scene, having(each => each === LOST), colour('bad'), true, width + .6, [4, 3]);

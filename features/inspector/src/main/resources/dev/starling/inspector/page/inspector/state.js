@@ -37,7 +37,8 @@ export function goTo(time, closeUp = false) {
 
 export function showRange(from, to) {
   const margin = Math.max(2e7, .06 * (to - from));
-  update({ from: from - margin, to: to + margin, follow: false });
+  // Labels extend to the right of their events.
+  update({ from: from - margin, to: to + 2.5 * margin, follow: false });
 }
 
 /** Returns whether the kind of a message or a span is shown. */

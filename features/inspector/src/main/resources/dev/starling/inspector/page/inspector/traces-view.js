@@ -20,7 +20,7 @@ function describe(span) {
 
 const endOf = ({ end }) => Math.min(end, run.nowNs);
 const lengthOf = ({ start, end }) => end < Infinity ? millis((end - start) / 1e6) : 'unfinished';
-const contentOf = ({ root }) => root.role === 'publish' ? root.detail : root.messages.find(message => message.text)?.text ?? '';
+const contentOf = ({ root }) => root.role === 'publish' ? root.detail : root.messages.find(message => message.bytes)?.text ?? '';
 const summaryOf = trace => `at ${seconds(trace.start)} · ${lengthOf(trace)} · ${counted(trace.spans.length, 'span')}`;
 
 const matches = (trace, search) => trace.spans.some(span => [describe(span), span.error, span.detail, ...[...span.messages, ...span.notes].map(each => each.text)]

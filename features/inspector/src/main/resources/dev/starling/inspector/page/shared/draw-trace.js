@@ -18,7 +18,7 @@ export function drawWaterfall(rows, start, end, width, left = width > 600 ? 240 
   const totalMs = (end - start) / 1e6 || 1;
   const x = ms => left + ms / totalMs * (width - 70 - left);
   const height = 30 + rows.length * ROW;
-  const grid = ticks(0, totalMs, Math.min(6, Math.floor((width - 70 - left) / 60))).flatMap(tick => [
+  const grid = ticks(0, totalMs, Math.min(6, Math.floor((width - 70 - left) / (totalMs < 1000 ? 60 : 95)))).flatMap(tick => [
     svg('line', { class: 'grid', x1: x(tick), x2: x(tick), y1: 20, y2: height }),
     svg('text', { class: 'dim', x: x(tick), y: 13, 'text-anchor': 'middle' }, tick + ' ms')]);
   const bars = rows.map(({ label, depth, startNs, durationNs, failed, attributes }, index) => {
