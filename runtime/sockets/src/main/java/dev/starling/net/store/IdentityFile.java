@@ -36,6 +36,8 @@ final class IdentityFile {
     Optional<Identity> read() throws IOException {
         try {
             SecretFile.requirePrivate(file);
+            // The run that created the key may have failed or been killed before its name was durable.
+            StagedFile.syncFolder(folder.root());
             return Optional.of(parse(folder.read(NAME, BYTES_MAX)));
         } catch (NoSuchFileException none) {
             if (Files.isSymbolicLink(file)) {
