@@ -3,6 +3,7 @@ package dev.starling.net.tunnel;
 import dev.starling.encoding.PeerId;
 import dev.starling.peer.Peer;
 import dev.starling.peer.Stream;
+import dev.starling.peer.StreamHandler;
 import dev.starling.peer.Subscription;
 import dev.starling.peer.protocol.ProtocolHost;
 import java.io.IOException;
@@ -13,6 +14,7 @@ import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
 import java.util.concurrent.ConcurrentHashMap;
+import java.util.function.BiConsumer;
 import java.util.function.Consumer;
 import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
@@ -20,7 +22,7 @@ import org.jspecify.annotations.Nullable;
 /** A local server that other peers can use under a name, from {@link Tunnels#expose}. This class is thread-safe. */
 public final class Exposure implements AutoCloseable {
     private final String name;
-    private final TunnelAddress target;
+
     private final AccessServer access;
     private final Consumer<TunnelEvent> events;
     private final ProtocolHost host;
@@ -35,12 +37,11 @@ public final class Exposure implements AutoCloseable {
     Exposure(
             Peer peer,
             String name,
-            TunnelAddress target,
             Predicate<? super PeerId> allowed,
             AccessServer access,
             Consumer<TunnelEvent> events) {
         this.name = name;
-        this.target = target;
+
         this.allowed = allowed;
         this.access = access;
         this.events = events;
@@ -48,10 +49,18 @@ public final class Exposure implements AutoCloseable {
         splices = new Splices(peer, events, this::close);
     }
 
-    void start(Peer peer) {
+    void start(Peer peer, TunnelAddress target) {
+        register(peer, (caller, stream) -> connect(target, caller, stream));
+    }
+
+    void start(Peer peer, StreamHandler target) {
+        register(peer, (caller, stream) -> run(new HandledConnection(name, caller, stream, target)));
+    }
+
+    private void register(Peer peer, BiConsumer<PeerId, Stream> target) {
         try {
             access.add(name, this);
-            handler = peer.handle(Tunnels.protocol(name), this::serve);
+            handler = peer.handle(Tunnels.protocol(name), stream -> serve(stream, target));
         } catch (RuntimeException e) {
             close();
             throw e;
@@ -71,7 +80,7 @@ public final class Exposure implements AutoCloseable {
         events.accept(new TunnelEvent(TunnelEvent.Kind.REFUSED, name, caller, reason));
     }
 
-    private void serve(Stream stream) {
+    private void serve(Stream stream, BiConsumer<PeerId, Stream> target) {
         PeerId caller = access.callerOf(stream);
         if (!admits(caller)) {
             stream.reset();
@@ -79,6 +88,14 @@ public final class Exposure implements AutoCloseable {
         }
         PeerId remote = stream.connection().remote();
         count(remote, 1);
+        try {
+            target.accept(caller, stream);
+        } finally {
+            count(remote, -1);
+        }
+    }
+
+    private void connect(TunnelAddress target, PeerId caller, Stream stream) {
         try (SocketChannel socket = LocalSockets.connect(target)) {
             LocalSockets.prepare(socket);
             splice(caller, socket, stream);
@@ -89,8 +106,6 @@ public final class Exposure implements AutoCloseable {
                     name,
                     caller,
                     "cannot connect to the target " + target + ": " + e.getMessage() + "; check that its server runs"));
-        } finally {
-            count(remote, -1);
         }
     }
 
@@ -100,13 +115,17 @@ public final class Exposure implements AutoCloseable {
             callers.put(local, caller);
         }
         try {
-            splices.run(
-                    new Splice(name, caller, socket, stream),
-                    new TunnelEvent(TunnelEvent.Kind.OPENED, name, caller, ""),
-                    splice -> allowed.test(splice.peer()));
+            run(new Splice(name, caller, socket, stream));
         } finally {
             callers.remove(local, caller);
         }
+    }
+
+    private void run(TunnelConnection connection) {
+        splices.run(
+                connection,
+                new TunnelEvent(TunnelEvent.Kind.OPENED, name, connection.peer(), ""),
+                open -> allowed.test(open.peer()));
     }
 
     private void count(PeerId remote, int change) {

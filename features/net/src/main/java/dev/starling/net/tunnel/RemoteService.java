@@ -10,7 +10,6 @@ import dev.starling.peer.protocol.ProtocolHost;
 import dev.starling.reach.Connectivity;
 import java.time.Duration;
 import java.util.Optional;
-import java.util.concurrent.locks.ReentrantLock;
 import java.util.function.BiFunction;
 import java.util.function.Consumer;
 import java.util.function.Supplier;
@@ -36,6 +35,7 @@ public final class RemoteService {
     private static final Duration TEST_TIMEOUT = Duration.ofSeconds(3);
 
     private final Peer peer;
+    private final ProtocolHost host;
     private final BiFunction<Peer, Duration, Connection> dial;
     private final String name;
     private final Consumer<TunnelEvent> events;
@@ -44,7 +44,7 @@ public final class RemoteService {
     private volatile @Nullable Delegation delegation;
 
     /** Guards the following fields. Concurrent callers share one attempt to connect. */
-    private final ReentrantLock lock = new ReentrantLock();
+    private final HostMutex mutex;
 
     private volatile Peer dialer;
     private @Nullable Connection checked;
@@ -66,6 +66,12 @@ public final class RemoteService {
         this.name = name;
         this.events = events;
         dialer = peer;
+        host = ProtocolHost.of(peer);
+        mutex = new HostMutex(host);
+    }
+
+    private long nowNs() {
+        return host.eventLoop().nowNs();
     }
 
     /** Returns the id of the peer that exposes the service, or the local peer's id while it is unknown. */
@@ -112,27 +118,24 @@ public final class RemoteService {
      *     or the codes of {@link Peer#connect(java.util.List, Duration)}
      */
     public Connection connect() {
-        long askedNs = System.nanoTime();
-        lock.lock();
-        try {
+        long askedNs = nowNs();
+        return mutex.locked(() -> {
             // An attempt that began before this call may have failed for a reason that no longer holds.
             PeerException shared = failure;
             if (shared != null && failedAttemptBeganNs - askedNs >= 0) {
                 throw new PeerException(shared.code(), String.valueOf(shared.getMessage()), shared);
             }
             return connectOrRememberFailure();
-        } finally {
-            lock.unlock();
-        }
+        });
     }
 
     private Connection connectOrRememberFailure() {
-        long beganNs = System.nanoTime();
+        long beganNs = nowNs();
         try {
             Connection connection = checked;
             if (connection == null || !isCurrent(connection)) {
                 connection = establish(beganNs);
-                verifiedNs = System.nanoTime();
+                verifiedNs = nowNs();
             }
             checked = connection;
             return connection;
@@ -153,10 +156,10 @@ public final class RemoteService {
                         .isPresent()) {
             return false;
         }
-        if (System.nanoTime() - verifiedNs < TEST_INTERVAL.toNanos()) {
+        if (nowNs() - verifiedNs < TEST_INTERVAL.toNanos()) {
             return true;
         }
-        verifiedNs = System.nanoTime();
+        verifiedNs = nowNs();
         return responds(connection);
     }
 
@@ -185,13 +188,13 @@ public final class RemoteService {
         remote = first.remote();
         Delegation acting = delegation;
         Optional<Identity> principal = Optional.ofNullable(acting).map(Delegation::principal);
-        long requestedNs = System.nanoTime();
+        long requestedNs = nowNs();
         boolean starling;
         try {
             starling = AccessClient.request(dialer, first, name, principal, timeout);
         } catch (PeerException e) {
             // A connection that fell silent is replaced. One that the peer closed at once would only be closed again.
-            long nowNs = System.nanoTime();
+            long nowNs = nowNs();
             if (first.isOpen()
                     || nowNs - requestedNs < TEST_TIMEOUT.toNanos()
                     || !timeout.minusNanos(nowNs - beganNs).isPositive()) {
@@ -215,21 +218,13 @@ public final class RemoteService {
 
     private Connection preferDirect(Connection first) {
         Duration wait = first.relayLimit().isPresent() ? DIRECT_WAIT_IF_LIMITED : DIRECT_WAIT;
-        long endNs = System.nanoTime() + wait.toNanos();
-        while (first.relayed() && direct().isEmpty() && first.isOpen() && System.nanoTime() - endNs < 0) {
+        long endNs = nowNs() + wait.toNanos();
+        while (first.relayed() && direct().isEmpty() && first.isOpen() && nowNs() - endNs < 0) {
             if (first.relayLimit().isEmpty()
                     && Connectivity.whyRelayed(dialer, first).isPresent()) {
                 break;
             }
-            try {
-                Thread.sleep(POLL_INTERVAL);
-            } catch (InterruptedException e) {
-                Thread.currentThread().interrupt();
-                throw new PeerException(
-                        PeerException.Code.INTERRUPTED,
-                        "interrupted while connecting to the exposed service, so the connection was not forwarded",
-                        e);
-            }
+            host.pending().await(POLL_INTERVAL);
         }
         return first.relayed() ? direct().orElse(first) : first;
     }

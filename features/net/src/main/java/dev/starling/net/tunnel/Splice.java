@@ -18,7 +18,7 @@ import org.jspecify.annotations.Nullable;
  * Copies between one socket and one stream, with a thread for each direction. The end of one direction is passed on as
  * a half-close, and a failure as a reset.
  */
-final class Splice {
+final class Splice implements TunnelConnection {
     /** The time for a local program's last response to be delivered, after it has stopped reading. */
     private static final long LINGER_MS = 1000;
 
@@ -46,12 +46,13 @@ final class Splice {
         this.stream = stream;
     }
 
-    PeerId peer() {
+    @Override
+    public PeerId peer() {
         return peer;
     }
 
-    /** Blocks until both directions have ended, closes both ends, and returns the outcome. */
-    TunnelEvent run(ProtocolHost host) {
+    @Override
+    public TunnelEvent run(ProtocolHost host) {
         try {
             host.spawn("tunnel " + name, this::send);
             receive();
@@ -67,8 +68,8 @@ final class Splice {
                 : new TunnelEvent(TunnelEvent.Kind.FAILED, name, peer, reason, sentBytes, receivedBytes);
     }
 
-    /** Resets both ends. May be called from any thread, and does not block. */
-    void abort(String reason) {
+    @Override
+    public void abort(String reason) {
         failure.compareAndSet(null, reason);
         stream.reset();
         LocalSockets.close(socket);
@@ -79,7 +80,8 @@ final class Splice {
      * Ends a half-closed connection whose sending thread would otherwise wait for the local program. In all other
      * states, the receiving thread first delivers the data that has arrived and then sees the failure itself.
      */
-    void onConnectionClosed(Connection closed) {
+    @Override
+    public void onConnectionClosed(Connection closed) {
         // Numbers are unique only within one local peer.
         Connection own = stream.connection();
         if (closed.number() == own.number() && !own.isOpen()) {

@@ -6,6 +6,9 @@ import dev.starling.peer.Pending;
 import dev.starling.peer.Subscription;
 import dev.starling.peer.protocol.HostProtocol;
 import dev.starling.peer.protocol.ProtocolHost;
+import java.util.Collections;
+import java.util.LinkedHashSet;
+import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
@@ -17,7 +20,9 @@ import java.util.function.Predicate;
 final class Splices {
     private final ProtocolHost host;
     private final Consumer<TunnelEvent> events;
-    private final Set<Splice> open = ConcurrentHashMap.newKeySet();
+    /** In order of opening, so that a simulation resets them in the same order each time. */
+    private final Set<TunnelConnection> open = Collections.synchronizedSet(new LinkedHashSet<>());
+
     private final Map<Peer, Subscription> connectionEvents = new ConcurrentHashMap<>();
     private final Subscription shutdown;
     private volatile boolean closed;
@@ -51,7 +56,7 @@ final class Splices {
                 peer,
                 same -> peer.onConnection(event -> {
                     if (event instanceof ConnectionEvent.Closed ended) {
-                        open.forEach(splice -> splice.onConnectionClosed(ended.connection()));
+                        List.copyOf(open).forEach(splice -> splice.onConnectionClosed(ended.connection()));
                     }
                 }));
     }
@@ -61,7 +66,7 @@ final class Splices {
      *
      * @param permitted checked once the connection is in the set, so that a concurrent revocation cannot miss it
      */
-    void run(Splice splice, TunnelEvent opened, Predicate<Splice> permitted) {
+    void run(TunnelConnection splice, TunnelEvent opened, Predicate<TunnelConnection> permitted) {
         open.add(splice);
         TunnelEvent outcome;
         try {
@@ -83,8 +88,8 @@ final class Splices {
         return open.size();
     }
 
-    void abortIf(Predicate<Splice> condition, String reason) {
-        open.stream().filter(condition).forEach(splice -> splice.abort(reason));
+    void abortIf(Predicate<TunnelConnection> condition, String reason) {
+        List.copyOf(open).stream().filter(condition).forEach(splice -> splice.abort(reason));
     }
 
     /** Resets all connections, and returns false if an earlier call has done so. */

@@ -5,6 +5,7 @@ import dev.starling.encoding.PeerId;
 import dev.starling.peer.Peer;
 import dev.starling.peer.PeerException;
 import dev.starling.peer.PeerOptions;
+import dev.starling.peer.StreamHandler;
 import dev.starling.peer.protocol.HostProtocol;
 import dev.starling.peer.protocol.ProtocolHost;
 import dev.starling.reach.Ticket;
@@ -97,11 +98,26 @@ public final class Tunnels {
      * @throws PeerException with {@code UNSUPPORTED} if the name is in use, or {@code PROTOCOL} if it is invalid
      */
     public Exposure expose(String name, TunnelAddress target, Predicate<? super PeerId> allowed) {
+        Exposure exposure = newExposure(name, allowed);
+        exposure.start(peer, target);
+        return exposure;
+    }
+
+    /**
+     * Like {@link #expose}, but a handler in this process serves each connection. With {@link RemoteService#open} on the other side, this needs
+     * no socket, and also works in a simulation. The events of these connections have no byte counts.
+     */
+    public Exposure serve(String name, StreamHandler handler, Predicate<? super PeerId> allowed) {
+        Objects.requireNonNull(handler, "handler");
+        Exposure exposure = newExposure(name, allowed);
+        exposure.start(peer, handler);
+        return exposure;
+    }
+
+    private Exposure newExposure(String name, Predicate<? super PeerId> allowed) {
         Objects.requireNonNull(allowed, "allowed");
         protocol(name);
-        Exposure exposure = new Exposure(peer, name, target, allowed, access, this::report);
-        exposure.start(peer);
-        return exposure;
+        return new Exposure(peer, name, allowed, access, this::report);
     }
 
     /**

@@ -5,6 +5,7 @@ import dev.starling.net.disk.StagedFile;
 import dev.starling.peer.PeerException;
 import dev.starling.reach.Ticket;
 import dev.starling.text.Texts;
+import java.nio.file.Path;
 import java.text.Normalizer;
 import java.util.Collections;
 import java.util.LinkedHashMap;
@@ -49,9 +50,13 @@ public final class Contacts {
     public static Contacts read(Map<String, String> environment) {
         return UserFolders.of(environment)
                 .map(UserFolders::contactsFile)
-                .filter(ProfileFiles::mayExist)
-                .map(file -> of(TomlFile.read(file)))
+                .map(Contacts::readFile)
                 .orElse(NONE);
+    }
+
+    /** Like {@link #read}, with a given file. */
+    public static Contacts readFile(Path file) {
+        return ProfileFiles.mayExist(file) ? of(TomlFile.read(file)) : NONE;
     }
 
     /** Reads the contacts, or returns none if that fails. The caller's {@link WatchedContacts} reports the failure. */

@@ -1,0 +1,128 @@
+package dev.starling.simulation;
+
+import static java.nio.charset.StandardCharsets.UTF_8;
+import static java.time.Duration.ofMillis;
+import static java.time.Duration.ofMinutes;
+import static java.time.Duration.ofSeconds;
+import static org.assertj.core.api.Assertions.assertThat;
+
+import dev.starling.encoding.Multiaddr;
+import dev.starling.junit.Node;
+import dev.starling.junit.Simulation;
+import dev.starling.junit.SimulationTest;
+import dev.starling.net.disk.StagedFile;
+import dev.starling.net.tunnel.Exposure;
+import dev.starling.net.tunnel.RemoteService;
+import dev.starling.net.tunnel.Tunnels;
+import dev.starling.node.profile.Contacts;
+import dev.starling.node.profile.WatchedContacts;
+import dev.starling.peer.PeerException;
+import dev.starling.peer.Stream;
+import java.io.IOException;
+import java.io.UncheckedIOException;
+import java.nio.file.Path;
+import java.util.HashSet;
+import java.util.Objects;
+import java.util.Optional;
+import java.util.Set;
+import org.jspecify.annotations.Nullable;
+
+class TunnelSimulationTest {
+    private final Set<Integer> recovered = new HashSet<>();
+    private @Nullable Exposure exposure;
+    private boolean removed;
+    private boolean removalNoticed;
+
+    @SimulationTest(seeds = 3)
+    void concurrent_connections_carry_their_own_bytes_and_work_within_two_minutes_after_the_faults(
+            Simulation simulation) {
+        start(simulation);
+        simulation.runWithFaults(ofSeconds(45));
+        simulation.eventually("both tasks have a working connection", ofMinutes(2), () -> recovered.size() == 2);
+        Baseline.check(simulation);
+        assertThat(Objects.requireNonNull(exposure).connections()).isZero();
+    }
+
+    @SimulationTest(seeds = 3)
+    void a_removed_contact_loses_its_open_and_its_new_connections_at_the_next_poll(Simulation simulation) {
+        Node desktop = start(simulation);
+        simulation.world().at(ofMillis(desktop.random().nextLong(5_000, 25_000)), () -> {
+            simulation.sometimes("a connection is open at the removal", exposure != null && exposure.connections() > 0);
+            simulation.log("the laptop is removed from the contacts");
+            writeContacts(desktop, "");
+            removed = true;
+        });
+        simulation.runWithFaults(ofSeconds(30));
+        simulation.eventually(
+                "no connection is left",
+                ofSeconds(5),
+                () -> removalNoticed && exposure != null && exposure.connections() == 0);
+    }
+
+    private Node start(Simulation simulation) {
+        Node desktop = simulation.node("desktop", node -> expose(simulation, node));
+        Node laptop = simulation.node("laptop", node -> {
+            RemoteService service =
+                    Tunnels.on(node.openPeer()).service(Multiaddr.parse("/p2p/" + desktop.peerId()), "echo");
+            simulation.world().spawn("second user", () -> use(simulation, node, service, 1));
+            use(simulation, node, service, 0);
+        });
+        writeContacts(desktop, "laptop = \"" + laptop.peerId() + "\"\n");
+        return desktop;
+    }
+
+    private static void writeContacts(Node node, String text) {
+        try {
+            StagedFile.replace(node.folder().resolve("contacts.toml"), text.getBytes(UTF_8), StagedFile.Access.DEFAULT);
+        } catch (IOException e) {
+            throw new UncheckedIOException(e);
+        }
+    }
+
+    private void expose(Simulation simulation, Node node) {
+        Path file = node.folder().resolve("contacts.toml");
+        WatchedContacts watched = new WatchedContacts(Optional.of(file), () -> Contacts.readFile(file), node::log);
+        Exposure service = Tunnels.on(node.openPeer()).serve("echo", this::echo, caller -> false);
+        exposure = service;
+        while (true) {
+            Contacts contacts = watched.current();
+            service.allow(caller -> contacts.nameOf(caller).isPresent());
+            removalNoticed = removed;
+            simulation.world().sleep(WatchedContacts.POLL_INTERVAL);
+        }
+    }
+
+    private void echo(Stream stream) {
+        for (byte[] data = stream.read(); data.length > 0; data = stream.read()) {
+            assertThat(removalNoticed)
+                    .withFailMessage("a removed contact has reached the service")
+                    .isFalse();
+            stream.write(data);
+        }
+    }
+
+    private void use(Simulation simulation, Node node, RemoteService service, int user) {
+        Operations operations = new Operations(simulation, node);
+        while (!recovered.contains(user)) {
+            boolean healed = simulation.isHealed();
+            try (Stream stream = service.open()) {
+                stream.timeout(ofSeconds(20));
+                for (int round = 0; round < 4; round++) {
+                    byte[] data = new byte[100];
+                    node.random().nextBytes(data);
+                    stream.write(data);
+                    assertThat(stream.readExactly(data.length)).isEqualTo(data);
+                    operations.pause(ofSeconds(2));
+                }
+                stream.closeWrite();
+                assertThat(stream.read()).isEmpty();
+                if (healed) {
+                    recovered.add(user);
+                }
+            } catch (PeerException e) {
+                node.log(e.code() + ": " + e.getMessage());
+            }
+            operations.pause(ofSeconds(2));
+        }
+    }
+}
