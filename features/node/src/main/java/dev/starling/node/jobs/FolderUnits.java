@@ -1,5 +1,6 @@
 package dev.starling.node.jobs;
 
+import dev.starling.net.disk.StagedFile;
 import dev.starling.net.disk.TemporaryPath;
 import dev.starling.peer.PeerException;
 import java.io.IOException;
@@ -114,6 +115,10 @@ public record FolderUnits(
         Files.createDirectories(to.toAbsolutePath().getParent());
         try (TemporaryPath part = TemporaryPath.in(results)) {
             Files.write(part.path(), result, StandardOpenOption.CREATE_NEW);
+            // After a power cut, a file with the final name must be complete, and the journal must say that it is this
+            // job's.
+            LineLog.sync(part.path());
+            new LineLog(journal()).sync();
             Files.move(part.path(), to, StandardCopyOption.ATOMIC_MOVE, StandardCopyOption.REPLACE_EXISTING);
         }
     }
@@ -138,5 +143,10 @@ public record FolderUnits(
     @Override
     public Path journal() {
         return results.resolve(".starling-compute-log");
+    }
+
+    @Override
+    public void sync() throws IOException {
+        StagedFile.syncFolder(results);
     }
 }

@@ -121,4 +121,8 @@ public final class Journal {
     public void caught(String worker) throws IOException {
         log.add("caught " + worker);
     }
+
+    void sync() throws IOException {
+        log.sync();
+    }
 }

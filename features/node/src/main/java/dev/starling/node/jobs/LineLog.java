@@ -1,6 +1,9 @@
 package dev.starling.node.jobs;
 
+import java.io.BufferedReader;
 import java.io.IOException;
+import java.io.InputStreamReader;
+import java.io.UncheckedIOException;
 import java.nio.ByteBuffer;
 import java.nio.channels.FileChannel;
 import java.nio.charset.StandardCharsets;
@@ -31,7 +34,26 @@ public final class LineLog {
         try (FileChannel all = FileChannel.open(file, StandardOpenOption.READ, StandardOpenOption.WRITE)) {
             all.truncate(endOfLastLine(all));
         }
-        return Files.readAllLines(file);
+        // A power cut can leave zeros in place of the lines that were not synced.
+        try (BufferedReader in =
+                new BufferedReader(new InputStreamReader(Files.newInputStream(file), StandardCharsets.UTF_8))) {
+            return in.lines().filter(line -> line.indexOf(0) < 0).toList();
+        } catch (UncheckedIOException e) {
+            throw new IOException(e.getMessage(), e);
+        }
+    }
+
+    /** Makes all lines so far durable. */
+    void sync() throws IOException {
+        if (exists()) {
+            sync(file);
+        }
+    }
+
+    static void sync(Path written) throws IOException {
+        try (FileChannel channel = FileChannel.open(written, StandardOpenOption.WRITE)) {
+            channel.force(false);
+        }
     }
 
     /** Returns the offset after the last complete line. */

@@ -1,5 +1,6 @@
 package dev.starling.node.jobs;
 
+import dev.starling.net.disk.StagedFile;
 import dev.starling.node.input.LineInput;
 import dev.starling.peer.PeerException;
 import java.io.BufferedWriter;
@@ -13,6 +14,7 @@ import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.Optional;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.stream.IntStream;
@@ -65,7 +67,7 @@ public final class LineUnits implements WorkUnits {
     private static boolean beginsLikeLog(Path file) throws IOException {
         try (InputStream in = Files.newInputStream(file)) {
             return new String(in.readNBytes(16), StandardCharsets.ISO_8859_1)
-                    .matches("(?s)-[0-9]{1,9}\n.*|[0-9]{1,9} .*|-?[0-9]{0,9}");
+                    .matches("(?s)-[0-9]{1,9}\n.*|[0-9]{1,9} .*|-?[0-9]{0,9}(\0.*)?");
         }
     }
 
@@ -179,7 +181,14 @@ public final class LineUnits implements WorkUnits {
                 all.write('\n');
             }
         }
+        LineLog.sync(next);
         Files.move(next, whole, StandardCopyOption.ATOMIC_MOVE, StandardCopyOption.REPLACE_EXISTING);
+        StagedFile.syncFolder(Objects.requireNonNull(whole.toAbsolutePath().getParent()));
         part.delete();
+    }
+
+    @Override
+    public void sync() throws IOException {
+        part.sync();
     }
 }

@@ -56,8 +56,11 @@ public final class ResultFolder implements AutoCloseable {
             ByteBuffer before = ByteBuffer.allocate(RECORD_MAX);
             record.read(before, 0);
             String known = new String(before.array(), 0, before.position(), StandardCharsets.UTF_8).strip();
-            if (known.isEmpty() || allowsAsMuch(program, known)) {
+            // The first write may have been torn, before any result was stored.
+            boolean torn = before.position() == known.length() && program.startsWith(known);
+            if (known.isEmpty() || torn || allowsAsMuch(program, known)) {
                 record.write(StandardCharsets.UTF_8.encode(program + "\n"), 0);
+                record.force(false);
             } else if (!known.equals(program)) {
                 throw new PeerException(
                         PeerException.Code.STORAGE,

@@ -50,6 +50,7 @@ public final class ResultStore {
                 }
             }
         }
+        units.sync();
     }
 
     static PeerException wouldOverwrite(Path file) {
@@ -120,6 +121,7 @@ public final class ResultStore {
 
     void forget(String name) throws IOException {
         units.forget(name);
+        units.sync();
         journal.reopened(name);
     }
 
@@ -128,6 +130,7 @@ public final class ResultStore {
     }
 
     public void finish() throws IOException {
+        journal.sync();
         units.finish();
     }
 

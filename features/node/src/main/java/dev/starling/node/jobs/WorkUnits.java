@@ -41,4 +41,7 @@ public interface WorkUnits {
 
     /** Completes the output after the last result. */
     default void finish() throws IOException {}
+
+    /** Makes the earlier calls of {@link #forget} durable. */
+    default void sync() throws IOException {}
 }
