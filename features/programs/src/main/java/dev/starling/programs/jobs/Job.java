@@ -211,7 +211,7 @@ public final class Job implements AutoCloseable {
     void serve(Stream stream) {
         PeerId who = stream.connection().remote();
         int number = directory.numberOf(who.toString());
-        directory.observe(number, stream.connection().remoteAddress());
+        directory.observe(number, stream.connection(), host);
         WorkStream frames = new WorkStream(host, stream);
         WorkStream before = streams.put(number, frames);
         if (before != null) {
@@ -231,6 +231,7 @@ public final class Job implements AutoCloseable {
                     given = true;
                     frames.send(new WorkFrame.Program(Bytes.wrap(program)));
                 } else {
+                    directory.observe(number, stream.connection(), host);
                     onFrame(number, frame);
                 }
             }

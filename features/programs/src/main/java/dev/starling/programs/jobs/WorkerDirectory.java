@@ -1,7 +1,8 @@
 package dev.starling.programs.jobs;
 
 import dev.starling.core.IpAddress;
-import dev.starling.encoding.Multiaddr;
+import dev.starling.peer.Connection;
+import dev.starling.peer.protocol.ProtocolHost;
 import dev.starling.work.Workers;
 import java.util.ArrayList;
 import java.util.HashMap;
@@ -36,9 +37,20 @@ final class WorkerDirectory implements Workers {
         return names.get(worker);
     }
 
-    /** Records the network of a worker's remote address, if that address is public. */
-    void observe(int worker, Multiaddr address) {
-        address.endpoint()
+    /**
+     * Records a worker's network, if its address is public. A stream stays on its relay, but a later direct connection shows where the
+     * worker really is.
+     */
+    void observe(int worker, Connection used, ProtocolHost host) {
+        Connection best = !used.relayed()
+                ? used
+                : host.connections().stream()
+                        .filter(other -> !other.relayed() && other.remote().equals(used.remote()))
+                        .map(Connection.class::cast)
+                        .findFirst()
+                        .orElse(used);
+        best.remoteAddress()
+                .endpoint()
                 .map(endpoint -> endpoint.ip())
                 .filter(ip -> !ip.isPrivate() && !ip.isLoopback())
                 .map(IpAddress::prefix)
