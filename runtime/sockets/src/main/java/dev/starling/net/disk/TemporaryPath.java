@@ -1,5 +1,7 @@
 package dev.starling.net.disk;
 
+import dev.starling.peer.World;
+import dev.starling.peer.disk.VirtualDisk;
 import java.io.Closeable;
 import java.io.IOException;
 import java.nio.channels.FileChannel;
@@ -52,16 +54,23 @@ public final class TemporaryPath implements Closeable {
             reserved.close();
             reserved = open(absolute);
         }
-        if (!absolute.equals(LAST_CLEANED.getAndSet(absolute))) {
+        if (absolute.getFileSystem() instanceof VirtualDisk || !absolute.equals(LAST_CLEANED.getAndSet(absolute))) {
             reserved.removeAbandoned(absolute);
         }
         return reserved;
     }
 
     private static TemporaryPath open(Path folder) throws IOException {
-        String name = PREFIX + HexFormat.of().toHexDigits(UUID.randomUUID().getLeastSignificantBits()) + LOCK;
+        // A simulated run must not depend on real randomness, or on other simulations in this JVM.
+        World simulation = folder.getFileSystem() instanceof VirtualDisk disk ? disk.world() : null;
+        long id = simulation == null
+                ? UUID.randomUUID().getLeastSignificantBits()
+                : simulation.random().nextLong();
+        String name = PREFIX + HexFormat.of().toHexDigits(id) + LOCK;
         Path file = folder.resolve(name);
-        HELD.add(name);
+        if (simulation == null) {
+            HELD.add(name);
+        }
         try {
             return new TemporaryPath(
                     file,

@@ -1,0 +1,194 @@
+package dev.starling.simulation;
+
+import static java.nio.charset.StandardCharsets.UTF_8;
+import static java.time.Duration.ofMinutes;
+import static java.time.Duration.ofSeconds;
+import static org.assertj.core.api.Assertions.assertThat;
+
+import dev.starling.compute.Limits;
+import dev.starling.compute.Outcome;
+import dev.starling.junit.FaultKind;
+import dev.starling.junit.Node;
+import dev.starling.junit.Simulation;
+import dev.starling.junit.SimulationTest;
+import dev.starling.node.jobs.DistributedUnits;
+import dev.starling.node.jobs.FolderUnits;
+import dev.starling.node.jobs.Journal;
+import dev.starling.node.jobs.LineUnits;
+import dev.starling.node.jobs.ResultFolder;
+import dev.starling.node.jobs.ResultStore;
+import dev.starling.node.jobs.UnitListener;
+import dev.starling.node.jobs.WorkUnits;
+import dev.starling.peer.Peer;
+import dev.starling.peer.PeerException;
+import dev.starling.peer.World;
+import dev.starling.programs.jobs.Job;
+import dev.starling.programs.jobs.JobOptions;
+import dev.starling.programs.jobs.Jobs;
+import dev.starling.programs.jobs.Programs;
+import dev.starling.programs.jobs.Volunteer;
+import dev.starling.programs.jobs.VolunteerOptions;
+import dev.starling.sim.NatKind;
+import java.io.IOException;
+import java.nio.file.DirectoryStream;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.nio.file.StandardOpenOption;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.stream.IntStream;
+
+class JobSimulationTest {
+    private static final int UNITS = 12;
+
+    private final List<String> problems = new ArrayList<>();
+    private int done;
+    private String address = "";
+    private boolean finished;
+
+    @SimulationTest(seeds = 3)
+    void an_interrupted_job_resumes_and_ends_with_every_result_within_ten_minutes_after_the_faults(
+            Simulation simulation) throws IOException {
+        boolean lines = simulation.seed() % 2 == 0;
+        Programs programs = new Doubling(simulation.world());
+        simulation.seedNode().excludeFaults(FaultKind.values());
+        Node owner = simulation.node("owner", NatKind.OPEN, node -> {
+            try {
+                compute(node, programs, lines);
+            } catch (IOException | PeerException e) {
+                // The command exits after a disk error, and its user starts it again.
+                node.log(e.toString());
+                node.kill(ofSeconds(5));
+            }
+        });
+        writeInputs(owner.folder().resolve("in"), lines);
+        simulation.eventually("the job has begun", ofSeconds(1), () -> !address.isEmpty());
+        for (String name : List.of("ann", "ben")) {
+            simulation.node(
+                    name,
+                    node -> Volunteer.on(
+                            node.register(
+                                    simulation.world().peer(node.identity(), options -> options.bootstrap(address))),
+                            programs,
+                            new VolunteerOptions(1, 1 << 30, Duration.ofHours(1)),
+                            job -> {}));
+        }
+        simulation.sometimes("the owner stops halfway", () -> !owner.isRunning() && done > 0 && !finished);
+        simulation.nodes().stream()
+                .skip(2)
+                .forEach(node ->
+                        node.excludeFaults(FaultKind.CRASH_DURING_WRITE, FaultKind.DISK_FULL, FaultKind.DISK_ERROR));
+        simulation.runWithFaults(ofSeconds(30));
+        simulation.eventually("the job has ended", ofMinutes(10), () -> finished);
+        assertThat(results(owner.folder().resolve("out")))
+                .containsExactlyInAnyOrderElementsOf(IntStream.range(0, UNITS)
+                        .mapToObj(unit -> "" + 2 * unit)
+                        .toList());
+    }
+
+    private void compute(Node node, Programs programs, boolean lines) throws IOException {
+        finished = false;
+        problems.clear();
+        Path in = node.folder().resolve("in");
+        Path out = node.folder().resolve("out");
+        WorkUnits files = lines ? LineUnits.of(in, out) : FolderUnits.of(in, out);
+        try (ResultFolder _ = ResultFolder.open(out, "doubling", files)) {
+            ResultStore store = new ResultStore(files, new Journal(files.journal()));
+            DistributedUnits units = new DistributedUnits(store, new Listener(node));
+            Peer peer = node.openPeer(options -> options.listen("/ip4/0.0.0.0/tcp/4001"));
+            Job job = Jobs.on(peer, programs)
+                    .prepare(new byte[1], units, JobOptions.of("doubling").cores(0));
+            units.recall(job);
+            job.begin();
+            address = peer.addresses().getFirst().toString();
+            assertThat(job.await(Duration.ofHours(1))).isTrue();
+            store.finish();
+            assertThat(store.caught()).as("honest workers that were banned").isEmpty();
+            if (!problems.isEmpty()) {
+                throw new IOException("the job has reported " + problems);
+            }
+            finished = true;
+        }
+    }
+
+    private static void writeInputs(Path in, boolean lines) throws IOException {
+        for (int unit = 0; unit < UNITS; unit++) {
+            Path file = lines ? in : Files.createDirectories(in).resolve("unit" + unit);
+            Files.writeString(
+                    file, unit + "\n", StandardOpenOption.CREATE, StandardOpenOption.APPEND, StandardOpenOption.SYNC);
+        }
+    }
+
+    private static List<String> results(Path out) throws IOException {
+        List<String> all = new ArrayList<>();
+        try (DirectoryStream<Path> files = Files.newDirectoryStream(out, file -> !Files.isHidden(file))) {
+            for (Path file : files) {
+                all.addAll(Files.readAllLines(file));
+            }
+        }
+        return all;
+    }
+
+    /** Stands in for the WebAssembly engine, which is a separate process. */
+    private record Doubling(World world) implements Programs, Programs.Running {
+        @Override
+        public Running open(byte[] program, Limits limits) {
+            return this;
+        }
+
+        @Override
+        public Outcome run(byte[] input) {
+            world.sleep(ofSeconds(2));
+            int number = Integer.parseInt(new String(input, UTF_8).strip());
+            return new Outcome(Outcome.Kind.ENDED, 0, 1, (2 * number + "\n").getBytes(UTF_8), "");
+        }
+
+        @Override
+        public Running another() {
+            return this;
+        }
+
+        @Override
+        public void close() {}
+    }
+
+    private final class Listener implements UnitListener {
+        private final Node node;
+
+        Listener(Node node) {
+            this.node = node;
+        }
+
+        @Override
+        public void done(String unit) {
+            done++;
+            node.log(unit + " is done");
+        }
+
+        @Override
+        public void undone(String unit) {
+            problems.add(unit + " was withdrawn");
+        }
+
+        @Override
+        public void failed(String unit, Outcome outcome) {
+            failed(unit, outcome.toString());
+        }
+
+        @Override
+        public void failed(String unit, String reason) {
+            problems.add(unit + ": " + reason);
+        }
+
+        @Override
+        public void givenUp(String unit, String reason) {
+            failed(unit, reason);
+        }
+
+        @Override
+        public void note(String message) {
+            node.log(message);
+        }
+    }
+}
