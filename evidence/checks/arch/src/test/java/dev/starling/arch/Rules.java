@@ -222,7 +222,7 @@ final class Rules {
             "peer.Pending", Set.of("peer.host"),
             "peer.World", Set.of("peer.link"),
             "peer.host.PeerHost", Set.of("peer.srp"),
-            "peer.host.DefaultPeer", Set.of("peer.srp", "peer.libp2p"),
+            "peer.host.DefaultPeer", Set.of("peer.srp", "peer.libp2p", "peer.observe.driver"),
             "testbed.check.CutChecker", Set.of("testbed.live"));
 
     /** No package depends on another one that depends on it, also inside a room. */

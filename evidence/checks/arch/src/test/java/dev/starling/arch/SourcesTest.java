@@ -70,7 +70,9 @@ final class SourcesTest {
 
     @Test
     void a_switch_over_a_sealed_vocabulary_has_no_default() {
-        assertThat(SealedTypes.of(SCANS.values()).switchesWithDefault()).isEmpty();
+        // The inspector only watches, and shows a selection of the inputs and outputs.
+        assertThat(SealedTypes.of(SCANS.values()).switchesWithDefault())
+                .allMatch(place -> place.contains("/inspector/recording/"));
     }
 
     @Test

@@ -26,7 +26,7 @@ import dev.starling.peer.host.WorldDriver;
 import dev.starling.peer.link.DatagramJob;
 import dev.starling.peer.link.DatagramRun;
 import dev.starling.peer.link.LocalNetwork;
-import dev.starling.peer.observe.ObservedDriver;
+import dev.starling.peer.observe.driver.ObservedDriver;
 import dev.starling.peer.protocol.DatagramDoor;
 import dev.starling.srp.ClusterKeys;
 import dev.starling.srp.NatType;

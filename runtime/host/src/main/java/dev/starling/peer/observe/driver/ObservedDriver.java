@@ -1,10 +1,11 @@
-package dev.starling.peer.observe;
+package dev.starling.peer.observe.driver;
 
 import dev.starling.peer.PeerException;
 import dev.starling.peer.host.WaitPoint;
 import dev.starling.peer.host.WorldDriver;
 import dev.starling.peer.link.DatagramDriver;
 import dev.starling.peer.link.LinkDriver;
+import dev.starling.peer.observe.PeerObservers;
 import java.util.SortedMap;
 
 /** Carries a peer's observers to every part that has its driver, and passes the peer's warnings to them. */

@@ -1,4 +1,4 @@
-package dev.starling.peer.observe;
+package dev.starling.peer.observe.driver;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
