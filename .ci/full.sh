@@ -10,6 +10,9 @@ part junit
 [[ -n ${listing:-} ]] || install_in_ci zsh # for CompletionTest
 step 2400 mvn -B -ntp -T1 -P all-tests verify
 
+part simulation
+step 1200 evidence/checks/simulation/run 100
+
 part java21
 step 1800 evidence/checks/java21/run
 
