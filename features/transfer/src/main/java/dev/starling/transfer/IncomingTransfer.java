@@ -17,6 +17,7 @@ import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
 import java.util.concurrent.atomic.AtomicBoolean;
+import java.util.function.Function;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
@@ -64,6 +65,11 @@ public class IncomingTransfer implements AutoCloseable {
 
     /** The pipe on which data is arriving, if any. */
     private volatile @Nullable Pipe inUse;
+
+    /** Completes when the latest use of the store has ended and its files are closed. */
+    private volatile @Nullable Pending<Boolean> storeReleased;
+    /** Where the data was saved, or null until then. */
+    private volatile @Nullable String saved;
 
     private final Pending<Boolean> closed;
     private volatile long total;
@@ -161,7 +167,12 @@ public class IncomingTransfer implements AutoCloseable {
      *     if the offer is resumable, the next attempt continues from what has arrived
      */
     public String accept(Store store, Duration timeout) {
-        return within(timeout, "the transfer has not finished", () -> accept(store));
+        try {
+            return within(timeout, "the transfer has not finished", () -> accept(store));
+        } catch (PeerException e) {
+            // The time may run out while the mailbox of a complete transfer is being closed.
+            return Optional.ofNullable(saved).orElseThrow(() -> e);
+        }
     }
 
     /** The work runs on another thread, because some of its waits, such as a dial, outlast {@link #close}. */
@@ -182,12 +193,14 @@ public class IncomingTransfer implements AutoCloseable {
             done = outcome.await(timeout);
         } finally {
             if (done.isEmpty()) {
-                close();
+                abort();
+                mailbox.closeInBackground();
             }
         }
         // The work gets a moment to close the store's files, so that the caller can resume at once.
-        if (done.isEmpty()) {
-            outcome.await(RETRY_INTERVAL);
+        Pending<Boolean> released = storeReleased;
+        if (done.isEmpty() && released != null) {
+            released.await(RETRY_INTERVAL);
         }
         return done.orElseThrow(() -> new PeerException(
                         PeerException.Code.TIMEOUT, problem + " within " + timeout.toMillis() + " ms"))
@@ -234,9 +247,7 @@ public class IncomingTransfer implements AutoCloseable {
             while (true) {
                 PieceReceiver before = receiver;
                 try {
-                    String where = receiveOnce(files, store);
-                    inUse = null;
-                    return where;
+                    return receiveOnce(files, store);
                 } catch (PeerException broken) {
                     PieceReceiver last = receiver;
                     if (last == null || last == before || last.pieces() == 0) {
@@ -268,10 +279,22 @@ public class IncomingTransfer implements AutoCloseable {
                             met.partner().get().without(LoopbackPolicy.forServer(options.server())),
                             files,
                             store)
-                    : fromWormhole(
+                    : save(
                             transit.connect(met.keys().transit(), channel.remoteHints(), options.peerTimeout()),
-                            files,
-                            store);
+                            pipe -> fromWormhole(pipe, files, store));
+        }
+    }
+
+    private String save(Pipe pipe, Function<Pipe, String> download) {
+        Pending<Boolean> released = host.pending();
+        storeReleased = released;
+        try {
+            String where = download.apply(pipe);
+            saved = where;
+            inUse = null;
+            return where;
+        } finally {
+            released.complete(true);
         }
     }
 
@@ -372,7 +395,7 @@ public class IncomingTransfer implements AutoCloseable {
                 // The ticket selects this pipe; the sender uses no other.
                 byte[] ticket = Transfers.ticket(met.keys()).backingArray();
                 pipe.write(ticket, 0, ticket.length);
-                String where = made.receive(pipe, files);
+                String where = save(pipe, from -> made.receive(from, files));
                 mailbox.send(Map.of(MailboxChannel.DONE, true));
                 return where;
             } catch (PeerException broken) {
@@ -558,11 +581,15 @@ public class IncomingTransfer implements AutoCloseable {
     /** Cancels the transfer unless it is complete. It blocks for up to five seconds while the mailbox is closed. */
     @Override
     public void close() {
+        abort();
+        mailbox.close();
+    }
+
+    private void abort() {
         closed.complete(true);
         Pipe present = inUse;
         if (present != null) {
             present.abort();
         }
-        mailbox.close();
     }
 }

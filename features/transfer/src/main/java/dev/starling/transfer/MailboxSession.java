@@ -235,6 +235,10 @@ final class MailboxSession implements AutoCloseable {
         host.eventLoop().execute(() -> handle(new WormholeInput.Say(message)));
     }
 
+    void closeInBackground() {
+        host.spawn("closing the mailbox", this::close);
+    }
+
     /** Closes the mailbox, and waits a few seconds for earlier messages to reach the server. */
     @Override
     public void close() {

@@ -442,7 +442,7 @@ final class SendingSession implements AutoCloseable {
     public void close() {
         MailboxSession present = mailbox;
         if (present != null && !over) {
-            host.spawn("closing the mailbox", present::close);
+            present.closeInBackground();
         }
     }
 }
