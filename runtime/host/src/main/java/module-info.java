@@ -23,6 +23,7 @@ module dev.starling.host {
             dev.starling.apps,
             dev.starling.micrometer;
     exports dev.starling.peer.disk to
+            dev.starling.net,
             dev.starling.simulator,
             dev.starling.sockets;
     exports dev.starling.peer.flow to

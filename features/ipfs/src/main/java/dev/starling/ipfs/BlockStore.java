@@ -237,6 +237,10 @@ public final class BlockStore implements AutoCloseable {
         void add(Multihash hash, ByteBuffer block) {
             boolean stored = Blocks.implied(hash) != null
                     || locked(() -> {
+                        if (verifies && !blocks.contains(hash)) {
+                            // A power cut may have torn the cached copy, which the pin would otherwise keep.
+                            forgetIfDamaged(hash);
+                        }
                         boolean fits = put(hash, block);
                         if (fits && blocks.add(hash)) {
                             retain(hash);

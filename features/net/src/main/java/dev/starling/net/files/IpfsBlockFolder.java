@@ -8,11 +8,14 @@ import dev.starling.encoding.ProtoWriter;
 import dev.starling.identity.Hashes;
 import dev.starling.ipfs.BlockStorage;
 import dev.starling.net.FileProblems;
+import dev.starling.net.disk.FileSync;
 import dev.starling.peer.PeerException;
+import dev.starling.peer.disk.VirtualDisk;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.ByteBuffer;
 import java.nio.channels.FileChannel;
+import java.nio.channels.OverlappingFileLockException;
 import java.nio.file.DirectoryStream;
 import java.nio.file.Files;
 import java.nio.file.NoSuchFileException;
@@ -62,10 +65,11 @@ final class IpfsBlockFolder implements BlockStorage {
             Files.createDirectories(given.resolve("blocks"));
             Files.createDirectories(given.resolve("pins"));
             Path folder = given.toRealPath();
-            if (OPEN.add(folder)) {
+            // A simulated crash releases the lock, but would leave the entry in the set.
+            if (folder.getFileSystem() instanceof VirtualDisk || OPEN.add(folder)) {
                 real = folder;
                 lock = FileChannel.open(folder.resolve("lock"), StandardOpenOption.CREATE, StandardOpenOption.WRITE);
-                if (lock.tryLock() != null) {
+                if (tryLock(lock)) {
                     return new IpfsBlockFolder(folder, lock);
                 }
             }
@@ -75,6 +79,14 @@ final class IpfsBlockFolder implements BlockStorage {
                 release(real, lock);
             }
             throw failure(given, e);
+        }
+    }
+
+    private static boolean tryLock(FileChannel channel) throws IOException {
+        try {
+            return channel.tryLock() != null;
+        } catch (OverlappingFileLockException heldByThisProcess) {
+            return false;
         }
     }
 
@@ -217,34 +229,29 @@ final class IpfsBlockFolder implements BlockStorage {
     @Override
     public void writePin(Cid root, List<Multihash> blocks) {
         ProtoWriter pin = new ProtoWriter();
-        Set<Path> parents = new LinkedHashSet<>(List.of(folder.resolve("blocks")));
+        Set<Path> needed = new LinkedHashSet<>(List.of(folder, folder.resolve("blocks")));
         try {
             for (Multihash hash : blocks) {
                 pin.bytes(BLOCK, hash.bytes());
-                try (FileChannel block = FileChannel.open(blockFile(hash), StandardOpenOption.WRITE)) {
-                    block.force(true);
-                }
-                parents.add(Objects.requireNonNull(blockFile(hash).getParent()));
+                needed.add(blockFile(hash));
+                needed.add(Objects.requireNonNull(blockFile(hash).getParent()));
             }
-            parents.forEach(IpfsBlockFolder::forceFolder);
+            FileSync.all(needed);
             replace(pinFile(root), ByteBuffer.wrap(pin.bytes(ROOT, root.bytes()).toArray()), /* durable= */ true);
-            forceFolder(folder.resolve("pins"));
+            FileSync.folder(folder.resolve("pins"));
         } catch (IOException e) {
             throw failure(folder, e);
-        }
-    }
-
-    private static void forceFolder(Path path) {
-        try (FileChannel channel = FileChannel.open(path)) {
-            channel.force(true);
-        } catch (IOException unsupported) {
-            // Windows cannot open a folder, and does not need this.
         }
     }
 
     @Override
     public void deletePin(Cid root) {
         deleteFile(pinFile(root));
+        try {
+            FileSync.folder(folder.resolve("pins"));
+        } catch (IOException e) {
+            throw failure(folder, e);
+        }
     }
 
     private void deleteFile(Path file) {

@@ -69,6 +69,9 @@ final class IpfsDestination implements Destination {
             }
         } catch (IOException e) {
             throw DownloadFolder.cannotWrite(target, e);
+        } catch (RuntimeException e) {
+            abort(/* resumable= */ true);
+            throw e;
         }
         renamed.clear();
         links.clear();

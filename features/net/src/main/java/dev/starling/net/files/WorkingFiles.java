@@ -3,6 +3,7 @@ package dev.starling.net.files;
 import static java.nio.file.LinkOption.NOFOLLOW_LINKS;
 
 import dev.starling.identity.Hashes;
+import dev.starling.net.disk.FileSync;
 import dev.starling.net.disk.FileTrees;
 import dev.starling.peer.PeerException;
 import dev.starling.transfer.Listing;
@@ -19,6 +20,7 @@ import java.nio.file.Path;
 import java.nio.file.StandardOpenOption;
 import java.util.Arrays;
 import java.util.BitSet;
+import java.util.Objects;
 import java.util.stream.IntStream;
 
 /**
@@ -129,8 +131,9 @@ final class WorkingFiles implements Closeable {
             channel.position(all.position());
             return true;
         }
-        // A crash or a full disk can leave an empty record, but only before the part exists.
-        if (!same && !isRecord(all) && (begun || all.hasRemaining())) {
+        // A crash or a full disk can leave an incomplete head, but only before the part exists.
+        boolean incomplete = !begun && all.mismatch(ByteBuffer.wrap(shape)) == all.limit();
+        if (!same && !incomplete && !isRecord(all)) {
             throw foreign(begun ? part : record);
         }
         if (begun && all.limit() > HEAD_BYTES) {
@@ -140,7 +143,11 @@ final class WorkingFiles implements Closeable {
                             + " somewhere else");
         }
         FileTrees.delete(part);
-        channel.truncate(0).write(ByteBuffer.wrap(shape));
+        // After a power cut, a part without a complete head would count as another program's file.
+        syncParent(record);
+        channel.truncate(0);
+        append(ByteBuffer.wrap(shape));
+        channel.force(true);
         return false;
     }
 
@@ -213,18 +220,31 @@ final class WorkingFiles implements Closeable {
 
     synchronized void add(int piece) {
         try {
-            channel.write(ByteBuffer.allocate(Integer.BYTES).putInt(piece).flip());
+            append(ByteBuffer.allocate(Integer.BYTES).putInt(piece).flip());
         } catch (IOException e) {
             throw DownloadFolder.cannotWrite(record, e);
         }
     }
 
-    /** Moves the result, which is the part or lies in it, to the target, and removes the working files. */
+    private void append(ByteBuffer bytes) throws IOException {
+        while (bytes.hasRemaining()) {
+            channel.write(bytes);
+        }
+    }
+
+    /** Moves the result, which is the part or lies in it, durably to the target, and removes the working files. */
     void publish(Path result, Path target) throws IOException {
+        // Otherwise the rename could reach the disk before the data.
+        FileSync.tree(result);
         checkVacant(target);
         Files.move(result, target);
         FileTrees.delete(part);
         close();
+        syncParent(target);
+    }
+
+    private static void syncParent(Path file) throws IOException {
+        FileSync.folder(Objects.requireNonNull(file.toAbsolutePath().getParent()));
     }
 
     /** Releases the claim. The record stays only if there is a part. */

@@ -5,6 +5,7 @@ import static java.nio.file.LinkOption.NOFOLLOW_LINKS;
 import dev.starling.bittorrent.Metainfo;
 import dev.starling.bittorrent.PieceHash;
 import dev.starling.net.FileProblems;
+import dev.starling.net.disk.FileSync;
 import dev.starling.peer.PeerException;
 import dev.starling.transfer.Listing;
 import dev.starling.transfer.Store;
@@ -17,6 +18,7 @@ import java.nio.file.Path;
 import java.nio.file.StandardOpenOption;
 import java.util.Arrays;
 import java.util.BitSet;
+import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
@@ -316,7 +318,23 @@ public final class PartialDownloadStore implements Store.Part {
                 writeFile(paths.get(entry), expected.bytes() - last, ByteBuffer.allocate(last));
             }
         }
+        sync();
         return target.toString();
+    }
+
+    /** Syncs the torrent's files and their folders, but not the user's other files in them. */
+    private void sync() {
+        Set<Path> all = new LinkedHashSet<>();
+        for (int entry : stored) {
+            for (Path at = paths.get(entry); at != null && at.startsWith(target); at = at.getParent()) {
+                all.add(at);
+            }
+        }
+        try {
+            FileSync.all(all);
+        } catch (IOException e) {
+            throw failure("write", target, e);
+        }
     }
 
     @Override

@@ -1,6 +1,6 @@
 package dev.starling.node.jobs;
 
-import dev.starling.net.disk.StagedFile;
+import dev.starling.net.disk.FileSync;
 import dev.starling.net.disk.TemporaryPath;
 import dev.starling.peer.PeerException;
 import java.io.IOException;
@@ -147,6 +147,6 @@ public record FolderUnits(
 
     @Override
     public void sync() throws IOException {
-        StagedFile.syncFolder(results);
+        FileSync.folder(results);
     }
 }

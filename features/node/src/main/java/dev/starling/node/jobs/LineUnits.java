@@ -1,6 +1,6 @@
 package dev.starling.node.jobs;
 
-import dev.starling.net.disk.StagedFile;
+import dev.starling.net.disk.FileSync;
 import dev.starling.node.input.LineInput;
 import dev.starling.peer.PeerException;
 import java.io.BufferedWriter;
@@ -183,7 +183,7 @@ public final class LineUnits implements WorkUnits {
         }
         LineLog.sync(next);
         Files.move(next, whole, StandardCopyOption.ATOMIC_MOVE, StandardCopyOption.REPLACE_EXISTING);
-        StagedFile.syncFolder(Objects.requireNonNull(whole.toAbsolutePath().getParent()));
+        FileSync.folder(Objects.requireNonNull(whole.toAbsolutePath().getParent()));
         part.delete();
     }
 

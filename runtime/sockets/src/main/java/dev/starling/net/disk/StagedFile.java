@@ -88,7 +88,7 @@ public final class StagedFile implements Closeable {
             staged.output().write(content);
             staged.finish();
             Files.move(next, file, StandardCopyOption.ATOMIC_MOVE, StandardCopyOption.REPLACE_EXISTING);
-            syncFolder(staged.folder);
+            FileSync.folder(staged.folder);
         }
     }
 
@@ -132,23 +132,12 @@ public final class StagedFile implements Closeable {
         }
         // No later run may write to this folder, so the second name goes before the slow sync.
         temporary.close();
-        syncFolder(folder);
+        FileSync.folder(folder);
     }
 
     private void finish() throws IOException {
         channel.force(true);
         channel.close();
-    }
-
-    /** Makes a folder's entries durable. Windows and some network file systems cannot, so only an error of the disk is reported. */
-    public static void syncFolder(Path folder) throws IOException {
-        try (FileChannel entries = FileChannel.open(folder, StandardOpenOption.READ)) {
-            entries.force(true);
-        } catch (IOException e) {
-            if (String.valueOf(e.getMessage()).endsWith("Input/output error")) {
-                throw e;
-            }
-        }
     }
 
     @Override

@@ -2,6 +2,7 @@ package dev.starling.net.store;
 
 import dev.starling.identity.Identity;
 import dev.starling.identity.KeyFormat;
+import dev.starling.net.disk.FileSync;
 import dev.starling.net.disk.StagedFile;
 import dev.starling.peer.PeerException;
 import java.io.IOException;
@@ -37,7 +38,7 @@ final class IdentityFile {
         try {
             SecretFile.requirePrivate(file);
             // The run that created the key may have failed or been killed before its name was durable.
-            StagedFile.syncFolder(folder.root());
+            FileSync.folder(folder.root());
             return Optional.of(parse(folder.read(NAME, BYTES_MAX)));
         } catch (NoSuchFileException none) {
             if (Files.isSymbolicLink(file)) {
