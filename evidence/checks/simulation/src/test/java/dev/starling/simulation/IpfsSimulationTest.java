@@ -1,0 +1,148 @@
+package dev.starling.simulation;
+
+import static java.time.Duration.ofMinutes;
+import static java.time.Duration.ofSeconds;
+import static org.assertj.core.api.Assertions.assertThat;
+
+import dev.starling.core.Bytes;
+import dev.starling.encoding.Cid;
+import dev.starling.encoding.Multihash;
+import dev.starling.identity.Hashes;
+import dev.starling.ipfs.BlockStore;
+import dev.starling.ipfs.GetResult;
+import dev.starling.ipfs.ImportProfile;
+import dev.starling.ipfs.Ipfs;
+import dev.starling.ipfs.IpfsOptions;
+import dev.starling.ipfs.IpfsPath;
+import dev.starling.junit.FaultKind;
+import dev.starling.junit.Node;
+import dev.starling.junit.Simulation;
+import dev.starling.junit.SimulationTest;
+import dev.starling.net.files.IpfsFiles;
+import dev.starling.peer.PeerException;
+import java.io.ByteArrayInputStream;
+import java.io.IOException;
+import java.util.HashSet;
+import java.util.LinkedHashMap;
+import java.util.Map;
+import java.util.Set;
+import java.util.SplittableRandom;
+import java.util.function.Supplier;
+
+class IpfsSimulationTest {
+    private static final long STORE_BYTES = 1 << 20;
+
+    /** A Bitswap message carries about 512 KiB, so a smaller download would arrive all at once. */
+    private final SampleFolder folder = new SampleFolder(6, 140_000);
+
+    private Cid root;
+    private boolean verified;
+
+    /** The acknowledged pins with their content, and the acknowledged removals. Content whose last operation failed is in neither. */
+    private final Map<Cid, byte[]> pinned = new LinkedHashMap<>();
+
+    private final Set<Cid> removed = new HashSet<>();
+
+    @SimulationTest(seeds = 3)
+    void a_folder_is_found_and_arrives_intact_after_the_faults(Simulation simulation) throws IOException {
+        download(simulation);
+        Baseline.check(simulation);
+    }
+
+    @SimulationTest(
+            seeds = 3,
+            faults = {
+                FaultKind.CRASH,
+                FaultKind.CRASH_DURING_WRITE,
+                FaultKind.KILL,
+                FaultKind.DISK_FULL,
+                FaultKind.DISK_ERROR
+            })
+    void downloads_survive_crashes_and_disk_faults(Simulation simulation) throws IOException {
+        simulation.seedNode().excludeFaults(FaultKind.values());
+        download(simulation);
+        SampleFolder.cutPower(simulation);
+    }
+
+    private void download(Simulation simulation) throws IOException {
+        // LivenessProbe assumes 64 kB/s, and can mistake a busy connection on a slower link for a failed one.
+        simulation.world().bandwidth(600_000, 32 << 10);
+        folder.writeTo(simulation.node("provider", node -> {
+            Ipfs ipfs = Ipfs.on(node.openPeer(), IpfsOptions.defaults().onWarning(node::log));
+            root = retry(simulation, node, () -> ipfs.add(IpfsFiles.source(SampleFolder.on(node))));
+        }));
+        simulation.eventually("the folder is added", ofSeconds(5), () -> root != null);
+        Node getter = simulation.node("getter", node -> {
+            Ipfs ipfs = Ipfs.on(node.openPeer());
+            retry(simulation, node, () -> {
+                if (!SampleFolder.isOn(node)) {
+                    GetResult result = ipfs.get(IpfsPath.of(root), IpfsFiles.destination(SampleFolder.on(node)));
+                    folder.acknowledge(node);
+                    simulation.sometimes("a download resumes", result.progress().resumedBytes() > 0);
+                }
+                return true;
+            });
+        });
+        folder.watch(simulation, getter);
+        simulation.runWithFaults(ofSeconds(30));
+        simulation.eventually("the folder arrives", ofMinutes(3), () -> SampleFolder.isOn(getter));
+    }
+
+    @SimulationTest(
+            seeds = 3,
+            faults = {
+                FaultKind.CRASH,
+                FaultKind.CRASH_DURING_WRITE,
+                FaultKind.KILL,
+                FaultKind.DISK_FULL,
+                FaultKind.DISK_ERROR
+            })
+    void pins_and_their_removal_survive_crashes(Simulation simulation) {
+        Node owner = simulation.node("owner", node -> {
+            BlockStore store =
+                    retry(simulation, node, () -> IpfsFiles.store(node.folder().resolve("ipfs"), STORE_BYTES));
+            assertThat(store.pins()).containsAll(pinned.keySet()).noneMatch(removed::contains);
+            Ipfs ipfs =
+                    Ipfs.on(node.openPeer(), IpfsOptions.defaults().store(store).withoutDht());
+            while (!simulation.isHealed()) {
+                changePin(node, ipfs);
+                new Operations(simulation, node).pause(ofSeconds(1));
+            }
+            pinned.forEach((cid, content) ->
+                    assertThat(ipfs.block(IpfsPath.of(cid)).toArray()).isEqualTo(content));
+            verified = true;
+        });
+        simulation.runWithFaults(ofSeconds(30));
+        owner.crash(ofSeconds(1));
+        simulation.eventually("the pinned content can be read", ofMinutes(2), () -> verified);
+    }
+
+    /** Adds or removes one of a few contents, so that a block which a crash has damaged is added again. */
+    private void changePin(Node node, Ipfs ipfs) throws IOException {
+        byte[] content = new byte[5_000];
+        new SplittableRandom(node.random().nextInt(8)).nextBytes(content);
+        Cid cid = Cid.v1(Cid.RAW, Multihash.sha2_256(Bytes.wrap(Hashes.sha256(content))));
+        removed.remove(cid);
+        try {
+            if (pinned.remove(cid) == null) {
+                pinned.put(ipfs.add(new ByteArrayInputStream(content), ImportProfile.UNIXFS_V1_2025), content);
+            } else {
+                ipfs.remove(cid);
+                removed.add(cid);
+            }
+        } catch (PeerException e) {
+            assertThat(e.code()).isEqualTo(PeerException.Code.STORAGE);
+        }
+    }
+
+    private static <T> T retry(Simulation simulation, Node node, Supplier<T> operation) {
+        while (true) {
+            try {
+                return operation.get();
+            } catch (PeerException e) {
+                node.log("failed with " + e.code() + ": " + e.getMessage());
+                simulation.world().sleep(ofSeconds(3));
+            }
+        }
+    }
+}
