@@ -10,6 +10,7 @@ import dev.starling.peer.protocol.ProtocolHost;
 import dev.starling.reach.Connectivity;
 import java.time.Duration;
 import java.util.Optional;
+import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.BiFunction;
 import java.util.function.Consumer;
 import java.util.function.Supplier;
@@ -49,7 +50,8 @@ public final class RemoteService {
     private volatile Peer dialer;
     private @Nullable Connection checked;
     private long verifiedNs;
-    private long failedAttemptBeganNs;
+    private final AtomicLong attempts = new AtomicLong();
+    private long failedAttempt;
     private @Nullable PeerException failure;
 
     private record Delegation(Identity principal, Supplier<Peer> fallback) {}
@@ -118,11 +120,11 @@ public final class RemoteService {
      *     or the codes of {@link Peer#connect(java.util.List, Duration)}
      */
     public Connection connect() {
-        long askedNs = nowNs();
+        long earlierAttempts = attempts.get();
         return mutex.locked(() -> {
             // An attempt that began before this call may have failed for a reason that no longer holds.
             PeerException shared = failure;
-            if (shared != null && failedAttemptBeganNs - askedNs >= 0) {
+            if (shared != null && failedAttempt > earlierAttempts) {
                 throw new PeerException(shared.code(), String.valueOf(shared.getMessage()), shared);
             }
             return connectOrRememberFailure();
@@ -131,6 +133,7 @@ public final class RemoteService {
 
     private Connection connectOrRememberFailure() {
         long beganNs = nowNs();
+        long attempt = attempts.incrementAndGet();
         try {
             Connection connection = checked;
             if (connection == null || !isCurrent(connection)) {
@@ -142,7 +145,7 @@ public final class RemoteService {
         } catch (PeerException e) {
             checked = null;
             failure = e;
-            failedAttemptBeganNs = beganNs;
+            failedAttempt = attempt;
             throw e;
         }
     }

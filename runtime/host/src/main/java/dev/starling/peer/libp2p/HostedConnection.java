@@ -10,7 +10,6 @@ import dev.starling.peer.PeerException;
 import dev.starling.peer.Pending;
 import dev.starling.peer.RelayLimit;
 import dev.starling.peer.Stream;
-import dev.starling.peer.flow.HeapBudgets;
 import dev.starling.peer.libp2p.PendingStreamOpens.OpenRequest;
 import dev.starling.peer.libp2p.buffer.AdmissionQueue;
 import dev.starling.peer.libp2p.buffer.LazyQueue;
@@ -65,7 +64,7 @@ final class HostedConnection implements HostConnection, LinkHandler {
     private final LazyQueue<ConnectionInput> later = new LazyQueue<>();
 
     private final AdmissionQueue admission = new AdmissionQueue();
-    private final ConnectionStreams streams;
+    final ConnectionStreams streams;
     private final IdentifyPushState pushState;
     private final RemoteIdentifyState remoteIdentify;
     private final @Nullable CircuitQuota quota;
@@ -136,10 +135,14 @@ final class HostedConnection implements HostConnection, LinkHandler {
             List<ConnectionOutput> early = admission.take();
             if (!early.isEmpty() && !over) {
                 handling = true; // The handlers' inputs wait, so that newer outputs do not overtake these.
-                early.forEach(this::out);
-                handling = false;
+                try {
+                    early.forEach(this::out);
+                } finally {
+                    handling = false;
+                }
                 feed(new ConnectionInput.Tick());
             }
+            admission.runDeferredClose();
         });
     }
 
@@ -168,29 +171,6 @@ final class HostedConnection implements HostConnection, LinkHandler {
         gracefulClose.advance();
         deadlineTimer.update();
         flushSoon();
-    }
-
-    /** Resets the longest stalled stream with a full window in the resource scope that is at its limit, and returns whether there is one. */
-    boolean evictStalledReader(String scope, String protocol) {
-        Optional<HostedStream> stalled =
-                host.budgets().get(HeapBudgets.Use.BACKLOGS).holders(HostedStream.class).stream()
-                        .filter(stream -> sharesScope(stream, scope, protocol) && stream.hasBacklog())
-                        .findFirst();
-        stalled.ifPresent(HostedStream::evict);
-        return stalled.isPresent();
-    }
-
-    private boolean sharesScope(HostedStream stream, String scope, String protocol) {
-        HostedConnection other = stream.connection();
-        return other.host.equals(host)
-                && switch (scope) {
-                    case "system", "allowed-system" -> true;
-                    case "protocol" -> stream.protocol().equals(protocol);
-                    case "peer" -> other.remote().equals(remote());
-                    case "protocol-of-peer" ->
-                        other.remote().equals(remote()) && stream.protocol().equals(protocol);
-                    default -> other.number == number;
-                };
     }
 
     /** Resets a stream that has failed locally. May be called from any thread. */
@@ -265,6 +245,10 @@ final class HostedConnection implements HostConnection, LinkHandler {
 
     @Override
     public void closed(String code, String reason) {
+        if (!over && admission.defersClose(() -> closed(code, reason))) {
+            linkClosed = true;
+            return;
+        }
         writer.closed();
         terminate(code, reason);
         linkClosed = true;
@@ -394,6 +378,7 @@ final class HostedConnection implements HostConnection, LinkHandler {
     public void abort(String code, String reason) {
         terminate(code, reason);
         link.abort();
+        admission.runDeferredClose();
     }
 
     @Override

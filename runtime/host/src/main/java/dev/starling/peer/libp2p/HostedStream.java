@@ -107,7 +107,7 @@ final class HostedStream implements Stream, StreamListener, OutgoingMessage.Sour
                 backlog.update(in.size());
                 full = !refused && !memory.reserve(in.size());
             }
-            while (full && connection.evictStalledReader(memory.refusingScope(), protocol)) {
+            while (full && connection.streams.evictStalledReader(memory.refusingScope(), protocol)) {
                 synchronized (lock) {
                     full = failure == null && !memory.reserve(in.size());
                 }

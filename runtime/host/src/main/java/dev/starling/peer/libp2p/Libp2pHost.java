@@ -228,7 +228,8 @@ public final class Libp2pHost implements AutoCloseable {
                     PeerException.Code.CLOSED,
                     "the local peer is closed, so it can no longer be used; open a new one"));
         } else if (protocols.makeReachable()) {
-            reachable.complete(true);
+            // The protocol may have just queued its new addresses on this loop.
+            links.hostLoop().execute(() -> reachable.complete(true));
         } else if (!reachable.isDone()) {
             links.hostLoop()
                     .timer(() -> pollReachable(reachable))

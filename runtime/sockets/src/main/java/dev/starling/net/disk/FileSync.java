@@ -89,7 +89,8 @@ public final class FileSync {
         try (FileChannel entries = FileChannel.open(folder, StandardOpenOption.READ)) {
             entries.force(true);
         } catch (IOException e) {
-            if (String.valueOf(e.getMessage()).endsWith("Input/output error")) {
+            if (String.valueOf(e.getMessage())
+                    .matches("(?s).*(Input/output error|No space left on device|quota exceeded)")) {
                 throw e;
             }
         }

@@ -12,6 +12,7 @@ import org.jspecify.annotations.Nullable;
  */
 public final class AdmissionQueue {
     private volatile boolean admitted;
+    private @Nullable Runnable deferredClose;
     private @Nullable List<ConnectionOutput> held;
 
     /** Records the host's decision. May be called from any thread. */
@@ -41,5 +42,22 @@ public final class AdmissionQueue {
         List<ConnectionOutput> all = held == null ? List.of() : held;
         held = null;
         return all;
+    }
+
+    /** Holds back the close of the link if streams are queued, because their data may be complete. Returns whether it did. */
+    public boolean defersClose(Runnable close) {
+        if (held != null) {
+            deferredClose = close;
+        }
+        return held != null;
+    }
+
+    /** Called once the connection has been admitted or aborted. */
+    public void runDeferredClose() {
+        Runnable close = deferredClose;
+        deferredClose = null;
+        if (close != null) {
+            close.run();
+        }
     }
 }
