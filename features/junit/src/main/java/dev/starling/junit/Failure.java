@@ -1,5 +1,6 @@
 package dev.starling.junit;
 
+import dev.starling.sim.Simulator;
 import java.util.Arrays;
 import java.util.List;
 import java.util.Objects;
@@ -17,6 +18,10 @@ record Failure(String text, String signature, @Nullable Throwable cause, long ti
     private static final List<String> FRAMEWORKS =
             List.of("java.", "jdk.", "org.junit.", "org.assertj.", "org.hamcrest.", "kotlin.");
 
+    /** The frames from these classes on depend on how the run was started, and not on the bug. */
+    private static final List<String> DRIVERS =
+            List.of(Checks.class.getName(), Runner.class.getName(), Simulator.class.getName());
+
     static Failure of(Throwable thrown, long timeMs) {
         List<Throwable> chain = Stream.iterate(thrown, Objects::nonNull, Throwable::getCause)
                 .limit(CAUSES_MAX)
@@ -24,13 +29,14 @@ record Failure(String text, String signature, @Nullable Throwable cause, long ti
         Throwable top =
                 chain.stream().filter(Violation.class::isInstance).findFirst().orElse(thrown);
         Throwable root = chain.getLast();
-        String place = Arrays.stream(root.getStackTrace())
+        List<StackTraceElement> place = Arrays.stream(root.getStackTrace())
+                .takeWhile(frame -> DRIVERS.stream().noneMatch(frame.getClassName()::startsWith))
                 .filter(frame -> FRAMEWORKS.stream().noneMatch(frame.getClassName()::startsWith))
-                .findFirst()
-                .map(StackTraceElement::toString)
-                .orElse("");
-        String signature =
-                root instanceof Violation ? message(root) : root.getClass().getName() + " at " + place;
+                .toList();
+        String check = top instanceof Violation ? message(top) : "";
+        String signature = root instanceof Violation
+                ? message(root)
+                : check + " " + root.getClass().getName() + " at " + place;
         return new Failure(message(top) + (root.equals(top) ? "" : ": " + message(root)), signature, top, timeMs, true);
     }
 

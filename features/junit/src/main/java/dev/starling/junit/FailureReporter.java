@@ -67,7 +67,7 @@ final class FailureReporter {
     }
 
     private RunResult confirm(RunResult found) {
-        if (!isRepeatable(found) || found.faults().isEmpty()) {
+        if (!isRepeatable(found)) {
             return found;
         }
         RunResult again = runner.runTwice(found.spec());
@@ -96,7 +96,7 @@ final class FailureReporter {
                             lines.add(RunLog.timed(result.faultsBeganMs() + fault.startMs(), fault.describe())));
         }
         lines.add(
-                (failure.repeatable()
+                (failure.repeatable() || settings.replay.isPresent() || settings.regressions.contains(result.spec())
                         ? "Replay: " + command("replay=" + result.spec())
                         : "Repeat: " + command("first-seed=" + result.seed(), "seeds=1")));
         return String.join("\n", lines);

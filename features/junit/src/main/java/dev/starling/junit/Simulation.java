@@ -45,7 +45,7 @@ public final class Simulation {
     final Checks checks = new Checks();
     final ScheduleInjector injector;
     private final SimulatedWorld world;
-    private final RunSpec spec;
+    final RunSpec spec;
     private final Set<FaultKind> kinds;
     private final Map<String, Node> nodes = new LinkedHashMap<>();
     private @Nullable Seed services;
@@ -246,6 +246,22 @@ public final class Simulation {
                 throw violation;
             }
             world.run(Collections.min(List.of(left, Checks.INTERVAL)));
+        }
+    }
+
+    /** Throws any failure that the test method has caught, and ends the checks before the test's teardown. */
+    void endChecks() {
+        world.runUntil(() -> true, Duration.ZERO);
+        checks.evaluate();
+        checks.stop();
+    }
+
+    /** Fails a test that would otherwise pass without any fault. */
+    void requireFaults() {
+        if (!faultsBegun
+                && (!nodes.isEmpty() || (spec.faults() != null && !spec.faults().isEmpty()))) {
+            throw new IllegalStateException(
+                    "the test has ended without injecting faults; call Simulation.runWithFaults after adding the nodes");
         }
     }
 

@@ -16,8 +16,10 @@ import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Assertions;
+import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.extension.ExecutableInvoker;
+import org.junit.jupiter.api.extension.ExtensionConfigurationException;
 import org.junit.jupiter.api.extension.ExtensionContext;
 import org.junit.jupiter.api.extension.InvocationInterceptor;
 import org.junit.jupiter.api.extension.ParameterContext;
@@ -25,6 +27,8 @@ import org.junit.jupiter.api.extension.ParameterResolver;
 import org.junit.jupiter.api.extension.ReflectiveInvocationContext;
 import org.junit.platform.commons.support.AnnotationSupport;
 import org.junit.platform.commons.support.HierarchyTraversalMode;
+import org.junit.platform.commons.support.ModifierSupport;
+import org.opentest4j.TestAbortedException;
 
 /** Replaces JUnit's single invocation of a {@link SimulationTest} with a campaign, or with one replay. */
 final class SimulationExtension implements InvocationInterceptor, ParameterResolver {
@@ -32,7 +36,8 @@ final class SimulationExtension implements InvocationInterceptor, ParameterResol
 
     @Override
     public boolean supportsParameter(ParameterContext parameter, ExtensionContext context) {
-        return parameter.getParameter().getType() == Simulation.class;
+        return parameter.getDeclaringExecutable() instanceof Method
+                && parameter.getParameter().getType() == Simulation.class;
     }
 
     /** Returns null for JUnit's own invocations, which are skipped. */
@@ -62,6 +67,13 @@ final class SimulationExtension implements InvocationInterceptor, ParameterResol
             Invocation<@Nullable Void> invocation, ReflectiveInvocationContext<Method> method, ExtensionContext context)
             throws Throwable {
         invocation.skip();
+        if (AnnotationSupport.findAnnotatedMethods(
+                        context.getRequiredTestClass(), BeforeAll.class, HierarchyTraversalMode.TOP_DOWN)
+                .stream()
+                .anyMatch(ModifierSupport::isNotStatic)) {
+            throw new ExtensionConfigurationException(
+                    "each run of a @SimulationTest has its own instance, which a @BeforeAll method cannot prepare; make that method static, or use @BeforeEach");
+        }
         Method test = method.getExecutable();
         Settings settings = new Settings(
                 AnnotationSupport.findAnnotation(test, SimulationTest.class).orElseThrow(),
@@ -118,7 +130,14 @@ final class SimulationExtension implements InvocationInterceptor, ParameterResol
             }
             instances.forEach(
                     instance -> invokeAll(invoker, instance, BeforeEach.class, HierarchyTraversalMode.TOP_DOWN));
-            invoker.invoke(context.getRequiredTestMethod(), instances.getLast());
+            try {
+                invoker.invoke(context.getRequiredTestMethod(), instances.getLast());
+            } catch (TestAbortedException assumption) {
+                simulation.endChecks();
+                throw assumption;
+            }
+            simulation.endChecks();
+            simulation.requireFaults();
         } finally {
             CURRENT.remove();
         }

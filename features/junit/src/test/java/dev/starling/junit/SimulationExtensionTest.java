@@ -138,6 +138,17 @@ class SimulationExtensionTest {
     }
 
     @Test
+    void a_failed_assertion_does_not_hide_in_a_future() {
+        assertThat(run("fails_in_an_executor")).contains("executor task", "hidden");
+    }
+
+    @Test
+    void a_test_cannot_pass_by_catching_a_failure_or_by_forgetting_the_faults() {
+        assertThat(run("catches_everything")).contains("\"task\" failed", "caught");
+        assertThat(run("forgets_the_faults")).contains("call Simulation.runWithFaults");
+    }
+
+    @Test
     void invalid_settings_name_the_value_and_the_remedy() {
         assertThat(run("records_its_seed", "shard", "0/2")).contains("starling.shard", "0/2", "such as 2/4");
         assertThat(run("records_its_seed", "seeds", "many")).contains("starling.seeds", "many", "whole number");
@@ -228,10 +239,35 @@ class SimulationExtensionTest {
         }
 
         @SimulationTest(seeds = 1)
+        void fails_in_an_executor(Simulation simulation) {
+            var unused = simulation
+                    .world()
+                    .newScheduledExecutor(1)
+                    .submit(() -> assertThat("hidden").isEmpty());
+            simulation.world().run(SECOND);
+        }
+
+        @SimulationTest(seeds = 1)
+        void catches_everything(Simulation simulation) {
+            simulation.world().spawn("task", () -> assertThat("caught").isEmpty());
+            try {
+                simulation.world().sleep(SECOND);
+            } catch (RuntimeException e) {
+                simulation.log("ignored");
+            }
+        }
+
+        @SimulationTest(seeds = 1)
+        void forgets_the_faults(Simulation simulation) {
+            simulation.node("one", node -> {});
+            simulation.world().run(SECOND);
+        }
+
+        @SimulationTest(seeds = 1)
         void uses_static_state(Simulation simulation) {
             SEEDS.add(simulation.seed());
             simulation.node("leaky", node -> node.log("run " + SEEDS.size()));
-            simulation.world().run(SECOND);
+            simulation.runWithFaults(SECOND);
         }
 
         @SimulationTest(seeds = 1)

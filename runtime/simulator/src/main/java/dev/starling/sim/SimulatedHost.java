@@ -87,16 +87,29 @@ public final class SimulatedHost {
 
     /**
      * Cuts the power. The process ends as in {@link SimulatedWorld#crash}, and other hosts are not notified. Each write that is not yet
-     * durable is kept, torn or lost.
+     * durable is kept, torn or lost. A task that crashes or kills its own host does not return from the call.
      */
     public void crash() {
-        stop(process(), true);
+        stopAndUnwind(true);
     }
 
     /** Ends the process as {@code kill -9} does. The kernel resets its TCP connections, and the disk keeps everything that was written. */
     public void kill() {
         host.tcp(simulator.wire()).resetAll();
-        stop(process(), false);
+        stopAndUnwind(false);
+    }
+
+    private void stopAndUnwind(boolean powerLoss) {
+        SimHandler own = callingTask();
+        stop(process(), powerLoss);
+        if (own != null) {
+            own.pause();
+        }
+    }
+
+    /** Returns the caller if it is a task of this host's process. */
+    private @Nullable SimHandler callingTask() {
+        return process().equals(simulator.time().context().process()) ? SimHandler.current(handlers) : null;
     }
 
     void stop(SimProcess process, boolean powerLoss) {
@@ -117,11 +130,9 @@ public final class SimulatedHost {
      */
     public void crashDuringWrite(int operations, Duration within, Runnable crashed) {
         Runnable powerCut = () -> {
-            SimHandler task = SimHandler.current(handlers);
-            if (task != null && process().equals(simulator.time().context().process())) {
-                crash();
+            if (callingTask() != null) {
                 simulator.soon(crashed::run);
-                task.pause(); // This unwinds the task.
+                crash();
             }
         };
         disk().interruptAfter(operations, endNs(within), powerCut);

@@ -478,6 +478,9 @@ public final class SimulatedWorld implements World {
      * @throws IllegalStateException if the simulation is already running, or a handler fails
      */
     public boolean runUntil(BooleanSupplier done, Duration timeout) {
+        if (simulator.strict) {
+            handlers.rethrowFailure();
+        }
         return handlers.drive(() -> simulator.runUntil(done, timeout));
     }
 
@@ -560,7 +563,7 @@ public final class SimulatedWorld implements World {
 
     @Override
     public ScheduledExecutorService newScheduledExecutor(int threads) {
-        return new VirtualExecutor(handlers, threads);
+        return new VirtualExecutor(handlers, threads, simulator.strict);
     }
 
     @Override

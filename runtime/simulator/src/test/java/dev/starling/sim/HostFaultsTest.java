@@ -169,4 +169,14 @@ class HostFaultsTest {
                 .containsKey("host.handler-closed")
                 .doesNotContainKey("host.handler-failed");
     }
+
+    @Test
+    void a_task_that_crashes_its_own_host_does_not_continue() {
+        world.spawn(client, "task", () -> {
+            laptop.crash();
+            log.add("continued");
+        });
+        world.run(SECOND);
+        assertThat(log).isEmpty();
+    }
 }

@@ -10,7 +10,10 @@ import java.nio.file.FileSystemException;
 import java.nio.file.Path;
 import java.nio.file.attribute.FileTime;
 import java.util.ArrayDeque;
+import java.util.Collections;
 import java.util.Deque;
+import java.util.NavigableMap;
+import java.util.TreeMap;
 import java.util.function.Consumer;
 import java.util.random.RandomGenerator;
 import org.jspecify.annotations.Nullable;
@@ -37,8 +40,9 @@ public final class Disk {
     private long inodes;
     private int generation;
     private long fullUntilNs;
-    private long failingUntilNs;
-    private double failingFraction;
+    /** The fraction of operations that fail, by the time at which that fault ends. */
+    private final NavigableMap<Long, Double> failing = new TreeMap<>();
+
     private long interruptUntilNs;
     private int operationsUntilInterrupt;
     private Runnable interrupt = () -> {};
@@ -63,8 +67,7 @@ public final class Disk {
     }
 
     public void failingUntil(long timeNs, double fraction) {
-        failingUntilNs = Math.max(failingUntilNs, timeNs);
-        failingFraction = fraction;
+        failing.merge(timeNs, fraction, Math::max);
     }
 
     /** After the given number of changes, runs an action before each further one, until the process ends or the time is reached. */
@@ -121,7 +124,8 @@ public final class Disk {
         if (caller != null && caller.crashed()) {
             throw error(path, "The process has crashed");
         }
-        if (caller != null && time.nowNs() < failingUntilNs && random.nextDouble() < failingFraction) {
+        failing.headMap(time.nowNs(), true).clear();
+        if (caller != null && !failing.isEmpty() && random.nextDouble() < Collections.max(failing.values())) {
             effects.accept("disk-error");
             throw error(path, "Input/output error");
         }

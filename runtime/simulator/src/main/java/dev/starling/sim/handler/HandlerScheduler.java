@@ -23,6 +23,7 @@ public final class HandlerScheduler {
     private final HandlerWatchdog watchdog;
     private final Set<SimHandler> alive = new LinkedHashSet<>();
     private boolean closed;
+    private @Nullable IllegalStateException firstFailure;
 
     public HandlerScheduler(VirtualTime time, Duration watchdog) {
         this.time = time;
@@ -87,7 +88,17 @@ public final class HandlerScheduler {
         }
         Throwable cause = handler.takeFailure();
         if (cause != null) {
-            throw new IllegalStateException("the handler \"" + handler.name() + "\" failed", cause);
+            IllegalStateException failure =
+                    new IllegalStateException("the handler \"" + handler.name() + "\" failed", cause);
+            firstFailure = firstFailure == null ? failure : firstFailure;
+            throw failure;
+        }
+    }
+
+    /** Throws the first failure of a handler again, because the call that drove the simulation then may have caught it. */
+    public void rethrowFailure() {
+        if (firstFailure != null) {
+            throw firstFailure;
         }
     }
 
