@@ -37,6 +37,7 @@ public final class KadMachine implements Machine<KadInput, KadOutput> {
     private enum Timer {
         REFRESH,
         REPUBLISH,
+        RESTORE,
         MEET_AGAIN
     }
 
@@ -53,6 +54,12 @@ public final class KadMachine implements Machine<KadInput, KadOutput> {
     private static final long JOIN_NS = SECOND / 5;
     /** The initial delay before lost peers are contacted again. It doubles with each attempt. */
     private static final long RECONNECT_NS = 10 * SECOND;
+
+    /** With at most this many servers, a few restarts can erase all copies of a record long before it is republished. */
+    private static final int FEW_SERVERS = 3;
+
+    /** The delay between a connection to one of few servers and the republication. It also limits the rate. */
+    private static final long RESTORE_NS = 30 * SECOND;
 
     /** A record of this node, with the time at which it is due to be republished. */
     private record Published(KadWish command, long atNs) {}
@@ -203,6 +210,10 @@ public final class KadMachine implements Machine<KadInput, KadOutput> {
             return;
         }
         table.updateAddresses(usable);
+        if (!published.isEmpty() && table.size() <= FEW_SERVERS) {
+            // The server may be new, or may have restarted without its records.
+            timers.setNoLaterThan(Timer.RESTORE, env().nowNs() + RESTORE_NS);
+        }
         if (table.wouldAdmit(usable, seenAt)) {
             // A lookup may insert the peer in the meantime with second-hand addresses, so they are updated afterwards.
             probe(List.of(usable), () -> {
@@ -391,6 +402,13 @@ public final class KadMachine implements Machine<KadInput, KadOutput> {
         if (timers.pollExpired(Timer.REFRESH, nowNs)) {
             refresh(nowNs);
         }
+        if (timers.pollExpired(Timer.RESTORE, nowNs) && table.size() <= FEW_SERVERS) {
+            if (maintenanceQueue.isEmpty()) {
+                published.values().forEach(one -> maintenanceQueue.add(() -> restoreRecord(one)));
+            } else {
+                timers.set(Timer.RESTORE, nowNs + RESTORE_NS);
+            }
+        }
         if (timers.pollExpired(Timer.REPUBLISH, nowNs)) {
             republish(nowNs);
         }
@@ -450,6 +468,15 @@ public final class KadMachine implements Machine<KadInput, KadOutput> {
             } else {
                 timers.setNoLaterThan(Timer.REPUBLISH, one.atNs);
             }
+        }
+    }
+
+    /** Republishes a record ahead of time, without postponing its regular republication. */
+    private void restoreRecord(Published record) {
+        Bytes key = keyOf(record.command);
+        if (record.equals(published.get(key))) {
+            republishRecord(record.command);
+            published.computeIfPresent(key, (same, next) -> next.atNs < record.atNs ? next : record);
         }
     }
 
