@@ -268,6 +268,9 @@ public final class MailboxServer implements Machine<MailboxInput, MailboxOutput>
             throw new RequestException("reclaimed");
         }
         if (!box.admits(side)) {
+            removeAbandonedSide(space, box);
+        }
+        if (!box.admits(side)) {
             throw new RequestException("crowded");
         }
         box.claims.put(side, true);
@@ -275,6 +278,22 @@ public final class MailboxServer implements Machine<MailboxInput, MailboxOutput>
         box.usedNs = env.nowNs();
         env.out(new MailboxOutput.Changed());
         return box;
+    }
+
+    /**
+     * Frees the slot of a side that has disconnected before its first message. Its partner never learns of it, and would keep the full
+     * mailbox alive forever. Such a side has not made a guess at the code.
+     */
+    private void removeAbandonedSide(String space, Mailbox box) {
+        box.sides.keySet().stream()
+                .filter(side -> box.messages.stream().noneMatch(message -> side.equals(message.get("side"))))
+                .filter(side -> visitors.values().stream()
+                        .noneMatch(client -> side.equals(client.side) && space.equals(client.space)))
+                .findFirst()
+                .ifPresent(side -> {
+                    box.sides.remove(side);
+                    box.claims.remove(side);
+                });
     }
 
     private static String newId(Env<?> env) {
