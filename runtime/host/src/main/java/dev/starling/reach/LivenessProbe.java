@@ -13,6 +13,7 @@ import dev.starling.peer.protocol.HostConnection;
 import dev.starling.peer.protocol.OpenedStream;
 import dev.starling.peer.protocol.ProtocolHost;
 import dev.starling.peer.protocol.StreamUse;
+import dev.starling.peer.protocol.Traffic;
 import dev.starling.retry.Backoff;
 import java.nio.ByteBuffer;
 import java.time.Duration;
@@ -117,9 +118,9 @@ final class LivenessProbe {
         connection.loop().execute(() -> {
             receiveCount = connection.activityMonitor().receiveCount();
             // Measure from the actual send, because this event loop may also be late.
-            long provenNs = connection.loop().nowNs()
-                    + PROOF_NS
-                    + BYTE_NS * connection.activityMonitor().unansweredBytes();
+            Traffic traffic = connection.activityMonitor();
+            long provenNs = PROOF_NS
+                    + Math.max(connection.loop().nowNs() + BYTE_NS * traffic.unansweredBytes(), traffic.backlogEndNs());
             home.execute(() -> proofNs = provenNs);
             sendProbe(connection, new ProbeStream(ProbeType.THERE, this::answered, this::end));
         });

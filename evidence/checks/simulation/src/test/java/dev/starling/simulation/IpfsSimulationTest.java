@@ -65,8 +65,7 @@ class IpfsSimulationTest {
     }
 
     private void download(Simulation simulation) throws IOException {
-        // LivenessProbe assumes 64 kB/s, and can mistake a busy connection on a slower link for a failed one.
-        simulation.world().bandwidth(600_000, 32 << 10);
+        simulation.world().bandwidth(simulation.seed() % 4 == 0 ? 200_000 : 600_000, 32 << 10);
         folder.writeTo(simulation.node("provider", node -> {
             Ipfs ipfs = Ipfs.on(node.openPeer(), IpfsOptions.defaults().onWarning(node::log));
             root = retry(simulation, node, () -> ipfs.add(IpfsFiles.source(SampleFolder.on(node))));

@@ -22,6 +22,12 @@ public final class Traffic {
 
     private static final int RTT_FACTOR = 3;
 
+    /** The time for one byte on a slow uplink of 128 kbit/s. */
+    private static final long SLOW_BYTE_NS = 1_000_000_000L / 16_000;
+
+    /** About the time for one flow-control window on such a link. */
+    private static final long BACKLOG_NS_MAX = 20_000_000_000L;
+
     private final LinkLoop loop;
     private final Lull silenceDetector = new Lull(SILENCE_NS, SILENCE_NS);
     private LinkLoop.@Nullable Timer timer;
@@ -29,6 +35,7 @@ public final class Traffic {
     private LinkLoop.@Nullable Timer idleTimer;
     private long receiveCount;
     private long unansweredBytes;
+    private long backlogEndNs = Long.MIN_VALUE;
     private volatile boolean silent;
     private volatile boolean used;
     private volatile long rttNs;
@@ -88,8 +95,10 @@ public final class Traffic {
     /** Records that data was written. */
     public void recordWrite(int bytes) {
         unansweredBytes += bytes;
+        long nowNs = loop.nowNs();
+        backlogEndNs = Math.min(Math.max(backlogEndNs, nowNs) + SLOW_BYTE_NS * bytes, nowNs + BACKLOG_NS_MAX);
         if (onSilence != null) {
-            silenceDetector.asked(loop.nowNs());
+            silenceDetector.asked(nowNs);
             arm();
         }
     }
@@ -161,6 +170,11 @@ public final class Traffic {
      */
     public long unansweredBytes() {
         return unansweredBytes;
+    }
+
+    /** Returns the event loop's time by which even a slow uplink has sent what was written. Received data says nothing about that. */
+    public long backlogEndNs() {
+        return backlogEndNs;
     }
 
     /**
