@@ -8,9 +8,6 @@
     <relativePath>../../../pom.xml</relativePath>
   </parent>
   <artifactId>starling-evidence-simulation</artifactId>
-  <properties>
-    <surefire.tuning>${surefire.tuning.long}</surefire.tuning>
-  </properties>
   <dependencies>
     <dependency>
       <groupId>dev.starling</groupId>

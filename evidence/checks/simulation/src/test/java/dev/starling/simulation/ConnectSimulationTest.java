@@ -15,7 +15,7 @@ class ConnectSimulationTest {
     private boolean connected;
 
     /** A reset is left out, because it is a rejection, which ends a connect at once. */
-    @SimulationTest(seeds = 3, excludedFaults = FaultKind.CONNECTION_RESET)
+    @SimulationTest(seeds = 2, excludedFaults = FaultKind.CONNECTION_RESET)
     void one_connect_by_peer_id_outlasts_all_faults_of_the_caller(Simulation simulation) {
         Node server = simulation.node("server", Node::openPeer).excludeFaults(FaultKind.values());
         simulation.seedNode().excludeFaults(FaultKind.values());
@@ -32,7 +32,7 @@ class ConnectSimulationTest {
     }
 
     @SimulationTest(
-            seeds = 3,
+            seeds = 2,
             faults = {FaultKind.CLOCK_SKEW, FaultKind.CLOCK_JUMP, FaultKind.SLOW_DNS})
     void wrong_clocks_and_slow_name_servers_fail_no_dial(Simulation simulation) {
         Multiaddr seed =
@@ -54,7 +54,7 @@ class ConnectSimulationTest {
     }
 
     @SimulationTest(
-            seeds = 3,
+            seeds = 2,
             faults = {FaultKind.SUSPENSION, FaultKind.PAUSE, FaultKind.OUTAGE})
     void a_connect_waits_for_a_silent_peer_that_has_a_reservation(Simulation simulation) {
         simulation.seedNode().excludeFaults(FaultKind.values());

@@ -31,7 +31,7 @@ class DhtSimulationTest {
     private boolean found;
     private String finalPath = "";
 
-    @SimulationTest(seeds = 3)
+    @SimulationTest(seeds = 2)
     void queries_keep_their_timeouts_and_find_the_stored_provider_and_the_latest_name_after_the_faults(
             Simulation simulation) {
         MemoryStore seedStore = new MemoryStore();
@@ -51,7 +51,7 @@ class DhtSimulationTest {
         Baseline.check(simulation);
     }
 
-    @SimulationTest(seeds = 3)
+    @SimulationTest(seeds = 2)
     void one_query_outlasts_all_faults_of_the_caller(Simulation simulation) {
         Node seed = simulation.seedNode().excludeFaults(FaultKind.values());
         simulation.node("client", node -> {

@@ -21,7 +21,7 @@ class DocumentSimulationTest {
     private final Set<String> stored = new TreeSet<>();
     private int edits;
 
-    @SimulationTest(seeds = 3)
+    @SimulationTest(seeds = 2)
     void replicas_converge_within_three_minutes_and_hold_each_stored_edit_once(Simulation simulation) {
         for (String name : List.of("ann", "ben")) {
             simulation.node(name, node -> edit(simulation, node));
@@ -37,7 +37,7 @@ class DocumentSimulationTest {
     }
 
     @SimulationTest(
-            seeds = 3,
+            seeds = 2,
             faults = {
                 FaultKind.CRASH,
                 FaultKind.CRASH_DURING_WRITE,

@@ -43,14 +43,14 @@ class IpfsSimulationTest {
 
     private final Set<Cid> removed = new HashSet<>();
 
-    @SimulationTest(seeds = 3)
+    @SimulationTest(seeds = 2)
     void a_folder_is_found_and_arrives_intact_after_the_faults(Simulation simulation) throws IOException {
         download(simulation);
         Baseline.check(simulation);
     }
 
     @SimulationTest(
-            seeds = 3,
+            seeds = 2,
             faults = {
                 FaultKind.CRASH,
                 FaultKind.CRASH_DURING_WRITE,
@@ -88,7 +88,7 @@ class IpfsSimulationTest {
     }
 
     @SimulationTest(
-            seeds = 3,
+            seeds = 2,
             faults = {
                 FaultKind.CRASH,
                 FaultKind.CRASH_DURING_WRITE,

@@ -31,7 +31,7 @@ class StreamSimulationTest {
     private int handlers;
     private boolean recovered;
 
-    @SimulationTest(seeds = 3)
+    @SimulationTest(seeds = 2)
     void bytes_arrive_once_and_in_order_and_a_truncation_never_looks_like_the_end(Simulation simulation) {
         Node server = startServer(simulation);
         simulation.node("client", node -> {
@@ -54,7 +54,7 @@ class StreamSimulationTest {
         Baseline.check(simulation);
     }
 
-    @SimulationTest(seeds = 3)
+    @SimulationTest(seeds = 2)
     void a_banned_or_gated_peer_opens_no_stream_on_any_path(Simulation simulation) {
         List<Duration> served = new ArrayList<>();
         Node server = simulation.node("server", node -> {

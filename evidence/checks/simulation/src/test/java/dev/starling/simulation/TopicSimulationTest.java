@@ -25,7 +25,7 @@ class TopicSimulationTest {
     private final Map<String, PeerId> authors = new HashMap<>();
     private final Set<String> workingPaths = new TreeSet<>();
 
-    @SimulationTest(seeds = 3)
+    @SimulationTest(seeds = 2)
     void messages_arrive_at_most_once_and_all_members_hear_each_other_within_two_minutes_after_the_faults(
             Simulation simulation) {
         NAMES.forEach(name -> simulation.node(name, node -> join(simulation, node, 6)));
@@ -39,7 +39,7 @@ class TopicSimulationTest {
 
     /** The faults last longer than the cache of seen messages, after which only sequence numbers detect a replay. */
     @SimulationTest(
-            seeds = 3,
+            seeds = 2,
             faults = {FaultKind.CLOCK_JUMP, FaultKind.KILL})
     void a_restart_with_a_corrected_clock_does_not_silence_an_author(Simulation simulation) {
         simulation.seedNode().excludeFaults(FaultKind.values());

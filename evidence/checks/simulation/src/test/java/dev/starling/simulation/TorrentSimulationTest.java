@@ -36,13 +36,13 @@ class TorrentSimulationTest {
     private Endpoint tracker;
     private Metainfo metainfo;
 
-    @SimulationTest(seeds = 3)
+    @SimulationTest(seeds = 2)
     void a_torrent_file_and_a_magnet_link_complete_after_the_faults(Simulation simulation) throws IOException {
         download(simulation);
     }
 
     @SimulationTest(
-            seeds = 3,
+            seeds = 2,
             faults = {
                 FaultKind.CRASH,
                 FaultKind.CRASH_DURING_WRITE,

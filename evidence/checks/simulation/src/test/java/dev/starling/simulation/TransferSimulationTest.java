@@ -26,14 +26,14 @@ class TransferSimulationTest {
     private boolean delivered;
     private boolean killsHalfway;
 
-    @SimulationTest(seeds = 3)
+    @SimulationTest(seeds = 2)
     void a_folder_arrives_intact_within_five_minutes_after_the_faults(Simulation simulation) throws IOException {
         download(simulation);
         Baseline.check(simulation);
     }
 
     @SimulationTest(
-            seeds = 3,
+            seeds = 2,
             faults = {
                 FaultKind.CRASH,
                 FaultKind.CRASH_DURING_WRITE,

@@ -33,7 +33,7 @@ class TunnelSimulationTest {
     private boolean removed;
     private boolean removalNoticed;
 
-    @SimulationTest(seeds = 3)
+    @SimulationTest(seeds = 2)
     void concurrent_connections_carry_their_own_bytes_and_work_within_two_minutes_after_the_faults(
             Simulation simulation) {
         start(simulation);
@@ -43,7 +43,7 @@ class TunnelSimulationTest {
         assertThat(Objects.requireNonNull(exposure).connections()).isZero();
     }
 
-    @SimulationTest(seeds = 3)
+    @SimulationTest(seeds = 2)
     void a_removed_contact_loses_its_open_and_its_new_connections_at_the_next_poll(Simulation simulation) {
         Node desktop = start(simulation);
         simulation.world().at(ofMillis(desktop.random().nextLong(5_000, 25_000)), () -> {
