@@ -5,6 +5,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 import java.util.function.Supplier;
+import java.util.stream.IntStream;
 
 /** The events of one run, for comparison with a second. Beyond a limit, only their hash is kept. */
 final class EventRecording implements TraceHash.Listener {
@@ -39,9 +40,14 @@ final class EventRecording implements TraceHash.Listener {
                     "They differ after the first " + EVENTS_MAX + " events, which are all that is recorded.");
         }
         StringBuilder text = new StringBuilder("They first differ at event " + (index + 1) + ":");
-        for (int before = Math.max(0, index - CONTEXT); before < index; before++) {
-            text.append("\n  both runs ").append(line(before));
-        }
+        // The task that ran last is the most likely cause, however many timers have fired since.
+        int first = Math.max(0, index - CONTEXT);
+        IntStream lastTask = IntStream.iterate(index - 1, at -> at >= 0, at -> at - 1)
+                .filter(at -> events.get(at).description().get().startsWith("the task"))
+                .limit(1)
+                .filter(at -> at < first);
+        IntStream.concat(lastTask, IntStream.range(first, index))
+                .forEach(before -> text.append("\n  both runs ").append(line(before)));
         text.append("\n  first run ")
                 .append(line(index))
                 .append("\n  second run")

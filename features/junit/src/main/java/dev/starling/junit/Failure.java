@@ -11,7 +11,7 @@ import org.jspecify.annotations.Nullable;
  * Why and when a run has failed.
  *
  * @param signature equal for two runs that fail in the same check or at the same place, so that shrinking stays with one bug
- * @param repeatable false if the run is known not to be deterministic
+ * @param repeatable false if the run is known not to be deterministic, or has blocked outside the simulator
  */
 record Failure(String text, String signature, @Nullable Throwable cause, long timeMs, boolean repeatable) {
     private static final int CAUSES_MAX = 20;
@@ -37,7 +37,10 @@ record Failure(String text, String signature, @Nullable Throwable cause, long ti
         String signature = root instanceof Violation
                 ? message(root)
                 : check + " " + root.getClass().getName() + " at " + place;
-        return new Failure(message(top) + (root.equals(top) ? "" : ": " + message(root)), signature, top, timeMs, true);
+        String text = message(top) + (root.equals(top) ? "" : ": " + message(root));
+        // Each repetition would wait for the watchdog again.
+        boolean blocked = root instanceof IllegalStateException && message(root).contains("blocked the simulation for");
+        return new Failure(text, signature, top, timeMs, !blocked);
     }
 
     static Failure nondeterministic(String evidence, @Nullable Failure original) {

@@ -89,7 +89,8 @@ final class FailureReporter {
             lines.add("Nodes: " + result.nodes());
         }
         if (failure.repeatable()) {
-            lines.add(result.faults().isEmpty() ? "It fails without any fault." : "Faults" + note + ":");
+            lines.add(
+                    result.faults().isEmpty() ? "It fails without any fault from a schedule." : "Faults" + note + ":");
             result.faults().stream()
                     .sorted(Comparator.comparingLong(Fault::startMs))
                     .forEach(fault ->
@@ -127,8 +128,8 @@ final class FailureReporter {
 
     private String write(Inspector inspector, RunResult result) {
         String name = (testClass.getName() + "." + method).replaceAll("[^\\w.]", "-");
-        Path file = settings.reports.resolve(
-                name.substring(0, Math.min(name.length(), 200)) + "-" + result.seed() + ".html");
+        Path file = settings.reports.resolve(name.substring(0, Math.min(name.length(), 200)) + "-" + result.seed()
+                + (result.failure().isEmpty() && settings.replay.isPresent() ? "-passed" : "") + ".html");
         inspector.title(testClass.getSimpleName() + "." + method + ", seed " + result.seed());
         try {
             Files.createDirectories(settings.reports);

@@ -76,7 +76,8 @@ record Fault(FaultKind kind, List<String> nodes, List<String> others, long start
         return switch (kind) {
             case CRASH -> node + " loses power for " + lasts;
             case CRASH_DURING_WRITE ->
-                node + " loses power for " + lasts + " at its disk operation " + (amount + 1) + " from now";
+                node + " loses power for " + lasts + " in the middle of "
+                        + (amount == 0 ? "its next write" : "a later write");
             case KILL -> node + " is killed, and restarts after " + lasts;
             case OUTAGE -> node + " is offline for " + lasts;
             case PARTITION -> "a partition separates " + node + " from " + other + " for " + lasts;

@@ -45,6 +45,7 @@ public final class Node {
     private final Set<FaultKind> excluded = EnumSet.noneOf(FaultKind.class);
     private @Nullable Peer peer;
     private int starts;
+    private long damagedWrites;
     private int pendingRestarts;
 
     Node(Simulation simulation, String name, NatKind nat, Program program) {
@@ -161,11 +162,22 @@ public final class Node {
     void restartAfter(Duration downtime) {
         simulation.world().at(simulation.now().plus(downtime), () -> {
             if (--pendingRestarts == 0) {
-                log("restarts");
+                logRestart();
                 start();
             }
         });
         pendingRestarts++;
+    }
+
+    private void logRestart() {
+        long before = damagedWrites;
+        damagedWrites =
+                host.counters().getOrDefault("lost-write", 0L) + host.counters().getOrDefault("torn-write", 0L);
+        log("restarts"
+                + (damagedWrites == before
+                        ? ""
+                        : "; its disk has lost or torn " + (damagedWrites - before)
+                                + " of the changes that were not synced"));
     }
 
     void start() {

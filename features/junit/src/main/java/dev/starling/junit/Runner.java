@@ -79,7 +79,8 @@ final class Runner {
         }
         checkCancelled();
         List<String> foreign = world.foreignThreads();
-        return foreign.isEmpty()
+        // A blocked task that finally wakes up looks like a foreign thread.
+        return foreign.isEmpty() || !result.failure().map(Failure::repeatable).orElse(true)
                 ? result
                 : result.nondeterministic("These threads have used the simulation, which does not schedule them: "
                         + String.join(", ", foreign) + ".");

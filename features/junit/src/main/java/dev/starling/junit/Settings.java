@@ -38,6 +38,10 @@ final class Settings {
         if (annotation.seeds() < 0 || annotation.seconds() < 0) {
             throw new IllegalArgumentException("seeds and seconds must not be negative in " + annotation);
         }
+        if (properties.apply("starling.seed").isPresent()) {
+            throw new IllegalArgumentException(
+                    "there is no setting starling.seed; use starling.replay for one seed, or starling.seeds for their number");
+        }
         boolean overridden = get("seeds").isPresent() || get("seconds").isPresent();
         seconds = number("seconds", 1, overridden || annotation.seconds() == 0 ? UNLIMITED : annotation.seconds());
         long defaultSeeds = seconds == UNLIMITED ? DEFAULT_SEEDS : UNLIMITED;

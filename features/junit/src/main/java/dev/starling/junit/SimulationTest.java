@@ -35,6 +35,7 @@ import org.junit.jupiter.api.extension.ExtendWith;
 @Target({ElementType.METHOD, ElementType.ANNOTATION_TYPE})
 @Test
 @ExtendWith(SimulationExtension.class)
+@SuppressWarnings("exports") // Only JUnit uses the extension class, by reflection.
 public @interface SimulationTest {
     /** The number of seeds. The default of 0 means 100, or no limit if {@link #seconds} is set. */
     int seeds() default 0;

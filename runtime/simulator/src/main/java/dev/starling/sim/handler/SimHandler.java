@@ -168,7 +168,8 @@ public final class SimHandler {
                 new IllegalStateException("the handler \"" + name() + "\" blocked the simulation for "
                         + overdueAfter.toMillis()
                         + " ms of real time; in a simulation, handlers must wait"
-                        + " only through Starling's methods, such as World.sleep");
+                        + " only through Starling's methods, such as World.sleep; replace a monitor, a JDK lock or a JDK queue"
+                        + " on which they wait with World.newLock or World.newQueue");
         stuck.setStackTrace(thread.getStackTrace());
         return stuck;
     }
