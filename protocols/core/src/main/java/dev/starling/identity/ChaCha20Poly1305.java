@@ -27,7 +27,7 @@ public final class ChaCha20Poly1305 {
 
     private static final int NONCE_BYTES = 12;
     private static final int COUNTER_AT = 4;
-    private static final int SHORT_BYTES_MAX = 128;
+
     private static final int SIMULATED_SHORT_BYTES_MAX = 1024;
 
     /**
@@ -164,11 +164,11 @@ public final class ChaCha20Poly1305 {
     }
 
     /**
-     * Returns whether a message is too short for a JDK cipher to pay off. The limit is higher in a simulation, whose threads are
+     * Returns whether a message is too short for a JDK cipher to pay off in a simulation, whose threads are
      * too short-lived to reuse a cipher.
      */
     private static boolean avoidsJdk(int length) {
-        return length <= SHORT_BYTES_MAX || (length <= SIMULATED_SHORT_BYTES_MAX && SimulationScope.isActive());
+        return length <= SIMULATED_SHORT_BYTES_MAX && SimulationScope.isActive();
     }
 
     private int sealWithOwnMac(long counter, byte[] ad, byte[] in, int from, int length, byte[] out, int to) {
