@@ -15,12 +15,10 @@ import dev.starling.peer.PeerException;
 import dev.starling.peer.protocol.ProtocolHost;
 import dev.starling.topics.Discovery;
 import java.time.Duration;
-import java.time.Instant;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.locks.ReentrantLock;
-import java.util.function.LongFunction;
 
 /**
  * A peer's handle to a Kademlia distributed hash table (DHT).
@@ -53,12 +51,11 @@ public final class Dht {
     /** The validity period of an IPNS record that {@link #publishName(String)} creates (ipns-record.md). */
     public static final Duration NAME_HOLDS = Duration.ofDays(2);
 
-    private static final long NAME_TTL_NS = Duration.ofMinutes(5).toNanos();
     /**
      * A value lookup ends when this many nodes agree, as in IPFS. A smaller set might all have missed the latest
      * update.
      */
-    private static final int QUORUM = 16;
+    static final int QUORUM = 16;
 
     private static final ReentrantLock JOIN_LOCK = new ReentrantLock();
 
@@ -235,21 +232,7 @@ public final class Dht {
      * {@code name.peerId()}.
      */
     public DhtQuery<List<KadPeer>> publishName(Identity name, String path) {
-        return service.begin(
-                epochMs -> {
-                    // Renewals reuse the first publication time as their sequence number, so a later publication from
-                    // another machine wins.
-                    LongFunction<KadWish> signed = nowMs -> {
-                        Instant until = Instant.ofEpochMilli(nowMs).plus(NAME_HOLDS);
-                        Bytes record = new IpnsRecord(path, epochMs, until, NAME_TTL_NS).seal(name);
-                        return new KadWish.Put(IpnsName.key(name.peerId()), record);
-                    };
-                    KadWish first = signed.apply(epochMs);
-                    service.renew(name.peerId(), signed);
-                    return first;
-                },
-                event -> {},
-                KadNews.Done::peers);
+        return service.begin(new NamePublication(service, name, path), event -> {}, KadNews.Done::peers);
     }
 
     /**

@@ -1,5 +1,6 @@
 package dev.starling.dht;
 
+import dev.starling.core.Bytes;
 import dev.starling.core.Env;
 import dev.starling.kad.KadInput;
 import dev.starling.kad.KadNews;
@@ -51,6 +52,14 @@ final class RunningQueries {
         return query.number;
     }
 
+    /** A command that can correct itself after all nodes have refused it, from the result of one lookup. */
+    interface Correctable extends LongFunction<KadWish> {
+        KadWish lookup();
+
+        /** Returns whether a value that the lookup has found changes the command. */
+        boolean correct(Bytes value);
+    }
+
     /** Starts the deferred queries, after the routing table has gained a node. */
     void startDeferred() {
         for (Query query : List.copyOf(queries.values())) {
@@ -91,6 +100,8 @@ final class RunningQueries {
         private boolean deferred;
         private boolean answered;
         private boolean seeksClosest;
+        private boolean lookedUp;
+        private boolean corrected;
 
         Query(LongFunction<KadWish> command, Consumer<KadNews> events, BooleanSupplier repeats) {
             this.command = command;
@@ -137,10 +148,31 @@ final class RunningQueries {
                 defer(RETRY_DELAY_NS);
                 return;
             }
+            if (event instanceof KadNews.Failed failure
+                    && failure.reason() == KadNews.Reason.REFUSED
+                    && !lookedUp
+                    && command instanceof Correctable correctable) {
+                lookedUp = true;
+                begin(epochMs -> correctable.lookup(), news -> onLookup(correctable, news, failure), () -> false);
+                return;
+            }
             if (event instanceof KadNews.Done || event instanceof KadNews.Failed) {
                 remove();
             }
             events.accept(event);
+        }
+
+        private void onLookup(Correctable correctable, KadNews event, KadNews.Failed refusal) {
+            if (event instanceof KadNews.Value(Bytes value)) {
+                corrected |= correctable.correct(value);
+            } else if ((event instanceof KadNews.Done || event instanceof KadNews.Failed)
+                    && queries.containsKey(number)) {
+                if (corrected) {
+                    defer(0);
+                } else {
+                    onEvent(refusal);
+                }
+            }
         }
 
         void remove() {

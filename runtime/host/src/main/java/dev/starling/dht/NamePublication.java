@@ -1,0 +1,53 @@
+package dev.starling.dht;
+
+import dev.starling.core.Bytes;
+import dev.starling.identity.Identity;
+import dev.starling.kad.KadWish;
+import dev.starling.kad.value.IpnsName;
+import dev.starling.kad.value.IpnsRecord;
+import java.time.Duration;
+import java.time.Instant;
+
+/**
+ * Signs the IPNS records of one publication. Its sequence number is its time, which renewals reuse, so that a later publication from
+ * another machine wins. A record from a clock that was ahead is overtaken once nodes refuse the new one. Runs on the host's event loop.
+ */
+final class NamePublication implements RunningQueries.Correctable {
+    private static final long TTL_NS = Duration.ofMinutes(5).toNanos();
+
+    private final DhtService service;
+    private final Identity name;
+    private final String path;
+    private long sequence;
+
+    NamePublication(DhtService service, Identity name, String path) {
+        this.service = service;
+        this.name = name;
+        this.path = path;
+    }
+
+    @Override
+    public KadWish apply(long epochMs) {
+        sequence = Math.max(sequence, epochMs);
+        KadWish first = signed(epochMs);
+        service.renew(name.peerId(), this::signed);
+        return first;
+    }
+
+    private KadWish signed(long epochMs) {
+        Instant until = Instant.ofEpochMilli(epochMs).plus(Dht.NAME_HOLDS);
+        return new KadWish.Put(IpnsName.key(name.peerId()), new IpnsRecord(path, sequence, until, TTL_NS).seal(name));
+    }
+
+    @Override
+    public KadWish lookup() {
+        return new KadWish.Get(IpnsName.key(name.peerId()), Dht.QUORUM);
+    }
+
+    @Override
+    public boolean correct(Bytes value) {
+        long before = sequence;
+        sequence = Math.max(sequence, IpnsRecord.open(name.peerId(), value).sequence() + 1);
+        return sequence > before;
+    }
+}
