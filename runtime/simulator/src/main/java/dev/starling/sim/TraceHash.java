@@ -56,8 +56,9 @@ public final class TraceHash {
     }
 
     private void report(long timeNs, int kind, int length) {
+        SimHost at = host;
+        host = null;
         if (listener != null) {
-            SimHost at = host;
             listener.event(timeNs, () -> describe(kind, at, length), state);
         }
     }
