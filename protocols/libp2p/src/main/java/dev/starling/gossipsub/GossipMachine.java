@@ -4,6 +4,7 @@ import dev.starling.core.Bytes;
 import dev.starling.core.Env;
 import dev.starling.core.Machine;
 import dev.starling.encoding.PeerId;
+import dev.starling.encoding.ProtoWriter;
 import dev.starling.identity.Identity;
 import dev.starling.identity.ProofVerifier;
 import java.util.ArrayList;
@@ -326,6 +327,21 @@ public final class GossipMachine implements Machine<GossipInput, GossipOutput> {
         return known == null
                 ? List.of()
                 : known.subscribers.stream().map(peer -> peer.id).toList();
+    }
+
+    /** Returns an RPC with a neighbour's current subscriptions, which restores them after it has gone down and come up again. */
+    public Bytes subscriptionsOf(PeerId id) {
+        GossipPeer peer = context.neighbours.get(id);
+        ProtoWriter rpc = new ProtoWriter();
+        if (peer != null) {
+            peer.topics.forEach(topic -> rpc.bytes(
+                    1,
+                    new ProtoWriter()
+                            .varint(1, 1)
+                            .bytes(2, Bytes.utf8(topic.name))
+                            .toBytes()));
+        }
+        return rpc.toBytes();
     }
 
     /** Returns the neighbours in the mesh of a topic. */

@@ -268,6 +268,10 @@ final class GossipService implements HostProtocol, OutboundStream.Listener, Inbo
 
     private void over(@Nullable OutboundStream ended, PeerId peer) {
         if (ended != null && up.remove(peer, ended)) {
+            InboundStream remaining = inbound.get(peer);
+            if (remaining != null) {
+                remaining.hold(machine.subscriptionsOf(peer));
+            }
             feed(new GossipInput.PeerDown(peer));
         }
     }

@@ -34,6 +34,8 @@ final class InboundStream implements StreamUse.Result<GossipVersion> {
     private final AtomicBoolean drainScheduled = new AtomicBoolean();
     private final AtomicLong waiting = new AtomicLong();
     private volatile boolean suspended = true;
+    /** The neighbour's subscriptions while the outbound stream is being replaced, and otherwise null. Accessed on the host's event loop. */
+    private @Nullable Bytes subscriptions;
 
     /** Accessed on the connection's event loop. */
     private @Nullable OpenedStream stream;
@@ -52,8 +54,23 @@ final class InboundStream implements StreamUse.Result<GossipVersion> {
         listener.opened(this);
     }
 
-    /** Resumes reading. May be called from any thread. */
+    /** Holds back RPCs until {@link #resume}. A neighbour sends its subscriptions only once on each stream, so they are kept. */
+    void hold(Bytes currentSubscriptions) {
+        subscriptions = currentSubscriptions;
+    }
+
+    /** Continues once the outbound stream is ready. Runs on the host's event loop. */
     void resume() {
+        Bytes kept = subscriptions;
+        subscriptions = null;
+        if (kept != null) {
+            listener.onRpc(this, kept);
+            drain();
+        }
+        resumeReading();
+    }
+
+    private void resumeReading() {
         connection.loop().execute(() -> {
             suspended = false;
             OpenedStream open = stream;
@@ -93,12 +110,15 @@ final class InboundStream implements StreamUse.Result<GossipVersion> {
 
     private void drain() {
         drainScheduled.set(false);
+        if (subscriptions != null) {
+            return;
+        }
         for (Bytes rpc = rpcs.poll(); rpc != null; rpc = rpcs.poll()) {
             waiting.addAndGet(-rpc.length());
             listener.onRpc(this, rpc);
         }
         if (suspended) {
-            resume();
+            resumeReading();
         }
     }
 

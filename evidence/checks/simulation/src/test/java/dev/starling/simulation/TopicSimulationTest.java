@@ -40,7 +40,8 @@ class TopicSimulationTest {
     /** The faults last longer than the cache of seen messages, after which only sequence numbers detect a replay. */
     @SimulationTest(
             seeds = 2,
-            faults = {FaultKind.CLOCK_JUMP, FaultKind.KILL})
+            faults = {FaultKind.CLOCK_JUMP, FaultKind.KILL},
+            regressions = "184,none")
     void a_restart_with_a_corrected_clock_does_not_silence_an_author(Simulation simulation) {
         simulation.seedNode().excludeFaults(FaultKind.values());
         simulation.node("ann", node -> join(simulation, node, 2));
