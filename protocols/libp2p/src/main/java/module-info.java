@@ -28,6 +28,8 @@ module dev.starling.libp2p {
     exports dev.starling.relay;
     exports dev.starling.rendezvous;
     exports dev.starling.resources;
+    exports dev.starling.resume to
+            dev.starling.host;
     exports dev.starling.secure;
     exports dev.starling.swarm;
     exports dev.starling.secure.struct to

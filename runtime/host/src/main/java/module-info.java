@@ -70,6 +70,7 @@ module dev.starling.host {
             dev.starling.services,
             dev.starling.transfer;
     exports dev.starling.reach;
+    exports dev.starling.resumable;
     exports dev.starling.topics;
     exports dev.starling.netcheck to
             dev.starling.apps,

@@ -158,6 +158,8 @@ public final class TunnelLog implements Consumer<TunnelEvent>, AutoCloseable {
                     case REFUSED ->
                         "refused " + peer + ", because " + event.reason() + "; "
                                 + contacts.get().adviceForRefused(event.peer());
+                    case WAITING -> "with " + peer + ", " + event.reason();
+                    case RESUMED -> "connection with " + peer + " resumed";
                     case RELAYED -> "to " + peer + ", " + event.reason();
                 };
     }

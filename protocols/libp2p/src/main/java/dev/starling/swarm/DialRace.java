@@ -64,6 +64,9 @@ final class DialRace extends TimerQueue.Timer {
 
     final Optional<PeerId> peer;
     final boolean additional;
+    /** Whether the race ignores backoffs and starts none; see {@link SwarmMachine#redial}. */
+    final boolean redial;
+
     private final Dialer dialer;
     private final long startedNs;
     /** The deadline of each pending request, by token. */
@@ -80,11 +83,12 @@ final class DialRace extends TimerQueue.Timer {
     /** Whether this race skips public IPv6 addresses, or null until that has been decided. */
     private @Nullable Boolean skipIpv6;
 
-    DialRace(Dialer dialer, TimerQueue timers, Optional<PeerId> peer, boolean additional, long nowNs) {
+    DialRace(Dialer dialer, TimerQueue timers, Optional<PeerId> peer, boolean additional, boolean redial, long nowNs) {
         super(timers);
         this.dialer = dialer;
         this.peer = peer;
         this.additional = additional;
+        this.redial = redial;
         startedNs = nowNs;
         for (Lane lane : Lane.values()) {
             lanes.put(lane, new LaneQueue());
@@ -237,9 +241,13 @@ final class DialRace extends TimerQueue.Timer {
         return true;
     }
 
+    private long notBeforeNs(Candidate candidate, long nowNs) {
+        return redial ? nowNs : dialer.notBeforeNs(candidate, nowNs);
+    }
+
     private @Nullable Candidate ready(LaneQueue queue, long nowNs) {
         for (Candidate candidate : queue.candidates) {
-            if (dialer.notBeforeNs(candidate, nowNs) <= nowNs) {
+            if (notBeforeNs(candidate, nowNs) <= nowNs) {
                 return candidate;
             }
         }
@@ -277,7 +285,7 @@ final class DialRace extends TimerQueue.Timer {
         long first = Env.NEVER;
         for (LaneQueue queue : lanes.values()) {
             for (Candidate candidate : queue.candidates) {
-                first = Math.min(first, Math.max(queue.nextNs, dialer.notBeforeNs(candidate, nowNs)));
+                first = Math.min(first, Math.max(queue.nextNs, notBeforeNs(candidate, nowNs)));
             }
         }
         return first;
@@ -298,7 +306,7 @@ final class DialRace extends TimerQueue.Timer {
         for (Map.Entry<Lane, LaneQueue> lane : lanes.entrySet()) {
             long fromNs = lane.getKey() == Lane.RELAY ? relaysFromNs() : startedNs;
             for (Candidate candidate : lane.getValue().candidates) {
-                long startNs = Math.max(lane.getValue().nextNs, dialer.notBeforeNs(candidate, nowNs));
+                long startNs = Math.max(lane.getValue().nextNs, notBeforeNs(candidate, nowNs));
                 next = Math.min(next, Math.max(startNs, fromNs));
             }
         }
@@ -439,7 +447,7 @@ final class DialRace extends TimerQueue.Timer {
                         dial.transportConnected ? "connected, but not secured yet" : "no answer yet")));
         for (LaneQueue lane : lanes.values()) {
             for (Candidate candidate : lane.candidates) {
-                long waitMs = (dialer.notBeforeNs(candidate, nowNs) - nowNs) / 1_000_000;
+                long waitMs = (notBeforeNs(candidate, nowNs) - nowNs) / 1_000_000;
                 all.add(
                         waitMs > 0
                                 ? new Attempt(

@@ -112,11 +112,11 @@ final class Dialer {
     }
 
     /** Starts or joins a race for a request that no existing connection satisfies. */
-    void connect(SwarmInput.Connect connect, Optional<PeerId> peer, Env<? super SwarmOutput> env) {
+    void connect(SwarmInput.Connect connect, Optional<PeerId> peer, boolean redial, Env<? super SwarmOutput> env) {
         long nowNs = env.nowNs();
         DialRace race = peer.isPresent() && !connect.anew() ? shared.get(peer.get()) : null;
         if (race == null) {
-            race = new DialRace(this, timers, peer, connect.anew(), nowNs);
+            race = new DialRace(this, timers, peer, connect.anew(), redial, nowNs);
             if (peer.isPresent() && !connect.anew()) {
                 shared.put(peer.get(), race);
             }
@@ -124,7 +124,7 @@ final class Dialer {
         byToken.put(connect.token(), race);
         race.join(connect.token(), saturated(nowNs, connect.timeoutNs()));
         addGiven(race, peer, connect.addresses(), nowNs);
-        if (peer.isPresent()) {
+        if (peer.isPresent() && !redial) {
             // An additional connection is meant to be better than the existing one, so relayed addresses are skipped.
             addKnown(race, peer.get(), connect.anew() && best(peer.get()).isPresent(), nowNs);
         }
@@ -284,7 +284,9 @@ final class Dialer {
     void onDialFailed(DialRace.Dial dial, String code, String reason, Env<? super SwarmOutput> env) {
         release(dial);
         counters.add("dials", code);
-        penalize(dial, code, env);
+        if (!dial.race().redial) {
+            penalize(dial, code, env);
+        }
         dial.race().failed(dial, code, reason, env.nowNs());
     }
 
@@ -344,7 +346,7 @@ final class Dialer {
 
     /** Starts the peer's backoff after all its addresses have failed. */
     void peerFailed(DialRace race, Env<? super SwarmOutput> env) {
-        race.peer.ifPresent(peer -> peers.failed(peer, env.nowNs(), env.random()));
+        race.peer.filter(peer -> !race.redial).ifPresent(peer -> peers.failed(peer, env.nowNs(), env.random()));
     }
 
     /** Gives free dial slots to the waiting races. It is called at the end of each input. */

@@ -63,7 +63,7 @@ public final class SwarmMachine implements Machine<SwarmInput, SwarmOutput> {
     public void handle(SwarmInput input, Env<? super SwarmOutput> env) {
         switch (input) {
             case SwarmInput.Listens(List<Multiaddr> addresses) -> rules.setListenAddresses(addresses);
-            case SwarmInput.Connect connect -> connect(connect, env);
+            case SwarmInput.Connect connect -> connect(connect, /* redial= */ false, env);
             case SwarmInput.GiveUp(long token) -> dialer.cancel(token, env);
             case SwarmInput.Incoming(long link, Multiaddr remote) -> incoming(link, remote, env);
             case SwarmInput.Arrived(long link) -> onTransportConnected(link);
@@ -96,7 +96,7 @@ public final class SwarmMachine implements Machine<SwarmInput, SwarmOutput> {
 
     // ---- outbound
 
-    private void connect(SwarmInput.Connect connect, Env<? super SwarmOutput> env) {
+    private void connect(SwarmInput.Connect connect, boolean redial, Env<? super SwarmOutput> env) {
         long token = connect.token();
         if (dialer.isPending(token)) {
             events.add("connects.token-in-use");
@@ -124,8 +124,17 @@ public final class SwarmMachine implements Machine<SwarmInput, SwarmOutput> {
         } else if (!connections.hasRoomOutbound(env)) {
             dialer.unreachable(token, "too-many", "there is no room for another connection", List.of(), env);
         } else {
-            dialer.connect(connect, peer, env);
+            dialer.connect(connect, peer, redial, env);
         }
+    }
+
+    /**
+     * Handles a request for an additional connection that probes whether the network has returned. Only the given addresses are dialed,
+     * regardless of their backoff, and failures start no backoff. The caller must limit the rate of such requests.
+     */
+    public void redial(SwarmInput.Connect connect, Env<? super SwarmOutput> env) {
+        connect(connect, /* redial= */ true, env);
+        handle(new SwarmInput.Tick(), env);
     }
 
     /** Returns the peer id in which all the addresses end, if they agree on one. */

@@ -1,7 +1,6 @@
 package dev.starling.reach;
 
 import dev.starling.core.Endpoint;
-import dev.starling.core.IpAddress;
 import dev.starling.encoding.Multiaddr;
 import dev.starling.encoding.PeerId;
 import dev.starling.holepunch.PathSignallingStream;
@@ -160,13 +159,14 @@ final class PathMonitor implements HostProtocol {
         onResponsive(connection);
     }
 
+    /** A home's IPv6 firewall is stateful too, and its prefix can change. */
     private static boolean isBehindNat(HostConnection connection) {
         return connection.relayed()
                 || (connection
                                 .localAddress()
                                 .endpoint()
                                 .map(Endpoint::ip)
-                                .filter(IpAddress::isPrivate)
+                                .filter(ip -> ip.isPrivate() || !ip.v4())
                                 .isPresent()
                         && ObservedAddresses.isPublic(connection.remoteAddress()));
     }

@@ -51,9 +51,8 @@ final class AccessServer implements HostProtocol {
         principals.remove(caller);
     }
 
-    /** Returns the identity whose permissions apply to a stream. */
-    PeerId callerOf(Stream stream) {
-        PeerId caller = stream.connection().remote();
+    /** Returns the identity whose permissions apply to a caller's new streams. */
+    PeerId principalOf(PeerId caller) {
         return principals.getOrDefault(caller, caller);
     }
 

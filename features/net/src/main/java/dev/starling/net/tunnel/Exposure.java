@@ -6,6 +6,8 @@ import dev.starling.peer.Stream;
 import dev.starling.peer.StreamHandler;
 import dev.starling.peer.Subscription;
 import dev.starling.peer.protocol.ProtocolHost;
+import dev.starling.resumable.ResumableStream;
+import dev.starling.resumable.ResumableStreams;
 import java.io.IOException;
 import java.net.InetSocketAddress;
 import java.net.SocketAddress;
@@ -25,26 +27,24 @@ public final class Exposure implements AutoCloseable {
 
     private final AccessServer access;
     private final Consumer<TunnelEvent> events;
+    private final TunnelContext context;
     private final ProtocolHost host;
     private final Splices splices;
     private final Map<SocketAddress, PeerId> callers = new ConcurrentHashMap<>();
+    private final Map<Stream, PeerId> callersByStream = new ConcurrentHashMap<>();
     /** The number of open connections of each remote peer, whose libp2p connection must not be trimmed. */
     private final Map<PeerId, Integer> inUse = new ConcurrentHashMap<>();
 
     private volatile Predicate<? super PeerId> allowed;
     private volatile @Nullable Subscription handler;
 
-    Exposure(
-            Peer peer,
-            String name,
-            Predicate<? super PeerId> allowed,
-            AccessServer access,
-            Consumer<TunnelEvent> events) {
+    Exposure(Peer peer, String name, Predicate<? super PeerId> allowed, AccessServer access, TunnelContext context) {
         this.name = name;
 
         this.allowed = allowed;
         this.access = access;
-        this.events = events;
+        this.context = context;
+        events = context.events();
         host = ProtocolHost.of(peer);
         splices = new Splices(peer, events, this::close);
     }
@@ -60,7 +60,8 @@ public final class Exposure implements AutoCloseable {
     private void register(Peer peer, BiConsumer<PeerId, Stream> target) {
         try {
             access.add(name, this);
-            handler = peer.handle(Tunnels.protocol(name), stream -> serve(stream, target));
+            handler = ResumableStreams.on(peer)
+                    .handle(Tunnels.protocol(name), context.resumeTimeout(), stream -> serve(stream, target));
         } catch (RuntimeException e) {
             close();
             throw e;
@@ -81,17 +82,23 @@ public final class Exposure implements AutoCloseable {
     }
 
     private void serve(Stream stream, BiConsumer<PeerId, Stream> target) {
-        PeerId caller = access.callerOf(stream);
+        PeerId remote = stream.connection().remote();
+        PeerId caller = access.principalOf(remote);
         if (!admits(caller)) {
             stream.reset();
             return;
         }
-        PeerId remote = stream.connection().remote();
+        if (stream instanceof ResumableStream resumable) {
+            resumable.resumeOnlyIf(() -> allowed.test(caller));
+        }
+        context.streams().add(new TunnelStreams.Key(name, caller, true), stream, () -> {});
+        callersByStream.put(stream, caller);
         count(remote, 1);
         try {
             target.accept(caller, stream);
         } finally {
             count(remote, -1);
+            callersByStream.remove(stream);
         }
     }
 
@@ -153,6 +160,20 @@ public final class Exposure implements AutoCloseable {
      */
     public Optional<PeerId> callerAt(SocketAddress client) {
         return Optional.ofNullable(callers.get(client));
+    }
+
+    /**
+     * Returns the peer behind a stream that the handler of {@link Tunnels#serve} is serving. For a caller that acts for another
+     * identity, it is that identity.
+     *
+     * @throws IllegalArgumentException if this service is not serving the stream
+     */
+    public PeerId callerOf(Stream stream) {
+        PeerId caller = callersByStream.get(stream);
+        if (caller == null) {
+            throw new IllegalArgumentException("the service " + name + " is not serving " + stream);
+        }
+        return caller;
     }
 
     /** Returns the number of open connections. */

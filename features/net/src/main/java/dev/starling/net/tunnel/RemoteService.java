@@ -8,11 +8,12 @@ import dev.starling.peer.PeerException;
 import dev.starling.peer.Stream;
 import dev.starling.peer.protocol.ProtocolHost;
 import dev.starling.reach.Connectivity;
+import dev.starling.resumable.ResumableStreams;
 import java.time.Duration;
 import java.util.Optional;
+import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.BiFunction;
-import java.util.function.Consumer;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
@@ -24,7 +25,7 @@ public final class RemoteService {
     private static final Duration TIMEOUT = Duration.ofSeconds(30);
     private static final Duration POLL_INTERVAL = Duration.ofMillis(10);
 
-    /** The wait for hole punching. An open stream stays on its connection, so it should not begin on a relay. */
+    /** The wait for hole punching. A stream that is not resumable stays on its connection, so it should not begin on a relay. */
     private static final Duration DIRECT_WAIT = Duration.ofSeconds(3);
 
     /** The wait if the relay is nearly useless for a tunnel. It covers a second DCUtR attempt. */
@@ -39,10 +40,11 @@ public final class RemoteService {
     private final ProtocolHost host;
     private final BiFunction<Peer, Duration, Connection> dial;
     private final String name;
-    private final Consumer<TunnelEvent> events;
+    private final TunnelContext context;
     private volatile @Nullable PeerId remote;
     private volatile Duration timeout = TIMEOUT;
     private volatile @Nullable Delegation delegation;
+    private final AtomicBoolean refreshing = new AtomicBoolean();
 
     /** Guards the following fields. Concurrent callers share one attempt to connect. */
     private final HostMutex mutex;
@@ -61,12 +63,12 @@ public final class RemoteService {
             BiFunction<Peer, Duration, Connection> dial,
             Optional<PeerId> remote,
             String name,
-            Consumer<TunnelEvent> events) {
+            TunnelContext context) {
         this.peer = peer;
         this.dial = dial;
         this.remote = remote.orElse(null);
         this.name = name;
-        this.events = events;
+        this.context = context;
         dialer = peer;
         host = ProtocolHost.of(peer);
         mutex = new HostMutex(host);
@@ -214,7 +216,8 @@ public final class RemoteService {
         Connection connection = starling ? preferDirect(first) : TcpPreference.apply(dialer, preferDirect(first));
         ProtocolHost.of(dialer).protect(peerId(), Tunnels.protocol(name), true);
         if (connection.relayed()) {
-            events.accept(new TunnelEvent(TunnelEvent.Kind.RELAYED, name, peerId(), describeRelay(connection)));
+            context.events()
+                    .accept(new TunnelEvent(TunnelEvent.Kind.RELAYED, name, peerId(), describeRelay(connection)));
         }
         return connection;
     }
@@ -258,7 +261,7 @@ public final class RemoteService {
 
     /**
      * Opens one connection to the service as a stream, blocking like {@link #connect}. If the other side cannot reach
-     * its target, it resets the stream.
+     * its target, it resets the stream. If both sides allow it, the stream is a {@link dev.starling.resumable.ResumableStream}.
      *
      * @throws PeerException with the codes of {@link #connect} and {@link Connection#open(String...)}
      */
@@ -266,12 +269,30 @@ public final class RemoteService {
         for (int attempt = 1; ; attempt++) {
             Connection connection = connect();
             try {
-                return connection.open(timeout, Tunnels.protocol(name));
+                Stream stream = ResumableStreams.on(dialer)
+                        .open(connection, Tunnels.protocol(name), context.resumeTimeout(), timeout);
+                context.streams().add(new TunnelStreams.Key(name, peerId(), false), stream, () -> onResumed(stream));
+                return stream;
             } catch (PeerException e) {
                 if (e.code() != PeerException.Code.CLOSED || attempt > 1) {
                     throw e.code() == PeerException.Code.PROTOCOL ? AccessClient.unknownService(name) : e;
                 }
             }
+        }
+    }
+
+    /** The two machines may now be in one local network, which an access request discovers. */
+    private void onResumed(Stream stream) {
+        if (stream.connection().relayed() && refreshing.compareAndSet(false, true)) {
+            host.spawn("tunnel " + name, () -> {
+                try {
+                    connect();
+                } catch (PeerException e) {
+                    // The stream continues through the relay, and the next connection reports the problem.
+                } finally {
+                    refreshing.set(false);
+                }
+            });
         }
     }
 }

@@ -5,6 +5,7 @@ import dev.starling.peer.Connection;
 import dev.starling.peer.PeerException;
 import dev.starling.peer.Stream;
 import dev.starling.peer.protocol.ProtocolHost;
+import dev.starling.resumable.ResumableStream;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.nio.channels.SocketChannel;
@@ -36,6 +37,8 @@ final class Splice implements TunnelConnection {
     private volatile boolean socketBroken;
     private volatile boolean streamBroken;
     private volatile boolean receivedAll;
+    private volatile boolean sentAll;
+    private volatile boolean delivering;
     private long sentBytes;
     private long receivedBytes;
 
@@ -53,6 +56,13 @@ final class Splice implements TunnelConnection {
 
     @Override
     public TunnelEvent run(ProtocolHost host) {
+        if (stream instanceof ResumableStream resumable) {
+            resumable.onStateChange(state -> {
+                if (state == ResumableStream.State.ENDED) {
+                    onStreamBroken();
+                }
+            });
+        }
         try {
             host.spawn("tunnel " + name, this::send);
             receive();
@@ -62,14 +72,31 @@ final class Splice implements TunnelConnection {
         }
         LocalSockets.closeInOrder(socket);
         stream.close();
+        awaitDelivery();
         String reason = failure.get();
         return reason == null
                 ? new TunnelEvent(TunnelEvent.Kind.CLOSED, name, peer, "", sentBytes, receivedBytes)
                 : new TunnelEvent(TunnelEvent.Kind.FAILED, name, peer, reason, sentBytes, receivedBytes);
     }
 
+    /** The local program has gone, but its last bytes may still be waiting for the network. */
+    private void awaitDelivery() {
+        if (stream instanceof ResumableStream resumable && failure.get() == null) {
+            delivering = true;
+            try {
+                resumable.awaitDelivery();
+            } catch (PeerException e) {
+                failure.compareAndSet(null, String.valueOf(e.getMessage()));
+            }
+        }
+    }
+
     @Override
     public void abort(String reason) {
+        if (delivering) {
+            // The exchange is complete, so closing the tunnel must not discard its end.
+            return;
+        }
         failure.compareAndSet(null, reason);
         stream.reset();
         LocalSockets.close(socket);
@@ -84,16 +111,20 @@ final class Splice implements TunnelConnection {
     public void onConnectionClosed(Connection closed) {
         // Numbers are unique only within one local peer.
         Connection own = stream.connection();
-        if (closed.number() == own.number() && !own.isOpen()) {
-            streamBroken = true;
-            if (receivedAll) {
-                stopSending();
-            }
+        if (!(stream instanceof ResumableStream) && closed.number() == own.number() && !own.isOpen()) {
+            onStreamBroken();
+        }
+    }
+
+    private void onStreamBroken() {
+        streamBroken = true;
+        if (receivedAll) {
+            stopSending();
         }
     }
 
     private void stopSending() {
-        if (sendingEnded.getCount() > 0) {
+        if (sendingEnded.getCount() > 0 && !sentAll) {
             failure.compareAndSet(null, "the other side ended before the local program had finished sending");
             // The received data is complete and must still be delivered. The local program's next write gets a reset.
             LocalSockets.closeInOrder(socket);
@@ -149,6 +180,7 @@ final class Splice implements TunnelConnection {
                 pass(buffer.bytes(), count);
             }
             if (endedInOrder()) {
+                sentAll = true;
                 stream.closeWrite();
             }
         } catch (IOException e) {
@@ -173,10 +205,7 @@ final class Splice implements TunnelConnection {
                 abort(String.valueOf(e.getMessage()));
             }
             failure.compareAndSet(null, String.valueOf(e.getMessage()));
-            streamBroken = true;
-            if (receivedAll) {
-                stopSending();
-            }
+            onStreamBroken();
         }
     }
 

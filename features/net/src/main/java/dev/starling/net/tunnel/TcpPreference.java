@@ -1,11 +1,11 @@
 package dev.starling.net.tunnel;
 
-import dev.starling.core.Endpoint;
 import dev.starling.encoding.Multiaddr;
 import dev.starling.encoding.MultiaddrProtocol;
 import dev.starling.peer.Connection;
 import dev.starling.peer.Peer;
 import dev.starling.peer.PeerException;
+import dev.starling.peer.flow.TcpAlternative;
 import java.time.Duration;
 import java.util.List;
 
@@ -25,16 +25,11 @@ final class TcpPreference {
         }
         try {
             List<Multiaddr> tcp = connection.identified().await(TIMEOUT).stream()
-                    .flatMap(identified -> identified.message().listenAddresses().stream())
-                    .filter(address -> address.has(MultiaddrProtocol.TCP)
-                            && address.components().size() == 2
-                            && address.endpoint()
-                                    .map(Endpoint::ip)
-                                    .equals(connection
-                                            .remoteAddress()
-                                            .endpoint()
-                                            .map(Endpoint::ip)))
-                    .limit(1)
+                    .flatMap(identified ->
+                            TcpAlternative.of(
+                                    connection.remoteAddress(),
+                                    identified.message().listenAddresses())
+                                    .stream())
                     .toList();
             if (tcp.isEmpty()) {
                 return connection;

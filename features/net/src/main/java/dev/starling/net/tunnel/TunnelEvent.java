@@ -15,7 +15,11 @@ public final class TunnelEvent {
         /** A peer without permission was turned away before it reached the target. */
         REFUSED,
         /** There is no direct path to the peer, so connections go through a relay. */
-        RELAYED
+        RELAYED,
+        /** An open connection has lost its network path, and is waiting to resume. */
+        WAITING,
+        /** A connection that was waiting continues. */
+        RESUMED
     }
 
     private final Kind kind;
@@ -24,8 +28,15 @@ public final class TunnelEvent {
     private final String reason;
     private final long sentBytes;
     private final long receivedBytes;
+    private final boolean exposed;
 
     TunnelEvent(Kind kind, String name, PeerId peer, String reason, long sentBytes, long receivedBytes) {
+        this(kind, name, peer, reason, sentBytes, receivedBytes, /* exposed= */ false);
+    }
+
+    private TunnelEvent(
+            Kind kind, String name, PeerId peer, String reason, long sentBytes, long receivedBytes, boolean exposed) {
+        this.exposed = exposed;
         this.kind = kind;
         this.name = name;
         this.peer = peer;
@@ -36,6 +47,16 @@ public final class TunnelEvent {
 
     TunnelEvent(Kind kind, String name, PeerId peer, String reason) {
         this(kind, name, peer, reason, 0, 0);
+    }
+
+    /** Returns this event as one of a service that the local peer exposes. */
+    TunnelEvent asExposed() {
+        return new TunnelEvent(kind, name, peer, reason, sentBytes, receivedBytes, /* exposed= */ true);
+    }
+
+    /** Returns true if the local peer exposes the service, and false if it uses the other peer's. */
+    public boolean exposed() {
+        return exposed;
     }
 
     /** Returns what happened. */
@@ -56,7 +77,7 @@ public final class TunnelEvent {
         return peer;
     }
 
-    /** Returns a human-readable explanation, or an empty string if the connection opened or closed normally. */
+    /** Returns a human-readable explanation, or an empty string if the connection opened, resumed or closed normally. */
     public String reason() {
         return reason;
     }

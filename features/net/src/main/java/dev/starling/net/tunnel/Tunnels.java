@@ -2,6 +2,7 @@ package dev.starling.net.tunnel;
 
 import dev.starling.encoding.Multiaddr;
 import dev.starling.encoding.PeerId;
+import dev.starling.peer.Connection;
 import dev.starling.peer.Peer;
 import dev.starling.peer.PeerException;
 import dev.starling.peer.PeerOptions;
@@ -9,6 +10,8 @@ import dev.starling.peer.StreamHandler;
 import dev.starling.peer.protocol.HostProtocol;
 import dev.starling.peer.protocol.ProtocolHost;
 import dev.starling.reach.Ticket;
+import dev.starling.resumable.ResumableStreams;
+import java.time.Duration;
 import java.util.List;
 import java.util.Locale;
 import java.util.Objects;
@@ -22,10 +25,11 @@ import java.util.regex.Pattern;
 /**
  * Forwards TCP ports and Unix sockets between peers of the real world. Each connection is one stream with the protocol
  * id {@code /x/NAME}, as in Kubo's {@code ipfs p2p}. A half-close is passed on, and a broken connection becomes a TCP
- * reset. This class is thread-safe.
+ * reset. Between Starling peers, connections are {@linkplain ResumableStreams resumable}; see {@link #resumeTimeout}. This class is
+ * thread-safe.
  *
  * <p>Each event is counted in the peer's status, as {@code host.tunnel-opened}, {@code -closed}, {@code -failed},
- * {@code -refused} or {@code -relayed}.
+ * {@code -refused}, {@code -relayed}, {@code -waiting} or {@code -resumed}.
  */
 public final class Tunnels {
     private static final String PREFIX = "/x/";
@@ -33,21 +37,32 @@ public final class Tunnels {
     /** The limit on forwarded connections, and a reserve for pings and other protocols, which must not wait behind them. */
     private static final int STREAMS = ConnectionSlots.PER_PEER + 64;
 
+    private static final Duration RESUME_TIMEOUT = Duration.ofHours(1);
     private static final ReentrantLock REGISTRATION = new ReentrantLock();
 
     /** Registers the instance with its host, so that each host has only one. */
-    private record Registration(Tunnels tunnels) implements HostProtocol {}
+    private record Registration(Tunnels tunnels) implements HostProtocol {
+        @Override
+        public void end() {
+            tunnels.streams.close();
+        }
+    }
 
     private final Peer peer;
     private final ProtocolHost host;
     private final AccessServer access;
     private final ConnectionSlots slots = new ConnectionSlots(ConnectionSlots.PER_PEER);
     private final List<Consumer<? super TunnelEvent>> listeners = new CopyOnWriteArrayList<>();
+    private final TunnelStreams streams;
+    private volatile Duration resumeTimeout = RESUME_TIMEOUT;
 
     private Tunnels(Peer peer, ProtocolHost host) {
         this.peer = peer;
         this.host = host;
         access = new AccessServer(peer);
+        streams = new TunnelStreams(host, this::report);
+        // From now on, the peer remembers the relays through which it connects.
+        ResumableStreams.on(peer);
     }
 
     /** Returns the instance of a peer. */
@@ -89,6 +104,38 @@ public final class Tunnels {
     }
 
     /**
+     * Sets the time for which a connection waits to resume after its network path has failed. It applies to the exposures and services
+     * that are created afterwards, and the smaller value of the two sides counts. The default is one hour. With zero, a connection
+     * ends with the libp2p connection on which it began.
+     *
+     * @throws IllegalArgumentException if the value is negative
+     */
+    public Tunnels resumeTimeout(Duration value) {
+        if (value.isNegative()) {
+            throw new IllegalArgumentException("the resume timeout must not be negative, but is " + value);
+        }
+        resumeTimeout = value;
+        return this;
+    }
+
+    /**
+     * Returns the open connections and the traffic for each service and remote peer, without blocking. The totals of ended connections
+     * are retained for the 1,024 most recent pairs.
+     */
+    public List<TunnelUsage> usage() {
+        return streams.usage();
+    }
+
+    /** Returns the open libp2p connections with a peer and with the callers that act for it, oldest first, without blocking. */
+    public List<Connection> connectionsOf(PeerId identity) {
+        return peer.connections().stream()
+                .filter(connection -> connection.isOpen()
+                        && (connection.remote().equals(identity)
+                                || access.principalOf(connection.remote()).equals(identity)))
+                .toList();
+    }
+
+    /**
      * Lets other peers connect to a local server. The server sees them as clients on this machine, so it must not trust
      * that address more than the allowed peers. This method does not block.
      *
@@ -117,7 +164,7 @@ public final class Tunnels {
     private Exposure newExposure(String name, Predicate<? super PeerId> allowed) {
         Objects.requireNonNull(allowed, "allowed");
         protocol(name);
-        return new Exposure(peer, name, allowed, access, this::report);
+        return new Exposure(peer, name, allowed, access, context(event -> report(event.asExposed())));
     }
 
     /**
@@ -127,7 +174,7 @@ public final class Tunnels {
      */
     public RemoteService service(Ticket remote, String name) {
         protocol(name);
-        return new RemoteService(peer, remote::connect, Optional.of(remote.peerId()), name, this::report);
+        return new RemoteService(peer, remote::connect, Optional.of(remote.peerId()), name, context(this::report));
     }
 
     /**
@@ -139,7 +186,7 @@ public final class Tunnels {
     public RemoteService service(Multiaddr remote, String name) {
         protocol(name);
         return new RemoteService(
-                peer, (from, timeout) -> from.connect(remote, timeout), remote.peerId(), name, this::report);
+                peer, (from, timeout) -> from.connect(remote, timeout), remote.peerId(), name, context(this::report));
     }
 
     /** Forwards a local address to another peer's service, like {@link #forward(RemoteService, TunnelAddress)}. */
@@ -165,6 +212,10 @@ public final class Tunnels {
         Objects.requireNonNull(listener, "listener");
         listeners.add(listener);
         return this;
+    }
+
+    private TunnelContext context(Consumer<TunnelEvent> events) {
+        return new TunnelContext(events, streams, resumeTimeout);
     }
 
     private void report(TunnelEvent event) {

@@ -393,7 +393,13 @@ public final class CounterCatalog {
                             "host.tunnel-EVENT",
                             "tunnel.events",
                             "events",
-                            "Tunnel connections that opened, closed, failed or were refused, and paths that stayed relayed"),
+                            "Tunnel connections that opened, closed, failed, were refused, began to wait or resumed, and paths that stayed relayed"),
+                    counter(
+                            "host.resume-EVENT",
+                            "resume.events",
+                            "events",
+                            "Resumable streams that moved to another connection (succeeded), failed or were evicted, refused requests, and"
+                                    + " failed searches for a peer"),
                     counter(
                             "host.work-EVENT",
                             "compute.failures",

@@ -5,15 +5,19 @@ import dev.starling.core.IpAddress;
 import dev.starling.encoding.Multiaddr;
 import dev.starling.encoding.PeerId;
 import dev.starling.identity.Identity;
+import dev.starling.mux.YamuxConfig;
+import dev.starling.peer.ConnectionEvent;
 import dev.starling.peer.PeerException;
 import dev.starling.peer.PeerStore;
 import dev.starling.peer.Pending;
 import dev.starling.peer.ProtocolStore;
 import dev.starling.peer.Shelf;
+import dev.starling.peer.StreamHandler;
 import dev.starling.peer.Subscription;
 import dev.starling.peer.bootstrap.BootstrapStatus;
 import dev.starling.peer.flow.HeapBudgets;
 import dev.starling.peer.host.Mailbox;
+import dev.starling.peer.host.WaitPoint;
 import dev.starling.peer.host.WorldDriver;
 import dev.starling.peer.journal.ShelfAdapter;
 import dev.starling.peer.link.DatagramDriver;
@@ -53,6 +57,7 @@ record DefaultProtocolHost(
         implements ProtocolHost,
                 ProxyDialer,
                 BootstrapStatus,
+                CarrierHost,
                 NameService,
                 HandlerFailures,
                 HeapBudgets.Source,
@@ -65,6 +70,36 @@ record DefaultProtocolHost(
     @Override
     public HeapBudgets budgets() {
         return host.budgets();
+    }
+
+    @Override
+    public WaitPoint waitPoint() {
+        return driver.waitPoint();
+    }
+
+    @Override
+    public YamuxConfig yamux() {
+        return host.yamux();
+    }
+
+    @Override
+    public Runnable redial(PeerId peer, List<Multiaddr> addresses, long timeoutNs) {
+        return swarm.redial(peer, addresses, timeoutNs);
+    }
+
+    @Override
+    public void serve(ApplicationStream stream, StreamHandler handler) {
+        host.serve(stream, handler);
+    }
+
+    @Override
+    public void publish(ConnectionEvent event) {
+        host.publishEvent(event);
+    }
+
+    @Override
+    public void undelivered(long bytes) {
+        host.undelivered(bytes);
     }
 
     @Override

@@ -3,7 +3,9 @@ package dev.starling.peer.libp2p;
 import dev.starling.peer.host.Uninterrupted;
 import dev.starling.peer.host.WaitPoint;
 import java.time.Duration;
+import java.util.Optional;
 import java.util.function.BooleanSupplier;
+import java.util.function.LongSupplier;
 
 /**
  * Shuts down all connections of a host gracefully. It wakes blocked readers, lets handlers finish, closes each stream
@@ -23,6 +25,7 @@ final class GracefulShutdown {
     private final SwarmDriver swarm;
     private final StreamHandlerRunner handlers;
     private final WaitPoint changed;
+    private int secondsLeft = LONGEST_SECONDS;
 
     /** @param changed signalled when a connection has closed */
     GracefulShutdown(SwarmDriver swarm, StreamHandlerRunner handlers, WaitPoint changed) {
@@ -32,18 +35,33 @@ final class GracefulShutdown {
     }
 
     /** Performs the shutdown. Returns when all connections have closed or make no more progress. */
-    void run() {
+    void run(Optional<CarrierHost.StreamOwner> owner) {
         swarm.established().forEach(HostedConnection::interruptReaders);
+        owner.ifPresent(CarrierHost.StreamOwner::interruptReaders);
         Uninterrupted.get(() -> handlers.awaitNone(HANDLER_GRACE));
+        owner.ifPresent(this::drain);
         swarm.established().forEach(HostedConnection::end);
-        boolean finished = await(swarm::isEmpty, IDLE_GRACE);
-        long taken = swarm.takenBytes();
+        awaitDelivery(swarm::isEmpty, swarm::isAwaited, swarm::takenBytes);
+    }
+
+    /** Streams that outlive connections end first, because they need a connection to tell the other side. */
+    private void drain(CarrierHost.StreamOwner owner) {
+        owner.endStreams(changed::signal);
+        awaitDelivery(owner::isEmpty, owner::isDelivering, owner::undeliveredBytes);
+        owner.abandonStreams();
+    }
+
+    /** Waits until {@code done}, for as long as there is data worth waiting for and {@code progress} keeps changing. */
+    private void awaitDelivery(BooleanSupplier done, BooleanSupplier awaited, LongSupplier progress) {
+        boolean finished = await(done, IDLE_GRACE);
+        long before = progress.getAsLong();
         int stalledSeconds = 0;
-        for (int i = 0; i < LONGEST_SECONDS && !finished && stalledSeconds < STALL_SECONDS && swarm.isAwaited(); i++) {
-            finished = await(swarm::isEmpty, Duration.ofSeconds(1));
-            long now = swarm.takenBytes();
-            stalledSeconds = now == taken ? stalledSeconds + 1 : 0;
-            taken = now;
+        while (secondsLeft > 0 && !finished && stalledSeconds < STALL_SECONDS && awaited.getAsBoolean()) {
+            secondsLeft--;
+            finished = await(done, Duration.ofSeconds(1));
+            long now = progress.getAsLong();
+            stalledSeconds = now == before ? stalledSeconds + 1 : 0;
+            before = now;
         }
     }
 

@@ -6,6 +6,7 @@ import dev.starling.peer.flow.ByteBudget;
 import dev.starling.peer.flow.HeapBudgets;
 import dev.starling.peer.flow.OutgoingMessage;
 import dev.starling.peer.flow.ReceiveWindow;
+import dev.starling.peer.flow.StreamUsage;
 import dev.starling.peer.host.WaitPoint;
 import dev.starling.peer.libp2p.buffer.InFlightWrites;
 import dev.starling.peer.libp2p.buffer.ReceiveBuffer;
@@ -14,8 +15,6 @@ import dev.starling.peer.libp2p.resources.ConnectionResources;
 import dev.starling.peer.libp2p.resources.SendCredit;
 import dev.starling.peer.libp2p.resources.StreamMemory;
 import dev.starling.swarm.ConnectionInput;
-import java.io.InputStream;
-import java.io.OutputStream;
 import java.nio.ByteBuffer;
 import java.time.Duration;
 import java.util.Objects;
@@ -27,7 +26,7 @@ import org.jspecify.annotations.Nullable;
  * connection's event loop. The receive buffer is bounded by the window that the multiplexer has granted, and the send
  * buffer by the credit that it has given. The methods below are grouped by the thread that runs them.
  */
-final class HostedStream implements Stream, StreamListener, OutgoingMessage.Source {
+final class HostedStream implements ApplicationStream, StreamListener, OutgoingMessage.Source {
     private static final Duration FOREVER = Duration.ofDays(3650);
     private static final int READ_MAX = 64 << 10;
     /** Consumed bytes are reported in batches, because a window update is sent only after half a window (128 KiB). */
@@ -54,6 +53,8 @@ final class HostedStream implements Stream, StreamListener, OutgoingMessage.Sour
     private int unsignalledBytes;
 
     private int unreported;
+    private long readBytes;
+    private long writtenBytes;
     private boolean ended;
     private boolean readClosed;
     private boolean writeClosed;
@@ -77,7 +78,8 @@ final class HostedStream implements Stream, StreamListener, OutgoingMessage.Sour
         writable = connection.host().waitPoint();
     }
 
-    long number() {
+    @Override
+    public long number() {
         return number;
     }
 
@@ -203,14 +205,15 @@ final class HostedStream implements Stream, StreamListener, OutgoingMessage.Sour
         readable.signal();
     }
 
-    boolean isClosing() {
+    @Override
+    public boolean isClosing() {
         synchronized (lock) {
             return writes.closing();
         }
     }
 
-    /** Ends the stream because the peer is closing: after its written data, or with a reset if a write was refused. */
-    void end() {
+    @Override
+    public void end() {
         InFlightWrites.End how;
         synchronized (lock) {
             how = writeClosed ? InFlightWrites.End.WHOLE : writes.end(outgoing.isUnfinished());
@@ -349,6 +352,7 @@ final class HostedStream implements Stream, StreamListener, OutgoingMessage.Sour
 
     /** Counts consumed bytes and returns whether to report them to the multiplexer now. The caller holds the lock. */
     private boolean count(int bytes) {
+        readBytes += bytes;
         backlog.update(in.size());
         if (in.size() == 0) {
             memory.release();
@@ -405,16 +409,6 @@ final class HostedStream implements Stream, StreamListener, OutgoingMessage.Sour
     }
 
     @Override
-    public byte[] readExactly(int length) {
-        return WholeReads.exactly(this, length);
-    }
-
-    @Override
-    public byte[] readAll(int max) {
-        return WholeReads.all(this, max);
-    }
-
-    @Override
     public void write(byte[] from, int offset, int length) {
         Objects.checkFromIndexSize(offset, length, from.length);
         synchronized (lock) {
@@ -447,6 +441,7 @@ final class HostedStream implements Stream, StreamListener, OutgoingMessage.Sour
                 synchronized (lock) {
                     checkWritable();
                     bytes = credit.take(left);
+                    writtenBytes += bytes;
                 }
                 put(from, at, bytes);
             }
@@ -563,18 +558,16 @@ final class HostedStream implements Stream, StreamListener, OutgoingMessage.Sour
     }
 
     @Override
+    public StreamUsage usage() {
+        synchronized (lock) {
+            return new StreamUsage(
+                    writtenBytes, readBytes, in.size() == 0 && (failure != null || (writeClosed && readClosed)));
+        }
+    }
+
+    @Override
     public void timeout(Duration each) {
         timeout = each.isZero() ? FOREVER : each;
-    }
-
-    @Override
-    public InputStream input() {
-        return new JavaIoAdapters.In(this);
-    }
-
-    @Override
-    public OutputStream output() {
-        return new JavaIoAdapters.Out(this);
     }
 
     @Override

@@ -5,6 +5,7 @@ import dev.starling.encoding.Multiaddr;
 import dev.starling.encoding.PeerId;
 import dev.starling.identity.Identity;
 import dev.starling.identity.simulation.HandshakeSecrets;
+import dev.starling.mux.YamuxConfig;
 import dev.starling.peer.Connection;
 import dev.starling.peer.ConnectionEvent;
 import dev.starling.peer.PathDelay;
@@ -108,7 +109,7 @@ public final class Libp2pHost implements AutoCloseable {
         self = new LocalIdentifyInfo(options.identity(), options.agent());
         changed = driver.waitPoint();
         failures = new FailureReporter(driver, links.hostLoop()::nowNs);
-        handlers = new StreamHandlerRunner(driver, failures, this::count);
+        handlers = new StreamHandlerRunner(driver, this.driver.observers(), failures, this::count);
         swarm = new SwarmDriver(this, links, options);
         protocols = new ProtocolRegistry(links, links.hostLoop()::execute, this::protocolFailed);
         protocolHost = new DefaultProtocolHost(this, options.identity(), links.hostLoop(), links, driver, swarm);
@@ -398,7 +399,7 @@ public final class Libp2pHost implements AutoCloseable {
         hostAddresses.listeners().forEach(Listening::close);
         long before = undelivered.get();
         List<Pending<Boolean>> cleanups = protocols.leave();
-        new GracefulShutdown(swarm, handlers, changed).run();
+        new GracefulShutdown(swarm, handlers, changed).run(protocols.joined(CarrierHost.StreamOwner.class));
         cleanups.forEach(cleanup -> Uninterrupted.get(() -> cleanup.await(CLEANUP_TIMEOUT)));
         links.hostLoop().execute(() -> {
             hostAddresses.stop();
@@ -481,6 +482,10 @@ public final class Libp2pHost implements AutoCloseable {
         return driver.waitPoint();
     }
 
+    YamuxConfig yamux() {
+        return options.peerOptions().yamux();
+    }
+
     Duration openTimeout() {
         return OPEN_TIMEOUT;
     }
@@ -513,7 +518,7 @@ public final class Libp2pHost implements AutoCloseable {
         return protocols.service(protocol);
     }
 
-    void serve(HostedStream stream, StreamHandler handler) {
+    void serve(ApplicationStream stream, StreamHandler handler) {
         handlers.serve(stream, handler);
     }
 

@@ -8,18 +8,18 @@ import dev.starling.peer.flow.HeapBudgets;
 import dev.starling.peer.libp2p.resources.ConnectionResources;
 import dev.starling.peer.link.Link;
 import dev.starling.peer.link.LoopEnv;
-import dev.starling.peer.protocol.OpenedStream;
 import dev.starling.peer.protocol.StreamUse;
 import dev.starling.swarm.ConnectionInput;
 import java.nio.ByteBuffer;
 import java.util.ArrayDeque;
 import java.util.Deque;
+import org.jspecify.annotations.Nullable;
 
 /**
  * A stream that is driven by a protocol's state machine, such as identify or ping. Output beyond the stream's credit is
  * buffered here, up to the protocol's limit. If the remote peer lets more accumulate, the stream is reset.
  */
-final class MachineStream<R> implements StreamListener, OpenedStream {
+final class MachineStream<R> implements StreamListener, CarrierHost.CarrierStream {
     private final HostedConnection connection;
     private final Machine<LayerInput, LayerOutput<R>> machine;
     private final StreamUse.Result<R> result;
@@ -60,6 +60,7 @@ final class MachineStream<R> implements StreamListener, OpenedStream {
     private long number;
 
     private int credit;
+    private @Nullable Runnable onCredit;
     private boolean ended;
     private boolean finishSent;
     private boolean over;
@@ -99,6 +100,27 @@ final class MachineStream<R> implements StreamListener, OpenedStream {
         } else if (!over) {
             pendingWrites.add(copy);
         }
+    }
+
+    @Override
+    public long number() {
+        return number;
+    }
+
+    @Override
+    public int credit() {
+        return over ? 0 : credit;
+    }
+
+    @Override
+    public void onCredit(Runnable listener) {
+        onCredit = listener;
+    }
+
+    @Override
+    public void writeInPlace(ByteBuffer data) {
+        credit -= data.remaining();
+        connection.feed(new ConnectionInput.Write(number, data, data.position()));
     }
 
     @Override
@@ -365,6 +387,9 @@ final class MachineStream<R> implements StreamListener, OpenedStream {
         if (!over) {
             send();
             finishIfDrained();
+            if (onCredit != null) {
+                onCredit.run();
+            }
         }
     }
 

@@ -6,7 +6,6 @@ import dev.starling.peer.Pending;
 import dev.starling.peer.libp2p.resources.ConnectionResources;
 import dev.starling.peer.link.LinkLoop;
 import dev.starling.resources.StreamScope;
-import dev.starling.retry.Timeouts;
 import java.time.Duration;
 import java.util.List;
 import java.util.Map;
@@ -93,10 +92,7 @@ final class PendingStreamOpens {
             if (stream.isPresent()) {
                 return stream.get();
             }
-            PeerException timedOut = new PeerException(
-                    PeerException.Code.TIMEOUT,
-                    "no stream for " + protocols + " within " + Timeouts.text(timeout)
-                            + ": the connection has reached its stream limit, or the other side does not respond");
+            PeerException timedOut = StreamExceptions.notOpened(protocols, timeout);
             pending.fail(timedOut);
             // The stream may have opened at this very moment.
             return pending.await(Duration.ZERO).orElseThrow(() -> timedOut);

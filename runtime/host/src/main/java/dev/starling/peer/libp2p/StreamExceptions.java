@@ -3,23 +3,25 @@ package dev.starling.peer.libp2p;
 import dev.starling.mux.ErrorCodes;
 import dev.starling.peer.PeerException;
 import dev.starling.peer.PeerException.Code;
+import dev.starling.peer.Stream;
 import dev.starling.peer.protocol.CircuitQuota;
 import dev.starling.retry.Timeouts;
 import dev.starling.swarm.ConnectionOutput.WasReset;
 import java.time.Duration;
+import java.util.List;
 
 /** Creates the exceptions for failed stream operations. */
-final class StreamExceptions {
+public final class StreamExceptions {
     static final String NO_MEMORY =
             "was reset by the local peer, whose memory limit for unread data is reached; use fewer streams at once, or read them faster";
 
     private StreamExceptions() {}
 
-    static PeerException evicted(String protocol) {
+    public static PeerException evicted(String protocol) {
         return new PeerException(PeerException.Code.BUSY, "the stream for " + protocol + " " + NO_MEMORY);
     }
 
-    static PeerException closedForReading(String protocol, boolean peerIsClosing) {
+    public static PeerException closedForReading(String protocol, boolean peerIsClosing) {
         return new PeerException(
                 PeerException.Code.CLOSED,
                 peerIsClosing
@@ -27,13 +29,20 @@ final class StreamExceptions {
                         : "the stream for " + protocol + " was closed for reading");
     }
 
-    static PeerException closedForWriting(String protocol) {
+    public static PeerException closedForWriting(String protocol) {
         return new PeerException(
                 PeerException.Code.CLOSED,
                 "the stream for " + protocol + " was closed for writing, so nothing more can be written to it");
     }
 
-    static PeerException connectionLost(String code, String reason) {
+    public static PeerException notOpened(List<String> protocols, Duration timeout) {
+        return new PeerException(
+                Code.TIMEOUT,
+                "no stream for " + protocols + " within " + Timeouts.text(timeout)
+                        + ": the connection has reached its stream limit, or the other side does not respond");
+    }
+
+    public static PeerException connectionLost(String code, String reason) {
         return new PeerException(PeerException.Code.CLOSED, "the connection is closed (" + code + "): " + reason);
     }
 
@@ -74,23 +83,23 @@ final class StreamExceptions {
         return code.startsWith(WasReset.WITH_CODE) ? "reset" : code;
     }
 
-    static PeerException timedOut(HostedStream stream, String what, Duration timeout) {
+    public static PeerException timedOut(Stream stream, String what, Duration timeout) {
         return new PeerException(
                 Code.TIMEOUT, what + " on the stream for " + stream.protocol() + " within " + Timeouts.text(timeout));
     }
 
     /** Returns a copy of the exception with the caller's stack trace. */
-    static PeerException withCallerStack(PeerException cause) {
+    public static PeerException withCallerStack(PeerException cause) {
         return new PeerException(cause.code(), String.valueOf(cause.getMessage()), cause);
     }
 
-    static PeerException ended(String protocol) {
+    public static PeerException ended(String protocol) {
         return new PeerException(
                 Code.CLOSED,
                 "the stream for " + protocol + " has ended, so it can no longer be used; open a new stream");
     }
 
-    static PeerException resetLocally(String protocol) {
+    public static PeerException resetLocally(String protocol) {
         return new PeerException(
                 Code.RESET, "the stream for " + protocol + " was reset locally, so it can no longer be used");
     }

@@ -17,20 +17,23 @@ import java.util.function.Consumer;
  */
 final class StreamHandlerRunner {
     private final WorldDriver driver;
+    private final PeerObservers observers;
     private final FailureReporter failures;
     private final Consumer<String> counter;
     private final AtomicInteger running = new AtomicInteger();
     private final WaitPoint ended;
 
     /** @param counter receives a code for each handler that fails */
-    StreamHandlerRunner(WorldDriver driver, FailureReporter failures, Consumer<String> counter) {
+    StreamHandlerRunner(
+            WorldDriver driver, PeerObservers observers, FailureReporter failures, Consumer<String> counter) {
         this.driver = driver;
+        this.observers = observers;
         this.failures = failures;
         this.counter = counter;
         ended = driver.waitPoint();
     }
 
-    void serve(HostedStream stream, StreamHandler handler) {
+    void serve(ApplicationStream stream, StreamHandler handler) {
         running.incrementAndGet();
         driver.spawn(stream.protocol() + " " + stream.connection().number(), () -> {
             try {
@@ -42,7 +45,7 @@ final class StreamHandlerRunner {
         });
     }
 
-    private void run(HostedStream stream, StreamHandler handler) {
+    private void run(ApplicationStream stream, StreamHandler handler) {
         try {
             serveObserved(stream, handler);
             if (stream.isClosing()) {
@@ -67,8 +70,7 @@ final class StreamHandlerRunner {
         }
     }
 
-    private static void serveObserved(HostedStream stream, StreamHandler handler) throws Exception {
-        PeerObservers observers = stream.connection().host().observers();
+    private void serveObserved(ApplicationStream stream, StreamHandler handler) throws Exception {
         observers.handlerStarted(stream.connection(), stream.number());
         try {
             handler.serve(stream);

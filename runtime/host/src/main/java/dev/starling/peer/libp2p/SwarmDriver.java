@@ -60,7 +60,7 @@ final class SwarmDriver implements ConnectionLifecycleListener {
     private final SwarmMachine machine;
     private final LoopEnv<SwarmOutput> env;
     private final DeadlineTimer deadlineTimer;
-    private final Deque<SwarmInput> later = new ArrayDeque<>();
+    private final Deque<Runnable> later = new ArrayDeque<>();
     private final Map<Long, Dialing> dials = new HashMap<>();
     /**
      * The dials that are repeated with all security protocols if the remote peer no longer supports the proposed one.
@@ -131,15 +131,21 @@ final class SwarmDriver implements ConnectionLifecycleListener {
     }
 
     private void feed(SwarmInput input) {
-        later.add(input);
+        feed(input, () -> machine.handle(input, env.refreshTime()));
+    }
+
+    private void feed(SwarmInput input, Runnable handle) {
+        later.add(() -> {
+            host.observers().swarmInput(input);
+            handle.run();
+        });
         if (handling) {
             return;
         }
         handling = true;
         try {
-            for (SwarmInput next = later.poll(); next != null; next = later.poll()) {
-                host.observers().swarmInput(next);
-                machine.handle(next, env.refreshTime());
+            for (Runnable next = later.poll(); next != null; next = later.poll()) {
+                next.run();
             }
         } finally {
             handling = false;
@@ -463,6 +469,14 @@ final class SwarmDriver implements ConnectionLifecycleListener {
     /** Starts a connection request. */
     void requestConnection(ConnectRequests.ConnectRequest request) {
         retries.submit(tokens.incrementAndGet(), request);
+    }
+
+    /** Implements {@link CarrierHost#redial}. */
+    Runnable redial(PeerId peer, List<Multiaddr> to, long timeoutNs) {
+        long token = tokens.incrementAndGet();
+        SwarmInput.Connect connect = new SwarmInput.Connect(token, Optional.of(peer), to, true, timeoutNs);
+        feed(connect, () -> machine.redial(connect, env.refreshTime()));
+        return () -> feed(new SwarmInput.GiveUp(token));
     }
 
     /** Handles an mDNS event. */

@@ -33,8 +33,9 @@ public final class Traffic {
     private LinkLoop.@Nullable Timer timer;
     private @Nullable Runnable onSilence;
     private LinkLoop.@Nullable Timer idleTimer;
-    private long receiveCount;
+    private volatile long receiveCount;
     private long unansweredBytes;
+    private volatile long mutedUntilNs = Long.MIN_VALUE;
     private long backlogEndNs = Long.MIN_VALUE;
     private volatile boolean silent;
     private volatile boolean used;
@@ -83,8 +84,12 @@ public final class Traffic {
     }
 
     /** Records that data was received. */
+    @SuppressWarnings("NonAtomicVolatileUpdate") // Only the connection's event loop writes the count.
     public void recordReceive() {
         receiveCount++;
+        if (silent) {
+            silent = false;
+        }
         unansweredBytes = 0;
         if (onSilence != null) {
             silenceDetector.heard(loop.nowNs());
@@ -116,10 +121,18 @@ public final class Traffic {
     private void onTimer() {
         armedNs = Env.NEVER;
         Runnable callback = onSilence;
-        if (callback != null && silenceDetector.begins(loop.nowNs())) {
+        if (callback != null && silenceDetector.begins(loop.nowNs()) && loop.nowNs() >= mutedUntilNs) {
             callback.run();
         }
         arm();
+    }
+
+    /**
+     * Suppresses the callback of {@link #onSilence} until this time, because a protocol with heartbeats is watching the path. May be
+     * called from any thread.
+     */
+    public void muteUntil(long deadlineNs) {
+        mutedUntilNs = deadlineNs;
     }
 
     /** Stops monitoring because the connection has closed. */
@@ -160,7 +173,7 @@ public final class Traffic {
         }
     }
 
-    /** Returns the number of times that data was received. */
+    /** Returns the number of times that data was received. May be called from any thread. */
     public long receiveCount() {
         return receiveCount;
     }
@@ -185,7 +198,7 @@ public final class Traffic {
         return silent;
     }
 
-    /** Sets the value of {@link #isSilent}. May be called from any thread. */
+    /** Sets the value of {@link #isSilent}, until data arrives. May be called from any thread. */
     public void silent(boolean value) {
         silent = value;
     }

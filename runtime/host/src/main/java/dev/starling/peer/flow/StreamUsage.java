@@ -1,0 +1,16 @@
+package dev.starling.peer.flow;
+
+/**
+ * The traffic of one stream so far.
+ *
+ * @param writtenBytes the bytes that the application has written
+ * @param readBytes the bytes that the application has read
+ * @param ended whether the stream has finished or failed, and has no unread data
+ */
+public record StreamUsage(long writtenBytes, long readBytes, boolean ended) {
+    /** Implemented by the host's streams. */
+    public interface Source {
+        /** May be called from any thread. */
+        StreamUsage usage();
+    }
+}

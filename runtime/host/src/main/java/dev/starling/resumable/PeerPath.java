@@ -1,0 +1,188 @@
+package dev.starling.resumable;
+
+import static dev.starling.util.Nanos.MINUTE;
+import static dev.starling.util.Nanos.SECOND;
+
+import dev.starling.encoding.Multiaddr;
+import dev.starling.encoding.PeerId;
+import dev.starling.peer.PeerException;
+import dev.starling.peer.protocol.HostConnection;
+import dev.starling.peer.protocol.ProtocolHost;
+import dev.starling.resumable.KnownRoutes.Relay;
+import dev.starling.resumable.ResumingStream.Attachment;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Keeps the resumable streams with one remote peer on the best working connection. Both sides send heartbeats and restore their
+ * connections to relays. Only a stream's opener dials the other side and moves the stream. Runs on the host's event loop.
+ */
+final class PeerPath {
+    private static final String TAG = "resumable";
+    private static final long SLACK_MAX_NS = 30 * SECOND;
+    private static final long SLACK_LIFETIME_NS = MINUTE;
+
+    /** The interval of ordinary connection requests, which find a peer that has moved to another relay or address. */
+    private static final Duration SEARCH_INTERVAL = Duration.ofSeconds(15);
+
+    private static final long FIRST_SEARCH_NS = 5 * SECOND;
+
+    private final PathKeeper keeper;
+    private final PeerId peer;
+    private final Redialer direct;
+    private final Redialer relayed;
+    private final BulkPath bulk;
+    private long searchNs;
+    private long slackNs;
+    private long slackEndNs;
+    private boolean suspended;
+
+    // The findings of the current round.
+    private boolean late;
+    private boolean waiting;
+    private boolean needsConnection;
+
+    PeerPath(PathKeeper keeper, PeerId peer, long nowNs) {
+        this.keeper = keeper;
+        this.peer = peer;
+        direct = new Redialer(keeper.carrierHost, peer);
+        relayed = new Redialer(keeper.carrierHost, peer);
+        bulk = new BulkPath(keeper.carrierHost, nowNs);
+        searchNs = nowNs + FIRST_SEARCH_NS;
+        keeper.host.protect(peer, TAG, true);
+    }
+
+    /**
+     * Called when a relayed connection was only slow. A relay forwards whole records, so a slow uplink at the other side causes long
+     * gaps, and moving the streams each time would stop all progress.
+     */
+    void onFalseAlarm(long nowNs) {
+        slackNs = Math.min(2 * slackNs + SECOND, SLACK_MAX_NS);
+        slackEndNs = nowNs + SLACK_LIFETIME_NS;
+    }
+
+    void onSuspension() {
+        suspended = true;
+    }
+
+    void check(List<ResumingStream> streams, long nowNs) {
+        late = false;
+        waiting = false;
+        needsConnection = false;
+        slackNs = nowNs < slackEndNs ? slackNs : 0;
+        bulk.measure(streams, nowNs);
+        streams.forEach(stream -> check(stream, nowNs));
+        suspended = false;
+
+        List<Relay> connected = new ArrayList<>();
+        if (late || waiting) {
+            keeper.usable(peer).forEach(other -> keeper.watch(other).test(nowNs));
+            for (Relay relay : keeper.routes.relays(peer)) {
+                if (keeper.testRelay(relay, /* replace= */ true)) {
+                    connected.add(relay);
+                }
+            }
+        }
+        if (needsConnection) {
+            reconnect(connected, nowNs);
+        } else {
+            direct.stop();
+            relayed.stop();
+            searchNs = nowNs + FIRST_SEARCH_NS;
+        }
+    }
+
+    private void check(ResumingStream stream, long nowNs) {
+        Attachment attachment = stream.attachment();
+        HostConnection current = attachment.current();
+        boolean silent = false;
+        boolean heartbeat = false;
+        // Heartbeats would use up the allowance of a limited circuit.
+        if (current != null && current.relayLimit().isEmpty()) {
+            ConnectionWatch watch = keeper.watch(current);
+            if (suspended) {
+                watch.markSilent();
+            }
+            heartbeat = watch.expectHeartbeats(nowNs, current.relayed() ? slackNs : 0);
+            silent = watch.isSilent();
+            late |= watch.isLate(nowNs);
+        }
+        stream.tick(silent, heartbeat);
+        waiting |= current == null || silent;
+        if (stream.key.opener()) {
+            choose(stream, attachment, current != null && !silent && current.isOpen() ? current : null, nowNs);
+        }
+    }
+
+    /** Moves a stream if there is a better connection than its working one. */
+    private void choose(ResumingStream stream, Attachment attachment, @Nullable HostConnection working, long nowNs) {
+        HostConnection candidate = attachment.candidate();
+        if (candidate != null && keeper.watch(candidate).isUsable()) {
+            keeper.watch(candidate).expectResponse(nowNs);
+            return;
+        }
+        // A RESUME frame that overtook the OPEN frame would end the stream.
+        if (working != null && !attachment.accepted()) {
+            return;
+        }
+        if (working != null && !working.relayed() && !bulk.wantsTcp(working, nowNs)) {
+            return;
+        }
+        HostConnection best = best();
+        if (best == null) {
+            needsConnection |= working == null;
+        } else if (working == null || rank(best) < rank(working)) {
+            keeper.resume.accept(stream, best);
+            keeper.watch(best).expectResponse(nowNs);
+        }
+    }
+
+    /** Returns the newest connection of the best rank. A stream never moves to a limited circuit, which would get around the limit. */
+    private @Nullable HostConnection best() {
+        HostConnection best = null;
+        for (HostConnection connection : keeper.usable(peer)) {
+            if (connection.relayLimit().isEmpty() && (best == null || rank(connection) <= rank(best))) {
+                best = connection;
+            }
+        }
+        return best;
+    }
+
+    private int rank(HostConnection connection) {
+        return connection.relayed() ? 2 : bulk.isLimitedBy(connection) ? 1 : 0;
+    }
+
+    private void reconnect(List<Relay> relays, long nowNs) {
+        direct.dial(keeper.routes.direct(peer), /* backOff= */ false, nowNs);
+        // A usable connection can only be a limited circuit here, on which hole punching is in progress.
+        if (keeper.usable(peer).isEmpty()) {
+            List<Multiaddr> circuits =
+                    relays.stream().map(relay -> relay.circuitTo(peer)).toList();
+            relayed.dial(circuits, relays.stream().anyMatch(Relay::limited), nowNs);
+        } else {
+            relayed.stop();
+        }
+        if (nowNs >= searchNs) {
+            searchNs = nowNs + SEARCH_INTERVAL.toNanos();
+            keeper.host.connect(peer, List.of(), SEARCH_INTERVAL, new ProtocolHost.Answer() {
+                @Override
+                public void connected(HostConnection connection) {
+                    // The next round finds the connection.
+                }
+
+                @Override
+                public void failed(PeerException cause) {
+                    keeper.host.incrementCounter("resume-search-failed");
+                }
+            });
+        }
+    }
+
+    void close() {
+        direct.stop();
+        relayed.stop();
+        keeper.host.protect(peer, TAG, false);
+    }
+}
