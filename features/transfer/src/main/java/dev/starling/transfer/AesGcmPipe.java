@@ -20,7 +20,7 @@ final class AesGcmPipe implements Pipe {
     /** This limits a key to 16 GiB, far below the limit for AES-GCM (RFC 8446 §5.5). */
     static final int RECORDS_PER_KEY = 1 << 16;
 
-    private static final Duration KEEP_ALIVE_INTERVAL = Duration.ofSeconds(5);
+    static final Duration KEEP_ALIVE_INTERVAL = Duration.ofSeconds(5);
     static final Duration IDLE_TIMEOUT = Duration.ofSeconds(30);
 
     /** Not a monitor, because a write may block, which would pin a virtual thread on JDK 21. */

@@ -1,5 +1,7 @@
 package dev.starling.transfer;
 
+import dev.starling.core.Bytes;
+import dev.starling.identity.Hashes;
 import java.util.Optional;
 
 /**
@@ -28,6 +30,14 @@ public interface Contents extends AutoCloseable {
     /** Like {@link #changed()}, for one file. The default implementation checks all files. */
     default Optional<String> changed(Listing.Entry entry) {
         return changed();
+    }
+
+    /**
+     * Returns a hash that is the same whenever the same unchanged files are listed, also in another process. The default implementation
+     * covers only the listing.
+     */
+    default Bytes fingerprint() {
+        return Bytes.wrap(Hashes.sha256(listing().encode(folderMode())));
     }
 
     @Override

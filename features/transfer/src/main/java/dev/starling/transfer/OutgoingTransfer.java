@@ -87,7 +87,7 @@ public class OutgoingTransfer implements AutoCloseable {
         end = host.pending();
         Bytes id = TransitConnector.randomBytes(host, PieceReceiver.ID_BYTES);
         pieceSender = payload instanceof Payload.Files(Contents contents)
-                ? new PieceSender(host, contents, id, options.receivers())
+                ? new PieceSender(TransferRuntime.of(host), contents, id, options.receivers())
                 : null;
     }
 

@@ -16,7 +16,9 @@ import java.util.BitSet;
 import java.util.List;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.concurrent.atomic.AtomicLong;
+import java.util.function.Consumer;
 import java.util.function.Function;
+import org.jspecify.annotations.Nullable;
 
 /**
  * Receives the files from a Starling sender, and fetches pieces from other receivers when the sender refers to them.
@@ -26,11 +28,15 @@ final class PieceReceiver {
     private static final int HASHES_AT_ONCE = 2;
     private static final int HASH_ENTRY_BYTES = Integer.BYTES + TransferFraming.HASH_BYTES;
 
-    private final ProtocolHost host;
-    private final PieceExchange exchange;
+    /** The means to exchange pieces with other receivers. */
+    private record Sharing(ProtocolHost host, PieceExchange exchange, LoopbackPolicy addressPolicy) {}
+
+    /** The content of the sender's first message. */
+    record Announcement(Bytes id, Listing listing, int folderMode) {}
+
+    private final @Nullable Sharing sharing;
     private final Store store;
-    private final TransferOptions options;
-    private final LoopbackPolicy addressPolicy;
+    private final Consumer<String> notes;
     private final AtomicInteger has = new AtomicInteger();
     private final AtomicLong hasBytes = new AtomicLong();
     private volatile long keptBytes;
@@ -38,11 +44,16 @@ final class PieceReceiver {
     private volatile int kept;
 
     PieceReceiver(ProtocolHost host, PieceExchange exchange, Store store, TransferOptions options) {
-        this.options = options;
-        addressPolicy = LoopbackPolicy.forServer(options.server());
-        this.host = host;
-        this.exchange = exchange;
+        sharing = new Sharing(host, exchange, LoopbackPolicy.forServer(options.server()));
         this.store = store;
+        notes = options.notes();
+    }
+
+    /** Creates the only receiver of a transfer. It offers no pieces to other peers, and follows no referral. */
+    PieceReceiver(Store store, Consumer<String> notes) {
+        sharing = null;
+        this.store = store;
+        this.notes = notes;
     }
 
     int has() {
@@ -72,12 +83,21 @@ final class PieceReceiver {
      * @throws PeerException if the transfer fails; the received pieces are kept for the next attempt
      */
     String receive(Pipe pipe, Offered.Files offered) {
-        try (ByteBudget.Lease memory = TransferFraming.lease(host)) {
+        try (ByteBudget.Lease memory = TransferFraming.lease(sharing().host())) {
             return receive(new TransferFraming(pipe, memory), offered);
         }
     }
 
-    private String receive(TransferFraming wire, Offered.Files offered) {
+    private Sharing sharing() {
+        if (sharing == null) {
+            throw new PeerException(
+                    PeerException.Code.PROTOCOL,
+                    "the sender referred to another receiver, although there is only one" + TransferFraming.VIOLATION);
+        }
+        return sharing;
+    }
+
+    static Announcement readAnnouncement(TransferFraming wire) {
         ByteBuffer first = wire.read(TransferFraming.LISTING).body().slice();
         if (first.remaining() < ID_BYTES) {
             throw new PeerException(
@@ -85,8 +105,12 @@ final class PieceReceiver {
                     "the sender's list of files is too short; ask the sender to send it again");
         }
         Bytes id = Bytes.of(first.array(), first.arrayOffset(), ID_BYTES);
-        Listing listing = decoded(first, Listing::decode);
-        int folderMode = decoded(first, Listing::folderMode);
+        return new Announcement(id, decoded(first, Listing::decode), decoded(first, Listing::folderMode));
+    }
+
+    private String receive(TransferFraming wire, Offered.Files offered) {
+        Announcement announced = readAnnouncement(wire);
+        Listing listing = announced.listing();
         if (!listing.name().equals(offered.name()) || listing.folder() != offered.folder()) {
             throw new PeerException(
                     PeerException.Code.PROTOCOL,
@@ -99,9 +123,24 @@ final class PieceReceiver {
                     "the sender lists " + listing.bytes() + " bytes in " + listing.files() + " files, but offered "
                             + offered.bytes() + " in " + offered.files() + TransferFraming.VIOLATION);
         }
+        String where = download(wire, announced);
+        try {
+            wire.write(TransferFraming.DONE, new byte[0]);
+            wire.pipe().close();
+        } catch (PeerException senderGone) {
+            // The data is saved, even though the confirmation failed.
+            wire.pipe().abort();
+        }
+        return where;
+    }
+
+    /** Receives and saves the pieces, without the final confirmation. Returns where they were saved. */
+    String download(TransferFraming wire, Announcement announced) {
+        Bytes id = announced.id();
+        Listing listing = announced.listing();
         pieces = listing.pieces();
         try (Store.Part part = store.part(listing)) {
-            part.folderMode(folderMode);
+            part.folderMode(announced.folderMode());
             sendHashes(wire, listing, part);
             BitSet right =
                     TransferFraming.bits(wire.read(TransferFraming.CONFIRMED).rest(), pieces);
@@ -110,9 +149,11 @@ final class PieceReceiver {
             keptBytes = right.stream().mapToLong(listing::bytesOf).sum();
             hasBytes.set(keptBytes);
             if (kept > 0) {
-                options.notes().accept("resuming from " + 100 * keptBytes / listing.bytes() + " %");
+                notes.accept("resuming from " + 100 * keptBytes / listing.bytes() + " %");
             }
-            PieceExchange.LocalPieces held = exchange.hold(id, listing, part, right);
+            PieceExchange.LocalPieces held = sharing == null
+                    ? new PieceExchange.LocalPieces(id, listing, part, right)
+                    : sharing.exchange().hold(id, listing, part, right);
             try {
                 receivePieces(wire, listing, part, held);
             } catch (BufferUnderflowException | IllegalArgumentException malformed) {
@@ -121,17 +162,12 @@ final class PieceReceiver {
                         "the sender sent a malformed message; ask the sender to send it again",
                         malformed);
             } finally {
-                exchange.release(id);
+                if (sharing != null) {
+                    sharing.exchange().release(id);
+                }
             }
             String where = part.finish();
-            part.reportChanges(options.notes());
-            try {
-                wire.write(TransferFraming.DONE, new byte[0]);
-                wire.pipe().close();
-            } catch (PeerException senderGone) {
-                // The data is saved, even though the confirmation failed.
-                wire.pipe().abort();
-            }
+            part.reportChanges(notes);
             return where;
         }
     }
@@ -228,6 +264,8 @@ final class PieceReceiver {
 
     private void fetchFromReceiver(
             TransferFraming wire, Listing listing, Store.Part part, PieceExchange.LocalPieces held, byte[] referral) {
+        Sharing others = sharing();
+        ProtocolHost host = others.host();
         int piece = -1;
         Bytes hash = Bytes.EMPTY;
         Bytes peer = Bytes.EMPTY;
@@ -253,8 +291,8 @@ final class PieceReceiver {
         host.spawn("piece from another receiver", () -> {
             try (ByteBudget.Lease memory = TransferFraming.lease(host)) {
                 TransferFraming.reserve(memory, listing.bytesOf(wanted));
-                byte[] content =
-                        exchange.fetch(addressPolicy, from, addresses, held.id(), wanted, listing.bytesOf(wanted));
+                byte[] content = others.exchange()
+                        .fetch(others.addressPolicy(), from, addresses, held.id(), wanted, listing.bytesOf(wanted));
                 if (Bytes.wrap(Hashes.sha256(content)).equals(expected)) {
                     part.write((long) wanted * listing.pieceBytes(), content, 0, content.length);
                     arrived(wire, listing, part, held, wanted);

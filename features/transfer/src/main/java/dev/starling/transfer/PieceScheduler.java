@@ -4,7 +4,6 @@ import dev.starling.core.Env;
 import dev.starling.encoding.Multiaddr;
 import dev.starling.encoding.PeerId;
 import dev.starling.peer.Pending;
-import dev.starling.peer.protocol.ProtocolHost;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.BitSet;
@@ -42,7 +41,7 @@ final class PieceScheduler {
      */
     private static final Duration JOIN_WAIT = Duration.ofSeconds(3);
 
-    private final ProtocolHost host;
+    private final TransferRuntime runtime;
     private final int pieces;
     private final int receivers;
     private int completed;
@@ -109,9 +108,9 @@ final class PieceScheduler {
      *
      * @param receivers the number of expected receivers
      */
-    PieceScheduler(ProtocolHost host, int pieces, int receivers) {
+    PieceScheduler(TransferRuntime runtime, int pieces, int receivers) {
         this.receivers = receivers;
-        this.host = host;
+        this.runtime = runtime;
         this.pieces = pieces;
     }
 
@@ -120,7 +119,7 @@ final class PieceScheduler {
         Receiver member = new Receiver(peer, addresses);
         member.has.or(has);
         members.add(member);
-        joinedNs = host.eventLoop().nowNs();
+        joinedNs = runtime.nowNs();
         return member;
     }
 
@@ -206,7 +205,7 @@ final class PieceScheduler {
                 if (step != null) {
                     return step;
                 }
-                change = host.pending();
+                change = runtime.pending();
                 member.waiting = change;
             }
             change.await(STARVATION_TIMEOUT);
@@ -257,7 +256,7 @@ final class PieceScheduler {
         if (!member.fromSender.isEmpty()) {
             return null;
         }
-        long nowNs = host.eventLoop().nowNs();
+        long nowNs = runtime.nowNs();
         member.starvedSinceNs = Math.min(member.starvedSinceNs, nowNs);
         if (nowNs - member.starvedSinceNs >= STARVATION_TIMEOUT.toNanos()) {
             if (member.fetching.isEmpty()) {
@@ -278,7 +277,7 @@ final class PieceScheduler {
      * receiver has.
      */
     private boolean isNeeded(Receiver member) {
-        long nowNs = host.eventLoop().nowNs();
+        long nowNs = runtime.nowNs();
         member.completeNs = Math.min(member.completeNs, nowNs);
         if (member.peer.isEmpty() || nowNs - member.completeNs >= LINGER_MAX.toNanos()) {
             return false;

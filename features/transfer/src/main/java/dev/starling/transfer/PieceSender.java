@@ -5,9 +5,9 @@ import dev.starling.encoding.Multiaddr;
 import dev.starling.encoding.PeerId;
 import dev.starling.encoding.ProtoWriter;
 import dev.starling.peer.PeerException;
+import dev.starling.peer.Pending;
 import dev.starling.peer.concurrent.MessageQueue;
 import dev.starling.peer.flow.ByteBudget;
-import dev.starling.peer.protocol.ProtocolHost;
 import java.nio.BufferUnderflowException;
 import java.nio.ByteBuffer;
 import java.nio.charset.StandardCharsets;
@@ -25,7 +25,7 @@ import java.util.concurrent.ConcurrentHashMap;
 final class PieceSender {
     private static final int NUMBERED = Integer.BYTES;
 
-    private final ProtocolHost host;
+    private final TransferRuntime runtime;
     private final Contents contents;
     private final Listing listing;
     private final Bytes id;
@@ -38,12 +38,12 @@ final class PieceSender {
      *
      * @param id the random id by which the receivers of this transfer recognize each other
      */
-    PieceSender(ProtocolHost host, Contents contents, Bytes id, int receivers) {
-        this.host = host;
+    PieceSender(TransferRuntime runtime, Contents contents, Bytes id, int receivers) {
+        this.runtime = runtime;
         this.contents = contents;
         this.id = id;
         listing = contents.listing();
-        scheduler = new PieceScheduler(host, listing.pieces(), receivers);
+        scheduler = new PieceScheduler(runtime, listing.pieces(), receivers);
     }
 
     /** A callback for the number of pieces that a receiver has. */
@@ -58,24 +58,30 @@ final class PieceSender {
      * @throws PeerException if the transfer fails
      */
     void serve(Pipe pipe, Optional<PeerId> peer, List<Multiaddr> addresses, ProgressListener watch) {
-        try (ByteBudget.Lease memory = TransferFraming.lease(host)) {
+        try (ByteBudget.Lease memory = runtime.lease()) {
             serve(new TransferFraming(pipe, memory), peer, addresses, watch);
         }
     }
 
-    private void serve(TransferFraming wire, Optional<PeerId> peer, List<Multiaddr> addresses, ProgressListener watch) {
+    /** Like {@link #serve(Pipe, Optional, List, ProgressListener)}. Returns false if the receiver had saved the transfer before. */
+    boolean serve(TransferFraming wire, Optional<PeerId> peer, List<Multiaddr> addresses, ProgressListener watch) {
         wire.write(
                 TransferFraming.LISTING,
                 Bytes.concat(id, Bytes.wrap(listing.encode(contents.folderMode())))
                         .backingArray());
-        BitSet kept = confirmed(wire);
+        TransferFraming.Message first = wire.read();
+        if (first.kind() == TransferFraming.DONE) {
+            return false;
+        }
+        BitSet kept = confirmed(wire, first);
         wire.write(TransferFraming.CONFIRMED, kept.toByteArray());
         PieceScheduler.Receiver receiver = scheduler.join(peer, addresses, kept);
         watch.has(kept.cardinality(), kept.cardinality());
-        MessageQueue<Optional<PeerException>> end = new MessageQueue<>(host);
-        host.spawn(
+        Pending<Optional<PeerException>> end = runtime.pending();
+        runtime.spawn(
                 "receiver messages",
-                () -> end.put(listen(wire, receiver, () -> watch.has(scheduler.has(receiver), kept.cardinality()))));
+                () -> end.complete(
+                        listen(wire, receiver, () -> watch.has(scheduler.has(receiver), kept.cardinality()))));
         try {
             String wrong = "";
             try {
@@ -91,13 +97,14 @@ final class PieceSender {
                 wrong = contents.changed().orElse("it cannot be read any more");
                 wire.write(TransferFraming.END, wrong.getBytes(StandardCharsets.UTF_8));
             }
-            Optional<PeerException> failed = end.next();
+            Optional<PeerException> failed = end.await(MessageQueue.FOREVER).orElseThrow();
             if (!wrong.isEmpty()) {
                 throw changed(wrong);
             }
             failed.ifPresent(why -> {
                 throw why;
             });
+            return true;
         } finally {
             scheduler.leave(receiver);
         }
@@ -111,10 +118,10 @@ final class PieceSender {
                         + "; the sender must start again when it no longer changes");
     }
 
-    private BitSet confirmed(TransferFraming wire) {
+    private BitSet confirmed(TransferFraming wire, TransferFraming.Message first) {
         BitSet right = new BitSet();
         PieceHashes hashes = new PieceHashes(listing, contents::read);
-        TransferFraming.Message message = wire.read();
+        TransferFraming.Message message = first;
         for (int count = 0; message.kind() == TransferFraming.HAVE_SOME && count < listing.pieces(); count++) {
             confirm(message.body(), hashes, right);
             message = wire.read();

@@ -1,13 +1,16 @@
 package dev.starling.transfer;
 
+import dev.starling.core.Bytes;
 import dev.starling.peer.PeerException;
 import dev.starling.peer.flow.ByteBudget;
 import dev.starling.peer.flow.HeapBudgets;
 import dev.starling.peer.protocol.ProtocolHost;
 import java.nio.ByteBuffer;
 import java.util.BitSet;
+import java.util.Optional;
 import java.util.concurrent.locks.Lock;
 import java.util.concurrent.locks.ReentrantLock;
+import org.jspecify.annotations.Nullable;
 
 /**
  * The framing of Starling's transfer protocol: a type byte, a 32-bit length and the body. Several threads may write.
@@ -37,6 +40,12 @@ final class TransferFraming {
     static final byte END = 'X';
     /** The receiver has saved everything. */
     static final byte DONE = 'D';
+    /** Has no content, and only shows that the other side is still there. */
+    static final byte KEEP_ALIVE = 'K';
+    /** The receiver does not accept the transfer: 1 if it may do so later and otherwise 0, followed by the reason. */
+    static final byte REFUSAL = 'R';
+
+    private static final int REASON_BYTES_MAX = 1024;
 
     static final int HASH_BYTES = 32;
     static final int MESSAGE_BYTES_MAX = 256 << 20;
@@ -58,7 +67,7 @@ final class TransferFraming {
     }
 
     /** Not a monitor, because a write may block, which would pin a virtual thread on JDK 21. */
-    private final Lock writeLock = new ReentrantLock();
+    private final Lock writeLock;
 
     private final Pipe pipe;
     /**
@@ -69,7 +78,14 @@ final class TransferFraming {
     /** Covers the largest message so far that has exceeded {@link #input}, because its content may stay in use. */
     private final ByteBudget.Lease memory;
 
+    private volatile @Nullable PeerException refusal;
+
     TransferFraming(Pipe pipe, ByteBudget.Lease memory) {
+        this(pipe, memory, new ReentrantLock());
+    }
+
+    TransferFraming(Pipe pipe, ByteBudget.Lease memory, Lock writeLock) {
+        this.writeLock = writeLock;
         this.memory = memory;
         this.pipe = pipe;
     }
@@ -80,6 +96,35 @@ final class TransferFraming {
 
     /** Reads the next message. Only one thread may read, and the body is valid until the next call. */
     Message read() {
+        Message message = readAny();
+        while (message.kind == KEEP_ALIVE) {
+            message = readAny();
+        }
+        if (message.kind == REFUSAL && message.body.hasRemaining()) {
+            boolean later = message.body.get() != 0;
+            message.body.limit(Math.min(message.body.limit(), message.body.position() + REASON_BYTES_MAX));
+            PeerException refused = new PeerException(
+                    later ? PeerException.Code.BUSY : PeerException.Code.STORAGE,
+                    Bytes.wrap(message.rest()).text());
+            refusal = refused;
+            throw refused;
+        }
+        return message;
+    }
+
+    /** Returns the refusal that {@link #read()} has thrown. It explains why a concurrent write has failed. */
+    Optional<PeerException> refusal() {
+        return Optional.ofNullable(refusal);
+    }
+
+    void writeRefusal(boolean later, String reason) {
+        write(
+                REFUSAL,
+                Bytes.concat(Bytes.of((byte) (later ? 1 : 0)), Bytes.utf8(reason))
+                        .backingArray());
+    }
+
+    private Message readAny() {
         await(HEAD_BYTES);
         byte kind = input.get();
         int length = input.getInt();

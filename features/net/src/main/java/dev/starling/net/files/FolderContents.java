@@ -1,5 +1,7 @@
 package dev.starling.net.files;
 
+import dev.starling.core.Bytes;
+import dev.starling.identity.Hashes;
 import dev.starling.net.FileProblems;
 import dev.starling.net.disk.UserPaths;
 import dev.starling.peer.PeerException;
@@ -346,6 +348,21 @@ public final class FolderContents implements Contents {
         } catch (IOException gone) {
             return Optional.of(entry.path() + " is gone");
         }
+    }
+
+    /** Also covers the status change time of each file, which reveals a write that has kept the size and the modification time. */
+    @Override
+    public Bytes fingerprint() {
+        Hashes.Running hash = new Hashes.Running();
+        for (Listing.Entry entry : listing.entries()) {
+            Source source = source(entry);
+            byte[] state = source.snapshot() == null
+                    ? Bytes.utf8(source.stamp().changed() + "\n").backingArray()
+                    : source.snapshot();
+            hash.update(state, 0, state.length);
+        }
+        return Bytes.wrap(Hashes.sha256(
+                Contents.super.fingerprint().backingArray(), hash.digest().backingArray()));
     }
 
     @Override

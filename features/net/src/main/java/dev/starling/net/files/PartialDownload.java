@@ -103,6 +103,12 @@ final class PartialDownload implements Store.Part {
                 Files.createDirectories(folder);
                 made = folder;
             }
+            // An attempt that was interrupted in finish() may have made the file read-only.
+            if (working.isResumed()
+                    && listing.entries().get(entry).mode() != 0
+                    && Files.isRegularFile(file(entry), LinkOption.NOFOLLOW_LINKS)) {
+                modes.makePrivate(file(entry));
+            }
         }
     }
 

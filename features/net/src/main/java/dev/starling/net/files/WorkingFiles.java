@@ -39,6 +39,7 @@ final class WorkingFiles implements Closeable {
     private final Path record;
     private final FileChannel channel;
     private final BitSet present = new BitSet();
+    private final BitSet added = new BitSet();
     private final boolean resumed;
 
     /**
@@ -218,9 +219,14 @@ final class WorkingFiles implements Closeable {
         return (BitSet) present.clone();
     }
 
+    /** Records a piece. Each is recorded once, so a sender that repeats pieces cannot make the record grow. */
     synchronized void add(int piece) {
+        if (present.get(piece) || added.get(piece)) {
+            return;
+        }
         try {
             append(ByteBuffer.allocate(Integer.BYTES).putInt(piece).flip());
+            added.set(piece);
         } catch (IOException e) {
             throw DownloadFolder.cannotWrite(record, e);
         }
