@@ -66,4 +66,6 @@ module dev.starling.apps {
             info.picocli;
     opens dev.starling.cli.tunnel to
             info.picocli;
+    opens dev.starling.cli.up to
+            info.picocli;
 }

@@ -7,6 +7,8 @@ module dev.starling.net {
     requires transitive dev.starling.sockets;
     requires jdk.zipfs; // magic-wormhole sends folders as zip files with permissions.
 
+    exports dev.starling.net.control to
+            dev.starling.node;
     exports dev.starling.net.files;
     exports dev.starling.net.ipfs to
             dev.starling.apps;

@@ -9,6 +9,8 @@ module dev.starling.node {
     requires jdk.management;
     requires org.tomlj;
 
+    exports dev.starling.node.host to
+            dev.starling.apps;
     exports dev.starling.node.input to
             dev.starling.apps;
     exports dev.starling.node.jobs to

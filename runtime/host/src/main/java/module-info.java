@@ -30,6 +30,7 @@ module dev.starling.host {
             dev.starling.apps,
             dev.starling.chat,
             dev.starling.ipfs,
+            dev.starling.node,
             dev.starling.net,
             dev.starling.programs,
             dev.starling.services,

@@ -1,5 +1,6 @@
 package dev.starling.cli;
 
+import dev.starling.cli.up.UpCommand;
 import dev.starling.cli.bench.BenchCommand;
 import dev.starling.cli.compute.ComputeCommand;
 import dev.starling.cli.compute.VolunteerCommand;
@@ -53,6 +54,7 @@ final class CommandTable {
                     "Reach another machine by name",
                     new Commands.Entry("init", InitCommand::new),
                     new Commands.Entry("pair", PairCommand::new),
+                    new Commands.Entry("up", UpCommand::new),
                     new Commands.Entry("expose", ExposeCommand::new),
                     new Commands.Entry("forward", ForwardCommand::new),
                     new Commands.Entry("id", IdCommand::new),

@@ -18,6 +18,12 @@ import picocli.CommandLine.TypeConversionException;
  * @param label the contact's name, or else the peer id or the address
  */
 public record NamedPeer(Multiaddr address, Optional<Ticket> ticket, String label) {
+    /** Returns the peer of a ticket. */
+    public static NamedPeer of(Ticket ticket) {
+        String id = ticket.peerId().toString();
+        return new NamedPeer(Multiaddr.parse("/p2p/" + id), Optional.of(ticket), id);
+    }
+
     /** Returns whether the peer must be found through other peers, at least if the hints are outdated. */
     public boolean needsLookup() {
         return PeerAddressConverter.isId(address);
@@ -41,7 +47,7 @@ public record NamedPeer(Multiaddr address, Optional<Ticket> ticket, String label
         return bootstrap().isEmpty() || !String.valueOf(error.getMessage()).contains(code)
                 ? Optional.empty()
                 : Optional.of(
-                        label + " is not online: its relay does not know it " + code + "; start 'starling expose' or"
+                        label + " is not online: its relay does not know it " + code + "; start 'starling up', 'starling expose' or"
                                 + " 'starling host' there, or, if it now uses another seed, store its new ticket with"
                                 + " 'starling contacts add'");
     }

@@ -321,7 +321,7 @@ public final class ComputeCommand extends CliCommand {
         SavedJobAddress before = SavedJobAddress.read(folder);
         settings.identity(hasIdentity() ? null : before.identity());
         if (before.hadLastingIdentity()) {
-            settings.as(IdentityUse.SERVER);
+            settings.as(IdentityUse.SHORT_SERVER);
         }
         try {
             return HostSession.open(shell(), console, settings, peer -> company.applyAt(before.port(), peer));

@@ -23,6 +23,16 @@ public final class Durations implements ITypeConverter<Duration> {
         return Duration.ofMillis(time.toMillis());
     }
 
+    /** Also accepts zero, for an option that can be turned off. */
+    public static final class OrZero implements ITypeConverter<Duration> {
+        OrZero() {}
+
+        @Override
+        public Duration convert(String text) {
+            return text.strip().matches("0+(\\.0+)? ?(ms|s|m|min|h|d)?") ? Duration.ZERO : new Durations().convert(text);
+        }
+    }
+
     /** Formats a duration in the largest unit that gives a short number. */
     public static String text(Duration duration) {
         return Times.text(Duration.ofMillis(duration.toMillis()));

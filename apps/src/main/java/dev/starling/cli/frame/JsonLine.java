@@ -104,6 +104,11 @@ public final class JsonLine {
         return this;
     }
 
+    /** Escapes the terminal control characters in a line of JSON from another source. */
+    public static String printable(String json) {
+        return VisibleEscapes.in(json);
+    }
+
     /** Finishes the object and returns it without a line terminator. This must be the last call. */
     public String end() {
         generator.writeEndObject();

@@ -1,5 +1,6 @@
 package dev.starling.cli.frame;
 
+import java.util.ArrayList;
 import dev.starling.cli.terminal.StandardDescriptor;
 import dev.starling.core.IpAddress;
 import dev.starling.documents.BrowserRooms;
@@ -248,9 +249,17 @@ public final class RealEnvironment implements CommandEnvironment {
 
     @Override
     public Statuses running(Map<String, String> environment, @Nullable Path state, Duration timeout) {
-        RunningPeers peers = state == null ? peersOfUser(environment) : RunningPeers.inStateFolder(state);
-        RunningPeers.Survey survey = peers.queryStatus(timeout);
-        return new Statuses(survey.answers(), survey.problems());
+        List<RunningPeers> folders = new ArrayList<>();
+        folders.add(state == null ? peersOfUser(environment) : RunningPeers.inStateFolder(state));
+        if (state == null && HomeFolder.variable(environment, "XDG_RUNTIME_DIR").isPresent()) {
+            // A system service of this user has no runtime folder.
+            folders.add(new RunningPeers(Map.of("HOME", environment.getOrDefault("HOME", ""))));
+        }
+        List<RunningPeers.Survey> surveys =
+                folders.stream().map(peers -> peers.queryStatus(timeout)).toList();
+        return new Statuses(
+                surveys.stream().flatMap(survey -> survey.answers().stream()).toList(),
+                surveys.stream().flatMap(survey -> survey.problems().stream()).toList());
     }
 
     @Override

@@ -1,5 +1,6 @@
 package dev.starling.cli.frame;
 
+import java.util.concurrent.Executor;
 import dev.starling.peer.World;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ExecutionException;
@@ -20,9 +21,14 @@ public final class StoppableCall {
      * @throws StopSignal.Stopped on Ctrl-C
      */
     public static <T> T of(World world, StopSignal stop, String name, Supplier<T> blocking) {
+        return of(task -> world.spawn(name, task), stop, blocking);
+    }
+
+    /** Like {@link #of(World, StopSignal, String, Supplier)}, with another source of threads. */
+    public static <T> T of(Executor threads, StopSignal stop, Supplier<T> blocking) {
         stop.check();
         CompletableFuture<T> result = new CompletableFuture<>();
-        world.spawn(name, () -> complete(result, blocking));
+        threads.execute(() -> complete(result, blocking));
         while (true) {
             try {
                 return result.get(SLICE_MS, TimeUnit.MILLISECONDS);

@@ -1,7 +1,8 @@
 package dev.starling.cli.group;
 
+import dev.starling.cli.frame.JsonLine;
+import dev.starling.cli.status.StatusSurvey;
 import dev.starling.cli.frame.CliCommand;
-import dev.starling.cli.frame.CommandEnvironment;
 import dev.starling.cli.frame.CommandFailed;
 import dev.starling.cli.frame.Console;
 import dev.starling.cli.frame.Durations;
@@ -18,18 +19,18 @@ import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Option;
 import tools.jackson.databind.JsonNode;
-import tools.jackson.databind.json.JsonMapper;
 
 /** {@code starling status}. */
 @Command(
-        header = "Show the status of your hosts and seeds on this machine.",
+        header = "Show your contacts, tunnels, hosts and seeds on this machine.",
         description = {
-            "Shows the addresses, reachability and connections of each 'starling host' and 'starling seed' that you run."
-                    + " Exits with 1 if none is running or one does not respond.",
+            "Shows one line for each contact and each tunnel, and then the addresses and connections of each 'up', 'expose',"
+                    + " 'host' and 'seed' that you run. Exits with 1 if none is running or one does not respond.",
             "",
             "With --json one line each: {\"event\":\"status\",\"command\",\"pid\",\"uptimeS\",\"peerId\",\"libp2pPeerId\",\"addrs\",\"reached\","
                     + "\"nat\",\"natType\",\"links\",\"connections\":[{\"peerId\",\"address\",\"direction\",\"path\",\"method\","
-                    + "\"streams\"}],\"counters\"}."
+                    + "\"streams\"}],\"counters\"}. Then {\"event\":\"contact\",\"name\",\"path\":\"direct|relayed|none\",…} and"
+                    + " {\"event\":\"tunnel\",\"name\",\"role\",…}."
         },
         footer = {"  starling status", "  starling status --json", "  starling status --state /var/lib/starling"})
 public final class StatusCommand extends CliCommand {
@@ -57,17 +58,25 @@ public final class StatusCommand extends CliCommand {
 
     @Override
     public int run(Console console) {
-        CommandEnvironment.Statuses statuses = shell().worlds().running(shell().environment(), state, timeout);
-        for (String answer : statuses.answers()) {
-            console.out().lineNow(console.json() ? answer : text(new JsonMapper().readTree(answer), console.paint()));
+        StatusSurvey survey = StatusSurvey.take(shell(), state, timeout);
+        List<String> overview = console.json() ? survey.overview().json() : survey.overview().text(console.paint());
+        // Programs written before these events existed expect a host in the first line.
+        if (!console.json() && !overview.isEmpty()) {
+            console.out().lineNow(String.join("\n", overview) + (survey.hosts().isEmpty() ? "" : "\n"));
         }
-        if (!statuses.problems().isEmpty()) {
-            throw new CommandFailed(String.join("; ", statuses.problems()));
+        for (JsonNode host : survey.hosts()) {
+            console.out().lineNow(console.json() ? JsonLine.printable(host.toString()) : text(host, console.paint()));
         }
-        if (statuses.answers().isEmpty()) {
+        if (console.json()) {
+            overview.forEach(console.out()::lineNow);
+        }
+        if (!survey.problems().isEmpty()) {
+            throw new CommandFailed(String.join("; ", survey.problems()));
+        }
+        if (survey.hosts().isEmpty() && !survey.overview().hasTunnels()) {
             throw new CommandFailed(
                     state == null
-                            ? "no host or seed of yours runs on this machine; start one with 'starling host', or name the state"
+                            ? "no host or seed of yours runs on this machine; start one with 'starling up' or 'starling host', or name the state"
                                     + " folder of a service with --state"
                             : "no host or seed is running with the state folder \"" + state
                                     + "\"; check the path, or start one");

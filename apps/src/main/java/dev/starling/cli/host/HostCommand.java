@@ -17,7 +17,7 @@ import dev.starling.cli.session.RouterOptions;
 import dev.starling.cli.session.WebRtcSettings;
 import dev.starling.encoding.Multiaddr;
 import dev.starling.node.profile.IdentityUse;
-import dev.starling.node.profile.SharedIdentity;
+import dev.starling.cli.session.ProfileShare;
 import dev.starling.peer.Peer;
 import dev.starling.peer.PeerOptions;
 import dev.starling.peer.Perf;
@@ -202,9 +202,9 @@ public final class HostCommand extends CliCommand {
             if (perf) {
                 peer.handle(Perf.PROTOCOL, Perf.server());
             }
-            Optional<SharedIdentity> secondary = session.share().filter(share -> !share.isPrimary());
+            Optional<ProfileShare> secondary = session.share().filter(share -> !share.isHost());
             secondary.ifPresentOrElse(
-                    share -> console.note(share.describePrimary() + " has the same identity, so this host uses neither"
+                    share -> console.note(share.describeHost() + " has the same identity, so this host uses neither"
                             + " relays nor the DHT; for an identity of its own, add --state DIR"),
                     () -> dht.join(peer, privateNetwork || addresses.stream().allMatch(HostCommand::isLoopback)));
             topics.forEach(name -> Gossip.on(peer).topic(name));

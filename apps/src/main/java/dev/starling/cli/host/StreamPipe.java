@@ -77,8 +77,31 @@ public final class StreamPipe {
      * @throws StopSignal.Stopped on Ctrl-C, which resets the stream
      */
     public void run(Stream stream, InputStream in, OutputStream out) {
+        transfer(stream, in, () -> receive(stream, out));
+    }
+
+    /**
+     * Like {@link #run(Stream, InputStream, OutputStream)}, for a stream whose end is not among the host's events.
+     *
+     * @param awaitFinished blocks until the peer has all data, or throws a {@link PeerException}
+     */
+    public void run(Stream stream, InputStream in, OutputStream out, Runnable awaitFinished) {
+        transfer(stream, in, () -> {
+            receive(stream, out);
+            try {
+                if (!keepOpen) {
+                    awaitFinished.run();
+                    events.add(new Event.Closed("finished"));
+                }
+            } catch (PeerException e) {
+                events.add(new Event.Failed(e));
+            }
+        });
+    }
+
+    private void transfer(Stream stream, InputStream in, Runnable receiver) {
         Thread.ofPlatform().daemon().name("call stdin").start(() -> send(stream, in));
-        Thread.ofPlatform().daemon().name("call stdout").start(() -> receive(stream, out));
+        Thread.ofPlatform().daemon().name("call stdout").start(receiver);
         boolean received = false;
         String closeCode = null;
         try {

@@ -25,7 +25,7 @@ public enum SharedKey {
 
     private static final class Groups {
         static final String LIBP2P =
-                "chat cursors topic ping identify call perf host find provide name ipfs compute volunteer expose forward";
+                "chat cursors topic ping identify call perf host find provide name ipfs compute volunteer expose forward up";
 
         /** These commands need a Starling seed, or must not work with untrusted peers in the IPFS network. */
         static final String SEED_ONLY = "send get subscribe publish netcheck compute volunteer";

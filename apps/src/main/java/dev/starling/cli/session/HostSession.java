@@ -13,8 +13,6 @@ import dev.starling.cli.frame.TerminalText;
 import dev.starling.cli.frame.TlsFiles;
 import dev.starling.encoding.Multiaddr;
 import dev.starling.identity.Identity;
-import dev.starling.net.tunnel.Tunnels;
-import dev.starling.node.profile.SharedIdentity;
 import dev.starling.peer.Connection;
 import dev.starling.peer.Peer;
 import dev.starling.peer.PeerException;
@@ -40,13 +38,12 @@ public final class HostSession implements AutoCloseable {
     private final Shell shell;
     private final Console console;
     private final HostSettings settings;
-    private final StopSignal stop = new StopSignal();
+    private final StopSignal stop;
     private final AtomicBoolean closing = new AtomicBoolean();
     private final CommandEnvironment.@Nullable State state;
-    private final @Nullable SharedIdentity share;
+    private final @Nullable ProfileShare share;
     private final World world;
     private final Peer peer;
-    private @Nullable ServiceKeeper services;
     private Optional<NamedPeer> named = Optional.empty();
 
     private HostSession(
@@ -55,21 +52,22 @@ public final class HostSession implements AutoCloseable {
             HostSettings settings,
             TlsFiles files,
             boolean serves,
+            StopSignal stop,
             Consumer<PeerOptions> more) {
         this.shell = shell;
         this.console = console;
         this.settings = settings;
-        shell.worlds().signalsTo(stop);
+        this.stop = stop;
         state = settings.state == null ? null : shell.worlds().state(settings.state, console::note);
         share = settings.identity == null && settings.key == null && state == null
-                ? ProfileIdentity.acquire(shell, console, settings)
+                ? ProfileShare.acquire(shell, console, settings)
                 : null;
         world = openWorld(shell, console, files, serves, stop, closing);
         try {
             peer = world.peer(
                     identity(shell, settings, state, share, world), configure(console, settings, state, share, more));
-            if (share != null && share.listens()) {
-                services();
+            if (share != null) {
+                share.start(peer);
             }
         } catch (RuntimeException | Error e) {
             close();
@@ -94,7 +92,7 @@ public final class HostSession implements AutoCloseable {
             Shell shell,
             HostSettings settings,
             CommandEnvironment.@Nullable State state,
-            @Nullable SharedIdentity share,
+            @Nullable ProfileShare share,
             World world) {
         if (settings.identity != null) {
             return settings.identity;
@@ -106,7 +104,7 @@ public final class HostSession implements AutoCloseable {
             Console console,
             HostSettings settings,
             CommandEnvironment.@Nullable State state,
-            @Nullable SharedIdentity share,
+            @Nullable ProfileShare share,
             Consumer<PeerOptions> more) {
         return options -> {
             options.srp(false)
@@ -117,10 +115,7 @@ public final class HostSession implements AutoCloseable {
                 options.store(state.store());
             }
             if (share != null) {
-                options.reservesRelays(share.isPrimary());
-                if (share.isPrimary()) {
-                    Tunnels.allowManyConnections(options);
-                }
+                share.configure(options);
             }
             more.accept(options);
             WebRtcSupport.enableIfAddressed(options, settings.dialed());
@@ -130,7 +125,7 @@ public final class HostSession implements AutoCloseable {
     /** Opens a host and installs the signal handlers. */
     public static HostSession open(Shell shell, Console console, HostSettings settings, Consumer<PeerOptions> more) {
         return new HostSession(
-                shell, console, settings, new TlsFiles(null, null, settings.trust), /* serves= */ false, more);
+                shell, console, settings, new TlsFiles(null, null, settings.trust), /* serves= */ false, signals(shell), more);
     }
 
     /**
@@ -138,7 +133,20 @@ public final class HostSession implements AutoCloseable {
      */
     public static HostSession serving(
             Shell shell, Console console, HostSettings settings, TlsFiles files, Consumer<PeerOptions> more) {
-        return new HostSession(shell, console, settings, files, /* serves= */ true, more);
+        return new HostSession(shell, console, settings, files, /* serves= */ true, signals(shell), more);
+    }
+
+    /** Opens a host like {@link #serving}, for a command that has already installed the signal handlers. */
+    static HostSession within(
+            Shell shell, Console console, HostSettings settings, StopSignal stop, Consumer<PeerOptions> more) {
+        return new HostSession(
+                shell, console, settings, new TlsFiles(null, null, settings.trust), /* serves= */ true, stop, more);
+    }
+
+    private static StopSignal signals(Shell shell) {
+        StopSignal stop = new StopSignal();
+        shell.worlds().signalsTo(stop);
+        return stop;
     }
 
     /** Opens a further peer in this session's world, without the state folder. */
@@ -147,25 +155,13 @@ public final class HostSession implements AutoCloseable {
     }
 
     /** Returns this process's share in the profile's identity, if its peer has that identity. */
-    public Optional<SharedIdentity> share() {
+    public Optional<ProfileShare> share() {
         return Optional.ofNullable(share);
     }
 
     /** Returns whether the peer has the same id in the next run. */
     public boolean hasLastingIdentity() {
         return share != null || settings.key != null || state != null;
-    }
-
-    /** Returns the keeper of this process's tunnels, and starts it if necessary. */
-    public ServiceKeeper services() {
-        ServiceKeeper keeper = services;
-        if (keeper == null) {
-            keeper = new ServiceKeeper(shell, console, settings, share);
-            services = keeper;
-            keeper.serveOn(peer);
-            keeper.start(world);
-        }
-        return keeper;
     }
 
     /** Lets {@link #connect} use a ticket's addresses for that peer. */
@@ -251,15 +247,12 @@ public final class HostSession implements AutoCloseable {
     @Override
     public void close() {
         closing.set(true);
-        if (services != null) {
-            services.stop();
+        if (share != null) {
+            share.stop();
         }
         try (state;
                 share) {
             world.close();
-        }
-        if (services != null) {
-            services.flush();
         }
     }
 }

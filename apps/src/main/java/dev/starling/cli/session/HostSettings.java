@@ -34,7 +34,7 @@ public final class HostSettings {
             split = ",",
             order = 30,
             description =
-                    "Encryption protocols to offer, preferred first. Default: tls,noise for send, get, perf, expose and forward; noise,tls for all other commands.")
+                    "Encryption protocols to offer, preferred first. Default: tls,noise for send, get, perf and the tunnels; noise,tls for all other commands.")
     public List<String> security = KNOWN;
 
     @Option(
@@ -89,6 +89,24 @@ public final class HostSettings {
     public HostSettings as(IdentityUse value) {
         use = value;
         return this;
+    }
+
+    /** Returns a copy, for a further host of the same command. */
+    HostSettings copy() {
+        HostSettings copy = new HostSettings();
+        copy.security = security;
+        copy.state = state;
+        copy.key = key;
+        copy.timeout = timeout;
+        copy.trust = trust;
+        copy.identity = identity;
+        copy.use = use;
+        copy.commandName = commandName;
+        copy.bootstrap = bootstrap;
+        copy.targets = targets;
+        copy.hasListenAddress = hasListenAddress;
+        copy.hasTimeout = hasTimeout;
+        return copy;
     }
 
     IdentityUse use() {

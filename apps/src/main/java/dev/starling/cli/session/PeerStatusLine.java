@@ -28,6 +28,10 @@ public final class PeerStatusLine {
     }
 
     public String text() {
+        return json().end();
+    }
+
+    JsonLine json() {
         List<Multiaddr> addresses = Stream.concat(
                         peer.addresses().stream(),
                         Connectivity.confirmedAddresses(peer).stream()
@@ -47,8 +51,7 @@ public final class PeerStatusLine {
                 .with("natType", status.natType())
                 .with("links", status.links().size())
                 .with("connections", peer.connections(), this::connection)
-                .within("counters", counters -> status.counters().forEach(counters::with))
-                .end();
+                .within("counters", counters -> status.counters().forEach(counters::with));
     }
 
     private List<Multiaddr> withoutDoubtful(List<Multiaddr> addresses) {

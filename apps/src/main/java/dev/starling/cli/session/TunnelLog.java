@@ -1,5 +1,11 @@
 package dev.starling.cli.session;
 
+import dev.starling.node.host.TunnelNotice;
+import dev.starling.node.host.ContactNetwork;
+import dev.starling.encoding.PeerId;
+import dev.starling.util.BoundedMap;
+import java.util.Map;
+import java.util.concurrent.ConcurrentHashMap;
 import dev.starling.cli.frame.CommandFailed;
 import dev.starling.cli.frame.Console;
 import dev.starling.cli.frame.JsonLine;
@@ -22,7 +28,7 @@ import org.jspecify.annotations.Nullable;
  * Prints the events of tunnels: connections on stdout, and problems on stderr. A thread of its own writes them, so an
  * output that nobody reads does not hold up connections. This class is thread-safe.
  */
-public final class TunnelLog implements Consumer<TunnelEvent>, AutoCloseable {
+public final class TunnelLog implements Consumer<TunnelNotice>, AutoCloseable {
     private static final long WINDOW_NS = 60_000_000_000L;
     /** Any peer can cause refusals, so their number in the output is limited. */
     private static final int REFUSALS_IN_WINDOW = 30;
@@ -34,6 +40,7 @@ public final class TunnelLog implements Consumer<TunnelEvent>, AutoCloseable {
     private final Supplier<Contacts> contacts;
     private final BlockingQueue<Optional<Runnable>> queue = new LinkedBlockingQueue<>(QUEUED_MAX);
     private final AtomicLong dropped = new AtomicLong();
+    private final Map<PeerId, String> labels = new ConcurrentHashMap<>();
     private volatile boolean verbose;
     private @Nullable Thread writer;
 
@@ -41,6 +48,10 @@ public final class TunnelLog implements Consumer<TunnelEvent>, AutoCloseable {
     private final RepeatedNotes problems;
     private long windowStartNs = System.nanoTime();
     private int refusals;
+    /** The last report about each tunnel's path. All its connections wait and resume together, and one line is enough. */
+    private final Map<Tunnel, TunnelEvent.Kind> paths = BoundedMap.lru(QUEUED_MAX);
+
+    private record Tunnel(String name, PeerId peer, boolean exposed) {}
 
     /** Creates a log that prints only problems, which suits a command whose stdout has another purpose. */
     public TunnelLog(Console console, Supplier<Contacts> contacts) {
@@ -55,12 +66,24 @@ public final class TunnelLog implements Consumer<TunnelEvent>, AutoCloseable {
     }
 
     @Override
-    public void accept(TunnelEvent event) {
-        enqueue(() -> print(event));
+    public void accept(TunnelNotice event) {
+        if (!event.name().startsWith(ContactNetwork.INTERNAL_PREFIX) || event.kind() == TunnelEvent.Kind.REFUSED) {
+            enqueue(() -> print(event));
+        }
+    }
+
+    /** Sets the name of a peer for a command that does not follow the contacts. */
+    public void name(PeerId peer, String label) {
+        labels.put(peer, label);
+    }
+
+    /** Prints a result without blocking the caller. */
+    public void result(Supplier<JsonLine> line, Supplier<String> text) {
+        enqueue(() -> printResult(line, text));
     }
 
     /** Prints a note without blocking the caller. */
-    void note(String sentence) {
+    public void note(String sentence) {
         enqueue(() -> console.note(sentence));
     }
 
@@ -105,12 +128,15 @@ public final class TunnelLog implements Consumer<TunnelEvent>, AutoCloseable {
         }
     }
 
-    private void print(TunnelEvent event) {
+    private void print(TunnelNotice event) {
         if (event.kind() == TunnelEvent.Kind.REFUSED && !mayReportRefusal()) {
             return;
         }
+        if (repeatsPathReport(event)) {
+            return;
+        }
         String text = text(event);
-        boolean problem = !event.reason().isEmpty();
+        boolean problem = !event.reason().isEmpty() || event.kind() == TunnelEvent.Kind.RESUMED;
         if (event.kind() == TunnelEvent.Kind.FAILED) {
             problems.print(text);
         } else if (problem) {
@@ -118,10 +144,27 @@ public final class TunnelLog implements Consumer<TunnelEvent>, AutoCloseable {
         } else if (event.kind() == TunnelEvent.Kind.OPENED) {
             problems.flush();
         }
-        try {
-            if (verbose && (console.json() || !problem)) {
-                console.result(() -> json(event), () -> TerminalText.inline(text));
+        if (verbose && (console.json() || !problem)) {
+            printResult(() -> json(event), () -> TerminalText.inline(text));
+        }
+    }
+
+    private boolean repeatsPathReport(TunnelNotice event) {
+        Tunnel tunnel = new Tunnel(event.name(), event.peer(), event.exposed());
+        return switch (event.kind()) {
+            case WAITING, RELAYED -> paths.put(tunnel, event.kind()) == event.kind();
+            case RESUMED -> !paths.remove(tunnel, TunnelEvent.Kind.WAITING);
+            case OPENED -> {
+                paths.remove(tunnel, TunnelEvent.Kind.WAITING);
+                yield false;
             }
+            case CLOSED, FAILED, REFUSED -> false;
+        };
+    }
+
+    private void printResult(Supplier<JsonLine> line, Supplier<String> text) {
+        try {
+            console.result(line, text);
         } catch (Output.Closed | CommandFailed unwritable) {
             // Open connections are worth more than their log. Problems are still reported on stderr.
         }
@@ -146,8 +189,8 @@ public final class TunnelLog implements Consumer<TunnelEvent>, AutoCloseable {
         }
     }
 
-    private String text(TunnelEvent event) {
-        String peer = contacts.get().nameOf(event.peer()).orElse(event.peer().toString());
+    private String text(TunnelNotice event) {
+        String peer = contacts.get().nameOf(event.peer()).orElseGet(() -> labels.getOrDefault(event.peer(), event.peer().toString()));
         return event.name() + ": "
                 + switch (event.kind()) {
                     case OPENED -> "connection with " + peer + " opened";
@@ -164,7 +207,7 @@ public final class TunnelLog implements Consumer<TunnelEvent>, AutoCloseable {
                 };
     }
 
-    private static JsonLine json(TunnelEvent event) {
+    private static JsonLine json(TunnelNotice event) {
         JsonLine line = JsonLine.event("tunnel")
                 .with("state", event.kind().name().toLowerCase(Locale.ROOT))
                 .with("name", event.name())

@@ -1,5 +1,13 @@
 package dev.starling.cli.tunnel;
 
+import dev.starling.cli.address.PeerAddressConverter;
+import dev.starling.net.tunnel.Tunnels;
+import dev.starling.node.host.ForwardDeclaration;
+import dev.starling.node.profile.Contacts;
+import dev.starling.node.profile.TunnelDeclaration;
+import dev.starling.reach.Ticket;
+import java.util.ArrayList;
+import picocli.CommandLine.TypeConversionException;
 import dev.starling.cli.frame.CommandFailed;
 import dev.starling.cli.profile.Configuration;
 import dev.starling.net.disk.HomeFolder;
@@ -37,6 +45,80 @@ public final class DeclaredTunnels {
             }
         }
         return List.copyOf(tables.values());
+    }
+
+    /** Returns the {@code [expose.NAME]} tables, or throws {@link CommandFailed} with the line of an invalid value. */
+    public static List<TunnelDeclaration> exposes(Configuration configuration) {
+        return of(configuration, "expose").stream().map(DeclaredTunnels::expose).toList();
+    }
+
+    /** Returns the {@code [forward.NAME]} tables like {@link #exposes}. A contact's name need not be known yet. */
+    public static List<ForwardDeclaration> forwards(Configuration configuration) {
+        return of(configuration, "forward").stream()
+                .map(table -> new ForwardDeclaration(
+                        table.name(), peerOf(table), serviceOf(table), table.address("local")))
+                .toList();
+    }
+
+    private static String peerOf(Table table) {
+        try {
+            return table.required("peer", text -> {
+                if (Contacts.isName(text)) {
+                    return Contacts.checkedName(text);
+                }
+                return Ticket.isTicket(text)
+                        ? Ticket.parse(text).toString()
+                        : new PeerAddressConverter().convert(text).toString();
+            });
+        } catch (TypeConversionException e) {
+            throw table.invalid("peer", String.valueOf(e.getMessage()));
+        }
+    }
+
+    static String serviceOf(Table table) {
+        try {
+            return serviceName(table.text("name").orElse(table.name()));
+        } catch (PeerException e) {
+            throw table.invalid("name", String.valueOf(e.getMessage()));
+        }
+    }
+
+    /** Accepts the protocol id too, which Kubo's users know. */
+    static String serviceName(String text) {
+        String bare = text.replaceFirst("^/x/", "");
+        Tunnels.protocol(bare);
+        return bare;
+    }
+
+    static TunnelDeclaration expose(Table table) {
+        TunnelAddress server = table.address("target");
+        if (table.list("allow").isEmpty() != table.flag("public")) {
+            throw table.invalid(
+                    "allow", "set either allow = [\"PEER\"] or public = true, to say which peers may connect");
+        }
+        try {
+            return declaration(table.name(), server, table.list("allow"), table.flag("public"));
+        } catch (PeerException e) {
+            throw table.invalid("allow", String.valueOf(e.getMessage()));
+        }
+    }
+
+    static TunnelDeclaration declaration(
+            String service, TunnelAddress server, List<String> peers, boolean open) {
+        Tunnels.protocol(service);
+        if (server.path().isEmpty() && server.port() == 0) {
+            throw new PeerException(
+                    PeerException.Code.BAD_ADDRESS,
+                    "the target " + server + " has port 0; give the port on which that server listens");
+        }
+        List<String> allow = new ArrayList<>();
+        for (String peer : peers) {
+            allow.add(
+                    Contacts.isName(peer)
+                            ? Contacts.checkedName(peer)
+                            : Ticket.parse(peer).peerId().toString());
+        }
+        return new TunnelDeclaration(service, server, List.copyOf(allow), open);
     }
 
     /** One declaration. Its methods throw {@link CommandFailed} with the line of a missing or invalid value. */

@@ -1,21 +1,18 @@
 package dev.starling.cli.tunnel;
 
+import dev.starling.cli.session.ProfileSession;
+import dev.starling.cli.session.ResumeOptions;
+import dev.starling.cli.session.TunnelHostOptions;
+import dev.starling.node.profile.RunningCommand.Rank;
 import dev.starling.cli.frame.CliCommand;
 import dev.starling.cli.frame.Console;
 import dev.starling.cli.frame.ExitCode;
 import dev.starling.cli.frame.Shell;
-import dev.starling.cli.frame.TlsFiles;
-import dev.starling.cli.session.HostSession;
 import dev.starling.cli.session.HostSettings;
-import dev.starling.cli.session.PeerStatusLine;
 import dev.starling.net.tunnel.TunnelAddress;
-import dev.starling.net.tunnel.Tunnels;
 import dev.starling.node.profile.Contacts;
-import dev.starling.node.profile.IdentityUse;
 import dev.starling.node.profile.TunnelDeclaration;
 import dev.starling.peer.PeerException;
-import dev.starling.peer.PeerOptions;
-import dev.starling.reach.Ticket;
 import java.util.ArrayList;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
@@ -74,10 +71,13 @@ public final class ExposeCommand extends CliCommand {
     private boolean everyone;
 
     @Mixin
+    private final ResumeOptions resume = new ResumeOptions();
+
+    @Mixin
     private final TunnelHostOptions network = new TunnelHostOptions();
 
     @Mixin
-    private final HostSettings settings = HostSettings.forBulk().as(IdentityUse.SERVER);
+    private final HostSettings settings = HostSettings.forBulk();
 
     public ExposeCommand(Shell shell) {
         super(shell);
@@ -86,41 +86,21 @@ public final class ExposeCommand extends CliCommand {
     @Override
     public void checkValues() {
         settings.check(this);
-        for (DeclaredTunnels.Table table : DeclaredTunnels.of(configuration(), "expose")) {
-            fromTable(table);
-        }
+        DeclaredTunnels.exposes(configuration());
     }
 
     @Override
     public int run(Console console) {
         settings.check(this);
         List<TunnelDeclaration> tunnels = declarations(console);
-        TlsFiles files = new TlsFiles(null, null, settings.trust);
-        try (HostSession session =
-                HostSession.serving(shell(), console, settings, files, options -> apply(options, console))) {
-            ExposeRun run = new ExposeRun(session, network, tunnels, console);
-            run.start();
-            if (!session.hasLastingIdentity()) {
+        try (ProfileSession session = new ProfileSession(this, console, settings, network, Rank.LASTING);
+                ExposeRun run = new ExposeRun(shell(), console, settings, network, session)) {
+            run.start(tunnels, resume.timeout());
+            if (session.process().isEmpty() && !settings.hasKey() && settings.state() == null) {
                 console.note("this peer id is new in each run; to keep one, run 'starling init' once");
             }
-            run.await(peer -> shell().worlds()
-                    .serveStatus(
-                            shell().environment(),
-                            settings.state(),
-                            new PeerStatusLine("host", session.world(), peer)::text));
+            session.stop().await();
             return ExitCode.DONE;
-        }
-    }
-
-    /** While another process is reachable under this identity, this one stays away from the bootstrap peers. */
-    private void apply(PeerOptions options, Console console) {
-        ExposeRun.allowManyCallers(options);
-        network.applyListeners(options);
-        if (options.reservesRelays()) {
-            if (!network.hasListenAddress()) {
-                network.applyFreePorts(options, network.bootstrap(), console);
-            }
-            network.applyNetwork(options, network.bootstrap(), console);
         }
     }
 
@@ -136,7 +116,7 @@ public final class ExposeCommand extends CliCommand {
         }
         List<TunnelDeclaration> declared = DeclaredTunnels.of(configuration(), "expose").stream()
                 .filter(table -> name == null || table.name().equals(name))
-                .map(ExposeCommand::fromTable)
+                .map(DeclaredTunnels::expose)
                 .toList();
         if (declared.isEmpty() || !allowed.isEmpty() || everyone) {
             throw usage("missing argument TARGET: specify the server to offer, such as 127.0.0.1:22");
@@ -162,43 +142,12 @@ public final class ExposeCommand extends CliCommand {
                             : "access is denied by default: add --allow PEER, or --public to admit every peer");
         }
         try {
-            TunnelDeclaration tunnel = declaration(service, TunnelAddress.parse(server), allowed, everyone);
+            TunnelDeclaration tunnel = DeclaredTunnels.declaration(service, TunnelAddress.parse(server), allowed, everyone);
             // An unknown name on the command line is a typo, whereas one in a table may be a removed contact.
             allowed.forEach(contacts::resolve);
             return tunnel;
         } catch (PeerException e) {
             throw usage(String.valueOf(e.getMessage()));
         }
-    }
-
-    private static TunnelDeclaration fromTable(DeclaredTunnels.Table table) {
-        TunnelAddress server = table.address("target");
-        if (table.list("allow").isEmpty() != table.flag("public")) {
-            throw table.invalid(
-                    "allow", "set either allow = [\"PEER\"] or public = true, to say which peers may connect");
-        }
-        try {
-            return declaration(table.name(), server, table.list("allow"), table.flag("public"));
-        } catch (PeerException e) {
-            throw table.invalid("allow", String.valueOf(e.getMessage()));
-        }
-    }
-
-    private static TunnelDeclaration declaration(
-            String service, TunnelAddress server, List<String> peers, boolean open) {
-        Tunnels.protocol(service);
-        if (server.path().isEmpty() && server.port() == 0) {
-            throw new PeerException(
-                    PeerException.Code.BAD_ADDRESS,
-                    "the target " + server + " has port 0; give the port on which that server listens");
-        }
-        List<String> allow = new ArrayList<>();
-        for (String peer : peers) {
-            allow.add(
-                    Contacts.isName(peer)
-                            ? Contacts.checkedName(peer)
-                            : Ticket.parse(peer).peerId().toString());
-        }
-        return new TunnelDeclaration(service, server, List.copyOf(allow), open);
     }
 }

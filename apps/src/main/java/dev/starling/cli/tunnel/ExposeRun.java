@@ -3,220 +3,146 @@ package dev.starling.cli.tunnel;
 import dev.starling.cli.frame.CommandEnvironment;
 import dev.starling.cli.frame.CommandFailed;
 import dev.starling.cli.frame.Console;
-import dev.starling.cli.frame.JsonLine;
+import dev.starling.cli.frame.Shell;
 import dev.starling.cli.frame.TerminalText;
-import dev.starling.cli.session.DhtMode;
-import dev.starling.cli.session.HostSession;
+import dev.starling.cli.session.HostSettings;
+import dev.starling.cli.session.HostStatusServer;
+import dev.starling.cli.session.ListeningHost;
+import dev.starling.cli.session.ProfileSession;
+import dev.starling.cli.session.ReachabilityReport;
+import dev.starling.cli.session.TunnelHostOptions;
 import dev.starling.encoding.Multiaddr;
-import dev.starling.encoding.MultiaddrProtocol;
-import dev.starling.netcheck.AddressScope;
 import dev.starling.node.profile.RunningCommand;
-import dev.starling.node.profile.SharedIdentity;
 import dev.starling.node.profile.TunnelDeclaration;
-import dev.starling.peer.Peer;
-import dev.starling.peer.PeerOptions;
-import dev.starling.peer.bootstrap.BootstrapStatus;
+import dev.starling.peer.PeerException;
 import dev.starling.reach.Ticket;
-import dev.starling.relay.RelayStatus;
-import dev.starling.swarm.SwarmConfig;
 import java.time.Duration;
+import java.util.ArrayList;
 import java.util.List;
-import java.util.Map;
 import java.util.Optional;
-import java.util.function.Function;
 import java.util.stream.Collectors;
-import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
 
-/** One run of {@code expose}. It reports whether the peer can be reached, and takes over when the primary process ends. */
-final class ExposeRun {
-    private static final Duration POLL_INTERVAL = Duration.ofMillis(200);
-    private static final Duration HAND_OVER_WAIT = Duration.ofSeconds(5);
-    private static final Duration REACHABLE_WITHIN = Duration.ofSeconds(5);
-    private static final Duration REACHABLE_BY_DHT_WITHIN = Duration.ofSeconds(30);
-    private static final Duration CHECK_INTERVAL = Duration.ofSeconds(1);
-    private static final int PEERS = 512;
-    private static final int CONNECTIONS_OF_PEER = 64;
-
-    private final HostSession session;
-    private final TunnelHostOptions network;
-    private final List<TunnelDeclaration> tunnels;
+/** One run of {@code expose}. It reports which process answers for its tunnels, and whether the peer can be reached. */
+final class ExposeRun implements ProfileSession.Listener, AutoCloseable {
+    private final Shell shell;
     private final Console console;
+    private final HostSettings settings;
+    private final TunnelHostOptions network;
+    private final ProfileSession session;
 
-    ExposeRun(HostSession session, TunnelHostOptions network, List<TunnelDeclaration> tunnels, Console console) {
-        this.session = session;
-        this.network = network;
-        this.tunnels = tunnels;
+    /** The reports that wait for the event {@code listening}, which is the first line, or null after it. */
+    private @Nullable List<Runnable> deferred = new ArrayList<>();
+
+    private Optional<RunningCommand> delegate = Optional.empty();
+    private boolean hosting;
+    private CommandEnvironment.StatusRegistration status = () -> {};
+
+    ExposeRun(Shell shell, Console console, HostSettings settings, TunnelHostOptions network, ProfileSession session) {
+        this.shell = shell;
         this.console = console;
-    }
-
-    /** Each {@code forward --stdio} is a connection of its own, and tools such as Ansible start dozens at once. */
-    static void allowManyCallers(PeerOptions options) {
-        SwarmConfig many = SwarmConfig.ofMany(PEERS);
-        options.swarm(before -> many.connections(many.connections().perPeerMax(CONNECTIONS_OF_PEER)));
-    }
-
-    private Optional<SharedIdentity> secondary() {
-        return session.share().filter(share -> !share.isPrimary());
+        this.settings = settings;
+        this.network = network;
+        this.session = session;
     }
 
     /** Starts the tunnels and prints the {@code listening} event. */
-    void start() {
-        session.share().ifPresent(this::requireUnusedNames);
-        session.services().expose(tunnels);
-        List<Multiaddr> addresses = session.peer().addresses();
-        Optional<SharedIdentity> share = secondary();
-        if (share.isPresent()) {
-            Optional<RunningCommand> primary = awaitHandOver(share.get());
-            addresses =
-                    addresses.isEmpty() && primary.isPresent() ? primary.get().addresses() : addresses;
-            console.note(share.get().describePrimary() + " has the same identity and answers for this one; when it"
-                    + " ends, open connections break and this process takes over");
-        } else {
-            joinDht(session.peer());
-        }
-        print(addresses);
-    }
-
-    private void requireUnusedNames(SharedIdentity share) {
-        for (RunningCommand other : share.siblings()) {
-            for (TunnelDeclaration theirs : other.tunnels()) {
-                if (tunnels.stream().anyMatch(own -> own.name().equals(theirs.name()))) {
-                    throw new CommandFailed(other.command() + " already exposes a service named " + theirs.name()
-                            + "; end it, or choose another --name");
-                }
+    void start(List<TunnelDeclaration> tunnels, Optional<Duration> resumeTimeout) {
+        session.listen(this);
+        for (TunnelDeclaration tunnel : tunnels) {
+            try {
+                session.offer(host -> host.expose(tunnel, resumeTimeout, session.log()));
+            } catch (PeerException e) {
+                throw e.code() == PeerException.Code.UNSUPPORTED ? nameInUse(tunnel, e) : e;
             }
         }
+        print(tunnels);
+        session.log().beVerbose();
+        releaseReports();
     }
 
-    private Optional<RunningCommand> awaitHandOver(SharedIdentity share) {
-        List<String> names = tunnels.stream().map(TunnelDeclaration::name).toList();
-        Duration end = session.world().elapsed().plus(HAND_OVER_WAIT);
-        while (true) {
-            Optional<RunningCommand> primary = share.siblings().stream()
-                    .filter(other -> other.primary() && other.serving().containsAll(names))
-                    .findFirst();
-            if (primary.isPresent() || session.world().elapsed().compareTo(end) >= 0) {
-                return primary;
-            }
-            pause();
-        }
+    private synchronized RuntimeException nameInUse(TunnelDeclaration tunnel, PeerException cause) {
+        return delegate.<RuntimeException>map(host -> new CommandFailed(host.command()
+                        + " already exposes a service named " + tunnel.name()
+                        + ", for itself or for another command; end that service, or choose another --name"))
+                .orElse(cause);
     }
 
-    private void pause() {
-        session.stop().within(POLL_INTERVAL);
-        session.stop().check();
-    }
-
-    /** Other peers find this one at the DHT nodes that are closest to its id. */
-    private void joinDht(Peer peer) {
-        if (!network.bootstrap().isEmpty()) {
-            DhtMode.CLIENT.join(peer, network.isPrivate(network.bootstrap()));
-        }
-    }
-
-    private void print(List<Multiaddr> addresses) {
-        String id = session.peer().peerId().toString();
-        List<Multiaddr> hints = network.bootstrap().isEmpty() || network.hasListenAddress() ? addresses : List.of();
-        String ticket =
-                Ticket.of(session.peer().peerId(), hints, network.bootstrap()).toString();
-        String first = tunnels.getFirst().name();
+    private void print(List<TunnelDeclaration> tunnels) {
+        Optional<ListeningHost> own = session.ownHosts().stream().findFirst();
+        List<Multiaddr> addresses = own.map(host -> host.peer().addresses()).orElseGet(this::addressesOfDelegate);
+        Ticket ticket = own.map(ListeningHost::ticket)
+                .orElseGet(() -> Ticket.of(
+                        session.peerId(), network.bootstrap().isEmpty() ? addresses : List.of(), network.bootstrap()));
         console.result(
-                () -> JsonLine.event("listening")
-                        .with("peerId", id)
-                        .with("addrs", texts(addresses))
-                        .with("ticket", ticket)
-                        .with(
-                                "services",
-                                tunnels.stream().map(TunnelDeclaration::name).toList()),
-                () -> tunnels.stream().map(this::describe).collect(Collectors.joining("\n"))
+                () -> TunnelLines.listening(
+                        ticket,
+                        addresses,
+                        tunnels.stream().map(TunnelDeclaration::name).toList()),
+                () -> tunnels.stream()
+                                .map(tunnel -> TunnelLines.exposed(tunnel, console.paint()))
+                                .collect(Collectors.joining("\n"))
                         + "\non the other machine, with a contact's name or with this ticket:\n  starling forward "
-                        + ticket + " " + TerminalText.word(first) + " --local 127.0.0.1:0\n"
+                        + ticket + " " + TerminalText.word(tunnels.getFirst().name()) + " --local 127.0.0.1:0\n"
                         + console.paint().faint("(press Ctrl-C to stop)"));
-        if (network.bootstrap().isEmpty()
-                && addresses.stream().allMatch(address -> AddressScope.of(address) == AddressScope.THIS_MACHINE)) {
-            console.note(
-                    "only this machine can connect; for others, run 'starling init', or add --bootstrap or --listen");
+        TunnelLines.isolation(network.bootstrap(), addresses).ifPresent(console::note);
+    }
+
+    private synchronized List<Multiaddr> addressesOfDelegate() {
+        return delegate.map(RunningCommand::addresses).orElse(List.of());
+    }
+
+    private synchronized void releaseReports() {
+        List<Runnable> reports = deferred;
+        deferred = null;
+        if (reports != null) {
+            reports.forEach(Runnable::run);
         }
     }
 
-    private String describe(TunnelDeclaration tunnel) {
-        return console.paint().strong(TerminalText.inline(tunnel.target() + " is exposed as " + tunnel.name())) + " to "
-                + (tunnel.everyone() ? "every peer" : String.join(", ", tunnel.allowed()));
-    }
-
-    private static List<String> texts(List<Multiaddr> addresses) {
-        return addresses.stream().map(Multiaddr::toString).toList();
-    }
-
-    /**
-     * Blocks until the command is stopped.
-     *
-     * @param showStatus lets {@code starling status} describe a peer until the result is closed
-     */
-    void await(Function<Peer, CommandEnvironment.StatusRegistration> showStatus) {
-        Optional<SharedIdentity> share = secondary();
-        while (share.isPresent() && !share.get().claimPrimary()) {
-            pause();
-        }
-        Peer peer = share.isPresent() ? takeOver() : session.peer();
-        CommandEnvironment.StatusRegistration status = showStatus.apply(peer);
-        try (status) {
-            if (!network.bootstrap().isEmpty()) {
-                reportReachability(peer);
-            }
-            session.stop().await();
+    private void report(Runnable report) {
+        if (deferred == null) {
+            report.run();
+        } else {
+            deferred.add(report);
         }
     }
 
-    private Peer takeOver() {
-        Peer peer = session.addPeer(session.peer().identity(), options -> {
-            allowManyCallers(options);
-            network.applyFreePorts(options, network.bootstrap(), console);
-            network.applyNetwork(options, network.bootstrap(), console);
-        });
-        session.services().serveOn(peer);
-        joinDht(peer);
-        console.note("the other process has ended, so this one now answers for this identity");
-        return peer;
+    @Override
+    public synchronized void hosting(ListeningHost host) {
+        if (delegate.isPresent()) {
+            session.log().note("the other process has ended, so this one now answers for this identity");
+        }
+        delegate = Optional.empty();
+        hosting = true;
+        status.close();
+        status = HostStatusServer.start(shell, settings, session, "host", host, session::survey);
+        report(() -> ReachabilityReport.start(host, network.bootstrap(), session.log()));
     }
 
-    /** Reports each time that other networks gain or lose the means to reach this peer, until the command is stopped. */
-    private void reportReachability(Peer peer) {
-        boolean lookup = network.bootstrap().stream().anyMatch(address -> address.has(MultiaddrProtocol.DNSADDR));
-        long refusalsBefore = 0;
-        while (true) {
-            Duration quietUntil = session.world().elapsed().plus(lookup ? REACHABLE_BY_DHT_WITHIN : REACHABLE_WITHIN);
-            boolean reported = false;
-            while (!session.await("reachability", () -> peer.awaitReachable(CHECK_INTERVAL))) {
-                if (!reported && session.world().elapsed().compareTo(quietUntil) >= 0) {
-                    console.note("other networks cannot reach this peer, because "
-                            + obstacle(peer, refusals(peer) > refusalsBefore) + "; retrying periodically");
-                    reported = true;
-                }
-            }
-            console.result(
-                    () -> JsonLine.event("reached").with("addrs", texts(peer.addresses())),
-                    () -> "other peers can now reach this one");
-            refusalsBefore = refusals(peer);
-            while (session.await("reachability", () -> peer.awaitReachable(CHECK_INTERVAL))) {
-                session.stop().within(CHECK_INTERVAL);
-                session.stop().check();
-            }
+    @Override
+    public synchronized void delegated(RunningCommand host) {
+        String note = hosting
+                ? " has taken over this identity and answers for this command from now on"
+                : " has the same identity and answers for this one; when it ends, open connections break and this process"
+                        + " takes over";
+        session.log().note(host.command() + note);
+        delegate = Optional.of(host);
+        hosting = false;
+        status.close();
+        status = () -> {};
+    }
+
+    /** Behind another {@code expose}, this event has always meant that this process has taken over. */
+    @Override
+    public synchronized void reached(RunningCommand host, List<String> addresses) {
+        if (host.rank() == RunningCommand.Rank.UP && !network.bootstrap().isEmpty()) {
+            report(() -> ReachabilityReport.print(session.log(), addresses));
         }
     }
 
-    private static long refusals(Peer peer) {
-        Map<String, Long> counters = peer.status().counters();
-        return Stream.of(RelayStatus.PERMISSION_DENIED, RelayStatus.RESERVATION_REFUSED)
-                .mapToLong(status -> counters.getOrDefault("host.relay-" + status.code(), 0L))
-                .sum();
-    }
-
-    private String obstacle(Peer peer, boolean refused) {
-        String nodes = String.join(", ", texts(network.bootstrap()));
-        if (refused) {
-            return "the relay at " + nodes + " refuses it (ask its operator to allow " + peer.peerId() + ")";
-        }
-        return BootstrapStatus.problemOf(peer).orElse("no relay was found through " + nodes);
+    @Override
+    public synchronized void close() {
+        status.close();
     }
 }

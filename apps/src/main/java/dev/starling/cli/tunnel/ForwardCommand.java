@@ -1,13 +1,15 @@
 package dev.starling.cli.tunnel;
 
+import dev.starling.cli.session.ProfileSession;
+import dev.starling.cli.session.ResumeOptions;
+import dev.starling.cli.session.TunnelHostOptions;
+import dev.starling.node.profile.RunningCommand.Rank;
 import dev.starling.cli.address.NamedPeer;
 import dev.starling.cli.frame.CliCommand;
 import dev.starling.cli.frame.Console;
 import dev.starling.cli.frame.Shell;
 import dev.starling.cli.session.HostSettings;
 import dev.starling.net.tunnel.TunnelAddress;
-import dev.starling.net.tunnel.Tunnels;
-import dev.starling.node.profile.IdentityUse;
 import dev.starling.peer.PeerException;
 import java.util.List;
 import java.util.Optional;
@@ -74,10 +76,13 @@ public final class ForwardCommand extends CliCommand {
     private boolean keepOpen;
 
     @Mixin
+    private final ResumeOptions resume = new ResumeOptions();
+
+    @Mixin
     private final TunnelHostOptions network = new TunnelHostOptions();
 
     @Mixin
-    private final HostSettings settings = HostSettings.forBulk().as(IdentityUse.AUTHENTICATED_CLIENT);
+    private final HostSettings settings = HostSettings.forBulk();
 
     public ForwardCommand(Shell shell) {
         super(shell);
@@ -93,19 +98,24 @@ public final class ForwardCommand extends CliCommand {
     public int run(Console console) {
         settings.check(this);
         List<Route> routes = peer == null ? declared() : List.of(fromArguments(named(peer)));
-        for (Route route : routes) {
-            NamedPeer to = route.peer();
-            if (to.needsLookup()
-                    && !to.hasHints()
-                    && network.bootstrap().isEmpty()
-                    && !network.usesMdns()
-                    && settings.state() == null) {
-                throw usage("cannot locate " + to.label() + ": specify its ticket or address, add --bootstrap with the"
-                        + " seed that it uses, or run 'starling init'");
-            }
-        }
-        try (ForwardRun run = new ForwardRun(this, console, settings, network, routes)) {
+        try (ProfileSession session = new ProfileSession(this, console, settings, network, Rank.CLIENT)) {
+            routes.forEach(route -> requireLocatable(route.peer(), session));
+            ForwardRun run = new ForwardRun(shell(), console, session, routes, resume.timeout());
             return stdio ? run.pipe(keepOpen) : run.listen();
+        }
+    }
+
+    private void requireLocatable(NamedPeer to, ProfileSession session) {
+        if (to.needsLookup()
+                && !to.hasHints()
+                && network.bootstrap().isEmpty()
+                && !network.usesMdns()
+                && settings.state() == null
+                && session.process()
+                        .flatMap(process -> process.findUp(/* anyNetwork= */ true))
+                        .isEmpty()) {
+            throw usage("cannot locate " + to.label() + ": specify its ticket or address, add --bootstrap with the"
+                    + " seed that it uses, or run 'starling init'");
         }
     }
 
@@ -139,17 +149,10 @@ public final class ForwardCommand extends CliCommand {
         }
         try {
             return new Route(
-                    to, serviceName(service), Optional.ofNullable(local).map(TunnelAddress::parse));
+                    to, DeclaredTunnels.serviceName(service), Optional.ofNullable(local).map(TunnelAddress::parse));
         } catch (PeerException e) {
             throw usage(String.valueOf(e.getMessage()));
         }
-    }
-
-    /** Accepts the protocol id too, which Kubo's users know. */
-    private static String serviceName(String text) {
-        String bare = text.replaceFirst("^/x/", "");
-        Tunnels.protocol(bare);
-        return bare;
     }
 
     private List<Route> declared() {
@@ -164,12 +167,10 @@ public final class ForwardCommand extends CliCommand {
         try {
             return new Route(
                     table.required("peer", converter()::convert),
-                    serviceName(table.text("name").orElse(table.name())),
+                    DeclaredTunnels.serviceOf(table),
                     Optional.of(table.address("local")));
         } catch (TypeConversionException e) {
             throw table.invalid("peer", String.valueOf(e.getMessage()));
-        } catch (PeerException e) {
-            throw table.invalid("name", String.valueOf(e.getMessage()));
         }
     }
 }

@@ -101,6 +101,14 @@ public final class Connectivity {
                 .orElse(List.of());
     }
 
+    /**
+     * Makes a running peer give up its relay reservations for good, so that another host with the same identity can receive the relayed
+     * calls. Open connections stay, and the peer can still dial through relays.
+     */
+    public static void stopReservingRelays(Peer peer) {
+        ProtocolHost.of(peer).findProtocol(RelayClient.class).ifPresent(RelayClient::stopReserving);
+    }
+
     /** Returns the STUN endpoints that the peer's connected relays have reported. */
     public static List<Endpoint> stunServers(Peer peer) {
         return ProtocolHost.of(peer)

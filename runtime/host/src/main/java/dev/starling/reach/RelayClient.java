@@ -11,6 +11,7 @@ import dev.starling.peer.link.LinkAcceptor;
 import dev.starling.peer.link.LinkLoop;
 import dev.starling.peer.link.Listening;
 import dev.starling.peer.link.Transport;
+import dev.starling.peer.listen.ProtocolWithdrawal;
 import dev.starling.peer.protocol.CircuitQuota;
 import dev.starling.peer.protocol.HostConnection;
 import dev.starling.peer.protocol.HostProtocol;
@@ -68,7 +69,7 @@ public final class RelayClient implements HostProtocol, Transport {
 
     private final RelayAssistedPunch assistedPunch;
 
-    private final boolean reserves;
+    private volatile boolean reserves;
 
     /**
      * Creates the client for one host.
@@ -88,6 +89,15 @@ public final class RelayClient implements HostProtocol, Transport {
     /** Re-evaluates the reservations after a reachability change. Runs on the host's event loop. */
     void reachabilityChanged() {
         updateReservations();
+    }
+
+    /** Ends the reservations for good. Without the stop protocol, a relay prefers another host that has the same id. */
+    void stopReserving() {
+        reserves = false;
+        if (host() instanceof ProtocolWithdrawal protocols) {
+            protocols.withdraw(RelayCodec.STOP.protocol());
+        }
+        host().eventLoop().execute(this::end);
     }
 
     private ProtocolHost host() {

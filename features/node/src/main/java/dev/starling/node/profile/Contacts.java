@@ -68,6 +68,13 @@ public final class Contacts {
         }
     }
 
+    /** Returns contacts that come from no file. */
+    public static Contacts of(Map<String, Ticket> byName) {
+        SortedMap<String, Ticket> all = new TreeMap<>();
+        byName.forEach((name, ticket) -> all.put(checkedName(name), ticket));
+        return new Contacts(all, Map.of());
+    }
+
     private static Contacts of(TomlFile file) {
         SortedMap<String, Ticket> all = new TreeMap<>();
         Map<String, String> damaged = new LinkedHashMap<>();

@@ -1,5 +1,6 @@
 package dev.starling.node.profile;
 
+import java.util.Optional;
 import java.io.IOException;
 import java.nio.file.AccessDeniedException;
 import java.nio.file.Files;
@@ -35,6 +36,16 @@ public final class ProfileFiles {
             }
             // Service accounts may have HOME=/dev/null.
             return !(e instanceof NoSuchFileException) && Files.isDirectory(visible);
+        }
+    }
+
+    /** Returns a text that changes with the file, or empty if it is missing. This needs no file descriptor, so it works during a shortage. */
+    public static Optional<String> version(Path file) {
+        try {
+            BasicFileAttributes attributes = Files.readAttributes(file, BasicFileAttributes.class);
+            return Optional.of(attributes.fileKey() + " " + attributes.lastModifiedTime() + " " + attributes.size());
+        } catch (IOException missingOrUnknown) {
+            return Optional.empty();
         }
     }
 

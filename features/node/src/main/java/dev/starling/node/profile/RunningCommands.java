@@ -11,30 +11,30 @@ import java.nio.file.NoSuchFileException;
 import java.nio.file.Path;
 import java.nio.file.StandardCopyOption;
 import java.time.Duration;
-import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.TreeMap;
-import java.util.UUID;
+import java.util.concurrent.ThreadLocalRandom;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The folder through which a user's processes share one identity. Each listening process keeps a {@link RunningCommand}
- * there, beside a lock that proves that it is alive. Exclusive roles are locks too. An instance is thread-safe, and
+ * The folder through which a user's processes share one identity. Each process keeps a {@link RunningCommand} and its
+ * control socket there, beside a lock that proves that it is alive. Exclusive roles are locks too. An instance is thread-safe, and
  * closing it gives up its record and its roles.
  */
 public final class RunningCommands implements AutoCloseable {
     private static final String RECORD = ".record";
     private static final String ALIVE = ".alive";
+    private static final String SOCKET = ".sock";
     private static final String NEXT = ".new";
 
     /** A process creates its lock file a moment before it holds the lock. */
     private static final Duration LOCKED_WITHIN = Duration.ofMinutes(1);
 
     private final Path folder;
-    private final List<LockFile> locks = new ArrayList<>();
+    private final Map<String, LockFile> locks = new HashMap<>();
     private final Map<String, LockFile.Probe> probes = new HashMap<>();
     private final Map<String, RunningCommand> records = new TreeMap<>();
     private @Nullable String ownName;
@@ -52,8 +52,37 @@ public final class RunningCommands implements AutoCloseable {
         }
         UserFolders.create(folder);
         Optional<LockFile> lock = LockFile.tryLock(folder.resolve(role + ".lock"));
-        lock.ifPresent(locks::add);
+        lock.ifPresent(held -> locks.put(role, held));
         return lock.isPresent();
+    }
+
+    /** Gives up a role. */
+    public synchronized void release(String role) {
+        LockFile lock = locks.remove(role);
+        if (lock != null) {
+            lock.close();
+        }
+    }
+
+    /** Returns the path for this process's control socket. No process uses it again, so an abandoned socket is never in the way. */
+    public synchronized Path ownSocket() {
+        return folder.resolve(ownName() + SOCKET);
+    }
+
+    /** Returns the control socket of another process, if it has one. */
+    public Optional<Path> socketOf(RunningCommand other) {
+        return other.socket().isEmpty() ? Optional.empty() : Optional.of(folder.resolve(other.socket()));
+    }
+
+    private String ownName() {
+        if (ownName == null) {
+            UserFolders.create(folder);
+            String name = Long.toHexString(ThreadLocalRandom.current().nextLong()) + "-"
+                    + ProcessHandle.current().pid();
+            locks.put(ALIVE, LockFile.lock(folder.resolve(name + ALIVE)));
+            ownName = name;
+        }
+        return ownName;
     }
 
     /** Returns the records of the other live processes, and removes those of dead ones. After an I/O error, a live process keeps its last record. */
@@ -96,7 +125,7 @@ public final class RunningCommands implements AutoCloseable {
         } catch (NoSuchFileException | IllegalArgumentException | PeerException endedOrOfAnotherRelease) {
             records.remove(name);
         } catch (IOException temporary) {
-            // The last record stays, because the tunnels of a process do not change while it runs.
+            // The last record stays, and the next call reads it again.
         }
     }
 
@@ -105,13 +134,7 @@ public final class RunningCommands implements AutoCloseable {
         if (closed || record.equals(published)) {
             return;
         }
-        String name = ownName;
-        if (name == null) {
-            UserFolders.create(folder);
-            name = UUID.randomUUID().toString();
-            locks.add(LockFile.lock(folder.resolve(name + ALIVE)));
-            ownName = name;
-        }
+        String name = ownName();
         try {
             Path next = Files.writeString(folder.resolve(name + NEXT), record.encode());
             Files.move(next, folder.resolve(name + RECORD), StandardCopyOption.ATOMIC_MOVE);
@@ -125,6 +148,7 @@ public final class RunningCommands implements AutoCloseable {
     private void delete(String name) {
         try {
             Files.deleteIfExists(folder.resolve(name + NEXT));
+            Files.deleteIfExists(folder.resolve(name + SOCKET));
             Files.deleteIfExists(folder.resolve(name + RECORD));
             Files.deleteIfExists(folder.resolve(name + ALIVE));
         } catch (IOException e) {
@@ -135,7 +159,7 @@ public final class RunningCommands implements AutoCloseable {
     @Override
     public synchronized void close() {
         closed = true;
-        locks.forEach(LockFile::close);
+        locks.values().forEach(LockFile::close);
         probes.values().forEach(LockFile.Probe::close);
         probes.clear();
         records.clear();

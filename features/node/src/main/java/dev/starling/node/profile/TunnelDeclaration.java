@@ -1,10 +1,10 @@
 package dev.starling.node.profile;
 
+import java.util.stream.Stream;
 import dev.starling.encoding.PeerId;
 import dev.starling.net.tunnel.TunnelAddress;
 import dev.starling.reach.Ticket;
 import java.util.List;
-import java.util.Optional;
 import java.util.Set;
 import java.util.function.Predicate;
 import java.util.stream.Collectors;
@@ -16,15 +16,27 @@ import java.util.stream.Collectors;
  * @param everyone whether every peer may connect
  */
 public record TunnelDeclaration(String name, TunnelAddress target, List<String> allowed, boolean everyone) {
+    /** The entry of an allow-list that admits every contact. */
+    public static final String ANY_CONTACT = "*";
+
     /** Returns the rule for access. A name that is no longer a contact allows nobody. */
     public Predicate<PeerId> rule(Contacts contacts) {
-        if (everyone) {
-            return any -> true;
-        }
+        return everyone ? any -> true : rule(allowed, contacts);
+    }
+
+    /** Returns the rule of an allow-list. */
+    public static Predicate<PeerId> rule(List<String> allowed, Contacts contacts) {
         Set<PeerId> ids = allowed.stream()
-                .flatMap(one -> (Contacts.isName(one) ? contacts.named(one) : Optional.of(Ticket.parse(one))).stream())
+                .flatMap(one -> peersOf(one, contacts))
                 .map(Ticket::peerId)
                 .collect(Collectors.toUnmodifiableSet());
         return ids::contains;
+    }
+
+    private static Stream<Ticket> peersOf(String entry, Contacts contacts) {
+        if (entry.equals(ANY_CONTACT)) {
+            return contacts.all().values().stream();
+        }
+        return Contacts.isName(entry) ? contacts.named(entry).stream() : Stream.of(Ticket.parse(entry));
     }
 }

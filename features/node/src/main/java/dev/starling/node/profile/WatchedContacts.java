@@ -2,9 +2,7 @@ package dev.starling.node.profile;
 
 import dev.starling.peer.PeerException;
 import java.io.IOException;
-import java.nio.file.Files;
 import java.nio.file.Path;
-import java.nio.file.attribute.BasicFileAttributes;
 import java.time.Duration;
 import java.util.List;
 import java.util.Map;
@@ -51,8 +49,8 @@ public final class WatchedContacts {
     }
 
     /** Returns the contacts that the file has now. */
-    public Contacts current() {
-        String now = file.flatMap(WatchedContacts::version).orElse(null);
+    public synchronized Contacts current() {
+        String now = file.flatMap(ProfileFiles::version).orElse(null);
         if (now != null && now.equals(version)) {
             return last;
         }
@@ -77,15 +75,5 @@ public final class WatchedContacts {
             notes.accept("the contacts have been read again, and all of them apply");
         }
         reported = problems;
-    }
-
-    /** This needs no file descriptor, so a shortage of them does not affect unchanged contacts. */
-    private static Optional<String> version(Path file) {
-        try {
-            BasicFileAttributes attributes = Files.readAttributes(file, BasicFileAttributes.class);
-            return Optional.of(attributes.fileKey() + " " + attributes.lastModifiedTime() + " " + attributes.size());
-        } catch (IOException missingOrUnknown) {
-            return Optional.empty();
-        }
     }
 }

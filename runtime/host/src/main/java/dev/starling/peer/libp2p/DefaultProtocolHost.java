@@ -29,6 +29,7 @@ import dev.starling.peer.link.TextLink;
 import dev.starling.peer.names.NameService;
 import dev.starling.peer.names.RepeatedLookup;
 import dev.starling.peer.observe.PeerObservers;
+import dev.starling.peer.listen.ProtocolWithdrawal;
 import dev.starling.peer.protocol.DatagramDoor;
 import dev.starling.peer.protocol.HostConnection;
 import dev.starling.peer.protocol.HostProtocol;
@@ -61,7 +62,7 @@ record DefaultProtocolHost(
                 NameService,
                 HandlerFailures,
                 HeapBudgets.Source,
-                PeerObservers.Source {
+                PeerObservers.Source, ProtocolWithdrawal {
     @Override
     public PeerObservers observers() {
         return host.observers();
@@ -105,6 +106,11 @@ record DefaultProtocolHost(
     @Override
     public Subscription add(HostProtocol protocol) {
         return host.add(protocol);
+    }
+
+    @Override
+    public void withdraw(String protocolId) {
+        host.withdraw(protocolId);
     }
 
     @Deprecated

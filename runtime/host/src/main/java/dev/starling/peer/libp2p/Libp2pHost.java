@@ -301,6 +301,13 @@ public final class Libp2pHost implements AutoCloseable {
         });
     }
 
+    void withdraw(String protocolId) {
+        InboundStreamHandler handler = protocols.service(protocolId);
+        if (handler != null && protocols.remove(protocolId, handler)) {
+            protocolsChanged();
+        }
+    }
+
     private static Subscription closing(Runnable action) {
         return new Subscription() {
             @Override

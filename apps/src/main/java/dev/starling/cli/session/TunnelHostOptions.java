@@ -1,9 +1,7 @@
-package dev.starling.cli.tunnel;
+package dev.starling.cli.session;
 
 import dev.starling.cli.address.StreamAddressConverter;
 import dev.starling.cli.frame.Console;
-import dev.starling.cli.session.HostSettings;
-import dev.starling.cli.session.RouterOptions;
 import dev.starling.encoding.Multiaddr;
 import dev.starling.net.tunnel.Tunnels;
 import dev.starling.netcheck.AddressScope;
@@ -13,8 +11,8 @@ import java.util.List;
 import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
 
-/** The network options of {@code expose} and {@code forward}. */
-final class TunnelHostOptions {
+/** The network options of {@code expose}, {@code forward} and {@code up}. */
+public final class TunnelHostOptions {
     private static final int SEND_BUFFER_BYTES = 1 << 20;
 
     @Option(
@@ -50,13 +48,20 @@ final class TunnelHostOptions {
     @Mixin
     private final RouterOptions router = new RouterOptions();
 
-    TunnelHostOptions() {}
+    public TunnelHostOptions() {}
 
-    List<Multiaddr> bootstrap() {
+    /** Returns the options of a command that has only bootstrap peers. */
+    static TunnelHostOptions of(List<Multiaddr> bootstrap) {
+        TunnelHostOptions options = new TunnelHostOptions();
+        options.bootstrap = bootstrap;
+        return options;
+    }
+
+    public List<Multiaddr> bootstrap() {
         return bootstrap;
     }
 
-    boolean usesMdns() {
+    public boolean usesMdns() {
         return mdns;
     }
 

@@ -1,0 +1,133 @@
+package dev.starling.cli.session;
+
+import dev.starling.cli.frame.Console;
+import dev.starling.cli.frame.JsonLine;
+import dev.starling.cli.frame.Shell;
+import dev.starling.node.host.HostStatus;
+import dev.starling.node.host.ProfileHost;
+import dev.starling.node.host.ProfileProcess;
+import dev.starling.node.host.TunnelNotice;
+import dev.starling.node.profile.Contacts;
+import dev.starling.node.profile.WatchedContacts;
+import dev.starling.peer.Peer;
+import dev.starling.peer.PeerException;
+import java.util.List;
+import java.util.concurrent.CopyOnWriteArrayList;
+import java.util.concurrent.CountDownLatch;
+import java.util.concurrent.TimeUnit;
+import java.util.function.Consumer;
+import org.jspecify.annotations.Nullable;
+
+/** Keeps the peers of a process in step with the profile: it applies changed contacts, and publishes their addresses. This class is thread-safe. */
+final class HostKeeper {
+    private record Kept(ProfileHost host, boolean listens) {}
+
+    private final WatchedContacts contacts;
+    private final TunnelLog log;
+    private final boolean fixedAddresses;
+    private final List<Kept> hosts = new CopyOnWriteArrayList<>();
+    private final CountDownLatch stopped = new CountDownLatch(1);
+    private @Nullable ProfileProcess process;
+    private boolean started;
+    private String lastProblem = "";
+
+    /** @param fixedAddresses whether the user chose the listen addresses */
+    HostKeeper(Shell shell, Console console, boolean fixedAddresses) {
+        this.fixedAddresses = fixedAddresses;
+        contacts = new WatchedContacts(shell.environment(), this::note);
+        log = new TunnelLog(console, contacts::last);
+    }
+
+    /** A blocked stderr must not delay the removal of a contact. */
+    void note(String sentence) {
+        log.note(sentence);
+    }
+
+    TunnelLog log() {
+        return log;
+    }
+
+    Contacts contacts() {
+        return contacts.current();
+    }
+
+    /**
+     * Starts keeping a peer.
+     *
+     * @param listens whether it has the profile's identity and accepts connections
+     * @param publisher receives the addresses, or null if the process is not part of a profile
+     */
+    synchronized ProfileHost add(
+            Peer peer, boolean listens, @Nullable ProfileProcess publisher, Consumer<TunnelNotice> notices) {
+        ProfileHost host = new ProfileHost(peer, contacts::current, notices);
+        hosts.add(new Kept(host, listens));
+        process = publisher;
+        refresh();
+        if (listens && !started) {
+            started = true;
+            Thread.ofVirtual().name("profile").start(this::run);
+        }
+        return host;
+    }
+
+    void remove(ProfileHost host) {
+        hosts.removeIf(kept -> kept.host().equals(host));
+    }
+
+    /** Returns the state of each peer's contacts and tunnels. */
+    List<HostStatus> survey() {
+        return hosts.stream().map(kept -> HostStatus.of(kept.host())).toList();
+    }
+
+    /** Returns the response to {@code starling status} of a command that is not listed as a host there. */
+    List<String> activity() {
+        return List.of(ProfileStatusFields.add(JsonLine.event(ProfileStatusFields.ACTIVITY), survey())
+                .end());
+    }
+
+    private void run() {
+        try {
+            while (!stopped.await(WatchedContacts.POLL_INTERVAL.toMillis(), TimeUnit.MILLISECONDS)) {
+                refreshAndReport();
+            }
+        } catch (InterruptedException e) {
+            Thread.currentThread().interrupt();
+        }
+    }
+
+    private void refreshAndReport() {
+        String problem = "";
+        try {
+            refresh();
+        } catch (PeerException e) {
+            problem = String.valueOf(e.getMessage());
+        } catch (RuntimeException | LinkageError | VirtualMachineError e) {
+            // If this thread ended, no later removal of a contact would take effect.
+            problem = "cannot apply changes of the profile: " + e + "; retrying";
+        }
+        if (!problem.isEmpty() && !problem.equals(lastProblem) && stopped.getCount() > 0) {
+            note(problem);
+        }
+        lastProblem = problem;
+    }
+
+    private synchronized void refresh() {
+        for (Kept kept : hosts) {
+            if (kept.host().offersServices()) {
+                kept.host().refresh();
+            }
+        }
+        if (process != null) {
+            process.showAddresses(
+                    hosts.stream()
+                            .filter(Kept::listens)
+                            .flatMap(kept -> kept.host().peer().addresses().stream())
+                            .toList(),
+                    fixedAddresses);
+        }
+    }
+
+    void stop() {
+        stopped.countDown();
+    }
+}

@@ -1,0 +1,33 @@
+package dev.starling.cli.session;
+
+import dev.starling.cli.frame.CommandEnvironment;
+import dev.starling.cli.frame.Shell;
+import dev.starling.node.host.HostStatus;
+import java.util.List;
+import java.util.function.Supplier;
+
+/** Lets {@code starling status} describe the host of {@code expose} or {@code up}. */
+public final class HostStatusServer {
+    private HostStatusServer() {}
+
+    /**
+     * Answers on the profile's control socket, which does not depend on the environment, and on the user's status socket.
+     *
+     * @param name the value of the field {@code command}
+     */
+    public static CommandEnvironment.StatusRegistration start(
+            Shell shell,
+            HostSettings settings,
+            ProfileSession session,
+            String name,
+            ListeningHost host,
+            Supplier<List<HostStatus>> survey) {
+        PeerStatusLine line = new PeerStatusLine(name, host.world(), host.peer());
+        Supplier<String> complete =
+                () -> ProfileStatusFields.add(line.json(), survey.get()).end();
+        session.process().ifPresent(process -> process.showStatus(() -> List.of(complete.get())));
+        return shell.worlds()
+                .serveStatus(
+                        shell.environment(), settings.state(), session.process().isPresent() ? line::text : complete);
+    }
+}

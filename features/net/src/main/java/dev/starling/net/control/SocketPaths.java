@@ -1,0 +1,62 @@
+package dev.starling.net.control;
+
+import dev.starling.net.disk.OwnerOnly;
+import java.io.IOException;
+import java.net.UnixDomainSocketAddress;
+import java.nio.charset.StandardCharsets;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.List;
+import java.util.concurrent.ThreadLocalRandom;
+
+/** Binds and connects Unix sockets whose paths may be too long for {@code sockaddr_un}. */
+final class SocketPaths {
+    /** {@code sun_path} has 104 bytes on macOS and 108 on Linux and Windows, and the JDK reserves two. */
+    private static final int PATH_BYTES_MAX = 100;
+
+    interface Operation {
+        void apply(UnixDomainSocketAddress address) throws IOException;
+    }
+
+    private SocketPaths() {}
+
+    /** Runs the operation. A long path is reached through a link to its folder, which exists only meanwhile. */
+    static void use(Path socket, Operation operation) throws IOException {
+        Path folder = socket.toAbsolutePath().getParent();
+        if (fits(socket) || folder == null) {
+            operation.apply(UnixDomainSocketAddress.of(socket));
+            return;
+        }
+        Path temporary = createPrivateFolder(String.valueOf(socket.getFileName()));
+        Path link = temporary.resolve("d");
+        try {
+            Files.createSymbolicLink(link, folder);
+            operation.apply(UnixDomainSocketAddress.of(link.resolve(socket.getFileName())));
+        } finally {
+            Files.deleteIfExists(link);
+            Files.delete(temporary);
+        }
+    }
+
+    private static boolean fits(Path path) {
+        return path.toString().getBytes(StandardCharsets.UTF_8).length <= PATH_BYTES_MAX;
+    }
+
+    /** Creating a folder fails if its name is taken, so the name need not be secret. */
+    private static Path createPrivateFolder(String socketName) throws IOException {
+        IOException failure = new IOException(
+                "its path is too long for a Unix socket, and no temporary folder can hold a link to it");
+        String name = "starling-" + Long.toHexString(ThreadLocalRandom.current().nextLong());
+        for (String parent : List.of(System.getProperty("java.io.tmpdir"), "/tmp", "/dev/shm", "/var/tmp")) {
+            Path candidate = Path.of(parent, name);
+            try {
+                if (fits(candidate.resolve("d").resolve(socketName))) {
+                    return Files.createDirectory(candidate, OwnerOnly.folder());
+                }
+            } catch (IOException unusable) {
+                failure.addSuppressed(unusable);
+            }
+        }
+        throw failure;
+    }
+}

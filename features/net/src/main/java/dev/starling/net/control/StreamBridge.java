@@ -1,0 +1,112 @@
+package dev.starling.net.control;
+
+import dev.starling.net.control.ControlFrame.Message;
+import dev.starling.peer.PeerException;
+import dev.starling.peer.Stream;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionException;
+
+/** Carries a stream for the {@link ControlStream} of another process. */
+public final class StreamBridge {
+    private final ControlChannel channel;
+    private final Stream stream;
+    /** Completes when the other process will write no more, and fails if its data cannot be delivered. */
+    private final CompletableFuture<Boolean> sentAll = new CompletableFuture<>();
+
+    private final CompletableFuture<Boolean> clientLeft = new CompletableFuture<>();
+    private volatile boolean closedInOrder;
+
+    private StreamBridge(ControlChannel channel, Stream stream) {
+        this.channel = channel;
+        this.stream = stream;
+    }
+
+    /**
+     * Copies in both directions, and blocks until the stream has been closed or reset. It closes the channel.
+     *
+     * @param awaitFinished blocks, after both directions have ended, until the remote peer has all data
+     */
+    public static void run(ControlChannel channel, Stream stream, Runnable awaitFinished) {
+        StreamBridge bridge = new StreamBridge(channel, stream);
+        Thread.ofVirtual().name("control stream").start(bridge::toPeer);
+        try (channel) {
+            bridge.toClient(awaitFinished);
+        } finally {
+            bridge.clientLeft.join();
+        }
+    }
+
+    private void toClient(Runnable awaitFinished) {
+        try {
+            for (byte[] data = stream.read(); data.length > 0; data = stream.read()) {
+                deliver(data);
+            }
+            report(Message.of(ControlStream.END));
+            sentAll.join();
+            if (!closedInOrder) {
+                awaitFinished.run();
+                report(Message.of(ControlStream.FINISHED));
+            }
+            clientLeft.join();
+        } catch (PeerException e) {
+            // If a write has failed first, its error is the cause.
+            report(Message.failure(sentAll.isCompletedExceptionally() ? (PeerException) sentAll.exceptionNow() : e));
+        } catch (CompletionException e) {
+            report(Message.failure((PeerException) sentAll.exceptionNow()));
+        }
+    }
+
+    /** If the client has left, its last frames decide between an orderly close and a reset, so a failure here decides nothing. */
+    private void deliver(byte[] data) {
+        try {
+            for (int done = 0; done < data.length; done += ControlChannel.DATA_BYTES_MAX) {
+                channel.send(data, done, Math.min(data.length - done, ControlChannel.DATA_BYTES_MAX));
+            }
+        } catch (PeerException left) {
+            // The other thread notices this too.
+        }
+    }
+
+    private void report(Message message) {
+        try {
+            channel.send(message);
+        } catch (PeerException left) {
+            // The other thread notices this too.
+        }
+    }
+
+    private void toPeer() {
+        try {
+            while (!closedInOrder) {
+                switch (channel.receive()) {
+                    case ControlFrame.Data data -> write(data.bytes());
+                    case Message message when message.is(ControlStream.END) -> {
+                        stream.closeWrite();
+                        sentAll.complete(true);
+                    }
+                    case Message message -> closedInOrder = message.is(ControlStream.CLOSE);
+                }
+            }
+            stream.close();
+        } catch (PeerException resetOrEnded) {
+            stream.reset();
+        } finally {
+            sentAll.complete(true);
+            clientLeft.complete(true);
+        }
+    }
+
+    /** Discards data once the stream has failed, because the client may not read before it has written. */
+    private void write(byte[] data) {
+        try {
+            if (!sentAll.isDone()) {
+                stream.write(data);
+            }
+        } catch (PeerException e) {
+            sentAll.completeExceptionally(e);
+            if (e.code() == PeerException.Code.LIMITED) {
+                stream.reset();
+            }
+        }
+    }
+}

@@ -1,0 +1,133 @@
+package dev.starling.node.host;
+
+import dev.starling.encoding.PeerId;
+import dev.starling.net.control.ControlFrame.Message;
+import dev.starling.net.tunnel.TunnelAddress;
+import dev.starling.net.tunnel.TunnelEvent;
+import dev.starling.node.profile.TunnelDeclaration;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.Arrays;
+import java.util.List;
+import java.util.Optional;
+
+/**
+ * The messages on a control socket. Each connection begins with one request, which is answered with {@link #OK} or a failure. What a
+ * request has set up lasts until its connection closes, so a killed client leaves nothing behind.
+ */
+final class ControlProtocol {
+    /** Responds with the process's status. */
+    static final String STATUS = "status";
+
+    /** Asks the host to give up the identity. */
+    static final String HAND_OVER = "hand-over";
+
+    /** Stays open while the process is the host. {@link #REACHED} follows when other networks can reach it. */
+    static final String WATCH = "watch";
+
+    static final String CHECK = "check";
+
+    /** Turns the connection into a stream to a peer's service. */
+    static final String OPEN = "open";
+
+    static final String FORWARD = "forward";
+    static final String EXPOSE = "expose";
+
+    /** Registers a service. {@link #INCOMING} then announces each stream, with a number and the caller. */
+    static final String SERVE = "serve";
+
+    /** Turns the connection into the incoming stream with the given number. */
+    static final String ACCEPT = "accept";
+
+    static final String OK = "ok";
+    static final String REACHED = "reached";
+    static final String INCOMING = "incoming";
+    static final String NOTICE = "notice";
+
+    /** The number of arguments that describe a {@link ServiceRequest}. */
+    static final int SERVICE_ARGUMENTS = 4;
+
+    private ControlProtocol() {}
+
+    static Message message(String verb, List<String> fixed, List<String> more) {
+        List<String> arguments = new ArrayList<>(fixed);
+        arguments.addAll(more);
+        return new Message(verb, arguments);
+    }
+
+    static Message request(String verb, ServiceRequest service, String... more) {
+        return message(
+                verb,
+                List.of(service.peer(), service.name(), text(service.timeout()), text(service.resumeTimeout())),
+                List.of(more));
+    }
+
+    static ServiceRequest service(Message request) {
+        return new ServiceRequest(
+                request.argument(0),
+                request.argument(1),
+                Duration.ofMillis(Long.parseLong(request.argument(2))),
+                duration(request.argument(3)));
+    }
+
+    static Message expose(TunnelDeclaration tunnel, Optional<Duration> resumeTimeout) {
+        return message(
+                EXPOSE,
+                List.of(text(resumeTimeout), tunnel.name(), text(tunnel.target()), String.valueOf(tunnel.everyone())),
+                tunnel.allowed());
+    }
+
+    static TunnelDeclaration declaration(Message expose) {
+        return new TunnelDeclaration(
+                expose.argument(1),
+                TunnelAddress.parse(expose.argument(2)),
+                List.copyOf(expose.argumentsFrom(4)),
+                Boolean.parseBoolean(expose.argument(3)));
+    }
+
+    /** Returns a text that means the same address in a process with another working folder. */
+    static String text(TunnelAddress address) {
+        return address.path()
+                .map(path -> "unix:" + path.toAbsolutePath())
+                .orElseGet(() -> address.isPortOnly() ? String.valueOf(address.port()) : address.toString());
+    }
+
+    private static String text(Optional<Duration> duration) {
+        return duration.map(ControlProtocol::text).orElse("");
+    }
+
+    private static String text(Duration duration) {
+        return String.valueOf(duration.toMillis());
+    }
+
+    static Optional<Duration> duration(String millis) {
+        return millis.isEmpty() ? Optional.empty() : Optional.of(Duration.ofMillis(Long.parseLong(millis)));
+    }
+
+    static Message message(TunnelNotice notice) {
+        return Message.of(
+                NOTICE,
+                notice.kind().name(),
+                notice.name(),
+                notice.peer().toString(),
+                String.valueOf(notice.exposed()),
+                notice.reason(),
+                String.valueOf(notice.sentBytes()),
+                String.valueOf(notice.receivedBytes()));
+    }
+
+    /** Returns the notice in a message, or empty if it is another message or a kind that only a later release knows. */
+    static Optional<TunnelNotice> notice(Message message) {
+        return Arrays.stream(TunnelEvent.Kind.values())
+                .filter(kind -> message.is(NOTICE) && kind.name().equals(message.argument(0)))
+                .findFirst()
+                .map(kind -> new TunnelNotice(
+                        kind,
+                        message.argument(1),
+                        PeerId.parse(message.argument(2)),
+                        Boolean.parseBoolean(message.argument(3)),
+                        message.argument(4),
+                        Long.parseLong(message.argument(5)),
+                        Long.parseLong(message.argument(6))));
+    }
+}

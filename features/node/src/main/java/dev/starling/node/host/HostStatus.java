@@ -1,0 +1,217 @@
+package dev.starling.node.host;
+
+import dev.starling.encoding.PeerId;
+import dev.starling.net.tunnel.TunnelUsage;
+import dev.starling.node.profile.Contacts;
+import dev.starling.peer.Connection;
+import dev.starling.peer.PeerException;
+import dev.starling.peer.Pending;
+import dev.starling.peer.protocol.ProtocolHost;
+import dev.starling.reach.Connectivity;
+import java.time.Duration;
+import java.time.Instant;
+import java.util.ArrayList;
+import java.util.Comparator;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.function.Predicate;
+
+/** A snapshot of a host's contacts and tunnels, for {@code starling status}. */
+public record HostStatus(List<Contact> contacts, List<Tunnel> tunnels) {
+    private static final Duration PING_TIMEOUT = Duration.ofSeconds(2);
+
+    /** The kinds of paths to a peer, best first. */
+    public enum PathType {
+        DIRECT,
+        RELAYED,
+        NONE
+    }
+
+    /**
+     * The best connection to a peer.
+     *
+     * @param method how it was established, or an empty string without a connection
+     * @param reason why it is not direct, if that is known
+     * @param roundTrip empty if the peer did not answer a ping
+     */
+    public record Route(PathType type, String method, String reason, Optional<Duration> roundTrip) {}
+
+    /** The connections of tunnels, of which {@code waiting} wait to resume, and their bytes since the host started. */
+    public record Traffic(long connections, long waiting, long sentBytes, long receivedBytes) {
+        static Traffic of(List<TunnelUsage> usage) {
+            return new Traffic(
+                    usage.stream().mapToLong(TunnelUsage::connections).sum(),
+                    usage.stream().mapToLong(TunnelUsage::waitingConnections).sum(),
+                    usage.stream().mapToLong(TunnelUsage::sentBytes).sum(),
+                    usage.stream().mapToLong(TunnelUsage::receivedBytes).sum());
+        }
+    }
+
+    /** @param services the names of the tunnels that have open connections with this contact */
+    public record Contact(
+            String name, PeerId id, Route route, Traffic traffic, List<String> services, Optional<Instant> lastSeen) {}
+
+    /**
+     * One tunnel.
+     *
+     * @param address the target or the local address, or an empty string for connections on stdin and stdout
+     * @param peers the peer of a forward, or the peers that have open connections to an exposed service
+     * @param route the path of a forward
+     * @param problem why the tunnel is not running, or an empty string
+     */
+    public record Tunnel(
+            String name,
+            boolean exposed,
+            String address,
+            List<String> peers,
+            Optional<Route> route,
+            Traffic traffic,
+            String problem) {}
+
+    /** Takes a snapshot, and blocks while it pings the connected peers. */
+    public static HostStatus of(ProfileHost host) {
+        return new Survey(host, Optional.empty()).take(List.of());
+    }
+
+    /** Like {@link #of(ProfileHost)}, with what {@code starling up} knows in addition. */
+    public static HostStatus of(ProfileHost host, ContactLinks links, DeclaredServices declared) {
+        return new Survey(host, Optional.of(links)).take(declared.failures());
+    }
+
+    private static final class Survey {
+        private final ProfileHost host;
+        private final Optional<ContactLinks> links;
+        private final Contacts contacts;
+        private final List<TunnelUsage> usage;
+        private final Map<PeerId, Pending<Route>> routes = new LinkedHashMap<>();
+
+        Survey(ProfileHost host, Optional<ContactLinks> links) {
+            this.host = host;
+            this.links = links;
+            contacts = host.refresh();
+            usage = host.usage().stream()
+                    .filter(one -> !one.name().startsWith(ContactNetwork.INTERNAL_PREFIX))
+                    .toList();
+        }
+
+        HostStatus take(List<DeclaredServices.Failure> failures) {
+            // All pings run at once, so the survey takes only as long as the slowest.
+            contacts.all().values().forEach(ticket -> probe(ticket.peerId()));
+            host.forwarded().forEach(one -> one.peer().ifPresent(this::probe));
+            usage.stream().filter(one -> !one.exposed()).forEach(one -> probe(one.peer()));
+            Map<PeerId, Instant> seen = links.map(ContactLinks::lastSeen).orElse(Map.of());
+            List<Contact> all = new ArrayList<>();
+            contacts.all().forEach((name, ticket) -> all.add(contact(name, ticket.peerId(), seen)));
+            List<Tunnel> tunnels = tunnels();
+            for (DeclaredServices.Failure one : failures) {
+                tunnels.add(new Tunnel(
+                        one.name(),
+                        one.exposed(),
+                        one.address().toString(),
+                        one.exposed() ? List.of() : List.of(one.peer()),
+                        Optional.empty(),
+                        Traffic.of(List.of()),
+                        one.reason()));
+            }
+            return new HostStatus(all, tunnels);
+        }
+
+        private List<TunnelUsage> usage(Predicate<TunnelUsage> filter) {
+            return usage.stream().filter(filter).toList();
+        }
+
+        private Contact contact(String name, PeerId id, Map<PeerId, Instant> seen) {
+            List<TunnelUsage> own = usage(one -> one.peer().equals(id));
+            List<String> services = own.stream()
+                    .filter(one -> one.connections() > 0)
+                    .map(TunnelUsage::name)
+                    .distinct()
+                    .toList();
+            return new Contact(name, id, routeTo(id), Traffic.of(own), services, Optional.ofNullable(seen.get(id)));
+        }
+
+        private List<Tunnel> tunnels() {
+            List<Tunnel> all = new ArrayList<>();
+            host.offered()
+                    .forEach((name, service) ->
+                            service.target().ifPresent(target -> all.add(exposure(name, target.toString()))));
+            List<TunnelUsage> unlisted = new ArrayList<>(usage(one -> !one.exposed()));
+            for (ProfileHost.Forwarded forward : host.forwarded()) {
+                List<TunnelUsage> own = unlisted.stream()
+                        .filter(one -> one.name().equals(forward.name())
+                                && forward.peer().map(one.peer()::equals).orElse(true))
+                        .toList();
+                unlisted.removeAll(own);
+                all.add(forward(
+                        forward.name(),
+                        forward.forwarding().localAddress().toString(),
+                        forward.peer().or(() -> own.stream().map(TunnelUsage::peer).findFirst()),
+                        own));
+            }
+            unlisted.stream()
+                    .filter(one -> one.connections() > 0)
+                    .forEach(one -> all.add(forward(one.name(), "", Optional.of(one.peer()), List.of(one))));
+            return all;
+        }
+
+        private Tunnel exposure(String name, String target) {
+            List<TunnelUsage> own = usage(one -> one.exposed() && one.name().equals(name));
+            List<String> callers = own.stream()
+                    .filter(one -> one.connections() > 0)
+                    .map(one -> label(one.peer()))
+                    .toList();
+            return new Tunnel(name, true, target, callers, Optional.empty(), Traffic.of(own), "");
+        }
+
+        private Tunnel forward(String name, String local, Optional<PeerId> peer, List<TunnelUsage> own) {
+            return new Tunnel(
+                    name, false, local, peer.map(this::label).stream().toList(), peer.map(this::routeTo), Traffic.of(own), "");
+        }
+
+        private String label(PeerId id) {
+            return contacts.nameOf(id).orElse(id.toString());
+        }
+
+        private Route routeTo(PeerId id) {
+            return probe(id)
+                    .await(PING_TIMEOUT.multipliedBy(2))
+                    .orElseGet(() -> new Route(PathType.NONE, "", "its connection does not respond", Optional.empty()));
+        }
+
+        private Pending<Route> probe(PeerId id) {
+            return routes.computeIfAbsent(id, _ -> {
+                ProtocolHost protocols = ProtocolHost.of(host.peer());
+                Pending<Route> route = protocols.pending();
+                host.tunnels().connectionsOf(id).reversed().stream()
+                        .min(Comparator.comparing(Connection::relayed))
+                        .ifPresentOrElse(
+                                best -> protocols.spawn("status", () -> route.complete(measure(best))),
+                                () -> route.complete(new Route(
+                                        PathType.NONE,
+                                        "",
+                                        links.flatMap(all -> all.problemOf(id)).orElse(""),
+                                        Optional.empty())));
+                return route;
+            });
+        }
+
+        private Route measure(Connection connection) {
+            Optional<Duration> roundTrip;
+            try {
+                roundTrip = Optional.of(connection.ping(PING_TIMEOUT));
+            } catch (PeerException silent) {
+                roundTrip = Optional.empty();
+            }
+            return new Route(
+                    connection.relayed() ? PathType.RELAYED : PathType.DIRECT,
+                    Connectivity.pathKind(host.peer(), connection).code(),
+                    connection.relayed()
+                            ? Connectivity.whyRelayed(host.peer(), connection)
+                                    .orElse("hole punching has not succeeded")
+                            : "",
+                    roundTrip);
+        }
+    }
+}

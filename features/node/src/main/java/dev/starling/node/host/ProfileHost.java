@@ -1,0 +1,273 @@
+package dev.starling.node.host;
+
+import dev.starling.encoding.Multiaddr;
+import dev.starling.encoding.PeerId;
+import dev.starling.net.tunnel.Exposure;
+import dev.starling.net.tunnel.Forwarding;
+import dev.starling.net.tunnel.RemoteService;
+import dev.starling.net.tunnel.TunnelAddress;
+import dev.starling.net.tunnel.TunnelUsage;
+import dev.starling.net.tunnel.Tunnels;
+import dev.starling.node.profile.Contacts;
+import dev.starling.node.profile.TunnelDeclaration;
+import dev.starling.peer.Peer;
+import dev.starling.peer.Stream;
+import dev.starling.peer.Subscription;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import java.util.Optional;
+import java.util.concurrent.CopyOnWriteArrayList;
+import java.util.function.Consumer;
+import java.util.function.Predicate;
+import java.util.function.Supplier;
+import org.jspecify.annotations.Nullable;
+
+/** Runs tunnels and services on a peer of this process, with access by contact name. It works in either world. This class is thread-safe. */
+public final class ProfileHost implements TunnelHost {
+    /** The default of {@link Tunnels#resumeTimeout}. */
+    public static final Duration RESUME_TIMEOUT = Duration.ofHours(1);
+
+    /** A service that this host offers. The target is empty if a handler serves it. */
+    record Offered(Exposure exposure, Optional<TunnelAddress> target, Rule rule) {}
+
+    /** A local address that leads to a service. */
+    record Forwarded(String name, Optional<PeerId> peer, Forwarding forwarding) {}
+
+    private interface Rule {
+        Predicate<PeerId> under(Contacts contacts);
+    }
+
+    private record Listener(Predicate<TunnelNotice> filter, Consumer<TunnelNotice> consumer) {}
+
+    private final Peer peer;
+    private final Supplier<Contacts> source;
+    private final List<Listener> listeners = new CopyOnWriteArrayList<>();
+    private final Map<String, Offered> offered = new LinkedHashMap<>();
+    private final List<Forwarded> forwarded = new ArrayList<>();
+    private @Nullable Tunnels tunnels;
+    private Contacts applied = Contacts.NONE;
+    private Duration resumeTimeout = RESUME_TIMEOUT;
+    private Consumer<RemoteService> preparation = service -> {};
+
+    /**
+     * Creates an instance, which changes nothing in the peer until it is used.
+     *
+     * @param contacts returns the current contacts; it is called by one thread at a time
+     * @param notices receives the events of all tunnels, and must not block
+     */
+    public ProfileHost(Peer peer, Supplier<Contacts> contacts, Consumer<TunnelNotice> notices) {
+        this.peer = peer;
+        source = contacts;
+        listeners.add(new Listener(any -> true, notices));
+    }
+
+    public Peer peer() {
+        return peer;
+    }
+
+    /** Sets how long the connections of later tunnels wait for the network, unless their requests say otherwise. */
+    public synchronized void resumeTimeout(Duration value) {
+        resumeTimeout = value;
+    }
+
+    /** Adds a step that configures each remote service before its first use. */
+    public synchronized void prepareServices(Consumer<RemoteService> step) {
+        preparation = step;
+    }
+
+    /** Reads the contacts, applies a change to all services, and returns them. */
+    public synchronized Contacts refresh() {
+        Contacts current = source.get();
+        if (!current.all().equals(applied.all())) {
+            offered.values().forEach(one -> one.exposure().allow(one.rule().under(current)));
+        }
+        applied = current;
+        return current;
+    }
+
+    /** Returns whether any service is offered. Without one, the host does not depend on the contacts. */
+    public synchronized boolean offersServices() {
+        return !offered.isEmpty();
+    }
+
+    synchronized Tunnels tunnels() {
+        if (tunnels == null) {
+            tunnels = Tunnels.on(peer).onEvent(event -> report(TunnelNotice.of(event)));
+        }
+        return tunnels;
+    }
+
+    private Tunnels tunnelsThatWait(Optional<Duration> timeout) {
+        Tunnels all = tunnels();
+        all.resumeTimeout(timeout.orElse(resumeTimeout));
+        return all;
+    }
+
+    private void report(TunnelNotice notice) {
+        for (Listener listener : listeners) {
+            if (listener.filter().test(notice)) {
+                listener.consumer().accept(notice);
+            }
+        }
+    }
+
+    /** Passes the matching notices to a consumer until the result is closed. */
+    Registration listen(Predicate<TunnelNotice> filter, Consumer<TunnelNotice> consumer) {
+        Listener listener = new Listener(filter, consumer);
+        listeners.add(listener);
+        return () -> listeners.remove(listener);
+    }
+
+    // ---- services of this host
+
+    @Override
+    public synchronized Subscription serve(String service, List<String> allowed, Handler handler) {
+        Rule rule = contacts -> TunnelDeclaration.rule(allowed, contacts);
+        Exposure exposure = tunnelsThatWait(Optional.empty())
+                .serve(
+                        service,
+                        stream -> {
+                            Optional<Exposure> current = exposureOf(service);
+                            if (current.isPresent()) {
+                                handler.serve(current.get().callerOf(stream), stream);
+                            } else {
+                                stream.reset();
+                            }
+                        },
+                        rule.under(refresh()));
+        return add(service, new Offered(exposure, Optional.empty(), rule));
+    }
+
+    private synchronized Optional<Exposure> exposureOf(String service) {
+        return Optional.ofNullable(offered.get(service)).map(Offered::exposure);
+    }
+
+    @Override
+    public synchronized Subscription expose(
+            TunnelDeclaration tunnel, Optional<Duration> resumeTimeout, Consumer<TunnelNotice> notices) {
+        Exposure exposure =
+                tunnelsThatWait(resumeTimeout).expose(tunnel.name(), tunnel.target(), tunnel.rule(refresh()));
+        Registration service = add(tunnel.name(), new Offered(exposure, Optional.of(tunnel.target()), tunnel::rule));
+        Registration listener =
+                listen(notice -> notice.exposed() && notice.name().equals(tunnel.name()), notices);
+        return (Registration) () -> {
+            service.close();
+            listener.close();
+        };
+    }
+
+    /** Gives an exposed service the allow-list of a new declaration. The connections of peers that are still allowed stay open. */
+    synchronized void changeAccess(TunnelDeclaration tunnel) {
+        Offered before = Objects.requireNonNull(offered.get(tunnel.name()));
+        offered.put(tunnel.name(), new Offered(before.exposure(), before.target(), tunnel::rule));
+        before.exposure().allow(tunnel.rule(refresh()));
+    }
+
+    private Registration add(String name, Offered service) {
+        offered.put(name, service);
+        return () -> withdraw(name, service.exposure());
+    }
+
+    private synchronized void withdraw(String name, Exposure exposure) {
+        if (exposureOf(name).filter(exposure::equals).isPresent()) {
+            offered.remove(name);
+        }
+        exposure.close();
+    }
+
+    // ---- services of other peers
+
+    private synchronized RemoteService remote(ServiceRequest request) {
+        Tunnels all = tunnelsThatWait(request.resumeTimeout());
+        RemoteService service = request.ticket()
+                .map(ticket -> all.service(ticket, request.name()))
+                .orElseGet(() -> all.service(Multiaddr.parse(request.peer()), request.name()));
+        preparation.accept(service);
+        return service.timeout(request.timeout());
+    }
+
+    private Registration listenTo(ServiceRequest service, Consumer<TunnelNotice> notices) {
+        Optional<PeerId> remote = service.peerId();
+        return listen(
+                notice -> !notice.exposed()
+                        && notice.name().equals(service.name())
+                        && remote.map(notice.peer()::equals).orElse(true),
+                notices);
+    }
+
+    @Override
+    public void check(ServiceRequest service) {
+        remote(service).connect();
+    }
+
+    @Override
+    public OpenService open(ServiceRequest service, Consumer<TunnelNotice> notices) {
+        Registration listener = listenTo(service, notices);
+        Stream stream;
+        try {
+            stream = remote(service).open();
+        } catch (RuntimeException e) {
+            listener.close();
+            throw e;
+        }
+        return new OpenService() {
+            @Override
+            public Stream stream() {
+                return stream;
+            }
+
+            @Override
+            public void awaitFinished() {
+                StreamEnd.await(peer, stream);
+            }
+
+            @Override
+            public void close() {
+                listener.close();
+            }
+        };
+    }
+
+    @Override
+    public OpenForward forward(ServiceRequest service, TunnelAddress local, Consumer<TunnelNotice> notices) {
+        Forwarding forwarding = tunnels().forward(remote(service), local);
+        Registration listener = listenTo(service, notices);
+        Forwarded entry = new Forwarded(service.name(), service.peerId(), forwarding);
+        synchronized (this) {
+            forwarded.add(entry);
+        }
+        return new OpenForward() {
+            @Override
+            public TunnelAddress localAddress() {
+                return forwarding.localAddress();
+            }
+
+            @Override
+            public void close() {
+                synchronized (ProfileHost.this) {
+                    forwarded.remove(entry);
+                }
+                forwarding.close();
+                listener.close();
+            }
+        };
+    }
+
+    // ---- for the status
+
+    synchronized Map<String, Offered> offered() {
+        return new LinkedHashMap<>(offered);
+    }
+
+    synchronized List<Forwarded> forwarded() {
+        return List.copyOf(forwarded);
+    }
+
+    synchronized List<TunnelUsage> usage() {
+        return tunnels == null ? List.of() : tunnels.usage();
+    }
+}

@@ -1,0 +1,264 @@
+package dev.starling.node.host;
+
+import dev.starling.core.Bytes;
+import dev.starling.encoding.Multiaddr;
+import dev.starling.identity.Hashes;
+import dev.starling.net.control.ControlSocket;
+import dev.starling.node.profile.RunningCommand;
+import dev.starling.node.profile.RunningCommand.Rank;
+import dev.starling.node.profile.RunningCommands;
+import dev.starling.node.profile.UserFolders;
+import dev.starling.peer.PeerException;
+import java.util.List;
+import java.util.Optional;
+import java.util.function.Consumer;
+import java.util.function.Supplier;
+import java.util.stream.Collectors;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * This process among those of its profile. Of the processes with the same bootstrap peers, one is the <i>host</i>: it is reachable under
+ * the profile's identity, and runs the others' tunnels. A process of a higher {@link Rank} takes that role over. This class is thread-safe.
+ */
+public final class ProfileProcess implements AutoCloseable {
+    private static final String UP_ROLE = "up";
+
+    private final RunningCommands running;
+    private final String command;
+    private final List<Multiaddr> bootstrap;
+    private final Consumer<String> warnings;
+    private final ControlServer server = new ControlServer();
+    private volatile Rank rank;
+    private @Nullable String network;
+    private @Nullable ControlSocket socket;
+    private boolean hasRole;
+    private boolean serving;
+    private boolean closed;
+    private List<Multiaddr> addresses = List.of();
+    private boolean fixed;
+    private String lastProblem = "";
+
+    /**
+     * Creates an instance, which other processes cannot see until it publishes something.
+     *
+     * @param commandName the name for messages, such as {@code starling expose}
+     * @param warnings receives each problem with the profile's folder once; it must not block
+     */
+    public ProfileProcess(
+            UserFolders folders, String commandName, Rank rank, List<Multiaddr> bootstrap, Consumer<String> warnings) {
+        running = new RunningCommands(folders);
+        command = "'" + commandName + "' (process " + ProcessHandle.current().pid() + ")";
+        this.rank = rank;
+        this.bootstrap = bootstrap;
+        this.warnings = warnings;
+    }
+
+    /** Returns a name for the set of bootstrap peers, which is empty without any. */
+    private synchronized String network() {
+        if (network == null) {
+            String peers = bootstrap.stream().map(Multiaddr::toString).sorted().collect(Collectors.joining(" "));
+            network = peers.isEmpty()
+                    ? ""
+                    : Bytes.wrap(Hashes.sha256(Bytes.utf8(peers).toArray()))
+                            .hex()
+                            .substring(0, 16);
+        }
+        return network;
+    }
+
+    private String hostRole() {
+        return "primary-" + network();
+    }
+
+    private boolean isInSameNetwork(RunningCommand other) {
+        return !network().isEmpty() && other.network().equals(network());
+    }
+
+    /** Declares that this process will not try to become the host again, so that it does not keep short commands from that role. */
+    public void resign() {
+        rank = Rank.SHORT;
+        publish();
+    }
+
+    /** Returns the profile's other live processes. */
+    public List<RunningCommand> others() {
+        return running.others();
+    }
+
+    /** Returns a client for another process, or empty if it has no control socket. */
+    public Optional<ControlClient> clientOf(RunningCommand other) {
+        return running.socketOf(other).map(file -> new ControlClient(other, file, warnings));
+    }
+
+    /**
+     * Returns the {@code starling up} that is ready to serve this process.
+     *
+     * @param anyNetwork whether it may have other bootstrap peers than this process
+     */
+    public Optional<RunningCommand> findUp(boolean anyNetwork) {
+        return others().stream()
+                .filter(other -> other.rank() == Rank.UP && other.primary() && (anyNetwork || isInSameNetwork(other)))
+                .findFirst();
+    }
+
+    /** Returns the other process that is the host for these bootstrap peers. */
+    public Optional<RunningCommand> findHost() {
+        return others().stream()
+                .filter(other -> other.primary() && isInSameNetwork(other))
+                .findFirst();
+    }
+
+    /** Returns the name of the host for a message. */
+    public String describeHost() {
+        return findHost().map(RunningCommand::command).orElse("another starling command");
+    }
+
+    /**
+     * Takes the role of the profile's only {@code starling up}, and returns false if another process has it.
+     *
+     * @throws PeerException with {@code STORAGE} if the profile's folder cannot be used
+     */
+    public boolean claimUp() {
+        return running.claim(UP_ROLE);
+    }
+
+    /** Takes another exclusive role like {@link #claimUp}. */
+    public boolean claim(String role) {
+        return running.claim(role);
+    }
+
+    /**
+     * Tries once to become the host, and blocks while a host of a lower rank hands over. If the profile's folder cannot be used, it warns
+     * and succeeds, because the command can work without the other processes.
+     */
+    public boolean claimHost() {
+        boolean claimed;
+        try {
+            claimed = network().isEmpty() || lockHostRole();
+        } catch (PeerException readOnly) {
+            warn(readOnly.getMessage() + "; other starling commands of this user may disturb this one");
+            claimed = true;
+        }
+        synchronized (this) {
+            hasRole = claimed;
+        }
+        return claimed;
+    }
+
+    private boolean lockHostRole() {
+        // The record keeps the former host and its clients from taking the role back.
+        publish();
+        if (others().stream()
+                .anyMatch(other -> isInSameNetwork(other) && other.rank().compareTo(rank) > 0)) {
+            return false;
+        }
+        if (running.claim(hostRole())) {
+            return true;
+        }
+        try {
+            findHost()
+                    .filter(host -> host.rank().compareTo(rank) < 0)
+                    .flatMap(this::clientOf)
+                    .ifPresent(ControlClient::requestHandOver);
+        } catch (PeerException endedOrSuspended) {
+            // The lock decides.
+        }
+        return running.claim(hostRole());
+    }
+
+    /** Returns whether {@link #claimHost} has succeeded, and the role has not been handed over since. */
+    public synchronized boolean isHost() {
+        return hasRole;
+    }
+
+    /**
+     * Lets the other processes use a host, after {@link #claimHost} has succeeded.
+     *
+     * @param withdraw makes the host unreachable when another process takes over; it must not block
+     */
+    public synchronized void serve(ProfileHost host, Runnable withdraw) {
+        server.attach(host, () -> handOver(withdraw));
+        serving = true;
+        publish();
+    }
+
+    private void handOver(Runnable withdraw) {
+        synchronized (this) {
+            if (!serving) {
+                return;
+            }
+            serving = false;
+            hasRole = false;
+            publish();
+        }
+        withdraw.run();
+        server.detach();
+        running.release(hostRole());
+    }
+
+    /** Answers {@code starling status} from now on. The supplier may block briefly. */
+    public void showStatus(Supplier<List<String>> lines) {
+        server.status(lines);
+        publish();
+    }
+
+    /**
+     * Publishes the addresses of this process's peers, if they have changed.
+     *
+     * @param chosen whether the user chose them, so that they will probably be valid again
+     */
+    public synchronized void showAddresses(List<Multiaddr> current, boolean chosen) {
+        addresses = current;
+        fixed = chosen;
+        publish();
+    }
+
+    private synchronized void publish() {
+        if (closed) {
+            return;
+        }
+        String problem = "";
+        try {
+            if (socket == null) {
+                socket = ControlSocket.listen(running.ownSocket(), server::serve);
+            }
+        } catch (PeerException e) {
+            problem = String.valueOf(e.getMessage());
+        }
+        try {
+            String socketName = socket == null ? "" : String.valueOf(running.ownSocket().getFileName());
+            running.publish(new RunningCommand(command, network(), rank, serving, addresses, fixed, socketName));
+        } catch (PeerException e) {
+            problem = String.valueOf(e.getMessage());
+        }
+        if (!problem.isEmpty()) {
+            warn(problem + ". This command works, but your other starling commands cannot use it until then");
+        }
+    }
+
+    private synchronized void warn(String problem) {
+        if (!problem.equals(lastProblem)) {
+            warnings.accept(problem);
+        }
+        lastProblem = problem;
+    }
+
+    /** Stops serving the other processes. Call this before closing the host, so that no client starts to use it. */
+    public synchronized void stopServing() {
+        if (serving) {
+            serving = false;
+            publish();
+        }
+        server.detach();
+    }
+
+    @Override
+    public synchronized void close() {
+        closed = true;
+        if (socket != null) {
+            socket.close();
+        }
+        server.close();
+        running.close();
+    }
+}

@@ -1,0 +1,60 @@
+package dev.starling.node.host;
+
+import dev.starling.encoding.Multiaddr;
+import dev.starling.encoding.MultiaddrProtocol;
+import dev.starling.encoding.PeerId;
+import dev.starling.netcheck.AddressScope;
+import dev.starling.node.profile.IdentityUse;
+import dev.starling.node.profile.RunningCommand;
+import dev.starling.peer.PeerException;
+import java.util.List;
+
+/** Decides whether a command's own peer may have the profile's identity, given the other running commands. */
+public final class SharedIdentity {
+    private SharedIdentity() {}
+
+    /** @param dialed the addresses that the command will dial */
+    public static boolean mayBeUsed(ProfileProcess process, PeerId id, IdentityUse use, List<Multiaddr> dialed) {
+        List<RunningCommand> others = process.others().stream()
+                .filter(other -> other.rank() != RunningCommand.Rank.CLIENT)
+                .toList();
+        // A host refuses connections from its own id.
+        if (dialed.stream().anyMatch(address -> leadsTo(id, address, others))) {
+            return false;
+        }
+        return switch (use) {
+            case MEMBER -> others.isEmpty() && claimMembership(process);
+            // A contact's host would send its streams over this command's connection, and DHT nodes would store its addresses.
+            case CLIENT ->
+                others.stream()
+                        .noneMatch(other -> other.rank() == RunningCommand.Rank.UP
+                                || (other.primary() && !other.network().isEmpty()));
+            case SERVER, SHORT_SERVER, AUTHENTICATED_CLIENT -> true;
+            case NONE -> false;
+        };
+    }
+
+    private static boolean claimMembership(ProfileProcess process) {
+        try {
+            return process.claim("member");
+        } catch (PeerException readOnly) {
+            // Claiming the host's role fails in the same way, and warns.
+            return true;
+        }
+    }
+
+    private static boolean leadsTo(PeerId id, Multiaddr address, List<RunningCommand> others) {
+        if (address.peerId().isPresent()) {
+            return address.peerId().get().equals(id);
+        }
+        return others.stream()
+                .flatMap(other -> other.addresses().stream())
+                .filter(own -> !own.has(MultiaddrProtocol.P2P_CIRCUIT)
+                        && own.components().size() > 1)
+                .anyMatch(own -> address.components().contains(own.components().get(1))
+                        && (AddressScope.of(address) == AddressScope.THIS_MACHINE
+                                || own.components()
+                                        .getFirst()
+                                        .equals(address.components().getFirst())));
+    }
+}

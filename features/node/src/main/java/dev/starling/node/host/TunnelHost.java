@@ -1,0 +1,62 @@
+package dev.starling.node.host;
+
+import dev.starling.net.tunnel.TunnelAddress;
+import dev.starling.node.profile.TunnelDeclaration;
+import dev.starling.peer.PeerException;
+import dev.starling.peer.Stream;
+import dev.starling.peer.Subscription;
+import dev.starling.reach.Ticket;
+import java.time.Duration;
+import java.util.Optional;
+import java.util.function.Consumer;
+
+/** A host that runs tunnels for a command, in the same process or in another. The consumers of notices must not block. */
+public interface TunnelHost extends ContactNetwork {
+    /** One connection to a service. Closing it ends the notices, and leaves the stream to the caller. */
+    interface OpenService extends AutoCloseable {
+        Stream stream();
+
+        /** Blocks until both directions have ended and the peer has all data, or throws the stream's failure. */
+        void awaitFinished();
+
+        @Override
+        void close();
+    }
+
+    /** A local address that leads to a service until it is closed. */
+    interface OpenForward extends AutoCloseable {
+        /** Returns the bound address, which has the actual port. */
+        TunnelAddress localAddress();
+
+        @Override
+        void close();
+    }
+
+    /** Opens one connection like {@link #open(Ticket, String, Duration)}, and reports what happens to its tunnel. */
+    OpenService open(ServiceRequest service, Consumer<TunnelNotice> notices);
+
+    @Override
+    default Stream open(Ticket contact, String service, Duration timeout) {
+        try (OpenService open = open(new ServiceRequest(contact.toString(), service, timeout), notice -> {})) {
+            return open.stream();
+        }
+    }
+
+    /** Blocks until the service is known to be usable, or throws like {@link #open}. */
+    void check(ServiceRequest service);
+
+    /**
+     * Listens at a local address, without contacting the peer.
+     *
+     * @throws PeerException with {@code CANNOT_BIND}
+     */
+    OpenForward forward(ServiceRequest service, TunnelAddress local, Consumer<TunnelNotice> notices);
+
+    /**
+     * Offers a local server until the result is closed.
+     *
+     * @param resumeTimeout how long a connection waits for the network, or empty for the host's setting
+     * @throws PeerException with {@code UNSUPPORTED} if the name is in use
+     */
+    Subscription expose(TunnelDeclaration tunnel, Optional<Duration> resumeTimeout, Consumer<TunnelNotice> notices);
+}

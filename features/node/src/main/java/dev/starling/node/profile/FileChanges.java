@@ -1,0 +1,31 @@
+package dev.starling.node.profile;
+
+import java.nio.file.Path;
+import java.util.Optional;
+
+/**
+ * Notices changes of a file by polling, which also works for links and network file systems. An editor may write a file in several steps,
+ * so a change counts when two polls in a row find the same version. This class is not thread-safe.
+ */
+public final class FileChanges {
+    private final Optional<Path> file;
+    private Optional<String> polled = Optional.empty();
+
+    /** The caller has read the file a moment earlier, so the first stable version is reported too. */
+    private Optional<String> reported = Optional.empty();
+
+    public FileChanges(Optional<Path> file) {
+        this.file = file;
+    }
+
+    /** Returns whether the file should be read again. */
+    public boolean poll() {
+        Optional<String> before = polled;
+        polled = file.flatMap(ProfileFiles::version);
+        if (!polled.equals(before) || polled.equals(reported)) {
+            return false;
+        }
+        reported = polled;
+        return true;
+    }
+}
