@@ -1,6 +1,5 @@
 package dev.starling.cli;
 
-import dev.starling.cli.up.UpCommand;
 import dev.starling.cli.bench.BenchCommand;
 import dev.starling.cli.compute.ComputeCommand;
 import dev.starling.cli.compute.VolunteerCommand;
@@ -41,6 +40,7 @@ import dev.starling.cli.transfer.GetCommand;
 import dev.starling.cli.transfer.SendCommand;
 import dev.starling.cli.tunnel.ExposeCommand;
 import dev.starling.cli.tunnel.ForwardCommand;
+import dev.starling.cli.up.UpCommand;
 import java.util.ArrayList;
 import java.util.List;
 

@@ -46,10 +46,10 @@ public record NamedPeer(Multiaddr address, Optional<Ticket> ticket, String label
         String code = "(" + RelayStatus.NO_RESERVATION.code() + ")";
         return bootstrap().isEmpty() || !String.valueOf(error.getMessage()).contains(code)
                 ? Optional.empty()
-                : Optional.of(
-                        label + " is not online: its relay does not know it " + code + "; start 'starling up', 'starling expose' or"
-                                + " 'starling host' there, or, if it now uses another seed, store its new ticket with"
-                                + " 'starling contacts add'");
+                : Optional.of(label + " is not online: its relay does not know it " + code
+                        + "; start 'starling up', 'starling expose' or"
+                        + " 'starling host' there, or, if it now uses another seed, store its new ticket with"
+                        + " 'starling contacts add'");
     }
 
     /** Parses a contact name, a ticket, a peer id or a multiaddr. */

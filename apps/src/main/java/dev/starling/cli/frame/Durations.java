@@ -29,7 +29,9 @@ public final class Durations implements ITypeConverter<Duration> {
 
         @Override
         public Duration convert(String text) {
-            return text.strip().matches("0+(\\.0+)? ?(ms|s|m|min|h|d)?") ? Duration.ZERO : new Durations().convert(text);
+            return text.strip().matches("0+(\\.0+)? ?(ms|s|m|min|h|d)?")
+                    ? Duration.ZERO
+                    : new Durations().convert(text);
         }
     }
 

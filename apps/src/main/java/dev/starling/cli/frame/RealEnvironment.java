@@ -1,6 +1,5 @@
 package dev.starling.cli.frame;
 
-import java.util.ArrayList;
 import dev.starling.cli.terminal.StandardDescriptor;
 import dev.starling.core.IpAddress;
 import dev.starling.documents.BrowserRooms;
@@ -32,6 +31,7 @@ import dev.starling.transfer.Store;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.time.Duration;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;

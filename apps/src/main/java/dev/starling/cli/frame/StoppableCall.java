@@ -1,9 +1,9 @@
 package dev.starling.cli.frame;
 
-import java.util.concurrent.Executor;
 import dev.starling.peer.World;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ExecutionException;
+import java.util.concurrent.Executor;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
 import java.util.function.Supplier;

@@ -1,15 +1,15 @@
 package dev.starling.cli.group;
 
-import dev.starling.cli.frame.JsonLine;
-import dev.starling.cli.status.StatusSurvey;
 import dev.starling.cli.frame.CliCommand;
 import dev.starling.cli.frame.CommandFailed;
 import dev.starling.cli.frame.Console;
 import dev.starling.cli.frame.Durations;
 import dev.starling.cli.frame.ExitCode;
+import dev.starling.cli.frame.JsonLine;
 import dev.starling.cli.frame.Shell;
 import dev.starling.cli.frame.TerminalText;
 import dev.starling.cli.frame.TextStyle;
+import dev.starling.cli.status.StatusSurvey;
 import dev.starling.encoding.Multiaddr;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -59,7 +59,8 @@ public final class StatusCommand extends CliCommand {
     @Override
     public int run(Console console) {
         StatusSurvey survey = StatusSurvey.take(shell(), state, timeout);
-        List<String> overview = console.json() ? survey.overview().json() : survey.overview().text(console.paint());
+        List<String> overview =
+                console.json() ? survey.overview().json() : survey.overview().text(console.paint());
         // Programs written before these events existed expect a host in the first line.
         if (!console.json() && !overview.isEmpty()) {
             console.out().lineNow(String.join("\n", overview) + (survey.hosts().isEmpty() ? "" : "\n"));

@@ -125,7 +125,13 @@ public final class HostSession implements AutoCloseable {
     /** Opens a host and installs the signal handlers. */
     public static HostSession open(Shell shell, Console console, HostSettings settings, Consumer<PeerOptions> more) {
         return new HostSession(
-                shell, console, settings, new TlsFiles(null, null, settings.trust), /* serves= */ false, signals(shell), more);
+                shell,
+                console,
+                settings,
+                new TlsFiles(null, null, settings.trust),
+                /* serves= */ false,
+                signals(shell),
+                more);
     }
 
     /**

@@ -56,7 +56,8 @@ public final class ListeningHost implements AutoCloseable {
     }
 
     private void configure(PeerOptions options, Console console) {
-        // Each 'forward --stdio' without 'up' is a connection of its own, and tools such as Ansible start dozens at once.
+        // Each 'forward --stdio' without 'up' is a connection of its own, and tools such as Ansible start dozens at
+        // once.
         SwarmConfig many = SwarmConfig.ofMany(PEERS);
         options.swarm(before -> many.connections(many.connections().perPeerMax(CONNECTIONS_OF_PEER)));
         options.reservesRelays(reachable);

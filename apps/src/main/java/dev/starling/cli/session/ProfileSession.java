@@ -1,6 +1,5 @@
 package dev.starling.cli.session;
 
-import dev.starling.node.host.HostStatus;
 import dev.starling.cli.address.NamedPeer;
 import dev.starling.cli.frame.CliCommand;
 import dev.starling.cli.frame.CommandFailed;
@@ -12,6 +11,7 @@ import dev.starling.encoding.Multiaddr;
 import dev.starling.encoding.PeerId;
 import dev.starling.node.host.ContactNetwork;
 import dev.starling.node.host.ControlClient;
+import dev.starling.node.host.HostStatus;
 import dev.starling.node.host.MovableServices;
 import dev.starling.node.host.ProfileHost;
 import dev.starling.node.host.ProfileProcess;
@@ -327,8 +327,9 @@ public final class ProfileSession implements ContactNetwork, AutoCloseable {
         while (!tryHost()) {
             if (!reported && System.nanoTime() - beganNs > CLAIM_PATIENCE.toNanos()) {
                 reported = true;
-                String problem = process.orElseThrow().describeHost() + " has this profile's identity and does not share it;"
-                        + " it may be suspended, or belong to an earlier release";
+                String problem =
+                        process.orElseThrow().describeHost() + " has this profile's identity and does not share it;"
+                                + " it may be suspended, or belong to an earlier release";
                 if (rank == Rank.UP) {
                     throw new CommandFailed(problem + ". End it, and try again");
                 }

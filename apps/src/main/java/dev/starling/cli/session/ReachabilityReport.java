@@ -39,7 +39,8 @@ public final class ReachabilityReport {
 
     /** Prints the event {@code reached}. */
     public static void print(TunnelLog log, List<String> addresses) {
-        log.result(() -> JsonLine.event("reached").with("addrs", addresses), () -> "other peers can now reach this one");
+        log.result(
+                () -> JsonLine.event("reached").with("addrs", addresses), () -> "other peers can now reach this one");
     }
 
     private void run() {

@@ -1,23 +1,23 @@
 package dev.starling.cli.session;
 
-import dev.starling.node.host.TunnelNotice;
-import dev.starling.node.host.ContactNetwork;
-import dev.starling.encoding.PeerId;
-import dev.starling.util.BoundedMap;
-import java.util.Map;
-import java.util.concurrent.ConcurrentHashMap;
 import dev.starling.cli.frame.CommandFailed;
 import dev.starling.cli.frame.Console;
 import dev.starling.cli.frame.JsonLine;
 import dev.starling.cli.frame.Output;
 import dev.starling.cli.frame.TerminalText;
 import dev.starling.display.SizeText;
+import dev.starling.encoding.PeerId;
 import dev.starling.net.tunnel.TunnelEvent;
+import dev.starling.node.host.ContactNetwork;
+import dev.starling.node.host.TunnelNotice;
 import dev.starling.node.profile.Contacts;
+import dev.starling.util.BoundedMap;
 import java.time.Duration;
 import java.util.Locale;
+import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.BlockingQueue;
+import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.LinkedBlockingQueue;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.Consumer;
@@ -190,7 +190,9 @@ public final class TunnelLog implements Consumer<TunnelNotice>, AutoCloseable {
     }
 
     private String text(TunnelNotice event) {
-        String peer = contacts.get().nameOf(event.peer()).orElseGet(() -> labels.getOrDefault(event.peer(), event.peer().toString()));
+        String peer = contacts.get()
+                .nameOf(event.peer())
+                .orElseGet(() -> labels.getOrDefault(event.peer(), event.peer().toString()));
         return event.name() + ": "
                 + switch (event.kind()) {
                     case OPENED -> "connection with " + peer + " opened";

@@ -29,13 +29,15 @@ public final class Overview {
     void add(JsonNode moreContacts, JsonNode moreTunnels) {
         moreContacts.forEach(one -> contacts.merge(text(one, "name"), (ObjectNode) one, Overview::merge));
         for (JsonNode one : moreTunnels) {
-            String key = text(one, "name") + " " + text(one, "address") + (isExposed(one) ? "" : " " + one.path("peers"));
+            String key =
+                    text(one, "name") + " " + text(one, "address") + (isExposed(one) ? "" : " " + one.path("peers"));
             tunnels.merge(key, (ObjectNode) one, Overview::merge);
         }
     }
 
     private static ObjectNode merge(ObjectNode one, ObjectNode other) {
-        boolean otherIsBetter = PATHS_BEST_FIRST.indexOf(text(other, "path")) < PATHS_BEST_FIRST.indexOf(text(one, "path"));
+        boolean otherIsBetter =
+                PATHS_BEST_FIRST.indexOf(text(other, "path")) < PATHS_BEST_FIRST.indexOf(text(one, "path"));
         ObjectNode best = otherIsBetter ? other : one;
         ObjectNode rest = otherIsBetter ? one : other;
         SUMS.forEach(field -> best.put(field, number(one, field) + number(other, field)));
@@ -44,7 +46,9 @@ public final class Overview {
         }
         for (String field : List.of("services", "peers")) {
             if (best.path(field) instanceof ArrayNode all) {
-                texts(rest, field).stream().filter(name -> !texts(best, field).contains(name)).forEach(all::add);
+                texts(rest, field).stream()
+                        .filter(name -> !texts(best, field).contains(name))
+                        .forEach(all::add);
             }
         }
         return best;
@@ -74,7 +78,8 @@ public final class Overview {
     private static List<String> contact(JsonNode contact) {
         List<String> parts = new ArrayList<>(List.of(path(contact)));
         if (text(contact, "path").equals("none") && contact.has("lastSeenMs")) {
-            parts.add("last seen " + ago(Duration.ofMillis(System.currentTimeMillis() - number(contact, "lastSeenMs"))));
+            parts.add(
+                    "last seen " + ago(Duration.ofMillis(System.currentTimeMillis() - number(contact, "lastSeenMs"))));
         }
         if (number(contact, "connections") > 0) {
             parts.add(connections(contact) + " (" + String.join(", ", texts(contact, "services")) + ")");
@@ -87,7 +92,10 @@ public final class Overview {
         String peers = String.join(", ", texts(tunnel, "peers"));
         String address = text(tunnel, "address");
         List<String> parts = new ArrayList<>();
-        parts.add(isExposed(tunnel) ? "exposes " + address : "at " + peers + ", from " + (address.isEmpty() ? "stdio" : address));
+        parts.add(
+                isExposed(tunnel)
+                        ? "exposes " + address
+                        : "at " + peers + ", from " + (address.isEmpty() ? "stdio" : address));
         if (tunnel.has("problem")) {
             parts.add("not running: " + text(tunnel, "problem"));
             return parts;
@@ -108,14 +116,17 @@ public final class Overview {
         String why = text(event, event.has("reason") ? "reason" : "method");
         return path + " (" + why + "), "
                 + (event.has("rttMs")
-                        ? String.format(Locale.ROOT, "%.1f ms", event.path("rttMs").asDouble())
+                        ? String.format(
+                                Locale.ROOT, "%.1f ms", event.path("rttMs").asDouble())
                         : "not responding");
     }
 
     private static String connections(JsonNode event) {
         long count = number(event, "connections");
         long waiting = number(event, "waitingConnections");
-        return count + (count == 1 ? " connection" : " connections") + (waiting > 0 ? ", " + waiting + " waiting to resume" : "");
+        return count
+                + (count == 1 ? " connection" : " connections")
+                + (waiting > 0 ? ", " + waiting + " waiting to resume" : "");
     }
 
     private static void addTraffic(JsonNode event, List<String> parts) {

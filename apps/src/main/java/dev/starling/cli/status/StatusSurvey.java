@@ -52,7 +52,8 @@ public record StatusSurvey(List<JsonNode> hosts, Overview overview, List<String>
         return reported.stream().anyMatch(other -> other.startsWith(process));
     }
 
-    private static List<CompletableFuture<CommandEnvironment.Statuses>> askProfile(UserFolders folders, Duration timeout) {
+    private static List<CompletableFuture<CommandEnvironment.Statuses>> askProfile(
+            UserFolders folders, Duration timeout) {
         try (ProfileProcess self =
                 new ProfileProcess(folders, "starling status", RunningCommand.Rank.CLIENT, List.of(), warning -> {})) {
             return self.others().stream()
@@ -83,7 +84,11 @@ public record StatusSurvey(List<JsonNode> hosts, Overview overview, List<String>
         for (String answer : answers) {
             ObjectNode line = (ObjectNode) json.readTree(answer);
             boolean repeated = !line.path("event").asString("").equals(ProfileStatusFields.ACTIVITY)
-                    && hosts.putIfAbsent(line.path("pid") + " " + line.path("peerId") + line.path("addrs").path(0), line) != null;
+                    && hosts.putIfAbsent(
+                                    line.path("pid") + " " + line.path("peerId")
+                                            + line.path("addrs").path(0),
+                                    line)
+                            != null;
             if (!repeated) {
                 overview.add(line.path(ProfileStatusFields.CONTACTS), line.path(ProfileStatusFields.TUNNELS));
                 line.remove(List.of(ProfileStatusFields.CONTACTS, ProfileStatusFields.TUNNELS));

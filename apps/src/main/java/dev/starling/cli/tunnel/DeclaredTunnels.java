@@ -1,24 +1,24 @@
 package dev.starling.cli.tunnel;
 
 import dev.starling.cli.address.PeerAddressConverter;
-import dev.starling.net.tunnel.Tunnels;
-import dev.starling.node.host.ForwardDeclaration;
-import dev.starling.node.profile.Contacts;
-import dev.starling.node.profile.TunnelDeclaration;
-import dev.starling.reach.Ticket;
-import java.util.ArrayList;
-import picocli.CommandLine.TypeConversionException;
 import dev.starling.cli.frame.CommandFailed;
 import dev.starling.cli.profile.Configuration;
 import dev.starling.net.disk.HomeFolder;
 import dev.starling.net.tunnel.TunnelAddress;
+import dev.starling.net.tunnel.Tunnels;
+import dev.starling.node.host.ForwardDeclaration;
+import dev.starling.node.profile.Contacts;
 import dev.starling.node.profile.Setting;
+import dev.starling.node.profile.TunnelDeclaration;
 import dev.starling.peer.PeerException;
+import dev.starling.reach.Ticket;
+import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.function.Function;
+import picocli.CommandLine.TypeConversionException;
 
 /** Reads the tables {@code [expose.NAME]} and {@code [forward.NAME]} of the configuration file. */
 public final class DeclaredTunnels {
@@ -55,8 +55,8 @@ public final class DeclaredTunnels {
     /** Returns the {@code [forward.NAME]} tables like {@link #exposes}. A contact's name need not be known yet. */
     public static List<ForwardDeclaration> forwards(Configuration configuration) {
         return of(configuration, "forward").stream()
-                .map(table -> new ForwardDeclaration(
-                        table.name(), peerOf(table), serviceOf(table), table.address("local")))
+                .map(table ->
+                        new ForwardDeclaration(table.name(), peerOf(table), serviceOf(table), table.address("local")))
                 .toList();
     }
 
@@ -103,8 +103,7 @@ public final class DeclaredTunnels {
         }
     }
 
-    static TunnelDeclaration declaration(
-            String service, TunnelAddress server, List<String> peers, boolean open) {
+    static TunnelDeclaration declaration(String service, TunnelAddress server, List<String> peers, boolean open) {
         Tunnels.protocol(service);
         if (server.path().isEmpty() && server.port() == 0) {
             throw new PeerException(

@@ -1,16 +1,16 @@
 package dev.starling.cli.tunnel;
 
-import dev.starling.cli.session.ProfileSession;
-import dev.starling.cli.session.ResumeOptions;
-import dev.starling.cli.session.TunnelHostOptions;
-import dev.starling.node.profile.RunningCommand.Rank;
 import dev.starling.cli.frame.CliCommand;
 import dev.starling.cli.frame.Console;
 import dev.starling.cli.frame.ExitCode;
 import dev.starling.cli.frame.Shell;
 import dev.starling.cli.session.HostSettings;
+import dev.starling.cli.session.ProfileSession;
+import dev.starling.cli.session.ResumeOptions;
+import dev.starling.cli.session.TunnelHostOptions;
 import dev.starling.net.tunnel.TunnelAddress;
 import dev.starling.node.profile.Contacts;
+import dev.starling.node.profile.RunningCommand.Rank;
 import dev.starling.node.profile.TunnelDeclaration;
 import dev.starling.peer.PeerException;
 import java.util.ArrayList;
@@ -142,7 +142,8 @@ public final class ExposeCommand extends CliCommand {
                             : "access is denied by default: add --allow PEER, or --public to admit every peer");
         }
         try {
-            TunnelDeclaration tunnel = DeclaredTunnels.declaration(service, TunnelAddress.parse(server), allowed, everyone);
+            TunnelDeclaration tunnel =
+                    DeclaredTunnels.declaration(service, TunnelAddress.parse(server), allowed, everyone);
             // An unknown name on the command line is a typo, whereas one in a table may be a removed contact.
             allowed.forEach(contacts::resolve);
             return tunnel;

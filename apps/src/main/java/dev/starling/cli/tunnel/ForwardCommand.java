@@ -1,15 +1,15 @@
 package dev.starling.cli.tunnel;
 
-import dev.starling.cli.session.ProfileSession;
-import dev.starling.cli.session.ResumeOptions;
-import dev.starling.cli.session.TunnelHostOptions;
-import dev.starling.node.profile.RunningCommand.Rank;
 import dev.starling.cli.address.NamedPeer;
 import dev.starling.cli.frame.CliCommand;
 import dev.starling.cli.frame.Console;
 import dev.starling.cli.frame.Shell;
 import dev.starling.cli.session.HostSettings;
+import dev.starling.cli.session.ProfileSession;
+import dev.starling.cli.session.ResumeOptions;
+import dev.starling.cli.session.TunnelHostOptions;
 import dev.starling.net.tunnel.TunnelAddress;
+import dev.starling.node.profile.RunningCommand.Rank;
 import dev.starling.peer.PeerException;
 import java.util.List;
 import java.util.Optional;
@@ -149,7 +149,9 @@ public final class ForwardCommand extends CliCommand {
         }
         try {
             return new Route(
-                    to, DeclaredTunnels.serviceName(service), Optional.ofNullable(local).map(TunnelAddress::parse));
+                    to,
+                    DeclaredTunnels.serviceName(service),
+                    Optional.ofNullable(local).map(TunnelAddress::parse));
         } catch (PeerException e) {
             throw usage(String.valueOf(e.getMessage()));
         }

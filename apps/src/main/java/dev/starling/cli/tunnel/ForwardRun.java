@@ -39,7 +39,11 @@ final class ForwardRun implements ProfileSession.Listener {
     private volatile Optional<RunningCommand> delegate = Optional.empty();
 
     ForwardRun(
-            Shell shell, Console console, ProfileSession session, List<Route> routes, Optional<Duration> resumeTimeout) {
+            Shell shell,
+            Console console,
+            ProfileSession session,
+            List<Route> routes,
+            Optional<Duration> resumeTimeout) {
         this.shell = shell;
         this.console = console;
         this.session = session;
@@ -64,15 +68,17 @@ final class ForwardRun implements ProfileSession.Listener {
         boolean otherSide = e.code() == PeerException.Code.UNREACHABLE && !reason.contains("bootstrap peer");
         return route.peer()
                 .offline(e)
-                .orElseGet(() -> "cannot use " + route.name() + " at " + route.peer().label() + ": " + reason
-                        + (otherSide ? "; check that 'starling up' or 'starling expose' runs there" : ""));
+                .orElseGet(() ->
+                        "cannot use " + route.name() + " at " + route.peer().label() + ": " + reason
+                                + (otherSide ? "; check that 'starling up' or 'starling expose' runs there" : ""));
     }
 
     /** Runs an attempt to connect, and prints one line if it takes long. */
     private <T> T connecting(Route route, Supplier<T> attempt) {
         CompletableFuture<Boolean> slow = new CompletableFuture<>();
         var unused = slow.completeOnTimeout(true, SLOW_CONNECTION.toMillis(), TimeUnit.MILLISECONDS)
-                .thenRun(() -> session.log().note("connecting to " + route.peer().label() + " …"));
+                .thenRun(
+                        () -> session.log().note("connecting to " + route.peer().label() + " …"));
         try {
             return attempt.get();
         } finally {
@@ -100,8 +106,8 @@ final class ForwardRun implements ProfileSession.Listener {
         Route route = routes.getFirst();
         if (shell.errIsTerminal()) {
             // SSH puts the terminal into raw mode, in which a line feed does not return the cursor.
-            console.notesTo(
-                    note -> Console.write(shell, Progress.CLEAR + "starling forward: " + TerminalText.inline(note) + "\r\n"));
+            console.notesTo(note ->
+                    Console.write(shell, Progress.CLEAR + "starling forward: " + TerminalText.inline(note) + "\r\n"));
         }
         TunnelHost.OpenService service;
         try {

@@ -82,8 +82,9 @@ public final class UpCommand extends CliCommand {
                     .map(RunningCommand::command)
                     .findFirst()
                     .orElse("'starling up'");
-            throw new CommandFailed(other + " already runs for this profile, and applies changes of its files by itself;"
-                    + " 'starling status' shows it");
+            throw new CommandFailed(
+                    other + " already runs for this profile, and applies changes of its files by itself;"
+                            + " 'starling status' shows it");
         }
     }
 
@@ -91,7 +92,8 @@ public final class UpCommand extends CliCommand {
         if (!settings.hasKey() && settings.state() == null) {
             throw usage("this user has no identity yet; create one with 'starling init'");
         }
-        console.note("with --key or --state, this host does not have the profile's identity, so your other commands do not"
-                + " use it");
+        console.note(
+                "with --key or --state, this host does not have the profile's identity, so your other commands do not"
+                        + " use it");
     }
 }

@@ -152,11 +152,15 @@ final class UpRun implements DeclaredServices.Listener, AutoCloseable {
         notifier.reloading();
         try {
             UpSettings next = reader.get();
-            if (!requested && next.configuration().inFile().equals(settings.configuration().inFile())) {
+            if (!requested
+                    && next.configuration()
+                            .inFile()
+                            .equals(settings.configuration().inFile())) {
                 return;
             }
             if (next.configuration().blank() || next.configuration().file().isEmpty()) {
-                // A full disk can truncate the file. Contacts are still removed at once, and a comment counts as content.
+                // A full disk can truncate the file. Contacts are still removed at once, and a comment counts as
+                // content.
                 requireNothingLost();
             }
             settings = next;
@@ -258,7 +262,8 @@ final class UpRun implements DeclaredServices.Listener, AutoCloseable {
             try {
                 lastSeenFile.get().write(times);
             } catch (PeerException e) {
-                log.note(e.getMessage() + "; after a restart, 'starling status' will not know when contacts were last seen");
+                log.note(e.getMessage()
+                        + "; after a restart, 'starling status' will not know when contacts were last seen");
             }
         }
     }

@@ -1,6 +1,5 @@
 package dev.starling.net.control;
 
-import java.util.function.Consumer;
 import dev.starling.encoding.ProtoReader;
 import dev.starling.encoding.ProtoWriter;
 import dev.starling.net.control.ControlFrame.Message;
@@ -19,6 +18,7 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.locks.ReentrantLock;
+import java.util.function.Consumer;
 
 /**
  * One connection to a {@link ControlSocket}. A frame is a type byte, a 32-bit length and the content. One thread may receive while any
@@ -96,8 +96,7 @@ public final class ControlChannel implements AutoCloseable {
             }
         } catch (PeerException e) {
             throw expired.isDone()
-                    ? new PeerException(
-                            PeerException.Code.TIMEOUT, "the other starling process does not answer", e)
+                    ? new PeerException(PeerException.Code.TIMEOUT, "the other starling process does not answer", e)
                     : e;
         } finally {
             answered.countDown();

@@ -164,7 +164,8 @@ public final class ControlStream implements Stream {
                     e);
         } catch (InterruptedException e) {
             Thread.currentThread().interrupt();
-            throw new PeerException(PeerException.Code.INTERRUPTED, "the stream's " + operation + " was interrupted", e);
+            throw new PeerException(
+                    PeerException.Code.INTERRUPTED, "the stream's " + operation + " was interrupted", e);
         } catch (ExecutionException e) {
             throw e.getCause() instanceof PeerException cause
                     ? new PeerException(cause.code(), String.valueOf(cause.getMessage()), cause)

@@ -80,7 +80,8 @@ public final class StreamBridge {
             while (!closedInOrder) {
                 switch (channel.receive()) {
                     case ControlFrame.Data data -> write(data.bytes());
-                    case Message message when message.is(ControlStream.END) -> {
+                    case Message message
+                    when message.is(ControlStream.END) -> {
                         stream.closeWrite();
                         sentAll.complete(true);
                     }

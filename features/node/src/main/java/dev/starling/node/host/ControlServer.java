@@ -162,7 +162,9 @@ final class ControlServer {
                     if (peer.awaitReachable(REACHABILITY_POLL)) {
                         channel.send(new Message(
                                 ControlProtocol.REACHED,
-                                peer.addresses().stream().map(Multiaddr::toString).toList()));
+                                peer.addresses().stream()
+                                        .map(Multiaddr::toString)
+                                        .toList()));
                         return;
                     }
                 }

@@ -90,7 +90,8 @@ public final class DeclaredServices implements AutoCloseable {
         for (Exposed old : List.copyOf(exposed.values())) {
             TunnelDeclaration was = old.declaration();
             if (exposes.stream()
-                    .noneMatch(one -> one.name().equals(was.name()) && one.target().equals(was.target()))) {
+                    .noneMatch(
+                            one -> one.name().equals(was.name()) && one.target().equals(was.target()))) {
                 exposed.remove(was.name());
                 old.service().close();
                 listener.removed("expose." + was.name());
@@ -130,8 +131,8 @@ public final class DeclaredServices implements AutoCloseable {
             if (peer.isEmpty()) {
                 throw new PeerException(PeerException.Code.NOT_FOUND, contacts.unknown(tunnel.peer()));
             }
-            TunnelHost.OpenForward open =
-                    host.forward(new ServiceRequest(peer.get(), tunnel.service(), timeout), tunnel.local(), notice -> {});
+            TunnelHost.OpenForward open = host.forward(
+                    new ServiceRequest(peer.get(), tunnel.service(), timeout), tunnel.local(), notice -> {});
             forwarded.put(tunnel.table(), new Forwarded(tunnel, peer, open));
             listener.forwarded(tunnel, open.localAddress());
         }

@@ -147,7 +147,8 @@ public record HostStatus(List<Contact> contacts, List<Tunnel> tunnels) {
                 all.add(forward(
                         forward.name(),
                         forward.forwarding().localAddress().toString(),
-                        forward.peer().or(() -> own.stream().map(TunnelUsage::peer).findFirst()),
+                        forward.peer()
+                                .or(() -> own.stream().map(TunnelUsage::peer).findFirst()),
                         own));
             }
             unlisted.stream()
@@ -167,7 +168,13 @@ public record HostStatus(List<Contact> contacts, List<Tunnel> tunnels) {
 
         private Tunnel forward(String name, String local, Optional<PeerId> peer, List<TunnelUsage> own) {
             return new Tunnel(
-                    name, false, local, peer.map(this::label).stream().toList(), peer.map(this::routeTo), Traffic.of(own), "");
+                    name,
+                    false,
+                    local,
+                    peer.map(this::label).stream().toList(),
+                    peer.map(this::routeTo),
+                    Traffic.of(own),
+                    "");
         }
 
         private String label(PeerId id) {
@@ -208,8 +215,7 @@ public record HostStatus(List<Contact> contacts, List<Tunnel> tunnels) {
                     connection.relayed() ? PathType.RELAYED : PathType.DIRECT,
                     Connectivity.pathKind(host.peer(), connection).code(),
                     connection.relayed()
-                            ? Connectivity.whyRelayed(host.peer(), connection)
-                                    .orElse("hole punching has not succeeded")
+                            ? Connectivity.whyRelayed(host.peer(), connection).orElse("hole punching has not succeeded")
                             : "",
                     roundTrip);
         }

@@ -226,7 +226,8 @@ public final class ProfileProcess implements AutoCloseable {
             problem = String.valueOf(e.getMessage());
         }
         try {
-            String socketName = socket == null ? "" : String.valueOf(running.ownSocket().getFileName());
+            String socketName =
+                    socket == null ? "" : String.valueOf(running.ownSocket().getFileName());
             running.publish(new RunningCommand(command, network(), rank, serving, addresses, fixed, socketName));
         } catch (PeerException e) {
             problem = String.valueOf(e.getMessage());

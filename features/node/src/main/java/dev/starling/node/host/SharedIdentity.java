@@ -24,7 +24,8 @@ public final class SharedIdentity {
         }
         return switch (use) {
             case MEMBER -> others.isEmpty() && claimMembership(process);
-            // A contact's host would send its streams over this command's connection, and DHT nodes would store its addresses.
+            // A contact's host would send its streams over this command's connection, and DHT nodes would store its
+            // addresses.
             case CLIENT ->
                 others.stream()
                         .noneMatch(other -> other.rank() == RunningCommand.Rank.UP

@@ -1,9 +1,9 @@
 package dev.starling.node.host;
 
-import dev.starling.peer.flow.StreamUsage;
 import dev.starling.peer.Peer;
 import dev.starling.peer.Pending;
 import dev.starling.peer.Stream;
+import dev.starling.peer.flow.StreamUsage;
 import dev.starling.peer.protocol.ProtocolHost;
 import dev.starling.resumable.ResumableStream;
 import java.time.Duration;

@@ -20,7 +20,8 @@ public final class Withdrawal implements ConnectionGate {
     /** Prepares a peer that may have to withdraw. */
     public void install(PeerOptions options) {
         ConnectionGate before = options.gate();
-        options.gate((remote, peer, outbound) -> before.permits(remote, peer, outbound) && permits(remote, peer, outbound));
+        options.gate(
+                (remote, peer, outbound) -> before.permits(remote, peer, outbound) && permits(remote, peer, outbound));
     }
 
     @Override

@@ -1,6 +1,5 @@
 package dev.starling.node.profile;
 
-import java.util.Optional;
 import java.io.IOException;
 import java.nio.file.AccessDeniedException;
 import java.nio.file.Files;
@@ -8,6 +7,7 @@ import java.nio.file.LinkOption;
 import java.nio.file.NoSuchFileException;
 import java.nio.file.Path;
 import java.nio.file.attribute.BasicFileAttributes;
+import java.util.Optional;
 
 /** Distinguishes an optional file of the profile that does not exist from one that cannot be read, whose settings must not be ignored. */
 public final class ProfileFiles {

@@ -1,6 +1,5 @@
 package dev.starling.node.profile;
 
-import java.util.stream.Stream;
 import dev.starling.encoding.PeerId;
 import dev.starling.net.tunnel.TunnelAddress;
 import dev.starling.reach.Ticket;
@@ -8,6 +7,7 @@ import java.util.List;
 import java.util.Set;
 import java.util.function.Predicate;
 import java.util.stream.Collectors;
+import java.util.stream.Stream;
 
 /**
  * A service that {@code starling expose} offers.

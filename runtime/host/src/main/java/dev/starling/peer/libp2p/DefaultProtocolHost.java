@@ -26,10 +26,10 @@ import dev.starling.peer.link.LinkAcceptor;
 import dev.starling.peer.link.LinkLoop;
 import dev.starling.peer.link.Listening;
 import dev.starling.peer.link.TextLink;
+import dev.starling.peer.listen.ProtocolWithdrawal;
 import dev.starling.peer.names.NameService;
 import dev.starling.peer.names.RepeatedLookup;
 import dev.starling.peer.observe.PeerObservers;
-import dev.starling.peer.listen.ProtocolWithdrawal;
 import dev.starling.peer.protocol.DatagramDoor;
 import dev.starling.peer.protocol.HostConnection;
 import dev.starling.peer.protocol.HostProtocol;
@@ -62,7 +62,8 @@ record DefaultProtocolHost(
                 NameService,
                 HandlerFailures,
                 HeapBudgets.Source,
-                PeerObservers.Source, ProtocolWithdrawal {
+                PeerObservers.Source,
+                ProtocolWithdrawal {
     @Override
     public PeerObservers observers() {
         return host.observers();
