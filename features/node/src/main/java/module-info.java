@@ -11,6 +11,12 @@ module dev.starling.node {
 
     exports dev.starling.node.host to
             dev.starling.apps;
+    exports dev.starling.node.chat to
+            dev.starling.apps;
+    exports dev.starling.node.contact to
+            dev.starling.apps;
+    exports dev.starling.node.inbox to
+            dev.starling.apps;
     exports dev.starling.node.input to
             dev.starling.apps;
     exports dev.starling.node.jobs to

@@ -13,6 +13,7 @@ module dev.starling.core {
             dev.starling.apps,
             dev.starling.chat,
             dev.starling.net,
+            dev.starling.node,
             dev.starling.services,
             dev.starling.sockets;
     exports dev.starling.encoding;
@@ -27,6 +28,7 @@ module dev.starling.core {
             dev.starling.documents,
             dev.starling.host,
             dev.starling.libp2p,
+            dev.starling.node,
             dev.starling.services,
             dev.starling.sockets,
             dev.starling.transfer;

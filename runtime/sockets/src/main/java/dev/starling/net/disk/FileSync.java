@@ -84,6 +84,19 @@ public final class FileSync {
         }
     }
 
+    /** Creates a folder and its missing parents, which only the owner can use, and makes their names durable. */
+    public static void createPrivateFolders(Path folder) throws IOException {
+        Path parent = folder.toAbsolutePath().getParent();
+        if (parent == null) {
+            return;
+        }
+        if (!Files.isDirectory(parent)) {
+            createPrivateFolders(parent);
+        }
+        Files.createDirectories(folder, OwnerOnly.folder());
+        folder(parent);
+    }
+
     /** Makes a folder's entries durable. Windows and some network file systems cannot, so only an error of the disk is reported. */
     public static void folder(Path folder) throws IOException {
         try (FileChannel entries = FileChannel.open(folder, StandardOpenOption.READ)) {

@@ -1,0 +1,235 @@
+package dev.starling.simulation;
+
+import static java.nio.charset.StandardCharsets.UTF_8;
+import static java.time.Duration.ofDays;
+import static java.time.Duration.ofSeconds;
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+
+import dev.starling.core.Bytes;
+import dev.starling.encoding.PeerId;
+import dev.starling.node.inbox.Inbox;
+import dev.starling.peer.Peer;
+import dev.starling.peer.PeerException;
+import dev.starling.sim.SimulatedWorld;
+import dev.starling.transfer.Contents;
+import dev.starling.transfer.Listing;
+import dev.starling.transfer.StreamTransfer;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.nio.file.attribute.FileTime;
+import java.util.ArrayList;
+import java.util.Arrays;
+import java.util.List;
+import java.util.Optional;
+import java.util.function.LongConsumer;
+import java.util.stream.IntStream;
+import java.util.stream.Stream;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+
+/** The rules of an inbox, with a sender that lists whatever the test wants. */
+class InboxTest {
+    private static final String PROTOCOL = "/inbox/1";
+    private static final int MIB = 1 << 20;
+
+    private final SimulatedWorld world = SimulatedWorld.seeded(1);
+    private final Peer receiver = world.peer(options -> options.listen("/ip4/0.0.0.0/tcp/4001"));
+    private final Peer sender = world.peer(options -> {});
+    private final Arrivals arrivals = new Arrivals();
+    private final Path top;
+    private final Path folder;
+
+    InboxTest(@TempDir Path top) {
+        this.top = top;
+        folder = top.resolve("inbox");
+        Inbox inbox = new Inbox(world, top.resolve("profile"), folder, 10 * MIB, arrivals);
+        receiver.handle(PROTOCOL, stream -> inbox.serve(sender.peerId(), stream));
+    }
+
+    @AfterEach
+    void closeWorld() {
+        world.close();
+    }
+
+    static final class Arrivals implements Inbox.Listener {
+        final List<Inbox.Arrival> all = new ArrayList<>();
+
+        @Override
+        public void accepted(PeerId from, Listing listing) {}
+
+        @Override
+        public void saved(Inbox.Arrival arrival) {
+            all.add(arrival);
+        }
+
+        @Override
+        public void failed(PeerId from, String name, String reason, boolean resumable) {}
+
+        @Override
+        public void note(String sentence) {}
+    }
+
+    /** Files full of the letter x. */
+    record Listed(Listing listing, LongConsumer beforeRead) implements Contents {
+        @Override
+        public void read(long position, byte[] into, int offset, int length) {
+            beforeRead.accept(position);
+            Arrays.fill(into, offset, offset + length, (byte) 'x');
+        }
+
+        @Override
+        public Optional<String> changed() {
+            return Optional.empty();
+        }
+
+        @Override
+        public void close() {}
+    }
+
+    private boolean send(int id, Listing listing, LongConsumer beforeRead) {
+        try (StreamTransfer transfer = StreamTransfer.on(
+                world,
+                sender.connect(receiver.addresses().getFirst(), ofSeconds(5)).open(PROTOCOL))) {
+            return transfer.send(
+                    new Listed(listing, beforeRead),
+                    Bytes.wrap("%016d".formatted(id).getBytes(UTF_8)));
+        } finally {
+            world.sleep(ofSeconds(1));
+        }
+    }
+
+    private boolean send(int id, Listing listing) {
+        return send(id, listing, position -> {});
+    }
+
+    private void sendAndBreakAt(long end, int id, Listing listing) {
+        assertThatThrownBy(() -> send(id, listing, position -> {
+                    if (position >= end) {
+                        world.sleep(ofSeconds(5));
+                        throw new PeerException(PeerException.Code.RESET, "unplugged");
+                    }
+                }))
+                .hasMessage("unplugged");
+    }
+
+    private static Listing file(String name, long bytes) {
+        return Listing.file(name, bytes, 0644, 1);
+    }
+
+    private static Listing folderOf(Stream<String> paths) {
+        return new Listing(
+                "folder",
+                true,
+                paths.map(path -> new Listing.Entry(path.replaceFirst("/$", ""), path.endsWith("/"), 0, 0, 0))
+                        .toList());
+    }
+
+    private static List<String> namesIn(Path folder) throws IOException {
+        try (Stream<Path> entries = Files.list(folder)) {
+            return entries.map(path -> path.getFileName().toString()).sorted().toList();
+        }
+    }
+
+    @Test
+    void a_taken_name_gets_a_number_and_a_link_is_not_followed() throws IOException {
+        Files.writeString(folder.resolve("a.txt"), "mine");
+        Files.createSymbolicLink(folder.resolve("a (2).txt"), top.resolve("outside"));
+        send(1, file("a.txt", 3));
+        assertThat(folder.resolve("a.txt")).hasContent("mine");
+        assertThat(folder.resolve("a (3).txt")).hasContent("xxx");
+        assertThat(top.resolve("outside")).doesNotExist();
+    }
+
+    @Test
+    void a_repeated_id_is_saved_once_even_if_the_user_has_taken_the_file() throws IOException {
+        assertThat(send(1, file("a", 0))).isTrue();
+        Files.delete(folder.resolve("a"));
+        assertThat(send(1, file("a", 0))).isFalse();
+        assertThat(folder).isEmptyDirectory();
+        assertThat(send(2, file("a", 0))).isTrue();
+    }
+
+    @Test
+    void names_stay_inside_the_inbox_and_are_not_hidden() throws IOException {
+        List<String> names = List.of("../up", top + "/absolute", "..", ".bashrc", ".starling-partial", "line\nbreak");
+        for (int id = 0; id < names.size(); id++) {
+            send(id, file(names.get(id), 1));
+        }
+        for (List<String> paths :
+                List.of(List.of("../", "../up"), List.of("../../../up"), List.of("/absolute"), List.of("a/b/c"))) {
+            assertThatThrownBy(() -> send(9, folderOf(paths.stream()))).hasMessageContaining("check the names");
+        }
+        assertThat(namesIn(folder))
+                .containsExactly("absolute", "bashrc", "linebreak", "received", "starling-partial", "up");
+        assertThat(namesIn(top)).containsExactly("inbox", "profile");
+    }
+
+    @Test
+    void empty_files_and_folders_count_towards_the_limit() {
+        assertThatThrownBy(() -> send(1, folderOf(IntStream.range(0, 3000).mapToObj(n -> n + (n % 2 == 0 ? "/" : "")))))
+                .hasMessageContaining("limit of 10.00 MiB");
+        assertThat(folder).isEmptyDirectory();
+    }
+
+    @Test
+    void a_running_transfer_counts_with_its_final_size() {
+        send(1, file("first", 6 * MIB), position -> {
+            if (position == 0) {
+                assertThatThrownBy(() -> send(2, file("second", 5 * MIB))).hasMessageContaining("only 4.00 MiB left");
+            }
+        });
+        assertThat(send(3, file("third", 4 * MIB))).isTrue();
+    }
+
+    @Test
+    void an_interrupted_transfer_counts_for_others_and_resumes_under_a_new_id() {
+        sendAndBreakAt(4 * MIB, 1, file("first", 8 * MIB));
+        assertThatThrownBy(() -> send(2, file("second", 7 * MIB)))
+                .hasMessageContaining("unfinished transfers take 4.0");
+        send(3, file("first", 8 * MIB));
+        assertThat(arrivals.all).extracting(Inbox.Arrival::kept).containsExactly(4L * MIB);
+    }
+
+    @Test
+    void an_abandoned_transfer_is_removed_after_a_week() throws IOException {
+        sendAndBreakAt(MIB, 1, file("first", 2 * MIB));
+        try (Stream<Path> staged = Files.walk(folder)) {
+            for (Path path : staged.toList()) {
+                Files.setLastModifiedTime(
+                        path, FileTime.from(world.clock().instant().minus(ofDays(8))));
+            }
+        }
+        send(2, file("second", 1));
+        assertThat(namesIn(folder)).containsExactly("second");
+    }
+
+    @Test
+    void a_sender_that_is_busy_with_its_disk_for_minutes_is_not_timed_out() {
+        assertThat(send(1, file("slow", 1), position -> world.sleep(ofSeconds(120))))
+                .isTrue();
+    }
+
+    @Test
+    void a_file_that_was_moved_before_its_receipt_failed_is_not_saved_again() throws IOException {
+        Path obstacle = top.resolve("profile/transfers/received/" + sender.peerId());
+        assertThatThrownBy(() -> send(1, file("a", 1), position -> block(obstacle)))
+                .hasMessageContaining("cannot be stored there")
+                .hasMessageNotContaining(top.toString());
+        Files.delete(obstacle);
+        assertThat(send(1, file("a", 1))).isFalse();
+        assertThat(namesIn(folder)).containsExactly("a");
+        assertThat(arrivals.all).hasSize(1);
+    }
+
+    private static void block(Path path) {
+        try {
+            Files.createDirectories(path.getParent());
+            Files.createFile(path);
+        } catch (IOException e) {
+            throw new AssertionError(e);
+        }
+    }
+}

@@ -1,0 +1,240 @@
+package dev.starling.simulation;
+
+import static java.time.Duration.ofMinutes;
+import static java.time.Duration.ofSeconds;
+import static org.assertj.core.api.Assertions.assertThat;
+
+import dev.starling.junit.FaultKind;
+import dev.starling.junit.Node;
+import dev.starling.junit.Simulation;
+import dev.starling.junit.SimulationTest;
+import dev.starling.node.chat.ChatMessage;
+import dev.starling.node.chat.ChatService;
+import dev.starling.node.chat.ChatStatus;
+import dev.starling.node.chat.PrivateChat;
+import dev.starling.node.host.ProfileHost;
+import dev.starling.peer.PeerException;
+import java.util.ArrayList;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+
+class PrivateChatSimulationTest {
+    private static final int MESSAGES = 12;
+
+    private final ContactBook contacts = new ContactBook();
+    private final Map<Node, User> users = new HashMap<>();
+
+    /** What the test knows about a node's user. */
+    private final class User implements PrivateChat.Listener {
+        final Node node;
+        final Node contact;
+        /** The texts that the chat has accepted. */
+        final List<String> written = new ArrayList<>();
+        /** The contact's texts that the latest run of the chat has shown, with the history. */
+        final List<String> shown = new ArrayList<>();
+
+        int attempts;
+        int undelivered = -1;
+        ChatStatus.Kind status = ChatStatus.Kind.AWAY;
+
+        User(Node node, Node contact) {
+            this.node = node;
+            this.contact = contact;
+        }
+
+        @Override
+        public boolean messages(List<ChatMessage> messages) {
+            messages.stream().filter(message -> !message.own()).forEach(message -> shown.add(message.text()));
+            assertThat(shown)
+                    .as("the messages of %s", node)
+                    .doesNotHaveDuplicates()
+                    .isSorted();
+            return true;
+        }
+
+        @Override
+        public void delivered(List<ChatMessage> messages, int left) {}
+
+        @Override
+        public void status(ChatStatus now) {
+            node.log(now.toString());
+            status = now.kind();
+        }
+
+        @Override
+        public void note(String sentence) {
+            node.log(sentence);
+            assertThat(sentence).doesNotContain("damaged");
+        }
+
+        Optional<PrivateChat> open(Simulation simulation) {
+            shown.clear();
+            try {
+                return Optional.of(PrivateChat.open(
+                        simulation.world(), ContactBook.profileData(node), contacts.link(node, contact), this));
+            } catch (PeerException e) {
+                node.log(e.getMessage());
+                return Optional.empty();
+            }
+        }
+
+        void write(PrivateChat chat) {
+            try {
+                chat.write("message %03d".formatted(attempts++), message -> written.add(message.text()));
+            } catch (PeerException e) {
+                node.log("not sent: " + e.getMessage());
+            }
+        }
+
+        boolean hasEverything() {
+            return shown.containsAll(users.get(contact).written);
+        }
+    }
+
+    private void pair(Node ann, Node ben) {
+        contacts.pair(ann, ben);
+        users.put(ann, new User(ann, ben));
+        users.put(ben, new User(ben, ann));
+    }
+
+    @SimulationTest(seeds = 3)
+    void every_stored_message_arrives_once_and_in_order_although_the_chats_are_restarted(Simulation simulation) {
+        pair(
+                simulation.node("ann", node -> chatNowAndThen(simulation, node)),
+                simulation.node("ben", node -> chatNowAndThen(simulation, node)));
+        simulation.runWithFaults(ofSeconds(45));
+        simulation.eventually(
+                "both have all messages, and know it",
+                ofMinutes(3),
+                () -> users.values().stream()
+                        .allMatch(user ->
+                                user.written.size() >= MESSAGES && user.hasEverything() && user.undelivered == 0));
+    }
+
+    /** Opens and closes the chat during the faults, beside the background service in some seeds. */
+    private void chatNowAndThen(Simulation simulation, Node node) {
+        ProfileHost host = contacts.open(node);
+        if ((simulation.seed() + node.name().charAt(0)) % 3 == 0) {
+            startService(simulation, node, host);
+        }
+        User user = users.get(node);
+        Operations operations = new Operations(simulation, node);
+        while (true) {
+            user.open(simulation).ifPresent(chat -> {
+                try (chat) {
+                    do {
+                        if (user.written.size() < MESSAGES) {
+                            user.write(chat);
+                        }
+                        operations.pause(ofSeconds(2));
+                        user.undelivered = simulation.isHealed() ? chat.undelivered() : -1;
+                    } while (simulation.isHealed() || node.random().nextInt(4) > 0);
+                }
+            });
+            operations.pause(ofSeconds(3));
+        }
+    }
+
+    private void startService(Simulation simulation, Node node, ProfileHost host) {
+        ChatService.start(
+                simulation.world(),
+                ContactBook.profileData(node),
+                host,
+                node.peerId(),
+                () -> contacts.of(node),
+                node::log);
+    }
+
+    @SimulationTest(seeds = 2)
+    void the_service_of_the_writer_delivers_after_the_writer_has_quit(Simulation simulation) {
+        Node ann = simulation.node("ann", node -> {
+            startService(simulation, node, contacts.open(node));
+            writeAndQuit(simulation, users.get(node), /* waits= */ false);
+        });
+        Node ben = simulation.node("ben", node -> {
+            contacts.open(node);
+            readWhenWritten(simulation, users.get(node));
+        });
+        pair(ann, ben);
+        awaitReader(simulation, users.get(ben));
+    }
+
+    @SimulationTest(seeds = 2)
+    void what_the_service_of_the_reader_has_acknowledged_survives_a_power_cut_without_the_writer(
+            Simulation simulation) {
+        Node ann = simulation.node("ann", node -> {
+            contacts.open(node);
+            writeAndQuit(simulation, users.get(node), /* waits= */ true);
+        });
+        Node ben = simulation.node("ben", node -> {
+            startService(simulation, node, contacts.open(node));
+            int start = node.starts();
+            while (users.get(ann).undelivered != 0) {
+                simulation.world().sleep(ofSeconds(1));
+            }
+            if (start == 1) {
+                node.crash(ofSeconds(1));
+            }
+            readWhenWritten(simulation, users.get(node));
+        });
+        pair(ann, ben);
+        awaitReader(simulation, users.get(ben));
+    }
+
+    private void awaitReader(Simulation simulation, User reader) {
+        simulation.runWithFaults(ofSeconds(30));
+        simulation.eventually(
+                "the reader has all messages",
+                ofMinutes(3),
+                () -> users.get(reader.contact).written.size() == MESSAGES && reader.hasEverything());
+    }
+
+    private static void writeAndQuit(Simulation simulation, User user, boolean waits) {
+        while (user.written.size() < MESSAGES || (waits && user.undelivered != 0)) {
+            user.open(simulation).ifPresent(chat -> {
+                try (chat) {
+                    for (int left = MESSAGES - user.written.size(); left > 0; left--) {
+                        user.write(chat);
+                    }
+                    int undelivered = waits ? chat.awaitDelivery(ofSeconds(30)) : -1;
+                    user.undelivered = user.written.size() == MESSAGES ? undelivered : -1;
+                } catch (PeerException e) {
+                    user.node.log(e.getMessage());
+                }
+            });
+            simulation.world().sleep(ofSeconds(1));
+        }
+    }
+
+    private void readWhenWritten(Simulation simulation, User reader) {
+        do {
+            simulation.world().sleep(ofSeconds(5));
+        } while (users.get(reader.contact).written.size() < MESSAGES
+                || reader.open(simulation).isEmpty());
+    }
+
+    @SimulationTest(seeds = 1, faults = FaultKind.PACKET_LOSS)
+    void a_removed_contact_can_neither_write_nor_read(Simulation simulation) {
+        Map<Node, PrivateChat> chats = new HashMap<>();
+        Node.Program program = node -> {
+            startService(simulation, node, contacts.open(node));
+            chats.put(node, users.get(node).open(simulation).orElseThrow());
+        };
+        Node ann = simulation.node("ann", program);
+        Node ben = simulation.node("ben", program);
+        pair(ann, ben);
+        simulation.runWithFaults(ofSeconds(5));
+        simulation.eventually(
+                "they are connected", ofMinutes(1), () -> users.get(ben).status == ChatStatus.Kind.CONNECTED);
+
+        chats.get(ann).write("written just before the removal", message -> {});
+        contacts.remove(ann, ben);
+        users.get(ben).write(chats.get(ben));
+        simulation.eventually("ben is told", ofMinutes(1), () -> users.get(ben).status == ChatStatus.Kind.REFUSED);
+        assertThat(chats.get(ben).undelivered()).isOne();
+        assertThat(users.get(ann).shown).isEmpty();
+        assertThat(users.get(ben).shown).isEmpty();
+    }
+}

@@ -1,0 +1,216 @@
+package dev.starling.node.chat;
+
+import static java.nio.charset.StandardCharsets.UTF_8;
+
+import dev.starling.net.disk.FileSync;
+import dev.starling.net.disk.StagedFile;
+import dev.starling.peer.World;
+import java.io.Closeable;
+import java.io.IOException;
+import java.nio.ByteBuffer;
+import java.nio.channels.FileChannel;
+import java.nio.channels.OverlappingFileLockException;
+import java.nio.file.Files;
+import java.nio.file.NoSuchFileException;
+import java.nio.file.Path;
+import java.nio.file.StandardOpenOption;
+import java.nio.file.attribute.BasicFileAttributes;
+import java.time.Duration;
+import java.util.Arrays;
+import java.util.HexFormat;
+import java.util.List;
+import java.util.zip.CRC32C;
+
+/**
+ * A file of checksummed text lines to which several processes append. Each process follows it from where it last read. The first line has
+ * a random number that changes when the file is rewritten. An instance is not thread-safe, and a process has one for each file.
+ */
+final class LineJournal {
+    private static final String FORMAT = "starling-chat ";
+    private static final String VERSION = FORMAT + "1 ";
+    private static final int HEAD_BYTES = VERSION.length() + 17;
+    private static final int CHECKSUM_CHARS = 9;
+    /** More than the limits of {@link ChatLog} allow, even if every character is escaped. */
+    private static final int FILE_BYTES_MAX = 64 << 20;
+
+    private static final Duration LOCK_POLL_INTERVAL = Duration.ofMillis(5);
+    private static final int LOCK_ATTEMPTS = 2_000;
+
+    /** The state that the lines build. */
+    interface Reader {
+        /** Forgets all lines, because the file is read from its beginning. */
+        void reset();
+
+        /** Returns false if the line is not understood. */
+        boolean apply(String line);
+
+        void damaged(int lines);
+    }
+
+    private final World world;
+    private final Path file;
+    private final Reader reader;
+    private byte[] head = new byte[0];
+    private byte[] syncedHead = head;
+    /** The end of the last complete line. */
+    private long end;
+
+    private String version = "";
+
+    LineJournal(World world, Path file, Reader reader) {
+        this.world = world;
+        this.file = file;
+        this.reader = reader;
+    }
+
+    /** Returns whether the file differs from when it was last read. It needs neither the lock nor a file descriptor. */
+    boolean hasChanged() throws IOException {
+        return !version.equals(currentVersion());
+    }
+
+    private String currentVersion() throws IOException {
+        try {
+            BasicFileAttributes attributes = Files.readAttributes(file, BasicFileAttributes.class);
+            return attributes.fileKey() + " " + attributes.lastModifiedTime() + " " + attributes.size();
+        } catch (NoSuchFileException missing) {
+            return "";
+        }
+    }
+
+    /** Excludes the other processes until the result is closed, and reads what they have written. The methods below require this. */
+    Closeable lock() throws IOException {
+        Path folder = file.resolveSibling(".").normalize();
+        if (!Files.isDirectory(folder)) {
+            FileSync.createPrivateFolders(folder);
+        }
+        Path lockFile = file.resolveSibling(file.getFileName() + ".lock");
+        FileChannel channel = FileChannel.open(lockFile, StandardOpenOption.CREATE, StandardOpenOption.WRITE);
+        try {
+            for (int attempt = 0; !tryLock(channel); attempt++) {
+                if (attempt == LOCK_ATTEMPTS) {
+                    throw new IOException("another starling command does not release it");
+                }
+                world.sleep(LOCK_POLL_INTERVAL);
+            }
+            follow();
+            return channel;
+        } catch (IOException | RuntimeException e) {
+            channel.close();
+            throw e;
+        }
+    }
+
+    private static boolean tryLock(FileChannel channel) throws IOException {
+        try {
+            return channel.tryLock() != null;
+        } catch (OverlappingFileLockException heldByThisProcess) {
+            return false;
+        }
+    }
+
+    private void follow() throws IOException {
+        String now = currentVersion();
+        if (now.isEmpty()) {
+            restart(new byte[0]);
+        } else {
+            try (FileChannel channel = FileChannel.open(file, StandardOpenOption.READ)) {
+                long size = channel.size();
+                if (size > FILE_BYTES_MAX) {
+                    throw new IOException("it is too large for a chat; move it away");
+                }
+                byte[] first = read(channel, 0, Math.min(size, HEAD_BYTES));
+                if (size < end || !Arrays.equals(first, head)) {
+                    restart(first);
+                }
+                applyLines(read(channel, end, size - end));
+            }
+        }
+        version = now;
+    }
+
+    private void restart(byte[] first) throws IOException {
+        String text = new String(first, UTF_8);
+        if (text.startsWith(FORMAT) && !text.startsWith(VERSION)) {
+            throw new IOException("a newer version of Starling has written it");
+        }
+        head = first;
+        end = text.startsWith(VERSION) && text.endsWith("\n") ? first.length : 0;
+        reader.reset();
+    }
+
+    private static byte[] read(FileChannel channel, long position, long length) throws IOException {
+        ByteBuffer bytes = ByteBuffer.allocate((int) length);
+        while (bytes.hasRemaining()) {
+            if (channel.read(bytes, position + bytes.position()) < 0) {
+                throw new IOException("it became shorter while it was being read");
+            }
+        }
+        return bytes.array();
+    }
+
+    /** A last line without a line break is the remainder of an interrupted write, which the next append replaces. */
+    private void applyLines(byte[] bytes) {
+        int start = 0;
+        int damaged = 0;
+        for (int at = 0; at < bytes.length; at++) {
+            if (bytes[at] == '\n') {
+                String line = new String(bytes, start, at - start, UTF_8);
+                String content = line.substring(Math.min(line.length(), CHECKSUM_CHARS));
+                if (!line.startsWith(checksum(content)) || !reader.apply(content)) {
+                    damaged++;
+                }
+                start = at + 1;
+            }
+        }
+        end += start;
+        if (damaged > 0) {
+            reader.damaged(damaged);
+        }
+    }
+
+    private static String checksum(String content) {
+        CRC32C crc = new CRC32C();
+        crc.update(content.getBytes(UTF_8));
+        return HexFormat.of().toHexDigits((int) crc.getValue()) + " ";
+    }
+
+    private static byte[] encode(String head, List<String> lines) {
+        StringBuilder text = new StringBuilder(head);
+        lines.forEach(line -> text.append(checksum(line)).append(line).append('\n'));
+        return text.toString().getBytes(UTF_8);
+    }
+
+    /** Appends lines, and passes them to the reader. Even without lines, the whole file is durable afterwards. */
+    void append(List<String> lines) throws IOException {
+        if (end == 0) {
+            replace(List.of());
+        }
+        ByteBuffer bytes = ByteBuffer.wrap(encode("", lines));
+        try (FileChannel channel = FileChannel.open(file, StandardOpenOption.WRITE)) {
+            try {
+                channel.truncate(end);
+                while (bytes.hasRemaining()) {
+                    channel.write(bytes, end + bytes.position());
+                }
+                channel.force(true);
+                // The process that last replaced the file may have been killed before it synced the folder.
+                if (!Arrays.equals(syncedHead, head)) {
+                    FileSync.folder(file.resolveSibling("."));
+                    syncedHead = head;
+                }
+            } catch (IOException e) {
+                // Lines that are reported as not stored must not be read later.
+                channel.truncate(end);
+                throw e;
+            }
+        }
+        applyLines(bytes.array());
+    }
+
+    /** Replaces the file atomically, and reads it again. */
+    void replace(List<String> lines) throws IOException {
+        String first = VERSION + HexFormat.of().toHexDigits(world.random().nextLong()) + "\n";
+        StagedFile.replace(file, encode(first, lines), StagedFile.Access.OWNER_ONLY);
+        follow();
+    }
+}

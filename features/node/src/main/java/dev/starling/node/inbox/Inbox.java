@@ -1,0 +1,330 @@
+package dev.starling.node.inbox;
+
+import dev.starling.core.Bytes;
+import dev.starling.encoding.PeerId;
+import dev.starling.net.FileProblems;
+import dev.starling.net.files.DownloadFolder;
+import dev.starling.peer.PeerException;
+import dev.starling.peer.Pending;
+import dev.starling.peer.Stream;
+import dev.starling.peer.World;
+import dev.starling.transfer.Listing;
+import dev.starling.transfer.Progress;
+import dev.starling.transfer.Store;
+import dev.starling.transfer.StreamTransfer;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.LinkedHashMap;
+import java.util.Map;
+import java.util.Optional;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.locks.Lock;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * A folder that receives the files of {@link Delivery deliveries}. A transfer appears in it only when it is complete, under a name that
+ * was free. The caller decides who may send, and passes their streams to {@link #serve}. This class is thread-safe.
+ */
+public final class Inbox {
+    /** The service of an inbox for all contacts. */
+    public static final String SERVICE = "starling/inbox";
+
+    public static final long UNLIMITED = Long.MAX_VALUE;
+
+    /** The time after its last piece at which an unfinished transfer is removed. */
+    static final Duration PARTIAL_LIFETIME = Duration.ofDays(7);
+
+    private static final int TRANSFERS_PER_SENDER_MAX = 4;
+    private static final int STREAMS_PER_SENDER_MAX = 16;
+    private static final Duration REPLACEMENT_WAIT = Duration.ofSeconds(10);
+
+    /**
+     * A saved transfer.
+     *
+     * @param kept the bytes that earlier attempts had transferred
+     */
+    public record Arrival(PeerId sender, Listing listing, Path path, long kept) {}
+
+    /** The events of an inbox. They are reported on the threads of the streams. All text in a listing is untrusted. */
+    public interface Listener {
+        /** Called before the first piece. It may refuse the transfer by throwing a {@link PeerException} with {@code STORAGE}. */
+        void accepted(PeerId sender, Listing listing);
+
+        /** Called before the sender is told. If the process ends during this call, it is repeated when the sender returns. */
+        void saved(Arrival arrival);
+
+        /** Called when a sender has received the confirmation of a saved transfer. */
+        default void confirmed(PeerId sender) {}
+
+        /**
+         * Called when an attempt has ended without saving the transfer.
+         *
+         * @param resumable whether the sender will try again by itself
+         */
+        void failed(PeerId sender, String name, String reason, boolean resumable);
+
+        void note(String sentence);
+    }
+
+    /** One stream's attempt at a delivery. */
+    private record Attempt(
+            PeerId sender,
+            Bytes id,
+            Listing listing,
+            StagedTransfer staged,
+            Stream stream,
+            StreamTransfer transfer,
+            Pending<Boolean> ended) {}
+
+    private final World world;
+    private final Path folder;
+    private final Receipts receipts;
+    private final InboxSpace space;
+    private final Listener listener;
+    private final Map<PeerId, Integer> streams = new ConcurrentHashMap<>();
+
+    /** Guards the fields below, and the folder against changes while it is measured. */
+    private final Lock lock;
+
+    private final Map<StagedTransfer, Attempt> running = new LinkedHashMap<>();
+    private final Map<StagedTransfer, Long> reserved = new LinkedHashMap<>();
+    private boolean single;
+    private Optional<String> fixedName = Optional.empty();
+    private boolean hasSaved;
+    private volatile @Nullable StreamTransfer latest;
+
+    /**
+     * Opens an inbox, and creates its folder if necessary.
+     *
+     * @param profileData the folder in which the profile stores its data
+     * @param bytesMax the limit for everything in the folder, or {@link #UNLIMITED}
+     * @throws PeerException with {@code STORAGE} if the folder cannot be used
+     */
+    public Inbox(World world, Path profileData, Path folder, long bytesMax, Listener listener) {
+        this.world = world;
+        this.listener = listener;
+        lock = world.newLock();
+        receipts = new Receipts(profileData);
+        try {
+            this.folder = (Files.isDirectory(folder) ? folder : Files.createDirectories(folder)).toRealPath();
+            if (!Files.isWritable(this.folder)) {
+                throw new IOException("permission denied");
+            }
+            space = new InboxSpace(this.folder, bytesMax);
+            removeExpired();
+            if (bytesMax != UNLIMITED && space.used() >= bytesMax) {
+                listener.note("the inbox " + folder + " is already full, because everything in it counts towards its"
+                        + " limit; move files out of it, or raise --inbox-limit");
+            }
+        } catch (IOException e) {
+            String problem = Files.isRegularFile(folder) ? "it is a file" : FileProblems.text(e);
+            throw new PeerException(
+                    PeerException.Code.STORAGE,
+                    "cannot receive files in " + folder + ": " + problem + "; name a folder that you can write to",
+                    e);
+        }
+    }
+
+    /**
+     * Makes this inbox save only one transfer. Call this before {@link #serve}.
+     *
+     * @param name the name to save it under instead of the sender's
+     */
+    public Inbox single(Optional<String> name) {
+        single = true;
+        fixedName = name;
+        return this;
+    }
+
+    /** Returns the progress of the transfer that was accepted last. */
+    public Progress progress() {
+        StreamTransfer transfer = latest;
+        return transfer == null ? new Progress(0, 0, 0, "", 0, 0) : transfer.progress();
+    }
+
+    /** Serves one stream of an authenticated sender that is allowed to send, and blocks until it has ended. */
+    public void serve(PeerId sender, Stream stream) {
+        try {
+            if (streams.merge(sender, 1, Integer::sum) > STREAMS_PER_SENDER_MAX) {
+                stream.reset();
+                return;
+            }
+            try (StreamTransfer transfer = StreamTransfer.on(world, stream)) {
+                serve(sender, stream, transfer);
+            }
+        } finally {
+            streams.computeIfPresent(sender, (same, count) -> count == 1 ? null : count - 1);
+        }
+    }
+
+    private void serve(PeerId sender, Stream stream, StreamTransfer transfer) {
+        String name = "a transfer";
+        try {
+            Listing listing = transfer.awaitListing();
+            name = listing.name();
+            StagedTransfer staged = StagedTransfer.of(folder, sender, listing);
+            receive(new Attempt(sender, transfer.awaitId(), listing, staged, stream, transfer, world.pending()));
+            if (transfer.confirm()) {
+                listener.confirmed(sender);
+            }
+        } catch (PeerException e) {
+            String reason = String.valueOf(e.getMessage());
+            switch (e.code()) {
+                case BUSY -> transfer.refuse(/* later= */ true, reason);
+                case STORAGE, PROTOCOL, TOO_LARGE -> {
+                    // The sender does not learn local paths.
+                    transfer.refuse(
+                            /* later= */ false,
+                            e.getCause() instanceof IOException cause
+                                    ? "the transfer cannot be stored there: " + FileProblems.text(cause)
+                                    : reason.replace(folder.toString(), "INBOX"));
+                    listener.failed(sender, name, reason, /* resumable= */ false);
+                }
+                default -> listener.failed(sender, name, reason, /* resumable= */ true);
+            }
+        }
+    }
+
+    /** Returns when the delivery is in the inbox. */
+    private void receive(Attempt attempt) {
+        replaceEarlier(attempt);
+        locked(() -> claim(attempt));
+        try {
+            Optional<Store> store = locked(() -> admit(attempt));
+            if (store.isPresent()) {
+                latest = attempt.transfer();
+                listener.accepted(attempt.sender(), attempt.listing());
+                attempt.transfer().save(store.get(), listener::note);
+                locked(() -> commit(
+                        attempt, attempt.id(), attempt.transfer().progress().kept()));
+            }
+        } finally {
+            release(attempt);
+        }
+    }
+
+    /** A sender reconnects as soon as it notices a failure, which may be before this side does. */
+    private void replaceEarlier(Attempt attempt) {
+        locked(() -> Optional.ofNullable(running.get(attempt.staged())))
+                .filter(earlier -> earlier.id().equals(attempt.id()))
+                .ifPresent(earlier -> {
+                    earlier.stream().reset();
+                    earlier.ended().await(REPLACEMENT_WAIT);
+                });
+    }
+
+    private boolean claim(Attempt attempt) {
+        long ofSender = running.values().stream()
+                .filter(other -> other.sender().equals(attempt.sender()))
+                .count();
+        if (running.containsKey(attempt.staged()) || ofSender >= (single ? 1 : TRANSFERS_PER_SENDER_MAX)) {
+            throw new PeerException(PeerException.Code.BUSY, "it is receiving other files from you");
+        }
+        running.put(attempt.staged(), attempt);
+        return true;
+    }
+
+    /** Returns the store for the pieces, or empty if the delivery has been saved before. */
+    private Optional<Store> admit(Attempt attempt) throws IOException {
+        StagedTransfer staged = attempt.staged();
+        Optional<Bytes> interrupted = staged.completeDelivery();
+        if (interrupted.equals(Optional.of(attempt.id())) || (interrupted.isPresent() && staged.hasCompleteData())) {
+            requireCapacity();
+            commit(attempt, interrupted.get(), attempt.listing().bytes());
+        } else if (interrupted.isPresent()) {
+            receipts.add(attempt.sender(), interrupted.get());
+            staged.discard();
+        } else if (receipts.contains(attempt.sender(), attempt.id())) {
+            listener.note("\"" + attempt.listing().name() + "\" had already arrived, and is not saved again");
+        }
+        if (receipts.contains(attempt.sender(), attempt.id())) {
+            return Optional.empty();
+        }
+        requireCapacity();
+        removeExpired();
+        long bytes = InboxSpace.sizeOf(attempt.listing());
+        space.require(staged, bytes, reserved);
+        reserved.put(staged, bytes);
+        return Optional.of(staged.begin(attempt.id()));
+    }
+
+    private void requireCapacity() {
+        if (single && hasSaved) {
+            throw new PeerException(PeerException.Code.BUSY, "its command has already received other files");
+        }
+    }
+
+    private boolean commit(Attempt attempt, Bytes id, long kept) throws IOException {
+        String offered = attempt.listing().name();
+        Path path = attempt.staged()
+                .publish(fixedName
+                        .map(name -> DownloadFolder.at(folder.resolve(name)))
+                        .orElseGet(() -> DownloadFolder.of(folder, offered)));
+        reserved.remove(attempt.staged());
+        receipts.add(attempt.sender(), id);
+        hasSaved = true;
+        String name = String.valueOf(path.getFileName());
+        if (!name.equals(fixedName.orElse(offered))) {
+            listener.note("\"" + offered + "\" is saved as \"" + name + "\"");
+        }
+        listener.saved(new Arrival(attempt.sender(), attempt.listing(), path, kept));
+        discard(attempt.staged());
+        return true;
+    }
+
+    private void release(Attempt attempt) {
+        lock.lock();
+        try {
+            running.remove(attempt.staged());
+            reserved.remove(attempt.staged());
+            if (Files.exists(attempt.staged().folder()) && !attempt.staged().hasProgress()) {
+                discard(attempt.staged());
+            }
+        } catch (IOException unknown) {
+            // The folder stays until it expires.
+        } finally {
+            lock.unlock();
+            attempt.ended().complete(true);
+        }
+    }
+
+    private void removeExpired() throws IOException {
+        for (StagedTransfer staged : StagedTransfer.in(folder)) {
+            if (!running.containsKey(staged)
+                    && staged.lastUse()
+                            .plus(PARTIAL_LIFETIME)
+                            .isBefore(world.clock().instant())) {
+                listener.note("removing a transfer that has been unfinished for " + PARTIAL_LIFETIME.toDays()
+                        + " days: " + staged.folder());
+                discard(staged);
+            }
+        }
+    }
+
+    private void discard(StagedTransfer staged) {
+        try {
+            staged.discard();
+        } catch (IOException e) {
+            listener.note("cannot remove " + staged.folder() + ": " + FileProblems.text(e));
+        }
+    }
+
+    /** A step that uses the disk. */
+    private interface Step<T> {
+        T run() throws IOException;
+    }
+
+    private <T> T locked(Step<T> step) {
+        lock.lock();
+        try {
+            return step.run();
+        } catch (IOException e) {
+            throw new PeerException(
+                    PeerException.Code.STORAGE, "cannot store files in " + folder + ": " + FileProblems.text(e), e);
+        } finally {
+            lock.unlock();
+        }
+    }
+}
