@@ -110,6 +110,7 @@ final class CompanyRows {
                         byCode(
                                 "get 7-a-b",
                                 row("get 7-a-b extra", "extra"),
+                                row("get --from nobody", "--from", "nobody"),
                                 row("get crossover", "crossover", "begins with a number"),
                                 row("get 7-crossover-clokwork", "clockwork", "--as-typed"),
                                 row("get 7-a-b --output-file " + EMPTY, "--output")),
@@ -118,6 +119,9 @@ final class CompanyRows {
                                 row("send", "--text"),
                                 row("send nothing-here --text x", "--text"),
                                 row("send nothing-here --to 0", "--to", "0"),
+                                row("send nothing-here --to 1.5", "--to", "1.5", "contact"),
+                                row("up --inbox " + EMPTY, "--inbox"),
+                                row("up --inbox files --inbox-limit 0", "--inbox-limit", "0"),
                                 row("send nothing-here --port 1", "--port", "--page"),
                                 row("send nothing-here --page --port 65536", "--port", "65536"),
                                 row("send nothing-here --page --into nowhere", "--into", "nowhere"),
@@ -127,6 +131,7 @@ final class CompanyRows {
                         inCompany(
                                 "chat x",
                                 row("chat", "ROOM"),
+                                row("chat --with nobody", "--with", "nobody"),
                                 row("chat x --name " + EMPTY, "1 to 64"),
                                 row("chat x --into /dev/null", "--into", "/dev/null"),
                                 row("chat x --relay-url 192.0.2.7:4000", "192.0.2.7:4000", "ws://"),

@@ -116,6 +116,12 @@ public abstract class CliCommand {
                 : List.of();
     }
 
+    /** Returns whether a switch is on. The command need not have the option. */
+    public final boolean isOn(String option) {
+        OptionSpec known = model().findOption(option);
+        return known != null && known.getValue() instanceof Boolean on && on;
+    }
+
     /** Returns the file that the command line or the environment names for the configuration, whether it exists or not. */
     public final Optional<Path> namedConfigurationFile() {
         String variable = shell.variable("STARLING_CONFIG");

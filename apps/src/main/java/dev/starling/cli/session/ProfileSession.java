@@ -7,7 +7,6 @@ import dev.starling.cli.frame.Console;
 import dev.starling.cli.frame.Shell;
 import dev.starling.cli.frame.StopSignal;
 import dev.starling.cli.frame.StoppableCall;
-import dev.starling.encoding.Multiaddr;
 import dev.starling.encoding.PeerId;
 import dev.starling.node.host.ContactNetwork;
 import dev.starling.node.host.ControlClient;
@@ -115,12 +114,6 @@ public final class ProfileSession implements ContactNetwork, AutoCloseable {
                         new ProfileProcess(folders, settings.commandName(), rank, network.bootstrap(), keeper::note));
     }
 
-    /** Opens a session for a command that ends by itself or is used interactively. */
-    public static ProfileSession open(
-            CliCommand command, Console console, HostSettings settings, List<Multiaddr> bootstrap) {
-        return new ProfileSession(command, console, settings, TunnelHostOptions.of(bootstrap), Rank.SHORT);
-    }
-
     public StopSignal stop() {
         return stop;
     }
@@ -138,6 +131,11 @@ public final class ProfileSession implements ContactNetwork, AutoCloseable {
     /** Returns this process's place among those of the profile, unless it has another identity. */
     public Optional<ProfileProcess> process() {
         return process;
+    }
+
+    /** Returns whether {@code starling up} runs for this profile. */
+    public boolean isUpRunning() {
+        return process.flatMap(own -> own.findUp(/* anyNetwork= */ true)).isPresent();
     }
 
     /** Returns the id under which contacts know this command. */

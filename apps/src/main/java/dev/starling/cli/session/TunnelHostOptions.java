@@ -50,10 +50,14 @@ public final class TunnelHostOptions {
 
     public TunnelHostOptions() {}
 
-    /** Returns the options of a command that has only bootstrap peers. */
-    static TunnelHostOptions of(List<Multiaddr> bootstrap) {
+    /** Returns the options of a command that declares its network options itself. */
+    public static TunnelHostOptions of(
+            List<Multiaddr> bootstrap, List<Multiaddr> listen, boolean mdns, boolean privateAddresses) {
         TunnelHostOptions options = new TunnelHostOptions();
         options.bootstrap = bootstrap;
+        options.listen = listen;
+        options.mdns = mdns;
+        options.privateAddresses = privateAddresses;
         return options;
     }
 

@@ -9,7 +9,6 @@ import dev.starling.cli.frame.Console;
 import dev.starling.cli.frame.Durations;
 import dev.starling.cli.frame.ExitCode;
 import dev.starling.cli.frame.JsonLine;
-import dev.starling.cli.frame.LineEditor;
 import dev.starling.cli.frame.Output;
 import dev.starling.cli.frame.SecretFile;
 import dev.starling.cli.frame.Shell;
@@ -17,10 +16,11 @@ import dev.starling.cli.frame.StopSignal;
 import dev.starling.cli.session.DiscoveryOptions;
 import dev.starling.cli.session.HostSession;
 import dev.starling.cli.session.HostSettings;
+import dev.starling.cli.session.ProfileSession;
+import dev.starling.cli.transfer.ContactTarget;
 import dev.starling.documents.Documents;
 import dev.starling.documents.OpenDocument;
 import dev.starling.net.FileProblems;
-import dev.starling.node.input.LineInput;
 import dev.starling.peer.Connection;
 import dev.starling.peer.PeerException;
 import dev.starling.transfer.address.MailboxUrl;
@@ -29,6 +29,7 @@ import java.net.URI;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
+import java.util.List;
 import java.util.Optional;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Command;
@@ -38,11 +39,11 @@ import picocli.CommandLine.Parameters;
 
 /** {@code starling chat}. */
 @Command(
-        header = "Chat in an encrypted room without a server.",
+        header = "Chat with a contact or in a room, without a server.",
         description = {
             "Prints the room's history and new messages, and sends each line of stdin. A peer that joins later gets the history"
                     + " from any member; with --state this peer also stores it. Only those who know the room's name and secret"
-                    + " can read and write.",
+                    + " can read and write. With --with, only you and that contact can, and messages wait on disk until they are delivered.",
             "",
             "In a terminal: " + Conversation.COMMANDS + ".",
             "",
@@ -52,6 +53,7 @@ import picocli.CommandLine.Parameters;
                     + " {\"event\":\"people\",\"room\",\"names\"} and {\"event\":\"received\",\"path\",\"bytes\"}."
         },
         footer = {
+            "  starling chat --with laptop",
             "  starling chat kitchen --listen /ip4/127.0.0.1/tcp/4001",
             "  starling chat kitchen --bootstrap /ip4/127.0.0.1/tcp/4001 --name ann --secret-file kitchen.txt",
             "  echo 'the build is green' | starling chat team --name ci --bootstrap /ip4/192.0.2.7/tcp/9001"
@@ -64,8 +66,16 @@ public final class ChatCommand extends CliCommand {
     @Parameters(
             arity = "0..1",
             paramLabel = "ROOM",
-            description = "The room's name; peers that give the same name and secret chat together. Required.")
+            description =
+                    "The room's name; peers that give the same name and secret chat together. Required without --with.")
     private @Nullable String room;
+
+    @Option(
+            names = "--with",
+            paramLabel = "CONTACT",
+            order = 0,
+            description = "Chat privately with this contact instead of joining a room.")
+    private @Nullable String contact;
 
     @Option(
             names = "--name",
@@ -133,9 +143,15 @@ public final class ChatCommand extends CliCommand {
     @Override
     public int run(Console console) {
         checkValues();
+        if (contact != null && (room == null || ContactTarget.isTyped(this, "--with"))) {
+            return chatWith(contact, console);
+        }
         String roomName = room();
         String from = name();
         String key = secret(roomName);
+        if (key.equals(roomName)) {
+            warnOfOpenRoom(roomName, console);
+        }
         ChatFiles.Settings transfers = transfers();
         HeapGrowthLimit heap = HeapGrowthLimit.ofThisProcess();
         try (HostSession session = HostSession.open(shell(), console, settings, company::apply)) {
@@ -169,13 +185,35 @@ public final class ChatCommand extends CliCommand {
         }
     }
 
+    private int chatWith(String contactName, Console console) {
+        if (room != null) {
+            throw usage("--with opens a private chat, which has no room; leave out \"" + room + "\" or --with");
+        }
+        ContactTarget target =
+                ContactTarget.of(this, "--with", contactName, List.of("--secret-file", "--into", "--relay-url"));
+        try (ProfileSession session = target.open(this, console, settings)) {
+            boolean acceptsCommands = commands || shell().worlds().isInteractive();
+            return new ContactConversation(
+                            shell(), console, session, target, name == null ? "you" : name, acceptsCommands)
+                    .run(settings.timeout());
+        } catch (PeerException e) {
+            throw new CommandFailed(String.valueOf(e.getMessage()));
+        }
+    }
+
+    private void warnOfOpenRoom(String roomName, Console console) {
+        console.note("this room has no secret, so anyone who knows its name can read it and write in it; "
+                + ContactTarget.nameIn(shell(), roomName)
+                        .map(known -> "for a private chat with your contact, use 'starling chat --with " + known + "'")
+                        .orElse("set one with --secret-file"));
+    }
+
     private int converse(
             HostSession session, OpenDocument document, Conversation conversation, ChatFiles files, Console console) {
         ChatConfirmations confirmations = new ChatConfirmations(document, conversation::sentCount);
         try (confirmations) {
             confirmations.watch(session.world(), settings.timeout(), console::note);
-            LineEditor.open(shell(), console)
-                    .ifPresentOrElse(editor -> edit(session, conversation, editor), () -> read(session, conversation));
+            new ChatInput(shell(), console, session.world(), session.stop()).run(conversation);
             return leave(session, document, conversation, confirmations, files, console);
         } catch (StopSignal.Stopped stopped) {
             if (!confirmations.confirm(LinePublisher.STOP_WAIT)) {
@@ -211,7 +249,7 @@ public final class ChatCommand extends CliCommand {
 
     private String room() {
         if (room == null || room.isBlank()) {
-            throw usage("missing argument ROOM: use starling chat ROOM");
+            throw usage("missing argument ROOM: use starling chat ROOM, or starling chat --with CONTACT");
         }
         return room;
     }
@@ -283,39 +321,6 @@ public final class ChatCommand extends CliCommand {
             conversation.print();
         } catch (Output.Closed | CommandFailed e) {
             session.stop().because(e);
-        }
-    }
-
-    /** Reads from the line editor until the user quits. Pasted text is untrusted, so it is never run as a command. */
-    private void edit(HostSession session, Conversation conversation, LineEditor editor) {
-        try (editor) {
-            while (!conversation.isOver()) {
-                session.await("input", () -> editor.next("> "))
-                        .ifPresentOrElse(
-                                entered -> entered.lines()
-                                        .forEach(entered.pasted() ? conversation::send : conversation::typed),
-                                conversation::quit);
-            }
-        } finally {
-            // The editor has replaced the signal handlers, so install them again.
-            shell().worlds().signalsTo(session.stop());
-        }
-    }
-
-    /** Reads lines until stdin ends. */
-    private void read(HostSession session, Conversation conversation) {
-        LineInput lines = new LineInput(shell().in());
-        while (!conversation.isOver()) {
-            LineInput.Line line = session.await("input", () -> Optional.ofNullable(LinePublisher.next(lines)))
-                    .orElse(null);
-            if (line == null) {
-                return;
-            }
-            if (line.problem() != LineInput.Problem.NONE) {
-                conversation.unreadable(line.problem().text);
-            } else {
-                conversation.typed(line.text().replaceFirst("\r\\z", ""));
-            }
         }
     }
 

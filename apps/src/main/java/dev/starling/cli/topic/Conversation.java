@@ -13,6 +13,7 @@ import dev.starling.cli.session.HostSession;
 import dev.starling.peer.PeerException;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.time.Instant;
 import java.time.ZoneId;
 import java.time.format.DateTimeFormatter;
 import java.util.List;
@@ -23,11 +24,11 @@ import java.util.concurrent.atomic.AtomicLong;
 import picocli.CommandLine.TypeConversionException;
 
 /** The user's side of a chat: it prints messages, and handles typed lines and commands. */
-final class Conversation {
+final class Conversation implements ChatInput.Handler {
     static final String COMMANDS =
             "/who lists the members, /send PATH offers files, /get NUMBER downloads them, /quit exits, // sends a leading /";
 
-    private static final int HISTORY_SHOWN = 50;
+    static final int HISTORY_SHOWN = 50;
     private static final int NAME_CHARS_MAX = 64;
     private static final DateTimeFormatter TIME = DateTimeFormatter.ofPattern("dd MMM HH:mm", Locale.ROOT);
 
@@ -83,12 +84,17 @@ final class Conversation {
                     file.ifPresent(number -> json.with("file", number));
                     return json;
                 },
-                () -> console.paint().faint(TIME.format(line.at().atZone(ZoneId.systemDefault()))) + "  "
-                        + console.paint().strong(TerminalText.inline(from)) + "  " + TerminalText.inline(text));
+                () -> text(console, line.at(), from, text));
     }
 
-    /** Handles a line of input. */
-    void typed(String line) {
+    /** Formats a message for a terminal. */
+    static String text(Console console, Instant at, String from, String text) {
+        return console.paint().faint(TIME.format(at.atZone(ZoneId.systemDefault()))) + "  "
+                + console.paint().strong(TerminalText.inline(from)) + "  " + TerminalText.inline(text);
+    }
+
+    @Override
+    public void typed(String line) {
         if (commands && line.startsWith("/") && !line.startsWith("//")) {
             String[] words = line.strip().split("\\s+", 2);
             try {
@@ -102,24 +108,27 @@ final class Conversation {
         }
     }
 
-    /** Sends a line as a message, even if it begins with a slash. */
-    void send(String line) {
+    @Override
+    public void send(String line) {
         if (!line.isBlank()) {
             room.post(line, Optional.empty());
             sent.incrementAndGet();
         }
     }
 
-    void unreadable(String why) {
+    @Override
+    public void unreadable(String why) {
         failed++;
         console.note("not sent: " + why);
     }
 
-    void quit() {
+    @Override
+    public void quit() {
         over = true;
     }
 
-    boolean isOver() {
+    @Override
+    public boolean isOver() {
         return over;
     }
 

@@ -31,7 +31,7 @@ import picocli.CommandLine.Parameters;
 
 /** {@code starling get}. */
 @Command(
-        header = "Receive a file, a folder or a text by its code (alias: receive).",
+        header = "Receive files or a text by code, or from a contact (alias: receive).",
         description = {
             "The sender runs 'starling send FILE', or 'wormhole send FILE' with magic-wormhole. If both sides use Starling, run the same"
                     + " command again to resume an interrupted transfer. Existing files are never overwritten.",
@@ -42,6 +42,7 @@ import picocli.CommandLine.Parameters;
         },
         footer = {
             "  starling get 7-crossover-clockwork",
+            "  starling get --from desktop",
             "  starling get 7-crossover-clockwork --output ~/Downloads/holiday",
             "  starling get 7-crossover-clockwork --yes --json"
         })
@@ -58,6 +59,14 @@ public final class GetCommand extends CliCommand {
             description = "The code that the sender's command printed, such"
                     + " as 7-crossover-clockwork. Default: prompt for it.")
     private @Nullable String code;
+
+    @Option(
+            names = "--from",
+            paramLabel = "CONTACT",
+            order = 0,
+            description =
+                    "Wait for one transfer that this contact sends with 'starling send --to', instead of using a code.")
+    private @Nullable String from;
 
     @Option(
             names = {"-o", "--output", "--output-file"},
@@ -102,6 +111,10 @@ public final class GetCommand extends CliCommand {
         if (toStdout() && console.json()) {
             throw usage("--output - and --json both write to stdout; use only one of them");
         }
+        if (from != null && (code == null || ContactTarget.isTyped(this, "--from"))) {
+            getFrom(from, console);
+            return ExitCode.DONE;
+        }
         Code wanted = code();
         if (!toStdout()) {
             get(wanted, Destination.of(shell(), output, this::usage), console);
@@ -113,6 +126,22 @@ public final class GetCommand extends CliCommand {
             }
         }
         return ExitCode.DONE;
+    }
+
+    private void getFrom(String name, Console console) {
+        if (code != null) {
+            throw usage("--from receives without a code; leave out \"" + code + "\" or --from");
+        }
+        ContactTarget contact = ContactTarget.of(this, "--from", name, TransferServerOptions.FOR_CODES);
+        ContactGet get = new ContactGet(this, console, contact, toStdout());
+        if (!toStdout()) {
+            get.run(Destination.of(shell(), output, this::usage), settings, place.quiet());
+            return;
+        }
+        try (Spool spool = new Spool(shell())) {
+            get.run(new Destination(spool.target(), false), settings, place.quiet());
+            spool.drain();
+        }
     }
 
     private boolean toStdout() {
@@ -157,10 +186,15 @@ public final class GetCommand extends CliCommand {
         String typed = code;
         if (typed == null) {
             if (!shell().errIsTerminal()) {
-                throw usage("missing argument CODE: ask the sender for it, and run starling get CODE");
+                throw usage(
+                        "missing argument CODE: ask the sender for it, and run starling get CODE; or use --from CONTACT");
             }
             typed = Prompts.ask(shell(), "code:").orElse("");
         }
+        ContactTarget.nameIn(shell(), typed).ifPresent(name -> {
+            throw usage(name + " is a contact, and not a code; to receive its files, use 'starling get --from " + name
+                    + "'");
+        });
         Code given;
         try {
             given = asTyped ? new Code(typed.strip()) : Code.typed(withoutOptions(typed));

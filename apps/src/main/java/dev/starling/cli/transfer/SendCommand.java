@@ -10,7 +10,7 @@ import dev.starling.cli.frame.Shell;
 import dev.starling.cli.frame.TerminalText;
 import dev.starling.cli.session.HostSession;
 import dev.starling.cli.session.HostSettings;
-import dev.starling.display.SizeText;
+import dev.starling.node.profile.Contacts;
 import dev.starling.peer.PeerException;
 import dev.starling.transfer.Listing;
 import dev.starling.transfer.OutgoingTransfer;
@@ -21,11 +21,14 @@ import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.nio.charset.CharacterCodingException;
 import java.nio.charset.StandardCharsets;
+import java.nio.file.Files;
+import java.nio.file.LinkOption;
 import java.nio.file.Path;
 import java.security.SecureRandom;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
+import java.util.Optional;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
@@ -34,15 +37,18 @@ import picocli.CommandLine.Parameters;
 
 /** {@code starling send}. */
 @Command(
-        header = "Send a file, a folder or a text, using a short one-time code.",
+        header = "Send files to a contact, or files or a text by a one-time code.",
         description = {
             "Prints a code. The receiver runs 'starling get CODE', or 'wormhole receive CODE' with magic-wormhole."
-                    + " The command runs until everything has arrived; an interrupted receiver can resume with the same code.",
+                    + " The command runs until everything has arrived; an interrupted receiver can resume with the same code."
+                    + " With --to CONTACT there is no code: the command waits until that contact runs 'starling up --inbox DIR' or"
+                    + " 'starling get --from NAME'.",
             "",
             "With --json {\"event\":\"code\",\"code\"}, then {\"event\":\"sent\",\"name\",\"bytes\",\"files\",\"receivers\",\"uploaded\"}."
         },
         footer = {
             "  starling send holiday/",
+            "  starling send holiday/ --to laptop",
             "  starling send holiday/ --page",
             "  starling send one.jpg two.jpg notes/",
             "  starling send --text hello",
@@ -73,10 +79,12 @@ public final class SendCommand extends CliCommand {
 
     @Option(
             names = "--to",
-            paramLabel = "COUNT",
+            paramLabel = "CONTACT|COUNT",
             order = 2,
-            description =
-                    "Number of receivers that may use the code; they also exchange pieces with each other. Default: 1.")
+            description = "The contact to send to, without a code. A number instead is the number of receivers that may"
+                    + " use the code; they also exchange pieces with each other. Default: 1.")
+    private String to = "1";
+
     private int receivers = 1;
 
     @Option(
@@ -113,8 +121,8 @@ public final class SendCommand extends CliCommand {
         settings.check(this);
         place.check(this);
         page.check(this);
-        if (receivers < 1 || receivers > RECEIVERS_MAX) {
-            throw usage("--to must be from 1 to " + RECEIVERS_MAX + ", not " + receivers);
+        if (!Contacts.isName(to)) {
+            receivers = count();
         }
         if (words < 1 || words > WORDS_MAX) {
             throw usage("--code-length must be from 1 to " + WORDS_MAX + ", not " + words);
@@ -125,9 +133,56 @@ public final class SendCommand extends CliCommand {
         }
     }
 
+    private int count() {
+        try {
+            int count = Integer.parseInt(to);
+            if (count < 1 || count > RECEIVERS_MAX) {
+                throw usage("--to must be from 1 to " + RECEIVERS_MAX + ", not " + count);
+            }
+            return count;
+        } catch (NumberFormatException e) {
+            throw usage("--to must be the name of a contact or a whole number from 1 to " + RECEIVERS_MAX + ", not \""
+                    + to + "\"; 'starling contacts list' shows the names");
+        }
+    }
+
+    /** Returns the contact of {@code --to}. A configured one yields to options on the command line that need a code. */
+    private Optional<ContactTarget> contact() {
+        List<String> forCodes = new ArrayList<>(List.of("--text", "--page", "--code", "--code-length"));
+        forCodes.addAll(TransferServerOptions.FOR_CODES);
+        if (!Contacts.isName(to)
+                || (!ContactTarget.isTyped(this, "--to")
+                        && forCodes.stream().anyMatch(option -> ContactTarget.isTyped(this, option)))) {
+            return Optional.empty();
+        }
+        if (text != null) {
+            throw usage("--text does not apply to --to CONTACT; write to a contact with 'starling chat --with " + to
+                    + "', which also reads stdin");
+        }
+        if (paths.isEmpty()) {
+            throw usage("missing argument: specify a file or a folder to send to " + to);
+        }
+        return Optional.of(ContactTarget.of(this, "--to", to, forCodes));
+    }
+
+    /** Explains {@code send FILE laptop}. */
+    private void rejectContactAsPath() {
+        for (Path path : paths) {
+            if (!Files.exists(path, LinkOption.NOFOLLOW_LINKS)) {
+                ContactTarget.nameIn(shell(), String.valueOf(path.getFileName()))
+                        .ifPresent(name -> {
+                            throw usage("there is no file \"" + path + "\"; to send to your contact " + name
+                                    + ", use 'starling send PATH --to " + name + "'");
+                        });
+            }
+        }
+    }
+
     @Override
     public int run(Console console) {
         checkValues();
+        rejectContactAsPath();
+        Optional<ContactTarget> contact = contact();
         if (paths.isEmpty() == (text == null) && !(page.wanted() && text == null)) {
             throw usage(
                     paths.isEmpty()
@@ -135,18 +190,22 @@ public final class SendCommand extends CliCommand {
                             : "--text cannot be combined with a file; send them separately");
         }
         if (paths.stream().noneMatch(Spool::isPipe)) {
-            return send(paths, console);
+            return send(paths, contact, console);
         }
         if (paths.size() > 1) {
             throw usage(
                     "a pipe cannot be sent together with other files; send it on its own, or save it to a file first");
         }
         try (Spool spool = new Spool(shell())) {
-            return send(List.of(spool.fill(paths.getFirst())), console);
+            return send(List.of(spool.fill(paths.getFirst())), contact, console);
         }
     }
 
-    private int send(List<Path> files, Console console) {
+    private int send(List<Path> files, Optional<ContactTarget> contact, Console console) {
+        if (contact.isPresent()) {
+            new ContactSend(this, console, contact.get(), read(files)).run(settings, place.quiet());
+            return ExitCode.DONE;
+        }
         // Read before anything is opened, so that an unreadable input is reported at once.
         FileAccess.@Nullable Offer given = files.isEmpty() ? null : read(files);
         String message = text == null ? "" : readText();
@@ -229,8 +288,8 @@ public final class SendCommand extends CliCommand {
         String name = "a text";
         if (given != null) {
             Listing listing = given.contents().listing();
-            name = name(listing);
-            console.note("sending " + name + ", " + size(listing));
+            name = ListingText.name(listing);
+            console.note("sending " + name + ", " + ListingText.size(listing));
             given.notes().forEach(console::note);
         }
         Code made = session.await("the code", sending::code);
@@ -266,14 +325,5 @@ public final class SendCommand extends CliCommand {
         // All bytes written to sockets, which shows how much the receivers exchanged among themselves.
         long uploaded = session.peer().status().counters().getOrDefault("links.link-bytes-out", 0L);
         return line.with("receivers", receivers).with("uploaded", uploaded);
-    }
-
-    private static String name(Listing listing) {
-        return TerminalText.inline(listing.name()) + (listing.folder() ? "/" : "");
-    }
-
-    private static String size(Listing listing) {
-        return (listing.folder() ? listing.files() + (listing.files() == 1 ? " file, " : " files, ") : "")
-                + SizeText.of((double) listing.bytes());
     }
 }

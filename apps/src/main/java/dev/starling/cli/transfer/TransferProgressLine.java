@@ -36,6 +36,29 @@ public final class TransferProgressLine implements AutoCloseable {
         return new TransferProgressLine(shell, shell.errIsTerminal() && !quiet, progress);
     }
 
+    /** Like {@link #begin}, for a transfer with a contact. It shows the label in place of the path, and nothing while it waits. */
+    static TransferProgressLine withContact(
+            Shell shell, boolean quiet, Supplier<dev.starling.transfer.Progress> progress, String label) {
+        return begin(shell, quiet, () -> {
+            dev.starling.transfer.Progress now = progress.get();
+            return new dev.starling.transfer.Progress(
+                    now.total(), now.done(), now.kept(), now.receivers() > 0 ? label : "", now.receivers(), 0);
+        });
+    }
+
+    /** Erases the line, if there is one, before other output. */
+    static void erase(Shell shell) {
+        if (shell.errIsTerminal()) {
+            Console.write(shell, Progress.CLEAR);
+        }
+    }
+
+    /** Prints a note in place of the line. */
+    static void note(Shell shell, Console console, String sentence) {
+        erase(shell);
+        console.note(sentence);
+    }
+
     private void draw() {
         try {
             while (true) {

@@ -4,7 +4,6 @@ import dev.starling.cli.address.StreamAddressConverter;
 import dev.starling.cli.frame.CliCommand;
 import dev.starling.cli.frame.Console;
 import dev.starling.cli.frame.OpenDefault;
-import dev.starling.cli.frame.Progress;
 import dev.starling.cli.frame.Shell;
 import dev.starling.cli.session.HostSettings;
 import dev.starling.encoding.Multiaddr;
@@ -26,6 +25,9 @@ import picocli.CommandLine.Option;
  * meaning is the same.
  */
 final class TransferServerOptions {
+    /** The options that concern only a transfer by code. */
+    static final List<String> FOR_CODES = List.of("--relay-url", "--transit-helper", "--no-listen", "--verify");
+
     private static final String SERVER_VARIABLE = "WORMHOLE_RELAY_URL";
     private static final String RELAY_VARIABLE = "WORMHOLE_TRANSIT_HELPER";
 
@@ -134,13 +136,7 @@ final class TransferServerOptions {
         if (timeout.isPositive()) {
             options.connectTimeout(timeout);
         }
-        options.acceptDirectConnections(!noListen).onStatus(note -> {
-            if (shell.errIsTerminal()) {
-                // Erase the progress line first.
-                Console.write(shell, Progress.CLEAR);
-            }
-            console.note(note);
-        });
+        options.acceptDirectConnections(!noListen).onStatus(note -> TransferProgressLine.note(shell, console, note));
         if (verify) {
             options.verificationPrompt(verifier ->
                     Prompts.confirm(shell, "verifier: " + verifier + "\nDoes the other side show the same?", false));

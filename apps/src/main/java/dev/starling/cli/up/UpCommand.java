@@ -9,9 +9,12 @@ import dev.starling.cli.session.HostSettings;
 import dev.starling.cli.session.ProfileSession;
 import dev.starling.cli.session.ResumeOptions;
 import dev.starling.cli.session.TunnelHostOptions;
+import dev.starling.cli.transfer.InboxOptions;
 import dev.starling.cli.tunnel.DeclaredTunnels;
+import dev.starling.node.chat.ChatService;
 import dev.starling.node.host.ProfileProcess;
 import dev.starling.node.profile.RunningCommand;
+import dev.starling.node.profile.UserFolders;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
 
@@ -27,8 +30,16 @@ import picocli.CommandLine.Mixin;
                     + "\"ticket\",\"services\"}; then the events of 'starling expose' and 'starling forward', and"
                     + " \"exposed\", \"removed\" and \"reloaded\"."
         },
-        footer = {"  starling up", "  starling up --map-ports", "  starling up --resume-timeout 8h"})
+        footer = {
+            "  starling up",
+            "  starling up --inbox ~/Inbox",
+            "  starling up --map-ports",
+            "  starling up --resume-timeout 8h"
+        })
 public final class UpCommand extends CliCommand {
+    @Mixin
+    private final InboxOptions inbox = new InboxOptions();
+
     @Mixin
     private final ResumeOptions resume = new ResumeOptions();
 
@@ -44,11 +55,13 @@ public final class UpCommand extends CliCommand {
 
     @Override
     public void checkValues() {
+        inbox.check(this);
         settings.check(this);
     }
 
     @Override
     public int run(Console console) {
+        inbox.check(this);
         settings.check(this);
         UpSettings initial;
         try {
@@ -61,10 +74,23 @@ public final class UpCommand extends CliCommand {
             session.process().ifPresentOrElse(UpCommand::requireNoOther, () -> checkOtherIdentity(console));
             try (UpRun run = new UpRun(this, console, session, settings, initial)) {
                 // Further services start here, so that they have their names before other commands can ask for them.
+                inbox.serve(this, console, session);
+                session.process().ifPresent(_ -> serveChats(session));
                 run.serve(() -> ((UpCommand) reread()).currentSettings());
                 return ExitCode.DONE;
             }
         }
+    }
+
+    /** The service ends with the session. */
+    private void serveChats(ProfileSession session) {
+        ChatService.start(
+                session.world(),
+                UserFolders.required(shell().environment()).data(),
+                session,
+                session.peerId(),
+                session::contacts,
+                session.log()::note);
     }
 
     private UpSettings currentSettings() {
