@@ -10,6 +10,18 @@ use() { # use CACHE|none JARS ARGUMENT_FILE…
   argument_files=$*
 }
 
+# Guesses from the profile's files whether 'starling up' runs. A wrong guess costs only time.
+up_may_run() {
+  local data=${XDG_DATA_HOME:-${HOME:-}/.local/share}/starling socket
+  [[ $OSTYPE != darwin* || -n ${XDG_DATA_HOME:-} ]] || data="${HOME:-}/Library/Application Support/Starling"
+  data=${STARLING_HOME:-$data}
+  [[ -e $data/running.d/up.lock ]] || return 1
+  for socket in "$data"/running.d/*.sock; do
+    [[ -S $socket ]] && return
+  done
+  return 1
+}
+
 select_profile() { # select_profile ARGUMENT…
   local arguments=" $* "
   # The command is the first argument that is not an option. Of the global options, only --color and --config take a value.
@@ -33,7 +45,12 @@ select_profile() { # select_profile ARGUMENT…
     'perf '*) use streams standard streams ciphers dial bulk native-curves ;;
     'call '*) use streams standard streams ciphers dial native-curves ;;
     'expose '*) use streams standard server streams tunnel ciphers native-curves ;;
-    'forward '*) use streams standard server streams tunnel ciphers dial native-curves ;;
+    'up '*) use none standard server host streams tunnel ciphers native-curves up ;;
+    'forward '*)
+      use streams standard server streams tunnel ciphers native-curves
+      # Through 'starling up', the command needs neither Netty nor ciphers, so it does not preload them.
+      if up_may_run; then argument_files+=' instant'; else argument_files+=' dial'; fi
+      ;;
     'send '* | 'get '* | 'receive '*)
       use short host instant streams ciphers
       [[ $1 != send ]] && argument_files+=' dial'

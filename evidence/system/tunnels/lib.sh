@@ -22,3 +22,27 @@ serve_files() {
 
 # downloads HOST PORT: whether the film arrives whole through a local port.
 downloads() { lab_in "$1" curl -sSf --max-time 90 "http://127.0.0.1:$2/film" | cmp - www/film; }
+
+# two_homes: starts a seed, and creates the hosts desktop and laptop behind NATs, as contacts of each other.
+two_homes() {
+  lab_public seed 11.0.0.1
+  lab_home desktop prc 11.0.1.1
+  lab_home laptop prc 11.0.2.1
+  start seed on seed seed --listen 11.0.0.1:9001 --all --relay-rate 10MiB
+  await_log seed 'send files with'
+  { as desktop init 11.0.0.1:9001 && as laptop init 11.0.0.1:9001 && introduce desktop laptop && introduce laptop desktop; } >setup 2>&1 \
+    || abort 'the profiles cannot be created' setup
+}
+
+# start_sshd: starts OpenSSH on the desktop's loopback, for the key in the file user-key.
+start_sshd() {
+  ssh-keygen -q -t ed25519 -N '' -f host-key && ssh-keygen -q -t ed25519 -N '' -f user-key || abort 'ssh-keygen failed'
+  mkdir -p /run/sshd
+  start sshd ip netns exec desktop "$(type -P sshd)" -D -e -f /dev/null -h "$WORK/host-key" -o ListenAddress=127.0.0.1:22 \
+    -o "AuthorizedKeysFile=$WORK/user-key.pub" -o StrictModes=no -o PidFile=none
+  await_log sshd 'Server listening'
+}
+
+# cut_line HOST and mend_line HOST: make the host's router drop all packets, and forward them again.
+cut_line() { lab_in "r-$1" nft 'add table inet cut; add chain inet cut f { type filter hook forward priority -2; policy drop; }'; }
+mend_line() { lab_in "r-$1" nft delete table inet cut; }

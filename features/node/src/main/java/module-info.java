@@ -23,6 +23,8 @@ module dev.starling.node {
             dev.starling.apps;
     exports dev.starling.node.profile to
             dev.starling.apps;
+    exports dev.starling.node.service to
+            dev.starling.apps;
     exports dev.starling.node.monitoring to
             dev.starling.apps;
 }

@@ -40,6 +40,7 @@ import dev.starling.cli.transfer.GetCommand;
 import dev.starling.cli.transfer.SendCommand;
 import dev.starling.cli.tunnel.ExposeCommand;
 import dev.starling.cli.tunnel.ForwardCommand;
+import dev.starling.cli.up.ServiceCommand;
 import dev.starling.cli.up.UpCommand;
 import java.util.ArrayList;
 import java.util.List;
@@ -57,6 +58,7 @@ final class CommandTable {
                     new Commands.Entry("up", UpCommand::new),
                     new Commands.Entry("expose", ExposeCommand::new),
                     new Commands.Entry("forward", ForwardCommand::new),
+                    new Commands.Entry("service", ServiceCommand::new),
                     new Commands.Entry("id", IdCommand::new),
                     new Commands.Entry("contacts", ContactsCommand::new),
                     new Commands.Entry(

@@ -1,0 +1,164 @@
+package dev.starling.cli.up;
+
+import dev.starling.cli.frame.ActionsCommand;
+import dev.starling.cli.frame.CliCommand;
+import dev.starling.cli.frame.CommandFailed;
+import dev.starling.cli.frame.Commands;
+import dev.starling.cli.frame.Console;
+import dev.starling.cli.frame.ExitCode;
+import dev.starling.cli.frame.JsonLine;
+import dev.starling.cli.frame.Shell;
+import dev.starling.cli.frame.TerminalText;
+import dev.starling.cli.tunnel.DeclaredTunnels;
+import dev.starling.node.profile.UserFolders;
+import dev.starling.node.service.UserService;
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import java.util.TreeMap;
+import picocli.CommandLine.Command;
+import picocli.CommandLine.Option;
+
+/** {@code starling service}. */
+@Command(
+        header = "Start 'starling up' at each login, or stop doing so.",
+        synopsisSubcommandLabel = "ACTION",
+        description =
+                "Sets up a user service, which needs no root: a systemd unit on Linux. The launchd file for macOS and the task"
+                        + " for Windows are untested. Put options for the service into the [up] table of the configuration file.",
+        footer = {"  starling service install", "  starling service uninstall"})
+public final class ServiceCommand extends ActionsCommand {
+    private static final String MANAGER =
+            "The service manager: systemd, launchd or windows. Default: that of this system.";
+
+    public ServiceCommand(Shell shell) {
+        super(
+                shell,
+                new Commands(List.of(
+                        new Commands.Entry("install", Install::new), new Commands.Entry("uninstall", Uninstall::new))),
+                "missing action: specify install or uninstall");
+    }
+
+    private static UserService ownManager() {
+        return UserService.of(System.getProperty("os.name", ""));
+    }
+
+    /** {@code starling service install}. */
+    @Command(
+            header = "Write the service's file, and start the service.",
+            description = "Running it again replaces the file and restarts the service. With --json one line"
+                    + " {\"event\":\"installed\",\"manager\",\"file\",\"started\"}.",
+            footer = {"  starling service install", "  starling service install --print --manager launchd"})
+    static final class Install extends CliCommand {
+        @Option(names = "--print", order = 1, description = "Print the file, and change nothing.")
+        private boolean print;
+
+        @Option(names = "--no-start", order = 2, description = "Write the file, but do not call the service manager.")
+        private boolean noStart;
+
+        @Option(names = "--manager", paramLabel = "NAME", order = 3, description = MANAGER)
+        private UserService manager = ownManager();
+
+        Install(Shell shell) {
+            super(shell);
+        }
+
+        @Override
+        public int run(Console console) {
+            String content = manager.content(command(), variables());
+            if (print) {
+                console.result(
+                        () -> JsonLine.event("service")
+                                .with("manager", manager.toString())
+                                .with("content", content),
+                        () -> TerminalText.block(content.stripTrailing()));
+                return ExitCode.DONE;
+            }
+            if (!UserFolders.required(shell().environment()).hasIdentity()) {
+                throw new CommandFailed("this user has no identity yet; create one with 'starling init'");
+            }
+            // An invalid table would otherwise be reported only in the service's log.
+            DeclaredTunnels.exposes(configuration());
+            DeclaredTunnels.forwards(configuration());
+            ServiceInstaller installer = new ServiceInstaller(shell(), manager);
+            installer.write(content);
+            if (!noStart) {
+                installer.start();
+            }
+            console.result(
+                    () -> JsonLine.event("installed")
+                            .with("manager", manager.toString())
+                            .with("file", installer.file().toString())
+                            .with("started", !noStart),
+                    () -> TerminalText.inline("wrote " + installer.file())
+                            + (noStart ? "" : "\n'starling up' runs now, and starts at each login"));
+            console.note(
+                    manager == UserService.SYSTEMD
+                            ? "to keep it running while you are logged out, run 'loginctl enable-linger'; its log is in"
+                                    + " 'journalctl --user -u starling-up'"
+                            : "the support for " + manager + " is untested; check the service with 'starling status'");
+            return ExitCode.DONE;
+        }
+
+        private List<String> command() {
+            List<String> words = new ArrayList<>(List.of(launcher().toString(), "up"));
+            namedConfigurationFile()
+                    .ifPresent(file -> words.addAll(
+                            List.of("--config", file.toAbsolutePath().toString())));
+            return words;
+        }
+
+        private Path launcher() {
+            String named = shell().variable("STARLING_LAUNCHER");
+            return named.isEmpty()
+                    ? ServiceInstaller.onPath(shell(), "starling")
+                            .orElseThrow(
+                                    () -> new CommandFailed(
+                                            "the program 'starling' is not on the PATH, so the service could not start it; add its folder"))
+                    : Path.of(named).toAbsolutePath();
+        }
+
+        /** A service does not have the variables of a login shell, and must find the same profile and the same Java. */
+        private Map<String, String> variables() {
+            Map<String, String> variables = new TreeMap<>(Map.of("STARLING_NO_BUILD", "1"));
+            for (String name : List.of("XDG_CONFIG_HOME", "XDG_DATA_HOME", "JAVA_HOME", "STARLING_JAVA_OPTS")) {
+                if (!shell().variable(name).isEmpty()) {
+                    variables.put(name, shell().variable(name));
+                }
+            }
+            if (!shell().variable(UserFolders.HOME_VARIABLE).isEmpty()) {
+                variables.put(
+                        UserFolders.HOME_VARIABLE,
+                        UserFolders.required(shell().environment()).data().toString());
+            }
+            return variables;
+        }
+    }
+
+    /** {@code starling service uninstall}. */
+    @Command(
+            header = "Stop the service, and remove its file.",
+            description = "The profile stays. With --json one line {\"event\":\"uninstalled\",\"file\",\"existed\"}.",
+            footer = "  starling service uninstall")
+    static final class Uninstall extends CliCommand {
+        @Option(names = "--manager", paramLabel = "NAME", order = 1, description = MANAGER)
+        private UserService manager = ownManager();
+
+        Uninstall(Shell shell) {
+            super(shell);
+        }
+
+        @Override
+        public int run(Console console) {
+            ServiceInstaller installer = new ServiceInstaller(shell(), manager);
+            boolean existed = installer.remove(console::note);
+            console.result(
+                    () -> JsonLine.event("uninstalled")
+                            .with("file", installer.file().toString())
+                            .with("existed", existed),
+                    () -> TerminalText.inline((existed ? "removed " : "there is no service at ") + installer.file()));
+            return ExitCode.DONE;
+        }
+    }
+}
