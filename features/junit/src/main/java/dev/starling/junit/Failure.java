@@ -1,6 +1,7 @@
 package dev.starling.junit;
 
 import dev.starling.sim.Simulator;
+import dev.starling.sim.handler.HandlerBlockedException;
 import java.util.Arrays;
 import java.util.List;
 import java.util.Objects;
@@ -39,7 +40,7 @@ record Failure(String text, String signature, @Nullable Throwable cause, long ti
                 : check + " " + root.getClass().getName() + " at " + place;
         String text = message(top) + (root.equals(top) ? "" : ": " + message(root));
         // Each repetition would wait for the watchdog again.
-        boolean blocked = root instanceof IllegalStateException && message(root).contains("blocked the simulation for");
+        boolean blocked = chain.stream().anyMatch(HandlerBlockedException.class::isInstance);
         return new Failure(text, signature, top, timeMs, !blocked);
     }
 

@@ -39,13 +39,23 @@ record Fault(FaultKind kind, List<String> nodes, List<String> others, long start
                     "\"" + text
                             + "\" is not a fault; a partition needs two sides, as in alice/bob+seed, and other faults have one");
         }
+        long amount = number(parts.group(6));
+        long amountMax = switch (kind) {
+            case PACKET_LOSS, DISK_ERROR -> 100;
+            case CRASH_DURING_WRITE -> Integer.MAX_VALUE;
+            default -> Long.MAX_VALUE;
+        };
+        if (amount > amountMax || (amount < 0 && kind != FaultKind.CLOCK_SKEW && kind != FaultKind.CLOCK_JUMP)) {
+            throw new IllegalArgumentException("the amount in \"" + text + "\" is out of range; use "
+                    + (amount < 0 ? "0 or more" : "at most " + amountMax));
+        }
         return new Fault(
                 kind,
                 names(parts.group(2)),
                 names(parts.group(3)),
                 number(parts.group(4)),
                 number(parts.group(5)),
-                number(parts.group(6)));
+                amount);
     }
 
     private static List<String> names(@Nullable String text) {
@@ -58,6 +68,10 @@ record Fault(FaultKind kind, List<String> nodes, List<String> others, long start
 
     Fault withTimes(long start, long duration) {
         return new Fault(kind, nodes, others, start, duration, amount);
+    }
+
+    Fault withAmount(long value) {
+        return new Fault(kind, nodes, others, startMs, durationMs, value);
     }
 
     Fault withSides(List<String> one, List<String> other) {

@@ -52,6 +52,10 @@ public enum FaultKind {
         return this != CONNECTION_RESET && this != NAT_REBOOT && this != ADDRESS_CHANGE && this != CLOCK_SKEW;
     }
 
+    boolean hasTimeAmount() {
+        return this == PACKET_DELAY || this == CLOCK_SKEW || this == CLOCK_JUMP || this == SLOW_DNS;
+    }
+
     boolean isPartition() {
         return this == PARTITION || this == ONE_WAY_PARTITION;
     }

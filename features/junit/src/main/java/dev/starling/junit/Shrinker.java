@@ -8,7 +8,7 @@ import java.util.function.BooleanSupplier;
 import java.util.function.Function;
 
 /**
- * Reduces a failing schedule until no fault can be removed, narrowed or halved without losing the failure. Removal follows delta debugging
+ * Reduces a failing schedule until no fault can be removed, narrowed, or halved in its duration or its amount without losing the failure. Removal follows delta debugging
  * (Zeller and Hildebrandt, "Simplifying and Isolating Failure-Inducing Input", 2002).
  */
 final class Shrinker {
@@ -88,6 +88,12 @@ final class Shrinker {
             forms.add(fault.withTimes(fault.startMs() + fault.durationMs() - halfMs, halfMs));
         }
         forms.add(fault.withTimes(fault.startMs(), roundDown(fault.durationMs())));
+        long halfAmount = fault.kind().hasTimeAmount()
+                ? Long.signum(fault.amount()) * roundDown(Math.abs(fault.amount()) / 2)
+                : fault.amount() / 2;
+        if (Math.abs(halfAmount) >= (fault.kind().hasTimeAmount() ? STEP_MS : 1)) {
+            forms.add(fault.withAmount(halfAmount));
+        }
         return forms;
     }
 

@@ -165,7 +165,7 @@ public final class SimHandler {
 
     private IllegalStateException blockedElsewhere() {
         IllegalStateException stuck =
-                new IllegalStateException("the handler \"" + name() + "\" blocked the simulation for "
+                new HandlerBlockedException("the handler \"" + name() + "\" blocked the simulation for "
                         + overdueAfter.toMillis()
                         + " ms of real time; in a simulation, handlers must wait"
                         + " only through Starling's methods, such as World.sleep; replace a monitor, a JDK lock or a JDK queue"
