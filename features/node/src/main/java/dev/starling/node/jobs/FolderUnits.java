@@ -117,7 +117,7 @@ public record FolderUnits(
             Files.write(part.path(), result, StandardOpenOption.CREATE_NEW);
             // After a power cut, a file with the final name must be complete, and the journal must say that it is this
             // job's.
-            LineLog.sync(part.path());
+            FileSync.file(part.path());
             new LineLog(journal()).sync();
             Files.move(part.path(), to, StandardCopyOption.ATOMIC_MOVE, StandardCopyOption.REPLACE_EXISTING);
         }

@@ -1,5 +1,6 @@
 package dev.starling.node.jobs;
 
+import dev.starling.net.disk.FileSync;
 import java.io.BufferedReader;
 import java.io.IOException;
 import java.io.InputStreamReader;
@@ -46,13 +47,7 @@ public final class LineLog {
     /** Makes all lines so far durable. */
     void sync() throws IOException {
         if (exists()) {
-            sync(file);
-        }
-    }
-
-    static void sync(Path written) throws IOException {
-        try (FileChannel channel = FileChannel.open(written, StandardOpenOption.WRITE)) {
-            channel.force(false);
+            FileSync.file(file);
         }
     }
 

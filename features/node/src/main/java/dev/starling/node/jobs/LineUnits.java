@@ -181,7 +181,7 @@ public final class LineUnits implements WorkUnits {
                 all.write('\n');
             }
         }
-        LineLog.sync(next);
+        FileSync.file(next);
         Files.move(next, whole, StandardCopyOption.ATOMIC_MOVE, StandardCopyOption.REPLACE_EXISTING);
         FileSync.folder(Objects.requireNonNull(whole.toAbsolutePath().getParent()));
         part.delete();

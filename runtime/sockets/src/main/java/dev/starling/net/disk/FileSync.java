@@ -7,11 +7,13 @@ import java.nio.channels.FileChannel;
 import java.nio.file.AccessDeniedException;
 import java.nio.file.Files;
 import java.nio.file.LinkOption;
+import java.nio.file.NoSuchFileException;
 import java.nio.file.Path;
 import java.nio.file.StandardOpenOption;
 import java.nio.file.attribute.BasicFileAttributes;
 import java.util.Collection;
 import java.util.List;
+import java.util.Objects;
 import java.util.Queue;
 import java.util.concurrent.ConcurrentLinkedQueue;
 import java.util.concurrent.ExecutorService;
@@ -74,10 +76,8 @@ public final class FileSync {
         if (attributes.isDirectory()) {
             folder(path);
         } else if (attributes.isRegularFile()) {
-            // The file may be read-only, but Windows syncs only a file that is open for writing.
-            try (FileChannel file =
-                    FileChannel.open(path, OwnerOnly.POSIX ? StandardOpenOption.READ : StandardOpenOption.WRITE)) {
-                file.force(true);
+            try {
+                file(path);
             } catch (AccessDeniedException unreadable) {
                 // A file whose mode excludes its owner is left to the kernel's writeback.
             }
@@ -97,15 +97,38 @@ public final class FileSync {
         folder(parent);
     }
 
-    /** Makes a folder's entries durable. Windows and some network file systems cannot, so only an error of the disk is reported. */
+    /** Makes a file's content durable. */
+    public static void file(Path file) throws IOException {
+        // The file may be read-only, but Windows syncs only a file that is open for writing.
+        try (FileChannel content =
+                FileChannel.open(file, OwnerOnly.POSIX ? StandardOpenOption.READ : StandardOpenOption.WRITE)) {
+            content.force(true);
+        }
+    }
+
+    /** Makes a folder's entries durable. It is not an error that Windows and some network file systems cannot do so. */
     public static void folder(Path folder) throws IOException {
         try (FileChannel entries = FileChannel.open(folder, StandardOpenOption.READ)) {
             entries.force(true);
+        } catch (AccessDeniedException | NoSuchFileException cannotBeOpened) {
+            // Windows opens no folder, and a folder that does not exist has no entries to lose.
         } catch (IOException e) {
-            if (String.valueOf(e.getMessage())
-                    .matches("(?s).*(Input/output error|No space left on device|quota exceeded)")) {
+            if (!meansUnsupported(e)) {
                 throw e;
             }
+        }
+    }
+
+    /**
+     * Tests whether a sync has failed because the file system does not offer it. The JDK reports the error number only as a text in
+     * the user's language, so this compares it with the text for a device that cannot be synced.
+     */
+    static boolean meansUnsupported(IOException failure) {
+        try (FileChannel device = FileChannel.open(Path.of("/dev/null"), StandardOpenOption.READ)) {
+            device.force(true);
+            return false;
+        } catch (IOException unsupported) {
+            return Objects.equals(unsupported.getMessage(), failure.getMessage());
         }
     }
 }

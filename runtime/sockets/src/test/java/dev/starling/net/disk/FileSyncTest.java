@@ -1,5 +1,7 @@
 package dev.starling.net.disk;
 
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatCode;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import java.io.IOException;
@@ -9,6 +11,8 @@ import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.condition.EnabledOnOs;
+import org.junit.jupiter.api.condition.OS;
 import org.junit.jupiter.api.io.TempDir;
 
 class FileSyncTest {
@@ -21,5 +25,17 @@ class FileSyncTest {
         FileSync.all(files);
         Files.delete(files.get(17));
         assertThatThrownBy(() -> FileSync.all(files)).isInstanceOf(NoSuchFileException.class);
+    }
+
+    @Test
+    void an_error_of_the_disk_is_recognized_in_any_language() {
+        assertThat(FileSync.meansUnsupported(new IOException("Eingabe-/Ausgabefehler")))
+                .isFalse();
+    }
+
+    @Test
+    @EnabledOnOs(OS.LINUX)
+    void a_file_system_that_cannot_sync_folders_is_not_an_error() {
+        assertThatCode(() -> FileSync.folder(Path.of("/proc"))).doesNotThrowAnyException();
     }
 }

@@ -7,6 +7,7 @@ import java.nio.file.Files;
 import java.nio.file.NoSuchFileException;
 import java.nio.file.Path;
 import java.nio.file.StandardCopyOption;
+import java.nio.file.StandardOpenOption;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Locale;
@@ -103,7 +104,8 @@ public final class LabStore {
     private static void replace(Path target, String text) throws IOException {
         Path next = target.resolveSibling(".starling-" + UUID.randomUUID() + ".new");
         try {
-            Files.writeString(next, text);
+            // Without the sync, a power cut could leave an empty file under the final name.
+            Files.writeString(next, text, StandardOpenOption.CREATE_NEW, StandardOpenOption.SYNC);
             Files.move(next, target, StandardCopyOption.ATOMIC_MOVE, StandardCopyOption.REPLACE_EXISTING);
         } finally {
             Files.deleteIfExists(next);
