@@ -53,9 +53,11 @@ module dev.starling.host {
     exports dev.starling.peer.link;
     exports dev.starling.peer.listen to
             dev.starling.apps,
+            dev.starling.programs,
             dev.starling.seed,
             dev.starling.simulator,
-            dev.starling.sockets;
+            dev.starling.sockets,
+            dev.starling.transfer;
     exports dev.starling.peer.mdns to
             dev.starling.simulator,
             dev.starling.sockets;

@@ -8,6 +8,7 @@ import dev.starling.core.IpAddress;
 import dev.starling.dht.DhtOptions;
 import dev.starling.encoding.Multiaddr;
 import dev.starling.peer.PeerOptions;
+import dev.starling.peer.listen.DualStack;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
@@ -62,12 +63,12 @@ public final class DhtJoinOptions {
     /**
      * Returns the default listen address: loopback if all bootstrap peers are on loopback, otherwise all interfaces.
      */
-    public String listening() {
+    public Endpoint listening() {
         boolean here = !bootstrap.isEmpty()
                 && bootstrap.stream()
                         .allMatch(address -> address.endpoint()
                                 .filter(endpoint -> endpoint.ip().isLoopback())
                                 .isPresent());
-        return here ? "/ip4/127.0.0.1/tcp/0" : "/ip4/0.0.0.0/tcp/0";
+        return here ? DualStack.LOOPBACK : DualStack.ALL_INTERFACES;
     }
 }

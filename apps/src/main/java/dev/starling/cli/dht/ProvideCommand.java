@@ -14,6 +14,7 @@ import dev.starling.encoding.Cid;
 import dev.starling.encoding.Multiaddr;
 import dev.starling.node.profile.IdentityUse;
 import dev.starling.peer.PeerOptions;
+import dev.starling.peer.listen.DualStack;
 import dev.starling.text.Texts;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -137,7 +138,7 @@ public final class ProvideCommand extends CliCommand {
         if (!listen.isEmpty()) {
             listen.forEach(address -> options.listen(address.toString()));
         } else if (!once) {
-            options.listen(network.listening());
+            DualStack.listenOnTcp(options, network.listening());
         }
     }
 

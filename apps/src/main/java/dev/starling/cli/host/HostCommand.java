@@ -22,7 +22,7 @@ import dev.starling.peer.Peer;
 import dev.starling.peer.PeerOptions;
 import dev.starling.peer.Perf;
 import dev.starling.peer.Stream;
-import dev.starling.peer.listen.OptionalListeners;
+import dev.starling.peer.listen.DualStack;
 import dev.starling.topics.Gossip;
 import java.nio.file.Path;
 import java.util.ArrayList;
@@ -175,16 +175,16 @@ public final class HostCommand extends CliCommand {
         checkValues();
         boolean everywhere =
                 mdns || !router.mapPorts.isZero() || bootstrap.stream().anyMatch(address -> !isLoopback(address));
-        List<Multiaddr> addresses =
-                listen.isEmpty() ? List.of(Multiaddr.parse(everywhere ? ALL_INTERFACES : LOOPBACK)) : listen;
+        boolean onlyLoopback = listen.isEmpty() ? !everywhere : listen.stream().allMatch(HostCommand::isLoopback);
         checkOptions(console);
         TlsFiles files = new TlsFiles(certificate, certificateKey, settings.trust);
         HostEventPrinter events = new HostEventPrinter(console);
         Consumer<PeerOptions> browsers = webRtc.resolve(this, privateNetwork);
         try (HostSession session = HostSession.serving(shell(), console, settings, files, o -> {
-                    addresses.forEach(address -> o.listen(address.toString()));
+                    listen.forEach(address -> o.listen(address.toString()));
                     if (listen.isEmpty()) {
-                        o.protocol(quicAndIpv6(addresses.getFirst(), console));
+                        DualStack.listenOnTcpAndQuic(
+                                o, everywhere ? DualStack.ALL_INTERFACES : DualStack.LOOPBACK, console::note);
                     }
                     announced.forEach(address -> o.announce(address.toString()));
                     bootstrap.forEach(address -> o.bootstrap(address.toString()));
@@ -206,7 +206,7 @@ public final class HostCommand extends CliCommand {
             secondary.ifPresentOrElse(
                     share -> console.note(share.describeHost() + " has the same identity, so this host uses neither"
                             + " relays nor the DHT; for an identity of its own, add --state DIR"),
-                    () -> dht.join(peer, privateNetwork || addresses.stream().allMatch(HostCommand::isLoopback)));
+                    () -> dht.join(peer, privateNetwork || onlyLoopback));
             topics.forEach(name -> Gossip.on(peer).topic(name));
             PeerStatusLine status = new PeerStatusLine("host", session.world(), peer);
             CommandEnvironment.StatusRegistration answering =
@@ -232,10 +232,6 @@ public final class HostCommand extends CliCommand {
             console.note("--announce without --listen: this host listens on a random port, to which "
                     + announced.getFirst() + " will not lead; name the port that is forwarded with --listen");
         }
-    }
-
-    private static OptionalListeners quicAndIpv6(Multiaddr tcp, Console console) {
-        return new OptionalListeners(OptionalListeners.beside(tcp.endpoint().orElseThrow(), 0), console::note);
     }
 
     private void checkAnnounced(Peer peer) {

@@ -9,6 +9,7 @@ import dev.starling.cli.session.HostSettings;
 import dev.starling.encoding.Multiaddr;
 import dev.starling.encoding.MultiaddrProtocol;
 import dev.starling.peer.PeerOptions;
+import dev.starling.peer.listen.DualStack;
 import java.util.ArrayList;
 import java.util.List;
 import picocli.CommandLine.Mixin;
@@ -79,10 +80,10 @@ final class NetworkOptions {
         listen.forEach(address -> options.listen(address.toString()));
         boolean relayed = peers.stream().anyMatch(address -> address.has(MultiaddrProtocol.P2P_CIRCUIT));
         if (listen.isEmpty() && (serves || relayed || !dht.bootstrap().isEmpty())) {
-            String tcp = dht.listening();
-            options.listen(tcp);
-            if (tcp.contains("0.0.0.0")) {
-                HostSettings.listenOnQuic(options, console);
+            if (dht.listening().ip().isLoopback()) {
+                DualStack.listenOnTcp(options, DualStack.LOOPBACK);
+            } else {
+                DualStack.listenOnTcpAndQuic(options, DualStack.ALL_INTERFACES, console::note);
             }
         }
     }

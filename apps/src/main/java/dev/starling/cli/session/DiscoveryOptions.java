@@ -3,12 +3,14 @@ package dev.starling.cli.session;
 import dev.starling.cli.address.StreamAddressConverter;
 import dev.starling.cli.frame.Console;
 import dev.starling.cli.frame.Shell;
+import dev.starling.core.Endpoint;
 import dev.starling.core.IpAddress;
 import dev.starling.dht.Dht;
 import dev.starling.encoding.Multiaddr;
 import dev.starling.node.profile.UserFolders;
 import dev.starling.peer.PeerOptions;
 import dev.starling.peer.bootstrap.BootstrapStatus;
+import dev.starling.peer.listen.DualStack;
 import dev.starling.topics.Gossip;
 import java.util.ArrayList;
 import java.util.List;
@@ -16,9 +18,6 @@ import picocli.CommandLine.Option;
 
 /** The options by which a peer discovers other peers and is discovered by them. */
 public final class DiscoveryOptions {
-    private static final String LOOPBACK = "/ip4/127.0.0.1/tcp/";
-    private static final String ALL_INTERFACES = "/ip4/0.0.0.0/tcp/";
-
     @Option(
             names = "--bootstrap",
             paramLabel = "MULTIADDR",
@@ -94,7 +93,7 @@ public final class DiscoveryOptions {
     /** Configures listening and discovery, on this port unless {@code --listen} was given. */
     public void applyAt(int port, PeerOptions options) {
         boolean here = !mdns && bootstrap.stream().allMatch(DiscoveryOptions::isLoopback);
-        applyAt((here ? LOOPBACK : ALL_INTERFACES) + port, options);
+        applyAt(new Endpoint((here ? DualStack.LOOPBACK : DualStack.ALL_INTERFACES).ip(), port), options);
     }
 
     /**
@@ -105,13 +104,13 @@ public final class DiscoveryOptions {
         if (served.isLoopback()) {
             apply(options);
         } else {
-            applyAt((served.v4() ? "/ip4/" : "/ip6/") + served + "/tcp/0", options);
+            applyAt(new Endpoint(served, 0), options);
         }
     }
 
-    private void applyAt(String otherwise, PeerOptions options) {
+    private void applyAt(Endpoint otherwise, PeerOptions options) {
         if (listen.isEmpty()) {
-            options.listen(otherwise);
+            DualStack.listenOnTcp(options, otherwise);
         }
         listen.forEach(address -> options.listen(address.toString()));
         bootstrap.forEach(address -> options.bootstrap(address.toString()));

@@ -13,6 +13,7 @@ import dev.starling.encoding.PeerId;
 import dev.starling.identity.Identity;
 import dev.starling.node.profile.IdentityUse;
 import dev.starling.peer.PeerOptions;
+import dev.starling.peer.listen.DualStack;
 import dev.starling.peer.listen.OptionalListeners;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -166,9 +167,9 @@ public final class HostSettings {
         return settings;
     }
 
-    /** Listens on a free QUIC port, which traversal of symmetric NATs needs, or prints why that is impossible. */
+    /** Listens on free QUIC ports, which traversal of symmetric NATs needs, or prints why that is impossible. */
     public static void listenOnQuic(PeerOptions options, Console console) {
-        options.protocol(new OptionalListeners(List.of(Multiaddr.parse("/ip4/0.0.0.0/udp/0/quic-v1")), console::note));
+        options.protocol(new OptionalListeners(OptionalListeners.quicOn(DualStack.ALL_INTERFACES), console::note));
     }
 
     /** Returns the state folder, or null. */

@@ -157,7 +157,7 @@ public final class PeerSession implements AutoCloseable {
         return shell.worlds().state(folder, console::note);
     }
 
-    /** Returns the address to bind. The default is loopback if all bootstrap peers are on loopback. */
+    /** Returns the address to bind. By default, it is on loopback or on IPv6 if all bootstrap peers are. */
     public static Endpoint listen(SrpNetworkOptions network, CommandEnvironment worlds) {
         if (network.listen != null) {
             return network.listen.endpoint(worlds);
@@ -165,7 +165,10 @@ public final class PeerSession implements AutoCloseable {
         boolean local = !network.bootstrap.isEmpty()
                 && network.bootstrap.stream()
                         .allMatch(a -> a.endpoint(worlds).ip().isLoopback());
-        return Endpoint.parse(local ? "127.0.0.1:0" : "0.0.0.0:0");
+        boolean ipv6 = !network.bootstrap.isEmpty()
+                && network.bootstrap.stream()
+                        .noneMatch(a -> a.endpoint(worlds).ip().v4());
+        return Endpoint.parse(ipv6 ? (local ? "[::1]:0" : "[::]:0") : (local ? "127.0.0.1:0" : "0.0.0.0:0"));
     }
 
     public Peer peer() {

@@ -6,6 +6,7 @@ import dev.starling.encoding.Multiaddr;
 import dev.starling.net.tunnel.Tunnels;
 import dev.starling.netcheck.AddressScope;
 import dev.starling.peer.PeerOptions;
+import dev.starling.peer.listen.DualStack;
 import java.util.ArrayList;
 import java.util.List;
 import picocli.CommandLine.Mixin;
@@ -103,10 +104,9 @@ public final class TunnelHostOptions {
             // A second peer of this process stays on the interfaces that the user chose.
             listen.forEach(address -> options.listen(address.toString().replaceFirst("/(tcp|udp)/[0-9]+", "/$1/0")));
         } else if (!mdns && router.mapPorts.isZero() && isLocal(nodes)) {
-            options.listen("/ip4/127.0.0.1/tcp/0");
+            DualStack.listenOnTcp(options, DualStack.LOOPBACK);
         } else {
-            options.listen("/ip4/0.0.0.0/tcp/0");
-            HostSettings.listenOnQuic(options, console);
+            DualStack.listenOnTcpAndQuic(options, DualStack.ALL_INTERFACES, console::note);
         }
     }
 

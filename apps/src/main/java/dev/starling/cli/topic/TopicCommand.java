@@ -23,6 +23,7 @@ import dev.starling.peer.PeerException;
 import dev.starling.peer.PeerOptions;
 import dev.starling.peer.Pending;
 import dev.starling.peer.Subscription;
+import dev.starling.peer.listen.DualStack;
 import dev.starling.topics.Gossip;
 import dev.starling.topics.Topic;
 import dev.starling.topics.TopicMessage;
@@ -51,8 +52,6 @@ import picocli.CommandLine.Parameters;
             "  echo hello | starling topic news --bootstrap /ip4/127.0.0.1/tcp/4001"
         })
 public final class TopicCommand extends CliCommand {
-    private static final String LOOPBACK = "/ip4/127.0.0.1/tcp/0";
-    private static final String ALL_INTERFACES = "/ip4/0.0.0.0/tcp/0";
     private static final int NAME_BYTES_MAX = 1024;
     /** Other implementations send larger messages than our applications accept by default. */
     private static final int MESSAGE_BYTES_MAX = 512 << 10;
@@ -174,7 +173,7 @@ public final class TopicCommand extends CliCommand {
     private void apply(PeerOptions options) {
         boolean here = !mdns && bootstrap.stream().allMatch(TopicCommand::isLoopback);
         if (listen.isEmpty()) {
-            options.listen(here ? LOOPBACK : ALL_INTERFACES);
+            DualStack.listenOnTcp(options, here ? DualStack.LOOPBACK : DualStack.ALL_INTERFACES);
         }
         listen.forEach(address -> options.listen(address.toString()));
         bootstrap.forEach(address -> options.bootstrap(address.toString()));

@@ -8,6 +8,7 @@ import dev.starling.cli.frame.Shell;
 import dev.starling.cli.session.HostSettings;
 import dev.starling.encoding.Multiaddr;
 import dev.starling.peer.PeerOptions;
+import dev.starling.peer.listen.DualStack;
 import dev.starling.text.Texts;
 import dev.starling.transfer.TransferOptions;
 import dev.starling.transfer.address.MailboxUrl;
@@ -106,7 +107,7 @@ final class TransferServerOptions {
     /** Configures the underlying host. */
     void applyToHost(PeerOptions options, Console console) {
         if (!noListen) {
-            options.listen("/ip4/0.0.0.0/tcp/0");
+            DualStack.listenOnTcp(options, DualStack.ALL_INTERFACES);
         }
         if (!bootstrap.isEmpty()) {
             HostSettings.listenOnQuic(options, console);

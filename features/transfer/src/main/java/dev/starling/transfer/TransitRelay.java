@@ -16,6 +16,7 @@ import dev.starling.peer.link.Link;
 import dev.starling.peer.link.LinkHandler;
 import dev.starling.peer.link.LinkLoop;
 import dev.starling.peer.link.Listening;
+import dev.starling.peer.listen.DualStackListener;
 import dev.starling.peer.protocol.ProtocolHost;
 import dev.starling.peer.serving.BandwidthLimiter;
 import dev.starling.peer.serving.ServiceMonitor;
@@ -75,7 +76,7 @@ public final class TransitRelay implements AutoCloseable {
         settings = initial;
         memory = HeapBudgets.of(host).get(HeapBudgets.Use.BACKLOGS);
         totalRate = new BandwidthLimiter(() -> settings.policy().totalBytesPerSecond());
-        listening = host.listenRaw(address, this::accepted);
+        listening = DualStackListener.open(address, at -> host.listenRaw(at, this::accepted));
     }
 
     /**

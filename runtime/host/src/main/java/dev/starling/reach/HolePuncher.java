@@ -94,7 +94,9 @@ final class HolePuncher implements HostProtocol {
                 .filter(ObservedAddresses::isPublic)
                 .filter(address -> !all.contains(address))
                 .forEach(all::add);
-        return all.size() > ADDRESSES_MAX ? all.subList(0, ADDRESSES_MAX) : all;
+        return ObservedAddresses.withOneIpv6Address(all).stream()
+                .limit(ADDRESSES_MAX)
+                .toList();
     }
 
     private volatile List<Multiaddr> offered = List.of();

@@ -124,6 +124,16 @@ final class ObservedAddresses implements HostProtocol {
                         .isPresent();
     }
 
+    /** Removes all IPv6 addresses but the first. A host has many temporary ones (RFC 8981), which would crowd out other transports. */
+    static List<Multiaddr> withOneIpv6Address(List<Multiaddr> addresses) {
+        Optional<Multiaddr> first = addresses.stream()
+                .filter(address -> address.has(MultiaddrProtocol.IP6))
+                .findFirst();
+        return addresses.stream()
+                .filter(address -> !address.has(MultiaddrProtocol.IP6) || isSameIp(address, first.orElseThrow()))
+                .toList();
+    }
+
     /**
      * Returns the addresses whose IP address a second network confirms, if there is a second observing network. The
      * most observed come first.

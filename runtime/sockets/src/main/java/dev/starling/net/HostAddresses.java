@@ -2,6 +2,7 @@ package dev.starling.net;
 
 import dev.starling.core.IpAddress;
 import dev.starling.net.socket.InterfaceAddresses;
+import dev.starling.net.socket.SocketAddresses;
 import java.io.IOException;
 import java.net.InetAddress;
 import java.net.UnknownHostException;
@@ -14,16 +15,25 @@ import java.util.Optional;
 
 /** Queries the operating system for the addresses of names and of this machine. This class is thread-safe. */
 public final class HostAddresses {
+    private static final int DISCARD_PORT = 9;
+
     private HostAddresses() {}
 
     /**
      * Resolves a name with the system's resolver. It blocks without a timeout.
      *
      * @param host a host name
-     * @return an IPv4 address if the name has one, otherwise an IPv6 address, and empty if it has neither
+     * @return an address to which this machine has a route if there is one, IPv4 before IPv6, and empty if the name has none
      */
     public static Optional<IpAddress> lookUp(String host) {
-        return of(host).stream().min(Comparator.comparing(address -> !address.v4()));
+        return of(host).stream()
+                .min(Comparator.comparing((IpAddress address) -> !hasRoute(address))
+                        .thenComparing(address -> !address.v4()));
+    }
+
+    private static boolean hasRoute(IpAddress address) {
+        return InterfaceAddresses.sourceFor(SocketAddresses.of(address, "", DISCARD_PORT))
+                .isPresent();
     }
 
     private static List<IpAddress> of(String host) {

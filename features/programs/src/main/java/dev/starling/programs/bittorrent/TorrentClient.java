@@ -17,6 +17,7 @@ import dev.starling.peer.http.UrlText;
 import dev.starling.peer.link.Link;
 import dev.starling.peer.link.LinkDriver;
 import dev.starling.peer.link.LinkHandler;
+import dev.starling.peer.listen.DualStackListener;
 import dev.starling.programs.TimedDial;
 import dev.starling.transfer.Store;
 import java.nio.ByteBuffer;
@@ -59,15 +60,13 @@ public final class TorrentClient implements AutoCloseable {
         links = world.newLinkDriver();
         backlogs = HeapBudgets.of(links).get(HeapBudgets.Use.BACKLOGS);
         try {
-            listening = links.listen(listen, link -> PeerLink.accepted(link, backlogs, new InboundHandshake()))
-                    .addresses()
-                    .getFirst()
-                    .endpoint()
-                    .orElseThrow();
+            DualStackListener tcp = DualStackListener.open(
+                    listen, at -> links.listen(at, link -> PeerLink.accepted(link, backlogs, new InboundHandshake())));
+            listening = tcp.addresses().getFirst().endpoint().orElseThrow();
             this.config = config.at(listening.port());
             port = new DatagramPort(
                     world,
-                    new Endpoint(from, listening.port()),
+                    tcp.udpEndpoint(),
                     config.dht(),
                     config.privateAddresses(),
                     links.hostLoop(),
@@ -92,7 +91,7 @@ public final class TorrentClient implements AutoCloseable {
     /**
      * Opens a client and binds its TCP and UDP port.
      *
-     * @param listen the address, such as {@code /ip4/0.0.0.0/tcp/6881}
+     * @param listen the address, such as {@code /ip4/0.0.0.0/tcp/6881}; this wildcard includes IPv6
      * @throws PeerException with CANNOT_BIND if the port is not available
      */
     public static TorrentClient open(World world, Multiaddr listen, TorrentConfig config) {

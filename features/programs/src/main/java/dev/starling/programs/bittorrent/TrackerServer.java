@@ -17,6 +17,7 @@ import dev.starling.peer.link.DatagramDriver;
 import dev.starling.peer.link.DatagramJob;
 import dev.starling.peer.link.DatagramRun;
 import dev.starling.peer.link.LinkDriver;
+import dev.starling.peer.listen.DualStackListener;
 import dev.starling.programs.ByteLink;
 import dev.starling.tables.RateTable;
 import java.io.ByteArrayOutputStream;
@@ -58,15 +59,14 @@ public final class TrackerServer implements AutoCloseable {
         links = world.newLinkDriver();
         datagrams = world.newDatagramDriver();
         try {
-            at = links.listen(Multiaddr.of(listen, "tcp"), link -> ByteLink.begin(link, new HttpRequestHandler()))
-                    .addresses()
-                    .getFirst()
-                    .endpoint()
-                    .orElseThrow();
+            DualStackListener tcp = DualStackListener.open(
+                    Multiaddr.of(listen, "tcp"),
+                    address -> links.listen(address, link -> ByteLink.begin(link, new HttpRequestHandler())));
+            at = tcp.addresses().getFirst().endpoint().orElseThrow();
             udp = datagrams.open(new DatagramJob<>(
                     "tracker",
                     new UdpTrackerServer(this::announce, Bytes.of(secret)),
-                    List.of(new Endpoint(listen.ip(), at.port())),
+                    List.of(tcp.udpEndpoint()),
                     DATAGRAM_BYTES_MAX,
                     event -> {},
                     broken -> {}));
@@ -79,7 +79,7 @@ public final class TrackerServer implements AutoCloseable {
     }
 
     /**
-     * Starts a tracker.
+     * Starts a tracker. The address {@code 0.0.0.0} includes IPv6.
      *
      * @throws PeerException with CANNOT_BIND if the port is not available
      */

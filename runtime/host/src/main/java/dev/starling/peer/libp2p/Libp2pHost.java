@@ -27,6 +27,7 @@ import dev.starling.peer.link.LinkDriver;
 import dev.starling.peer.link.LinkLoop;
 import dev.starling.peer.link.Listening;
 import dev.starling.peer.link.LocalDiscovery;
+import dev.starling.peer.listen.ListenerSetup;
 import dev.starling.peer.listen.OnDemandListener;
 import dev.starling.peer.listen.OptionalListeners;
 import dev.starling.peer.observe.PeerObservers;

@@ -10,6 +10,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 import java.util.function.Consumer;
+import java.util.stream.Stream;
 
 /**
  * Listen addresses without which a peer can run. It is passed to {@code PeerOptions.protocol}, and the host binds its
@@ -27,9 +28,15 @@ public record OptionalListeners(List<Multiaddr> addresses, Consumer<String> fail
     /** Returns the IPv6 counterpart of a TCP listener, followed by QUIC for both families on one UDP port, or any for 0. */
     public static List<Multiaddr> beside(Endpoint tcp, int quicPort) {
         List<Multiaddr> all = new ArrayList<>(ipv6Beside(tcp));
-        all.add(quic(tcp.ip(), quicPort));
-        ipv6(tcp.ip()).ifPresent(ip -> all.add(quic(ip, quicPort)));
+        all.addAll(quicOn(new Endpoint(tcp.ip(), quicPort)));
         return all;
+    }
+
+    /** Returns a QUIC listener and its IPv6 counterpart. */
+    public static List<Multiaddr> quicOn(Endpoint udp) {
+        return Stream.concat(Stream.of(udp.ip()), ipv6(udp.ip()).stream())
+                .map(ip -> quic(ip, udp.port()))
+                .toList();
     }
 
     /** Returns the IPv6 counterpart of a TCP listener. Only the wildcard address and 127.0.0.1 have one. */

@@ -1,11 +1,10 @@
 package dev.starling.net.quic;
 
-import java.io.IOException;
+import dev.starling.net.socket.InterfaceAddresses;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
 import java.net.NetworkInterface;
 import java.net.SocketException;
-import java.nio.channels.DatagramChannel;
 import java.util.Optional;
 import java.util.function.Function;
 
@@ -17,7 +16,7 @@ import java.util.function.Function;
  */
 record SourceRoutes(
         Function<InetSocketAddress, Optional<InetAddress>> source, Function<InetAddress, Optional<String>> device) {
-    static final SourceRoutes OF_THIS_MACHINE = new SourceRoutes(SourceRoutes::chosen, SourceRoutes::nameOf);
+    static final SourceRoutes OF_THIS_MACHINE = new SourceRoutes(InterfaceAddresses::sourceFor, SourceRoutes::nameOf);
 
     /**
      * Tests whether a socket bound to a local address can reach a destination. The address of a tunnel or a container
@@ -32,16 +31,6 @@ record SourceRoutes(
                         || (chosen.isLinkLocalAddress() == own.isLinkLocalAddress()
                                 && device.apply(chosen).equals(device.apply(own))))
                 .orElse(true);
-    }
-
-    private static Optional<InetAddress> chosen(InetSocketAddress to) {
-        try (DatagramChannel probe = DatagramChannel.open()) {
-            // Connecting a UDP socket only looks up the route and sends nothing.
-            probe.connect(to);
-            return Optional.of(((InetSocketAddress) probe.getLocalAddress()).getAddress());
-        } catch (IOException noRoute) {
-            return Optional.empty();
-        }
     }
 
     private static Optional<String> nameOf(InetAddress own) {

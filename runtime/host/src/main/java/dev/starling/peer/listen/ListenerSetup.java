@@ -1,20 +1,18 @@
-package dev.starling.peer.libp2p;
+package dev.starling.peer.listen;
 
 import dev.starling.encoding.Multiaddr;
 import dev.starling.encoding.MultiaddrProtocol;
 import dev.starling.peer.PeerOptions;
-import dev.starling.peer.listen.OnDemandListener;
-import dev.starling.peer.listen.OptionalListeners;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.List;
 
 /** Selects the listeners that a peer opens if it can. */
-final class ListenerSetup {
+public final class ListenerSetup {
     private ListenerSetup() {}
 
     /** Returns the default listeners, extended by IPv6 and QUIC, and those of the application. TCP precedes QUIC. */
-    static List<OptionalListeners> of(PeerOptions options, OnDemandListener world) {
+    public static List<OptionalListeners> of(PeerOptions options, OnDemandListener world) {
         List<OptionalListeners> all = new ArrayList<>();
         List<Multiaddr> defaults = new ArrayList<>(options.defaultLibp2pListenAddresses());
         for (Multiaddr address : List.copyOf(defaults)) {
