@@ -34,7 +34,7 @@ record RunningServices(Seed seed) {
     }
 
     Optional<LoopQuery<SortedMap<String, Long>>> stunCounters() {
-        return seed.stun().map(server -> LoopQuery.on(server::execute, server::counters));
+        return seed.stun().map(server -> LoopQuery.of(server::readCounters));
     }
 
     /** Returns the host's event loop. Call it only if a service uses the libp2p host, because it would start the host. */

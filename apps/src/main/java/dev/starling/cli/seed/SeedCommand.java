@@ -259,13 +259,13 @@ public final class SeedCommand extends CliCommand {
     private void serve(Console console, Plan plan, NodeLog log, SeedSupervisor supervisor) {
         AtomicReference<Seed> started = new AtomicReference<>();
         try (PeerSession session = open(console, plan.listen, (world, identity, common, stop) -> {
-            Seed seed = Seed.start(world, options -> {
+            Seed seed = Seed.start(world, new SeedConfiguration(options -> {
                 configure(options, plan, supervisor);
                 options.identity(identity).peer(common).onWarning(console::note).onFailure(stop::because);
                 if (log.isEnabled()) {
                     options.peer(peer -> peer.onConnection(supervisor.metrics.connections));
                 }
-            });
+            }));
             started.set(seed);
             return seed.peer();
         })) {
@@ -291,7 +291,6 @@ public final class SeedCommand extends CliCommand {
                 .service(SeedService.DHT, all)
                 .service(SeedService.STUN, !plan.stun.isEmpty())
                 .onRefusal(supervisor.refusals)
-                .portSettingNames(SeedCommand::portOption)
                 // A seed that relays only for some peers does not give its TURN user to all.
                 .publishTurnUser(() -> all && supervisor.settings.isRelayOpen());
         plan.announced.ifPresent(seed::announce);
@@ -306,17 +305,6 @@ public final class SeedCommand extends CliCommand {
         if (turn.wanted(all)) {
             turn.apply(this, seed, plan.stun.getFirst(), plan.announced);
         }
-    }
-
-    private static String portOption(SeedService service) {
-        return switch (service) {
-            case RELAY, DHT -> "--listen";
-            case QUIC -> "--relay-quic";
-            case WEBRTC -> "--relay-webrtc";
-            case STUN, TURN -> "--stun-listen HOST:PORT";
-            case MAILBOX -> "--mailbox PORT";
-            case TRANSIT -> "--transit PORT";
-        };
     }
 
     private void announceStart(Console console, NodeLog log, SeedBanner banner) {

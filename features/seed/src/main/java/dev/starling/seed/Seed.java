@@ -13,6 +13,7 @@ import dev.starling.peer.link.LinkDriver;
 import dev.starling.peer.listen.StartupHook;
 import dev.starling.peer.listen.VirtualHost;
 import dev.starling.reach.RelayService;
+import dev.starling.seed.command.PortOptionNames;
 import dev.starling.transfer.Mailboxes;
 import dev.starling.transfer.TransferOptions;
 import dev.starling.transfer.TransitRelay;
@@ -61,6 +62,9 @@ public final class Seed implements AutoCloseable {
      */
     public static Seed start(World world, Consumer<SeedOptions> configure) {
         SeedOptions options = new SeedOptions();
+        if (configure instanceof PortOptionNames names) {
+            options.portSetting = service -> names.portOption(service.name());
+        }
         configure.accept(options);
         Seed seed = new Seed(options, world.name().equals("simulated"));
         world.peer(options.identity.orElseGet(world::newIdentity), seed::install);

@@ -18,6 +18,7 @@ import java.util.EnumSet;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.Optional;
 import java.util.Set;
 import java.util.function.BooleanSupplier;
@@ -84,7 +85,8 @@ public final class SeedOptions {
 
     /**
      * Sets the {@code IP:PORT} to listen on. The default is {@code 127.0.0.1:9001} in the real world and {@code 0.0.0.0:9001} in
-     * a simulation. With port 0, all services get free ports; on a simulated host, those are the default ports.
+     * a simulation. With port 0, all services get free ports; on a simulated host, those are the default ports. At
+     * {@code 0.0.0.0}, all services except groups and WebRTC also accept IPv6.
      *
      * @throws PeerException with {@code BAD_ADDRESS} if the address is malformed
      */
@@ -93,8 +95,16 @@ public final class SeedOptions {
         return this;
     }
 
-    /** Sets the public address to advertise, if a NAT forwards it to the same ports of this machine. */
+    /**
+     * Sets the public address to advertise, if a NAT forwards it to the same ports of this machine.
+     *
+     * @throws IllegalArgumentException if it is a wildcard address
+     */
     public SeedOptions announce(IpAddress address) {
+        if (address.isWildcard()) {
+            throw new IllegalArgumentException("cannot announce " + address
+                    + ", because clients cannot dial it; give the machine's public address");
+        }
         announced = Optional.of(address);
         return this;
     }
@@ -131,11 +141,16 @@ public final class SeedOptions {
     /**
      * Sets the local addresses of the STUN server instead of the seed's. With two, clients can also test their NAT's filtering.
      *
-     * @throws IllegalArgumentException if there are more than two
+     * @throws IllegalArgumentException if there are more than two, or two of different IP families
      */
     public SeedOptions stunAddresses(List<IpAddress> addresses) {
         if (addresses.size() > 2) {
             throw new IllegalArgumentException("a STUN server has at most two addresses, not " + addresses);
+        }
+        if (addresses.stream().map(IpAddress::v4).distinct().count() > 1) {
+            throw new IllegalArgumentException(
+                    "a STUN server answers a client from both addresses, so they must be of one IP family, unlike "
+                            + addresses);
         }
         stunAddresses = List.copyOf(addresses);
         return this;
@@ -164,7 +179,7 @@ public final class SeedOptions {
      * it does, unless these options give the relay an allow-list. The condition runs on any thread.
      */
     public SeedOptions publishTurnUser(BooleanSupplier condition) {
-        publishesTurnUser = condition;
+        publishesTurnUser = Objects.requireNonNull(condition, "condition");
         return this;
     }
 
@@ -182,8 +197,16 @@ public final class SeedOptions {
         return this;
     }
 
-    /** Sets the limits, the maximum number of clients and the allow-list of the mailbox server. */
+    /**
+     * Sets the limits, the maximum number of clients and the allow-list of the mailbox server.
+     *
+     * @throws IllegalArgumentException if the number of clients is not from 1 to {@link #MAILBOX_CONNECTIONS}
+     */
     public SeedOptions mailbox(MailboxLimits limits, int connections, ServicePolicy policy) {
+        if (connections < 1 || connections > MAILBOX_CONNECTIONS) {
+            throw new IllegalArgumentException(
+                    "the mailbox server can have from 1 to " + MAILBOX_CONNECTIONS + " clients, not " + connections);
+        }
         mailboxLimits = limits;
         mailboxConnections = connections;
         mailboxPolicy = policy;
@@ -198,25 +221,19 @@ public final class SeedOptions {
 
     /** Passes each refused client to a listener instead of logging it. The listener runs on any thread and must not block. */
     public SeedOptions onRefusal(Consumer<Refusal> listener) {
-        refusals = listener;
+        refusals = Objects.requireNonNull(listener, "listener");
         return this;
     }
 
     /** Reports each optional listener that cannot be bound to a callback instead of the log, on the starting thread. */
     public SeedOptions onWarning(Consumer<String> listener) {
-        warnings = listener;
+        warnings = Objects.requireNonNull(listener, "listener");
         return this;
     }
 
     /** Reports a service that ends unexpectedly to a listener instead of the log. It runs on any thread and must not block. */
     public SeedOptions onFailure(Consumer<PeerException> listener) {
-        failures = listener;
-        return this;
-    }
-
-    /** Names the application's own setting for each service's port, which a message about a taken port then recommends. */
-    public SeedOptions portSettingNames(Function<SeedService, String> names) {
-        portSetting = names;
+        failures = Objects.requireNonNull(listener, "listener");
         return this;
     }
 

@@ -118,7 +118,8 @@ final class SeedServices {
         Optional<IpAddress> turnIp =
                 options.runs(SeedService.TURN) ? Optional.of(options.turnAddress.orElse(ip)) : Optional.empty();
         try {
-            StunServer server = new StunServer(datagrams, sockets, turnIp.map(this::turnMachine), options);
+            boolean hasIpv6 = localAddresses().stream().anyMatch(local -> !local.v4());
+            StunServer server = new StunServer(datagrams, sockets, hasIpv6, turnIp.map(this::turnMachine), options);
             int port = server.boundEndpoints().getFirst().port();
             stun = Optional.of(server);
             stunEndpoint = Optional.of(new Endpoint(ip, port));

@@ -6,11 +6,13 @@ import dev.starling.core.DatagramInput;
 import dev.starling.core.DatagramOutput;
 import dev.starling.core.Endpoint;
 import dev.starling.core.Env;
+import dev.starling.core.IpAddress;
 import dev.starling.core.Machine;
 import dev.starling.peer.PeerException;
 import dev.starling.peer.link.DatagramDriver;
 import dev.starling.peer.link.DatagramJob;
 import dev.starling.peer.link.DatagramRun;
+import dev.starling.peer.listen.DualStack;
 import dev.starling.stun.StunServerMachine;
 import dev.starling.turn.TurnLimits;
 import dev.starling.turn.TurnServerMachine;
@@ -18,6 +20,7 @@ import java.util.List;
 import java.util.Optional;
 import java.util.SortedMap;
 import java.util.function.Consumer;
+import java.util.function.Function;
 import java.util.function.Supplier;
 import java.util.stream.IntStream;
 
@@ -31,7 +34,11 @@ public final class StunServer {
     private final Supplier<SortedMap<String, Long>> counters;
 
     StunServer(
-            DatagramDriver datagrams, List<Endpoint> sockets, Optional<TurnServerMachine> turn, SeedOptions options) {
+            DatagramDriver datagrams,
+            List<Endpoint> sockets,
+            boolean hasIpv6,
+            Optional<TurnServerMachine> turn,
+            SeedOptions options) {
         this.turn = turn;
         Machine<DatagramInput<Void>, DatagramOutput<Void>> server;
         if (turn.isPresent()) {
@@ -46,9 +53,33 @@ public final class StunServer {
                 PeerException.Code.CLOSED,
                 "the STUN server terminated unexpectedly (" + cause
                         + "), which is a bug in Starling; please restart the seed and report it"));
-        run = datagrams.open(new DatagramJob<>("stun", server, sockets, DATAGRAM_BYTES_MAX, nothing -> {}, broken));
+        run = open(
+                sockets,
+                hasIpv6,
+                local -> datagrams.open(
+                        new DatagramJob<>("stun", server, local, DATAGRAM_BYTES_MAX, nothing -> {}, broken)));
         run.begin();
-        bound = IntStream.range(0, sockets.size()).mapToObj(run::local).toList();
+        bound = IntStream.range(0, sockets.size())
+                .mapToObj(run::local)
+                .map(local -> local.ip().isWildcard()
+                        ? new Endpoint(sockets.getFirst().ip(), local.port())
+                        : local)
+                .toList();
+    }
+
+    /** Opens sockets at {@code 0.0.0.0} for both families if that is possible. */
+    private static DatagramRun<Void> open(
+            List<Endpoint> sockets, boolean hasIpv6, Function<List<Endpoint>, DatagramRun<Void>> bind) {
+        if (hasIpv6 && sockets.stream().allMatch(socket -> socket.ip().equals(IpAddress.ANY))) {
+            try {
+                return bind.apply(sockets.stream()
+                        .map(socket -> new Endpoint(DualStack.ANY_IPV6, socket.port()))
+                        .toList());
+            } catch (PeerException taken) {
+                // The port may still be free for IPv4.
+            }
+        }
+        return bind.apply(sockets);
     }
 
     /** Reports the refusals of the state machine, which must not log. */
@@ -76,13 +107,8 @@ public final class StunServer {
         turn.ifPresent(machine -> run.onLoop(() -> machine.configure(limits, policy)));
     }
 
-    /** Runs a task, which must not block, on the server's event loop. */
-    public void execute(Runnable task) {
-        run.onLoop(task);
-    }
-
-    /** Returns the server's counters. Call this only in a task of {@link #execute}. */
-    public SortedMap<String, Long> counters() {
-        return counters.get();
+    /** Passes the server's counters to a callback, which runs on the server's event loop and must not block. */
+    public void readCounters(Consumer<? super SortedMap<String, Long>> callback) {
+        run.onLoop(() -> callback.accept(counters.get()));
     }
 }

@@ -3,7 +3,9 @@ package dev.starling.seed;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import dev.starling.admission.ServicePolicy;
 import dev.starling.core.Bytes;
+import dev.starling.core.IpAddress;
 import dev.starling.dht.Dht;
 import dev.starling.documents.Documents;
 import dev.starling.documents.OpenDocument;
@@ -27,6 +29,7 @@ import dev.starling.transfer.Transfers;
 import dev.starling.webrtc.ChannelOptions;
 import dev.starling.webrtc.PeerConnection;
 import dev.starling.webrtc.WebRtc;
+import dev.starling.wormhole.mailbox.MailboxLimits;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -122,7 +125,9 @@ final class SeedTest {
         caller.open("positions", ChannelOptions.RELIABLE).send("12,7");
         assertThat(callee.accept(TIMEOUT).orElseThrow().receive().orElseThrow().text())
                 .isEqualTo("12,7");
-        assertThat(seed.stun().orElseThrow().counters().get("turn.to-clients")).isPositive();
+        Pending<Long> relayed = world.pending();
+        seed.stun().orElseThrow().readCounters(counters -> relayed.complete(counters.get("turn.to-clients")));
+        assertThat(relayed.await(TIMEOUT).orElseThrow()).isPositive();
     }
 
     @Test
@@ -191,6 +196,17 @@ final class SeedTest {
     void a_taken_port_is_reported_with_its_setting() {
         assertThatThrownBy(() -> Seed.start(world, options -> options.port(SeedService.MAILBOX, 4001)))
                 .hasMessageContainingAll("the mailbox server", "SeedOptions.port(MAILBOX");
+    }
+
+    @Test
+    void settings_that_cannot_work_are_rejected_before_anything_starts() {
+        SeedOptions options = new SeedOptions();
+        assertThatThrownBy(() -> options.announce(IpAddress.ANY)).hasMessageContaining("cannot announce 0.0.0.0");
+        assertThatThrownBy(() -> options.stunAddresses(List.of(IpAddress.LOOPBACK, IpAddress.parse("::1"))))
+                .hasMessageContaining("one IP family");
+        assertThatThrownBy(() -> options.mailbox(MailboxLimits.DEFAULT, 5000, ServicePolicy.OPEN))
+                .hasMessageContaining("from 1 to 2000 clients, not 5000");
+        assertThatThrownBy(() -> options.onFailure(null)).isInstanceOf(NullPointerException.class);
     }
 
     @Test

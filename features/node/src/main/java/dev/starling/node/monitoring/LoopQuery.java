@@ -7,6 +7,7 @@ import java.util.concurrent.ExecutionException;
 import java.util.concurrent.Executor;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
+import java.util.function.Consumer;
 import java.util.function.Supplier;
 
 /** A value that is read on an event loop. All queries of one check run at once, and share one timeout. */
@@ -29,6 +30,13 @@ public final class LoopQuery<T> {
                 query.answer.completeExceptionally(e);
             }
         });
+        return query;
+    }
+
+    /** Starts a query that passes its result to a callback. */
+    public static <T> LoopQuery<T> of(Consumer<Consumer<T>> start) {
+        LoopQuery<T> query = new LoopQuery<>();
+        start.accept(query.answer::complete);
         return query;
     }
 
