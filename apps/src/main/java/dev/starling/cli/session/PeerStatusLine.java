@@ -15,6 +15,9 @@ import java.util.stream.Stream;
 
 /** Builds the JSON line with which a running command responds to {@code starling status}. */
 public final class PeerStatusLine {
+    /** The time for the host's event loop to answer. */
+    private static final Duration VERDICT_WAIT = Duration.ofMillis(250);
+
     private final String command;
     private final World world;
     private final Peer peer;
@@ -62,13 +65,17 @@ public final class PeerStatusLine {
                 .toList();
     }
 
-    /** Classifies the reachability: public, through a relay, or local only. */
-    private static String reached(List<Multiaddr> addresses) {
-        if (addresses.stream().anyMatch(PeerStatusLine::isPublic)) {
+    /** Classifies the reachability: public, through a relay, or local only. A public address may be behind a firewall. */
+    private String reached(List<Multiaddr> addresses) {
+        if (Connectivity.confirmedAddresses(peer).stream()
+                .anyMatch(address -> addresses.contains(address.withPeerId(peer.peerId())))) {
             return "directly";
         }
-        return addresses.stream().anyMatch(address -> address.has(MultiaddrProtocol.P2P_CIRCUIT))
-                ? "by-relay"
+        if (addresses.stream().anyMatch(address -> address.has(MultiaddrProtocol.P2P_CIRCUIT))) {
+            return "by-relay";
+        }
+        return addresses.stream().anyMatch(PeerStatusLine::isPublic) && peer.awaitReachable(VERDICT_WAIT)
+                ? "directly"
                 : "locally";
     }
 

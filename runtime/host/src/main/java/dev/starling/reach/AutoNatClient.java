@@ -181,9 +181,7 @@ final class AutoNatClient implements HostProtocol {
 
     @Override
     public void identified(HostConnection connection, Identified identified) {
-        boolean serves = connection.supportsProtocol(DialRequestClient.PROTOCOL)
-                || connection.supportsProtocol(AutoNatV1Stream.PROTOCOL);
-        if (serves && !connection.relayed() && servers.size() < SERVERS_MAX) {
+        if (isServer(connection) && servers.size() < SERVERS_MAX) {
             servers.put(connection.remote(), connection);
         }
         soon(INITIAL_DELAY_NS);
@@ -214,6 +212,13 @@ final class AutoNatClient implements HostProtocol {
             plannedNs = atNs;
             timer.at(atNs);
         }
+    }
+
+    /** Returns whether a connected peer offers to test addresses. */
+    static boolean isServer(HostConnection connection) {
+        return !connection.relayed()
+                && (connection.supportsProtocol(DialRequestClient.PROTOCOL)
+                        || connection.supportsProtocol(AutoNatV1Stream.PROTOCOL));
     }
 
     /** Returns whether an address has been found unreachable. */
@@ -310,7 +315,9 @@ final class AutoNatClient implements HostProtocol {
                 .filter(address -> !advertised.contains(address))
                 .filter(address -> !all.contains(address))
                 .forEach(all::add);
-        return all.subList(0, Math.min(all.size(), ADDRESSES_MAX));
+        return ObservedAddresses.withOneIpv6Address(all).stream()
+                .limit(ADDRESSES_MAX)
+                .toList();
     }
 
     private void ask() {

@@ -180,9 +180,9 @@ public final class RelayClient implements HostProtocol, Transport {
     }
 
     /**
-     * Makes reservations if this host listens but is not publicly reachable. It always reserves at bootstrap peers,
-     * because peers that know only this host's id ask there. The relay addresses are advertised until a direct address
-     * is confirmed as reachable.
+     * Holds and advertises reservations until AutoNAT has confirmed an IPv4 address of this host. An untested address may be
+     * behind a firewall, and many callers have no IPv6. A host always reserves at bootstrap peers, because peers that know only
+     * its id ask there.
      */
     private void updateReservations() {
         boolean listens = host().addresses().stream().anyMatch(RelayClient::direct);
@@ -190,26 +190,34 @@ public final class RelayClient implements HostProtocol, Transport {
         if (!reserves || !listens || verdicts == null) {
             return;
         }
-        List<Multiaddr> all = host().addressesFor(ANYWHERE).stream()
-                .filter(RelayClient::direct)
-                .filter(address -> !verdicts.isOnlyObserved(address))
-                .toList();
-        boolean proven = all.stream().anyMatch(verdicts::isReachable);
-        boolean unreachable = !proven && (all.isEmpty() || all.stream().anyMatch(verdicts::isUnreachable));
+        boolean proven = host().addressesFor(ANYWHERE).stream()
+                .filter(address -> direct(address) && !address.has(MultiaddrProtocol.IP6))
+                .anyMatch(address -> verdicts.isReachable(address) && !verdicts.isOnlyObserved(address));
+        if (proven) {
+            List.copyOf(reservationsByRelay.keySet()).forEach(this::releaseIfOptional);
+        }
         reservationsByRelay.values().forEach(reservation -> reservation.setAdvertised(!proven));
         for (PeerId candidate : List.copyOf(candidates)) {
             if (reservationsByRelay.size() >= RELAYS) {
                 return;
             }
-            if (!reservationsByRelay.containsKey(candidate) && (unreachable || host().isBootstrapPeer(candidate))) {
+            if (!reservationsByRelay.containsKey(candidate) && (!proven || host().isBootstrapPeer(candidate))) {
                 reserve(candidate, List.of(), /* named= */ false).setAdvertised(!proven);
             }
         }
     }
 
+    private void releaseIfOptional(PeerId relay) {
+        RelayReservation reservation = reservationsByRelay.get(relay);
+        if (reservation != null && !reservation.isNamed() && !host().isBootstrapPeer(relay)) {
+            reservationsByRelay.remove(relay);
+            reservation.end();
+        }
+    }
+
     /**
      * Returns whether this host is reachable. A host with a public address waits for its reservation too, because peers
-     * that know only its id ask the relay.
+     * that know only its id ask the relay. An untested address counts only if there is no peer that could test it.
      */
     @Override
     public boolean makesReachable() {
@@ -218,11 +226,12 @@ public final class RelayClient implements HostProtocol, Transport {
             return reservationsByRelay.values().stream()
                     .anyMatch(reservation -> !reservation.addresses().isEmpty());
         }
-        boolean noRelayExpected = host().bootstrap().isEmpty()
-                || host().connections().stream()
-                        .anyMatch(one -> one.identified().isDone() && !PathMonitor.isRelay(one));
+        boolean untestable = host().bootstrap().isEmpty()
+                || (host().connections().stream().noneMatch(AutoNatClient::isServer)
+                        && host().connections().stream()
+                                .anyMatch(one -> one.identified().isDone() && !PathMonitor.isRelay(one)));
         return verdicts.anyReachable()
-                || (noRelayExpected
+                || (untestable
                         && host().addressesFor(ANYWHERE).stream()
                                 .anyMatch(address -> direct(address)
                                         && !verdicts.isUnreachable(address)

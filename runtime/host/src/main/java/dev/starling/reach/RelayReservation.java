@@ -92,6 +92,11 @@ final class RelayReservation {
         return addresses;
     }
 
+    /** Returns whether the application has configured this relay. */
+    boolean isNamed() {
+        return named;
+    }
+
     void begin() {
         if (ended || asking) {
             return;

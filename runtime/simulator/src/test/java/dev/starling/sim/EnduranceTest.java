@@ -184,8 +184,9 @@ class EnduranceTest {
                                 || path.contains(".securityCache.")
                                 || path.contains(".links.contacted.")
                                 || path.contains(".book."));
-                // AutoNAT has one entry for each of the two listen addresses, which it may create late.
+                // AutoNAT has one entry for each of the two listen addresses, which it may create and confirm late.
                 after.remove("server.streamHost.protocols.started[].states", 2);
+                after.remove("server.streamHost.protocols.started[].reached", 1);
                 assertThat(after).as("seed %d", seed).isEmpty();
             }
         }
