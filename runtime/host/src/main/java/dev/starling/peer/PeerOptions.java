@@ -8,6 +8,7 @@ import dev.starling.encoding.Multiaddr;
 import dev.starling.encoding.Multiaddr.Component;
 import dev.starling.encoding.MultiaddrProtocol;
 import dev.starling.mux.YamuxConfig;
+import dev.starling.peer.flow.DefaultResourceLimits;
 import dev.starling.peer.protocol.HostProtocol;
 import dev.starling.peer.protocol.ProtocolHost;
 import dev.starling.peer.startup.Libp2pOptional;
@@ -508,12 +509,8 @@ public final class PeerOptions {
 
     /** Computes the resource limits from the swarm and yamux settings and applies the application's modifications. */
     public ResourceLimits resources() {
-        return resourcesForHeap(Runtime.getRuntime().maxMemory());
-    }
-
-    /** Like {@link #resources()}, for a heap of this many bytes. A simulated peer assumes 4 GiB. */
-    public ResourceLimits resourcesForHeap(long heapBytes) {
-        return resources.apply(DefaultResourceLimits.of(swarm, yamux, heapBytes));
+        return resources.apply(
+                DefaultResourceLimits.of(swarm, yamux, Runtime.getRuntime().maxMemory()));
     }
 
     /** Returns the listeners that were added with {@link #onConnection}. */

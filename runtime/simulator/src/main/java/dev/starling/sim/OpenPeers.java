@@ -4,6 +4,8 @@ import dev.starling.identity.Identity;
 import dev.starling.peer.Peer;
 import dev.starling.peer.PeerException;
 import dev.starling.peer.PeerOptions;
+import dev.starling.peer.flow.DefaultResourceLimits;
+import dev.starling.peer.flow.HeapBudgets;
 import dev.starling.peer.host.PeerHost;
 import dev.starling.reach.Connectivity;
 import dev.starling.sim.handler.HandlerScheduler;
@@ -50,9 +52,17 @@ final class OpenPeers {
         return host.peer();
     }
 
-    Peer reopen(Absent absent, Consumer<PeerOptions> options) {
+    /** Returns a peer's options. Its default limits do not depend on this JVM's heap, so that a seed has one outcome everywhere. */
+    static PeerOptions configure(Consumer<PeerOptions> options) {
         PeerOptions set = new PeerOptions();
+        set.resources(
+                ofThisHeap -> DefaultResourceLimits.of(set.swarm(), set.yamux(), HeapBudgets.SIMULATED_HEAP_BYTES));
         options.accept(set);
+        return set;
+    }
+
+    Peer reopen(Absent absent, Consumer<PeerOptions> options) {
+        PeerOptions set = configure(options);
         return open(absent.identity(), set, options, absent.host());
     }
 

@@ -302,8 +302,7 @@ public final class SimulatedWorld implements World {
 
     @Override
     public Peer peer(Identity identity, Consumer<PeerOptions> options) {
-        PeerOptions set = new PeerOptions();
-        options.accept(set);
+        PeerOptions set = OpenPeers.configure(options);
         return peers.open(identity, set, options, placement.place(set));
     }
 

@@ -12,7 +12,7 @@ public final class HeapBudgets {
     public static final HeapBudgets PROCESS =
             new HeapBudgets(Runtime.getRuntime().maxMemory());
 
-    private static final long SIMULATED_HEAP_BYTES = 4L << 30;
+    public static final long SIMULATED_HEAP_BYTES = 4L << 30;
 
     /** A use of memory, with its share of the heap. Without {@link #WINDOWS}, the shares add up to less than the heap. */
     public enum Use {

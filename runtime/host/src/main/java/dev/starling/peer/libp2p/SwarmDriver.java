@@ -96,7 +96,7 @@ final class SwarmDriver implements ConnectionLifecycleListener {
                 options.identity().peerId(), options.peerOptions().swarm(), book, links::dials);
         gate = host::gatePermits;
         connectionResources = new ConnectionResources(
-                options.peerOptions().resourcesForHeap(host.budgets().heapBytes()));
+                options.peerOptions().resources());
         securityCache = new SecurityProtocolCache(options.peerOptions().security());
         requests = new ConnectRequests(
                 links,

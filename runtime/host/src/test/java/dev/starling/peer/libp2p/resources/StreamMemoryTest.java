@@ -6,6 +6,7 @@ import dev.starling.identity.Identity;
 import dev.starling.mux.YamuxConfig;
 import dev.starling.peer.PeerOptions;
 import dev.starling.peer.flow.ByteBudget;
+import dev.starling.peer.flow.DefaultResourceLimits;
 import dev.starling.resources.Resources;
 import java.util.ArrayList;
 import java.util.List;
@@ -18,7 +19,8 @@ final class StreamMemoryTest {
     private static final int FIRST = YamuxConfig.Windows.FIRST_BYTES;
 
     private final PeerOptions options = new PeerOptions();
-    private final Resources resources = new Resources(options.resourcesForHeap(1L << 30));
+    private final Resources resources =
+            new Resources(DefaultResourceLimits.of(options.swarm(), options.yamux(), 1L << 30));
     private int peers;
 
     private StreamResources connection() {

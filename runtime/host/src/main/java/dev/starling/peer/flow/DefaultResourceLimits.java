@@ -1,7 +1,6 @@
-package dev.starling.peer;
+package dev.starling.peer.flow;
 
 import dev.starling.mux.YamuxConfig;
-import dev.starling.peer.flow.HeapBudgets;
 import dev.starling.resources.ResourceLimits;
 import dev.starling.resources.ResourceLimits.Count;
 import dev.starling.resources.ResourceLimits.Limit;
@@ -12,13 +11,12 @@ import dev.starling.swarm.SwarmConfig;
  * eviction decisions, so their limits are reached first. These limits cover what they do not track: the total streams
  * per peer, per protocol and per host, and memory in use.
  */
-final class DefaultResourceLimits {
-
+public final class DefaultResourceLimits {
     private static final int SYSTEM_STREAMS = 32_768;
 
     private DefaultResourceLimits() {}
 
-    static ResourceLimits of(SwarmConfig swarm, YamuxConfig yamux, long heapBytes) {
+    public static ResourceLimits of(SwarmConfig swarm, YamuxConfig yamux, long heapBytes) {
         long systemBytes = new HeapBudgets(heapBytes).limitBytes(HeapBudgets.Use.BACKLOGS);
         SwarmConfig.Connections connections = swarm.connections();
         int pendingIn = swarm.inbound().pendingMax();
