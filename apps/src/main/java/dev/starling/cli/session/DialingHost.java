@@ -74,7 +74,7 @@ final class DialingHost implements AutoCloseable {
     }
 
     private void apply(PeerOptions options, boolean atFreePorts) {
-        options.reservesRelays(false);
+        options.outboundOnly(true);
         if (atFreePorts) {
             List<Multiaddr> contacted = new ArrayList<>(bootstrap);
             for (NamedPeer target : targets) {

@@ -50,6 +50,7 @@ public final class PeerOptions {
 
     private boolean listensByDefault = true;
     private boolean reservesRelays = true;
+    private boolean outboundOnly;
     private int bootstrapBelow = 4;
     private boolean mdns;
     private boolean mdnsDials;
@@ -123,9 +124,26 @@ public final class PeerOptions {
         return this;
     }
 
-    /** Returns the value of {@link #reservesRelays(boolean)}. */
+    /** Returns the value of {@link #reservesRelays(boolean)}, or false for an outbound-only peer. */
     public boolean reservesRelays() {
-        return reservesRelays;
+        return reservesRelays && !outboundOnly;
+    }
+
+    /**
+     * Sets whether this peer only uses the services of peers that it connects to. The default is false. Such a peer neither
+     * reserves slots at relays nor tests its own addresses. While all those peers are connected directly, it closes its idle
+     * connections to relays, bootstrap peers and DHT nodes, which admit only a few from one IP address. It dials them again as
+     * soon as a direct path fails or it has to find another peer. Do not use this with topics or documents, whose discovery
+     * needs those connections.
+     */
+    public PeerOptions outboundOnly(boolean value) {
+        outboundOnly = value;
+        return this;
+    }
+
+    /** Returns the value of {@link #outboundOnly(boolean)}. */
+    public boolean outboundOnly() {
+        return outboundOnly;
     }
 
     /**

@@ -50,6 +50,10 @@ public final class Connectivity {
                     new PathMonitor(),
                     new HolePuncher(observed, paths),
                     new UdpTraversalService(paths, diagnostics)));
+            if (options.outboundOnly()) {
+                // Each dial-back that a NAT blocks would hold a connection to its server until it times out.
+                all.remove(autoNat);
+            }
             if (!options.portLease().isZero()) {
                 all.add(mapped);
             }

@@ -3,7 +3,6 @@ package dev.starling.peer.libp2p;
 import dev.starling.encoding.Multiaddr;
 import dev.starling.encoding.MultiaddrProtocol;
 import dev.starling.encoding.PeerId;
-import dev.starling.peer.Connection;
 import dev.starling.peer.PeerException;
 import dev.starling.peer.Pending;
 import dev.starling.peerstore.PeerBook;
@@ -136,7 +135,7 @@ final class BlockingConnect implements ConnectRequests.Callback {
      *
      * @param cancel cancels the request after a timeout or an interrupt
      */
-    Connection await(Duration timeout, Runnable cancel) {
+    HostedConnection await(Duration timeout, Runnable cancel) {
         // The swarm enforces the timeout. The margin allows for a busy event loop.
         Optional<HostedConnection> connection;
         try {

@@ -68,6 +68,7 @@ final class BootstrapDialer {
     private int connectionsBefore;
     private boolean begun;
     private boolean waiting;
+    private boolean paused;
     private int open;
     private long rounds;
     private long reached;
@@ -121,6 +122,22 @@ final class BootstrapDialer {
         }
     }
 
+    /** Starts no further round until {@link #resume} is called. */
+    void pause() {
+        paused = true;
+        waiting = false;
+        timer.at(Env.NEVER);
+    }
+
+    /** Ends a pause with an immediate round, whatever the number of connections. */
+    void resume() {
+        paused = false;
+        backOffNs = INITIAL_BACKOFF_NS;
+        if (begun && open == 0) {
+            round();
+        }
+    }
+
     /** Returns whether a peer is known to be a bootstrap peer. */
     boolean includes(PeerId peer) {
         return peersByAddress.containsValue(peer)
@@ -169,7 +186,7 @@ final class BootstrapDialer {
 
     /** Schedules or cancels the next round after the number of connections has changed. */
     void reschedule() {
-        if (!begun || open > 0) {
+        if (!begun || paused || open > 0) {
             return;
         }
         int count = connections.getAsInt();

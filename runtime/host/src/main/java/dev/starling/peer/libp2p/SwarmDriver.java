@@ -83,6 +83,7 @@ final class SwarmDriver implements ConnectionLifecycleListener {
     private final ConnectRetries retries;
     private final PeerBookPersister bookPersister;
     private final BootstrapDialer bootstrap;
+    private final @Nullable OutboundOnly outboundOnly;
     private final MdnsPeerTracker mdnsPeers;
     private final AtomicLong inbound = new AtomicLong();
     private final AtomicLong tokens = new AtomicLong();
@@ -95,8 +96,7 @@ final class SwarmDriver implements ConnectionLifecycleListener {
         machine = new SwarmMachine(
                 options.identity().peerId(), options.peerOptions().swarm(), book, links::dials);
         gate = host::gatePermits;
-        connectionResources = new ConnectionResources(
-                options.peerOptions().resources());
+        connectionResources = new ConnectionResources(options.peerOptions().resources());
         securityCache = new SecurityProtocolCache(options.peerOptions().security());
         requests = new ConnectRequests(
                 links,
@@ -126,6 +126,10 @@ final class SwarmDriver implements ConnectionLifecycleListener {
                         this::dialed));
         searches = new PeerSearches(home, requests, tokens::incrementAndGet, this::search, bootstrap);
         retries = new ConnectRetries(home, searches);
+        outboundOnly = options.peerOptions().outboundOnly()
+                ? new OutboundOnly(
+                        home, established.values(), bootstrap, searches::isSearching, this::requestConnection)
+                : null;
         env = new LoopEnv<>(home, this::out);
         deadlineTimer = new DeadlineTimer(home, machine::deadlineNs, () -> feed(new SwarmInput.Tick()));
     }
@@ -490,6 +494,9 @@ final class SwarmDriver implements ConnectionLifecycleListener {
     }
 
     private void search(PeerSearch search) {
+        if (outboundOnly != null) {
+            outboundOnly.resume();
+        }
         bootstrap.hurry();
         host.protocols().search(search);
     }
@@ -514,6 +521,9 @@ final class SwarmDriver implements ConnectionLifecycleListener {
         home.execute(() -> {
             bootstrap.stop();
             mdnsPeers.stop();
+            if (outboundOnly != null) {
+                outboundOnly.stop();
+            }
         });
     }
 
@@ -538,7 +548,12 @@ final class SwarmDriver implements ConnectionLifecycleListener {
         BlockingConnect call = new BlockingConnect(host, book, bootstrap, peer, to, forceNew);
         home.execute(() -> retries.submit(
                 token, new ConnectRequests.ConnectRequest(peer, to, forceNew, timeout.toNanos(), call).asTrusted()));
-        return call.await(timeout, () -> home.execute(() -> retries.cancel(token)));
+        HostedConnection connection = call.await(timeout, () -> home.execute(() -> retries.cancel(token)));
+        OutboundOnly targets = outboundOnly;
+        if (targets != null) {
+            home.execute(() -> targets.add(connection));
+        }
+        return connection;
     }
 
     /** Returns whether all established connections have closed and sent their last data. */
