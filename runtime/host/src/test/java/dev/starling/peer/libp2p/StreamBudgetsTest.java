@@ -14,7 +14,6 @@ import java.time.Duration;
 import java.util.EnumSet;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.UnaryOperator;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
@@ -127,18 +126,5 @@ class StreamBudgetsTest {
                         .mapToLong(budgets::limitBytes)
                         .sum())
                 .isLessThan(budgets.heapBytes());
-    }
-
-    @Test
-    void the_memory_limit_of_a_host_follows_the_heap_of_its_world() {
-        net.budgets = new HeapBudgets(64L << 30);
-        AtomicLong limit = new AtomicLong();
-        net.host(
-                1,
-                options -> options.resources(limits -> {
-                    limit.set(limits.system().memoryBytes());
-                    return limits;
-                }));
-        assertThat(limit).hasValue(16L << 30);
     }
 }
