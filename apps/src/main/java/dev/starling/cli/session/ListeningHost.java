@@ -99,12 +99,16 @@ public final class ListeningHost implements AutoCloseable {
     /** Gives way to another process. Open connections continue. */
     void withdraw() {
         reachable = false;
-        withdrawal.fromAll(peer(), hasChosenAddresses);
+        withdrawal.fromAll(host, hasChosenAddresses);
     }
 
-    /** Returns whether it has withdrawn, and has nothing left to do. */
-    boolean isDrained() {
-        return !reachable && !hasChosenAddresses && peer().connections().isEmpty();
+    /** Continues a withdrawal, and returns whether the host has nothing left to do. */
+    boolean drain() {
+        if (reachable || hasChosenAddresses) {
+            return false;
+        }
+        Withdrawal.closeUnused(host);
+        return peer().connections().isEmpty();
     }
 
     @Override

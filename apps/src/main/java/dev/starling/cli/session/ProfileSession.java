@@ -426,7 +426,7 @@ public final class ProfileSession implements ContactNetwork, AutoCloseable {
                         findHost();
                     }
                     services.retry();
-                    ownHosts.stream().filter(ListeningHost::isDrained).forEach(this::discard);
+                    ownHosts.stream().filter(ListeningHost::drain).forEach(this::discard);
                 }
             }
         } catch (InterruptedException e) {

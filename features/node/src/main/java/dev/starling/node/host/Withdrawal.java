@@ -8,7 +8,9 @@ import dev.starling.peer.Peer;
 import dev.starling.peer.PeerOptions;
 import dev.starling.reach.Connectivity;
 import java.util.Optional;
+import java.util.Set;
 import java.util.function.Predicate;
+import java.util.stream.Collectors;
 
 /**
  * Makes a peer give way to another process with the same identity. Other peers must stop sending new streams to it, so it ends its relay
@@ -34,20 +36,34 @@ public final class Withdrawal implements ConnectionGate {
      *
      * @param keepListening whether it still accepts connections, because the user chose its addresses
      */
-    public void fromAll(Peer peer, boolean keepListening) {
+    public void fromAll(ProfileHost host, boolean keepListening) {
         rule = (remote, id, outbound) -> keepListening && !outbound;
-        leave(peer, any -> true);
+        Connectivity.stopReservingRelays(host.peer());
+        closeUnused(host);
+    }
+
+    /**
+     * Closes the connections that carry no tunnel. The others must stay, because a resumable stream leaves a closing connection, and would
+     * arrive at the new host. Call this until none is left.
+     */
+    public static void closeUnused(ProfileHost host) {
+        Set<PeerId> inUse = host.usage().stream()
+                .filter(usage -> usage.connections() > 0)
+                .flatMap(usage -> host.tunnels().connectionsOf(usage.peer()).stream())
+                .map(Connection::remote)
+                .collect(Collectors.toSet());
+        close(host.peer(), id -> !inUse.contains(id));
     }
 
     /** Withdraws a peer that has other work, from those peers that look for the profile's services. */
     public void fromContacts(Peer peer, Predicate<PeerId> contacts, boolean keepListening) {
         rule = (remote, id, outbound) ->
                 keepListening || outbound || id.filter(contacts).isEmpty();
-        leave(peer, contacts);
+        Connectivity.stopReservingRelays(peer);
+        close(peer, contacts);
     }
 
-    private static void leave(Peer peer, Predicate<PeerId> from) {
-        Connectivity.stopReservingRelays(peer);
+    private static void close(Peer peer, Predicate<PeerId> from) {
         peer.connections().stream().filter(one -> from.test(one.remote())).forEach(Connection::close);
     }
 }

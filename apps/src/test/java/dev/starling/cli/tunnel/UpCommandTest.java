@@ -1,0 +1,234 @@
+package dev.starling.cli.tunnel;
+
+import static java.nio.charset.StandardCharsets.UTF_8;
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatExceptionOfType;
+
+import dev.starling.cli.Cli;
+import dev.starling.cli.Json;
+import java.io.IOException;
+import java.net.InetAddress;
+import java.net.ServerSocket;
+import java.net.Socket;
+import java.net.SocketException;
+import java.nio.file.DirectoryStream;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.nio.file.StandardOpenOption;
+import java.nio.file.attribute.PosixFilePermissions;
+import java.util.ArrayDeque;
+import java.util.Deque;
+import java.util.List;
+import org.jspecify.annotations.NullMarked;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+
+/** Two contacts and one seed on loopback. The profiles' paths are too long for a Unix socket, and the target echoes. */
+@NullMarked
+class UpCommandTest {
+    private final Path folder;
+    private final ServerSocket target = new ServerSocket(0, 50, InetAddress.getLoopbackAddress());
+    private final String port = String.valueOf(target.getLocalPort());
+    private final Deque<Cli.Running> running = new ArrayDeque<>();
+
+    UpCommandTest(@TempDir Path temporary) throws IOException {
+        folder = temporary.resolve("long".repeat(30));
+    }
+
+    @BeforeEach
+    void introduceTwoMachines() {
+        Thread.startVirtualThread(this::echo);
+        String seed = start("seed", "\"listening\"", "seed", "--listen", "127.0.0.1:0", "--relay", "--json")
+                .firstLine();
+        String address = String.valueOf(((List<?>) Json.object(seed).getOrDefault("relay", List.of())).getFirst());
+        List.of("desktop", "laptop").forEach(user -> as(user).call("init", address));
+        as("desktop")
+                .call(
+                        "contacts",
+                        "add",
+                        "laptop",
+                        field(as("laptop").call("id", "--json").out(), "ticket"));
+        as("laptop")
+                .call(
+                        "contacts",
+                        "add",
+                        "desktop",
+                        field(as("desktop").call("id", "--json").out(), "ticket"));
+    }
+
+    @AfterEach
+    void stop() throws InterruptedException, IOException {
+        while (!running.isEmpty()) {
+            running.pop().stop();
+        }
+        target.close();
+    }
+
+    private void echo() {
+        try {
+            while (true) {
+                Socket socket = target.accept();
+                Thread.startVirtualThread(() -> {
+                    try (socket) {
+                        socket.getInputStream().transferTo(socket.getOutputStream());
+                    } catch (IOException reset) {
+                        // The client's side of the test sees this.
+                    }
+                });
+            }
+        } catch (IOException closed) {
+            // The test has ended.
+        }
+    }
+
+    private Cli as(String user) {
+        return new Cli().variable("STARLING_HOME", folder.resolve(user).toString());
+    }
+
+    private Cli.Running start(String user, String until, String... arguments) {
+        running.push(as(user).start(arguments));
+        running.getFirst().until(until);
+        return running.getFirst();
+    }
+
+    private Cli.Running up(String user) {
+        return start(user, "\"reached\"", "up", "--json");
+    }
+
+    private Cli.Running expose(String until) {
+        return start("desktop", until, "expose", port, "--name", "echo", "--allow", "laptop", "--json");
+    }
+
+    private void end(Cli.Running command) throws InterruptedException {
+        running.remove(command);
+        command.stop();
+    }
+
+    private static String field(String line, String name) {
+        return String.valueOf(Json.object(line).getOrDefault(name, ""));
+    }
+
+    private void append(String user, String text) throws IOException {
+        Files.writeString(folder.resolve(user).resolve("config.toml"), text, UTF_8, StandardOpenOption.APPEND);
+    }
+
+    private void declare(String name) throws IOException {
+        append("desktop", "[expose." + name + "]\ntarget = " + port + "\nallow = [\"laptop\"]\n");
+    }
+
+    private Cli.Result forward(String name, String input) {
+        return as("laptop").reads(input).call("forward", "desktop", name, "--stdio");
+    }
+
+    private void assertEchoes(String name) {
+        String text = "hello\n".repeat(50_000);
+        Cli.Result result = forward(name, text);
+        assertThat(result.exitCode()).as(result.err()).isZero();
+        assertThat(result.out().equals(text)).isTrue();
+    }
+
+    private Socket connect() throws IOException {
+        String line = start("laptop", "\"forwarding\"", "forward", "desktop", "echo", "--local", "0", "--json")
+                .firstLine();
+        Socket socket = new Socket(
+                InetAddress.getLoopbackAddress(),
+                Integer.parseInt(field(line, "local").replaceFirst(".*:", "")));
+        socket.setSoTimeout(20_000);
+        assertWorks(socket);
+        return socket;
+    }
+
+    private static void assertWorks(Socket socket) throws IOException {
+        socket.getOutputStream().write(7);
+        assertThat(socket.getInputStream().read()).isEqualTo(7);
+    }
+
+    @Test
+    void commands_use_the_connection_of_up_and_status_shows_it() throws IOException {
+        declare("echo");
+        assertThat(up("desktop").firstLine()).contains("\"listening\"", "\"services\":[\"echo\"]");
+        up("laptop");
+        assertEchoes("echo");
+        assertThat(forward("missing", "").err()).contains("no service named missing");
+        assertThat(as("laptop").call("up").err()).contains("already runs for this profile");
+
+        assertThat(as("laptop").call("status").out())
+                .startsWith("desktop  direct")
+                .contains("sent 292.97 KiB");
+        List<String> events =
+                as("desktop").call("status", "--json").out().lines().toList();
+        assertThat(events).map(line -> field(line, "event")).containsExactly("status", "contact", "tunnel");
+        assertThat(events.get(1)).contains("\"name\":\"laptop\"", "\"path\":\"direct\"", "\"rttMs\"");
+        try (DirectoryStream<Path> sockets = Files.newDirectoryStream(folder.resolve("laptop/running.d"), "*.sock")) {
+            assertThat(Files.getPosixFilePermissions(sockets.iterator().next()))
+                    .isEqualTo(PosixFilePermissions.fromString("rw-------"));
+        }
+    }
+
+    @Test
+    @Tag("system")
+    void a_reload_keeps_connections_and_an_invalid_file_changes_nothing() throws IOException {
+        declare("echo");
+        Cli.Running desktop = up("desktop");
+        up("laptop");
+        try (Socket socket = connect()) {
+            declare("more");
+            desktop.until("\"reloaded\"");
+            assertEchoes("more");
+            append("desktop", "[expose.broken\n");
+            desktop.until("the previous configuration remains");
+            assertWorks(socket);
+            Files.writeString(folder.resolve("desktop/contacts.toml"), "# Nobody.\n");
+            assertThatExceptionOfType(SocketException.class).isThrownBy(socket.getInputStream()::read);
+        }
+    }
+
+    @Test
+    @Tag("system")
+    void a_reset_passes_through_the_control_socket_as_a_failure() throws IOException {
+        declare("echo");
+        up("desktop");
+        up("laptop");
+        target.close();
+        assertThat(forward("echo", "").exitCode()).isEqualTo(1);
+    }
+
+    @Test
+    @Tag("system")
+    void up_takes_the_identity_from_expose_whose_connections_continue() throws IOException, InterruptedException {
+        Cli.Running expose = expose("\"reached\"");
+        try (Socket socket = connect()) {
+            Cli.Running up = up("desktop");
+            expose.until("has taken over this identity");
+            assertEchoes("echo");
+            up.until("\"state\":\"closed\"");
+            assertWorks(socket);
+            end(up);
+            expose.until("now answers for this identity");
+        }
+    }
+
+    @Test
+    @Tag("system")
+    void a_short_command_never_carries_a_lasting_service() throws IOException, InterruptedException {
+        Cli.Running chat = start("desktop", "\"joined\"", "chat", "room", "--json");
+        expose("\"reached\"");
+        try (Socket socket = connect()) {
+            end(chat);
+            assertWorks(socket);
+        }
+    }
+
+    @Test
+    @Tag("system")
+    void status_lists_a_forward_that_has_a_host_of_its_own() throws IOException {
+        expose("\"reached\"");
+        try (Socket _ = connect()) {
+            assertThat(as("laptop").call("status").out()).contains("echo     at desktop", "1 connection");
+            assertThat(as("desktop").call("status").out()).contains("laptop  direct", "1 connection from laptop");
+        }
+    }
+}

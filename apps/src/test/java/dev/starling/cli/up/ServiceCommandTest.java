@@ -1,0 +1,82 @@
+package dev.starling.cli.up;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import dev.starling.cli.Cli;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.nio.file.attribute.PosixFilePermissions;
+import java.util.Map;
+import org.jspecify.annotations.NullMarked;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+
+/** A script that records its arguments stands in for systemctl. */
+@NullMarked
+class ServiceCommandTest {
+    private final Path home;
+    private final Path unit;
+
+    ServiceCommandTest(@TempDir Path home) throws IOException {
+        this.home = home;
+        unit = home.resolve(".config/systemd/user/starling-up.service");
+        Files.setPosixFilePermissions(
+                Files.writeString(home.resolve("systemctl"), "#!/bin/sh\necho \"$*\" >>\"$HOME/calls\"\n"),
+                PosixFilePermissions.fromString("rwx------"));
+        assertThat(cli().call("init").exitCode()).isZero();
+    }
+
+    private Cli cli() {
+        return new Cli()
+                .variables(Map.of(
+                        "HOME",
+                        home.toString(),
+                        "PATH",
+                        home.toString(),
+                        "STARLING_HOME",
+                        home.resolve("profile").toString(),
+                        "STARLING_LAUNCHER",
+                        "/opt/a b/100%/$x & \"y\"/starling"));
+    }
+
+    private Cli.Result systemd(String action) {
+        return cli().call("service", action, "--manager", "systemd");
+    }
+
+    @Test
+    void install_starts_a_unit_in_which_paths_stay_text_and_uninstall_removes_it() {
+        assertThat(systemd("install").exitCode()).isZero();
+        assertThat(unit)
+                .content()
+                .contains("\"/opt/a b/100%%/$$x & \\\"y\\\"/starling\" \"up\"", "STARLING_HOME=" + home);
+        assertThat(systemd("uninstall").exitCode()).isZero();
+        assertThat(unit).doesNotExist();
+        assertThat(home.resolve("calls"))
+                .content()
+                .contains(
+                        "--user enable starling-up", "--user restart starling-up", "--user disable --now starling-up");
+    }
+
+    @Test
+    void a_unit_that_the_user_has_written_stays() throws IOException {
+        Files.createDirectories(home.resolve(".config/systemd/user"));
+        Files.writeString(unit, "mine");
+        assertThat(systemd("install").exitCode()).isEqualTo(1);
+        assertThat(systemd("uninstall").exitCode()).isEqualTo(1);
+        assertThat(unit).hasContent("mine");
+    }
+
+    @Test
+    void a_missing_service_manager_is_a_failure() throws IOException {
+        Files.delete(home.resolve("systemctl"));
+        assertThat(systemd("install").err()).contains("the service does not run", "systemctl");
+    }
+
+    @Test
+    void the_file_for_launchd_is_escaped_and_marked_as_untested() {
+        assertThat(cli().call("service", "install", "--print", "--manager", "launchd")
+                        .out())
+                .contains("$x &amp; \"y\"", "not been tested");
+    }
+}
