@@ -47,9 +47,12 @@ select_profile() { # select_profile ARGUMENT…
     'expose '*) use streams standard server streams tunnel ciphers native-curves ;;
     'up '*) use none standard server host streams tunnel ciphers native-curves up ;;
     'forward '*)
-      use streams standard server streams tunnel ciphers native-curves
-      # Through 'starling up', the command needs neither Netty nor ciphers, so it does not preload them.
-      if up_may_run; then argument_files+=' instant'; else argument_files+=' dial'; fi
+      # Through 'starling up', the command needs neither Netty nor ciphers. It keeps the optimizing compiler in case 'up' has ended.
+      if up_may_run; then
+        use texts standard server streams tunnel ciphers instant
+      else
+        use streams standard server streams tunnel ciphers dial native-curves
+      fi
       ;;
     'send '* | 'get '* | 'receive '*)
       use short host instant streams ciphers

@@ -8,9 +8,14 @@ import dev.starling.cli.frame.Shell;
 import dev.starling.cli.frame.StopSignal;
 import dev.starling.cli.frame.WebServer;
 import dev.starling.core.IpAddress;
+import dev.starling.encoding.Multiaddr;
 import dev.starling.identity.Identity;
 import dev.starling.identity.KeyFormat;
+import dev.starling.node.host.EchoingHost;
+import dev.starling.node.profile.UserFolders;
+import dev.starling.peer.PeerException;
 import dev.starling.peer.World;
+import dev.starling.reach.Ticket;
 import dev.starling.transfer.Mailboxes;
 import java.io.ByteArrayInputStream;
 import java.io.ByteArrayOutputStream;
@@ -86,7 +91,10 @@ final class Training {
         try {
             training.configuration();
             switch (part) {
-                case "texts" -> training.texts();
+                case "texts" -> {
+                    training.texts();
+                    training.forwardThroughUp();
+                }
                 case "short" -> {
                     training.ping(TCP);
                     training.ping(QUIC);
@@ -113,6 +121,32 @@ final class Training {
             Path file = Files.writeString(
                     folder.resolve("config.toml"), "# A comment\nbootstrap = [\"127.0.0.1:1\"]\nmdns = false\n");
             command("", "id", "--config", file.toString());
+        } finally {
+            remove(folder);
+        }
+    }
+
+    /** Runs {@code forward --stdio} over a control socket, in a profile of its own. No command here uses the network. */
+    private void forwardThroughUp() throws IOException {
+        Path folder = Files.createTempDirectory("starling");
+        Map<String, String> profile = Map.of(UserFolders.HOME_VARIABLE, folder.toString());
+        String ticket = Ticket.of(
+                        Identity.generate(new SecureRandom()).peerId(),
+                        List.of(),
+                        List.of(Multiaddr.parse("/ip4/127.0.0.1/tcp/1")))
+                .toString();
+        try (EchoingHost _ = new EchoingHost(UserFolders.required(profile))) {
+            Files.writeString(folder.resolve("config.toml"), "bootstrap = [\"127.0.0.1:1\"]\n");
+            real.keys()
+                    .write(folder.resolve("identity.key"), Identity.generate(new SecureRandom()), KeyFormat.PEM, false);
+            for (String line : List.of("contacts add desktop " + ticket, "forward desktop ssh --stdio")) {
+                OutputStream out = OutputStream.nullOutputStream();
+                InputStream in = new ByteArrayInputStream(new byte[1]);
+                new CommandDispatcher(new Shell(in, out, out, profile, false, false, new StoppableWorlds()))
+                        .run(List.of(line.split(" ")));
+            }
+        } catch (PeerException noSocket) {
+            // This part stays untrained.
         } finally {
             remove(folder);
         }

@@ -20,6 +20,9 @@ import org.jspecify.annotations.Nullable;
 
 /** Keeps the peers of a process in step with the profile: it applies changed contacts, and publishes their addresses. This class is thread-safe. */
 final class HostKeeper {
+    private static final int POLLS_AT_START = 60;
+    private static final int POLLS_PER_PUBLICATION = 10;
+
     private record Kept(ProfileHost host, boolean listens) {}
 
     private final WatchedContacts contacts;
@@ -29,6 +32,7 @@ final class HostKeeper {
     private final CountDownLatch stopped = new CountDownLatch(1);
     private @Nullable ProfileProcess process;
     private boolean started;
+    private long polls;
     private String lastProblem = "";
 
     /** @param fixedAddresses whether the user chose the listen addresses */
@@ -62,6 +66,7 @@ final class HostKeeper {
         ProfileHost host = new ProfileHost(peer, contacts::current, notices);
         hosts.add(new Kept(host, listens));
         process = publisher;
+        polls = 0;
         refresh();
         if (listens && !started) {
             started = true;
@@ -117,7 +122,8 @@ final class HostKeeper {
                 kept.host().refresh();
             }
         }
-        if (process != null) {
+        // Addresses change mostly at the start, so an idle host lists them less often.
+        if (process != null && (polls++ < POLLS_AT_START || polls % POLLS_PER_PUBLICATION == 0)) {
             process.showAddresses(
                     hosts.stream()
                             .filter(Kept::listens)

@@ -50,7 +50,7 @@ public final class ReachabilityReport {
                 print(log, texts(peer.addresses()));
                 refusalsBefore = refusals();
                 while (host.isReachable() && peer.awaitReachable(CHECK_INTERVAL)) {
-                    host.world().sleep(CHECK_INTERVAL);
+                    host.world().sleep(REACHABLE_WITHIN);
                 }
             }
         } catch (PeerException closed) {

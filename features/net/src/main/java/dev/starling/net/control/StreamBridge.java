@@ -36,6 +36,19 @@ public final class StreamBridge {
         }
     }
 
+    /** Returns a client's bytes to it, without any peer, until it closes the channel. That is reported as an exception. */
+    public static void echo(ControlChannel channel) {
+        while (true) {
+            switch (channel.receive()) {
+                case ControlFrame.Data data -> channel.send(data.bytes(), 0, data.bytes().length);
+                case Message end -> {
+                    channel.send(Message.of(ControlStream.END));
+                    channel.send(Message.of(ControlStream.FINISHED));
+                }
+            }
+        }
+    }
+
     private void toClient(Runnable awaitFinished) {
         try {
             for (byte[] data = stream.read(); data.length > 0; data = stream.read()) {
