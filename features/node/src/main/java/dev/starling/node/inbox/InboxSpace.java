@@ -114,7 +114,7 @@ final class InboxSpace {
                 return FileVisitResult.CONTINUE;
             }
 
-            /** The user may be moving files meanwhile. Senders cannot create an unreadable folder, so it is not theirs. */
+            // The user may be moving files meanwhile. Senders cannot create an unreadable folder, so it is not theirs.
             @Override
             public FileVisitResult visitFileFailed(Path one, IOException problem) throws IOException {
                 if (problem instanceof NoSuchFileException || problem instanceof AccessDeniedException) {
