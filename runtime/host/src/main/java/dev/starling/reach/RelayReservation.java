@@ -64,6 +64,9 @@ final class RelayReservation {
     /** The connection on which the reservation was granted. */
     private @Nullable HostConnection grantedOn;
 
+    /** The connection of the request in flight, or null. */
+    private @Nullable HostConnection requestedOn;
+
     private int failures;
     private long grantedNs;
     private boolean asking;
@@ -116,22 +119,21 @@ final class RelayReservation {
     }
 
     /**
-     * Renews the reservation on a new connection if the old one's path has failed. The relay may have seen a disconnect
-     * that this host did not.
+     * Requests the reservation on a new connection, unless a working one holds or requests it. The relay may have seen a disconnect
+     * that this host did not, and the backoff of an outage need not be waited out.
      */
     void onNewConnection(HostConnection connection) {
-        HostConnection before = grantedOn;
-        if (!ended
-                && !asking
-                && !addresses.isEmpty()
-                && before != null
-                && (!before.isOpen() || before.activityMonitor().isSilent())) {
+        HostConnection before = asking ? requestedOn : addresses.isEmpty() ? null : grantedOn;
+        // A running dial is completed by the new connection.
+        boolean needed = before == null ? !asking : !before.isOpen() || before.activityMonitor().isSilent();
+        if (!ended && needed) {
             asking = true;
             requestReservation(connection);
         }
     }
 
     private void requestReservation(HostConnection connection) {
+        requestedOn = connection;
         connection
                 .loop()
                 .execute(() -> connection.open(
@@ -163,6 +165,10 @@ final class RelayReservation {
         @Override
         public void ended(String code, String reason) {
             host.eventLoop().execute(() -> {
+                if (!connection.equals(requestedOn)) {
+                    return;
+                }
+                requestedOn = null;
                 if (granted.isPresent()) {
                     granted(granted.get(), connection);
                 } else {

@@ -22,8 +22,11 @@ final class ConnectionWatch {
     /** The time for a response beyond the connection's probe timeout, which allows for one retransmission. */
     private static final long RESPONSE_NS = 250 * MS;
 
-    /** The probe timeout of a connection whose round-trip time is unknown or very long. */
-    private static final long PROBE_TIMEOUT_MAX_NS = SECOND;
+    /** The probe timeout of a connection whose round-trip time is unknown. */
+    private static final long FIRST_PROBE_TIMEOUT_NS = 500 * MS;
+
+    /** The longest probe timeout, because a measured round trip may have included an outage. */
+    private static final long PROBE_TIMEOUT_MAX_NS = 2 * SECOND;
 
     final HostConnection connection;
     private final Traffic traffic;
@@ -31,10 +34,16 @@ final class ConnectionWatch {
     private long heardNs;
     private long deadlineNs = Env.NEVER;
     private long heartbeatNs;
-    private long pingNs;
+    private long testNs;
     private boolean silent;
     /** The time of the last round in which the connection was of interest. */
     private long usedNs;
+    /** The time of the last round in which the connection carried a stream. */
+    private long carryingNs = Long.MIN_VALUE;
+
+    // The connection's event loop reports the result of a test in the following fields.
+    private volatile boolean testing;
+    private volatile boolean echoed;
 
     ConnectionWatch(HostConnection connection, long nowNs) {
         this.connection = connection;
@@ -42,27 +51,37 @@ final class ConnectionWatch {
         receiveCount = traffic.receiveCount();
         heardNs = nowNs;
         heartbeatNs = nowNs + HEARTBEAT_NS;
-        pingNs = nowNs;
+        testNs = nowNs;
         usedNs = nowNs;
     }
 
-    /** Updates the verdict, and returns whether a silent connection has received data again. */
+    /** Updates the verdict, and returns whether a silent connection has recovered. */
     boolean update(long nowNs) {
-        boolean wasSilent = silent;
+        boolean recovered = silent && echoed;
         if (traffic.receiveCount() != receiveCount) {
             receiveCount = traffic.receiveCount();
             heardNs = nowNs;
             deadlineNs = Env.NEVER;
-            silent = false;
-        } else if (nowNs >= deadlineNs) {
-            markSilent();
         }
-        return wasSilent && !silent;
+        if (recovered) {
+            silent = false;
+            deadlineNs = Env.NEVER;
+        } else if (silent || nowNs >= deadlineNs) {
+            markSilent(nowNs);
+        }
+        return recovered;
     }
 
-    void markSilent() {
-        silent = true;
-        traffic.silent(true);
+    /** Only a round trip revokes this verdict. After an outage, one direction may work while the other is still in its backoff. */
+    private void markSilent(long nowNs) {
+        if (!silent) {
+            silent = true;
+            echoed = false;
+            traffic.silent(true);
+        }
+        if (!testing && nowNs >= testNs && connection.isOpen()) {
+            sendTest(nowNs);
+        }
     }
 
     boolean isSilent() {
@@ -73,6 +92,10 @@ final class ConnectionWatch {
         return connection.isOpen() && !silent;
     }
 
+    boolean carriesStreams(long nowNs) {
+        return carryingNs == nowNs;
+    }
+
     /** Returns whether a heartbeat is overdue, so that the alternatives should be tested. */
     boolean isLate(long nowNs) {
         return nowNs - heardNs > HEARTBEAT_NS + RESPONSE_NS;
@@ -80,7 +103,7 @@ final class ConnectionWatch {
 
     /** Returns whether this watch is no longer needed. A verdict of silence is retained. */
     boolean isObsolete(long nowNs) {
-        return !connection.isOpen() && usedNs != nowNs || (!silent && nowNs - usedNs > HEARTBEAT_NS + RESPONSE_NS);
+        return (!connection.isOpen() && usedNs != nowNs) || (!silent && nowNs - usedNs > HEARTBEAT_NS + RESPONSE_NS);
     }
 
     /**
@@ -90,6 +113,7 @@ final class ConnectionWatch {
      * @return whether a heartbeat of this side is due
      */
     boolean expectHeartbeats(long nowNs, long slackNs) {
+        carryingNs = nowNs;
         expect(nowNs, HEARTBEAT_NS + RESPONSE_NS + slackNs);
         // The host's own probes would fire after each heartbeat. They resume when the connection falls silent.
         traffic.muteUntil(silent ? nowNs : nowNs + HEARTBEAT_NS);
@@ -105,22 +129,34 @@ final class ConnectionWatch {
 
     private void expect(long nowNs, long extraNs) {
         usedNs = nowNs;
-        if (deadlineNs == Env.NEVER) {
-            deadlineNs = nowNs + extraNs + RESPONSE_NS + Math.min(traffic.probeTimeoutNs(0), PROBE_TIMEOUT_MAX_NS);
+        long probeNs = traffic.hasRoundTripTime() ? Math.min(traffic.probeTimeoutNs(0), PROBE_TIMEOUT_MAX_NS) : FIRST_PROBE_TIMEOUT_NS;
+        deadlineNs = Math.min(deadlineNs, nowNs + extraNs + RESPONSE_NS + probeNs);
+    }
+
+    /** Tests the connection, at most once per heartbeat. */
+    void test(long nowNs) {
+        usedNs = nowNs;
+        if (!testing && nowNs >= testNs && isUsable()) {
+            sendTest(nowNs);
+        }
+        // Data that was queued during a suspension says nothing about the path, so the deadline is renewed until the response.
+        if (testing) {
+            expectResponse(nowNs);
         }
     }
 
-    /** Tests an idle connection, at most once per heartbeat. Every libp2p peer responds to the proposal of a protocol. */
-    void test(long nowNs) {
-        usedNs = nowNs;
-        if (nowNs >= pingNs && deadlineNs == Env.NEVER && isUsable()) {
-            pingNs = nowNs + HEARTBEAT_NS;
-            expectResponse(nowNs);
-            connection.loop().execute(() -> {
-                OpenedStream stream =
-                        connection.open(List.of(PingResponder.PROTOCOL), StreamUse.of(new CarrierLayer()));
-                stream.finish();
-            });
-        }
+    /** Opens and finishes a ping stream, to which every libp2p peer responds. */
+    private void sendTest(long nowNs) {
+        testing = true;
+        testNs = nowNs + HEARTBEAT_NS;
+        StreamUse<Boolean> use = new StreamUse<>(new CarrierLayer(), (code, reason) -> {
+            echoed = code.equals(StreamUse.DONE) || code.equals("refused");
+            long rttNs = connection.loop().nowNs() - nowNs;
+            if (echoed && rttNs < SECOND) {
+                traffic.recordRoundTrip(rttNs);
+            }
+            testing = false;
+        });
+        connection.loop().execute(() -> connection.open(List.of(PingResponder.PROTOCOL), use).finish());
     }
 }

@@ -28,7 +28,7 @@ import org.jspecify.annotations.Nullable;
 final class PathKeeper {
     private static final long ROUND_NS = 250 * MS;
 
-    /** The monotonic clock stops while the machine sleeps, so a wall clock that gains this much indicates a suspension. */
+    /** The monotonic clock stops while the machine sleeps, so a jump of the wall clock by this much may indicate a suspension. */
     private static final long SUSPENSION_MS = 2000;
 
     final ProtocolHost host;
@@ -134,8 +134,8 @@ final class PathKeeper {
 
     /** After a suspension, NATs have probably forgotten their mappings, so all connections are tested at once. */
     private void detectSuspension(long offsetMs) {
-        if (offsetMs - clockOffsetMs > SUSPENSION_MS) {
-            paths.values().forEach(PeerPath::onSuspension);
+        if (Math.abs(offsetMs - clockOffsetMs) > SUSPENSION_MS) {
+            paths.values().forEach(path -> path.onSuspension(nowNs));
         }
         clockOffsetMs = offsetMs;
     }

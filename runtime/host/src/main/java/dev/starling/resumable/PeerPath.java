@@ -1,6 +1,7 @@
 package dev.starling.resumable;
 
 import static dev.starling.util.Nanos.MINUTE;
+import static dev.starling.util.Nanos.MS;
 import static dev.starling.util.Nanos.SECOND;
 
 import dev.starling.encoding.Multiaddr;
@@ -27,6 +28,7 @@ final class PeerPath {
     /** The interval of ordinary connection requests, which find a peer that has moved to another relay or address. */
     private static final Duration SEARCH_INTERVAL = Duration.ofSeconds(15);
 
+    private static final long CANDIDATE_WAIT_NS = 250 * MS;
     private static final long FIRST_SEARCH_NS = 5 * SECOND;
 
     private final PathKeeper keeper;
@@ -35,9 +37,10 @@ final class PeerPath {
     private final Redialer relayed;
     private final BulkPath bulk;
     private long searchNs;
+    private long attachedNs;
     private long slackNs;
     private long slackEndNs;
-    private boolean suspended;
+    private long suspendedUntilNs = Long.MIN_VALUE;
 
     // The findings of the current round.
     private boolean late;
@@ -63,8 +66,9 @@ final class PeerPath {
         slackEndNs = nowNs + SLACK_LIFETIME_NS;
     }
 
-    void onSuspension() {
-        suspended = true;
+    /** Tests all connections for a moment, without waiting for a heartbeat to be overdue. */
+    void onSuspension(long nowNs) {
+        suspendedUntilNs = nowNs + SECOND;
     }
 
     void check(List<ResumingStream> streams, long nowNs) {
@@ -74,11 +78,16 @@ final class PeerPath {
         slackNs = nowNs < slackEndNs ? slackNs : 0;
         bulk.measure(streams, nowNs);
         streams.forEach(stream -> check(stream, nowNs));
-        suspended = false;
 
+        boolean suspended = nowNs < suspendedUntilNs;
         List<Relay> connected = new ArrayList<>();
-        if (late || waiting) {
-            keeper.usable(peer).forEach(other -> keeper.watch(other).test(nowNs));
+        if (late || waiting || suspended) {
+            for (HostConnection connection : keeper.usable(peer)) {
+                ConnectionWatch watch = keeper.watch(connection);
+                if (suspended || !watch.carriesStreams(nowNs)) {
+                    watch.test(nowNs);
+                }
+            }
             for (Relay relay : keeper.routes.relays(peer)) {
                 if (keeper.testRelay(relay, /* replace= */ true)) {
                     connected.add(relay);
@@ -102,9 +111,6 @@ final class PeerPath {
         // Heartbeats would use up the allowance of a limited circuit.
         if (current != null && current.relayLimit().isEmpty()) {
             ConnectionWatch watch = keeper.watch(current);
-            if (suspended) {
-                watch.markSilent();
-            }
             heartbeat = watch.expectHeartbeats(nowNs, current.relayed() ? slackNs : 0);
             silent = watch.isSilent();
             late |= watch.isLate(nowNs);
@@ -121,6 +127,8 @@ final class PeerPath {
         HostConnection candidate = attachment.candidate();
         if (candidate != null && keeper.watch(candidate).isUsable()) {
             keeper.watch(candidate).expectResponse(nowNs);
+            // An older connection has probably failed too, so the dial does not wait for that verdict.
+            needsConnection |= working == null && nowNs - attachedNs >= CANDIDATE_WAIT_NS;
             return;
         }
         // A RESUME frame that overtook the OPEN frame would end the stream.
@@ -134,6 +142,7 @@ final class PeerPath {
         if (best == null) {
             needsConnection |= working == null;
         } else if (working == null || rank(best) < rank(working)) {
+            attachedNs = nowNs;
             keeper.resume.accept(stream, best);
             keeper.watch(best).expectResponse(nowNs);
         }
@@ -156,8 +165,8 @@ final class PeerPath {
 
     private void reconnect(List<Relay> relays, long nowNs) {
         direct.dial(keeper.routes.direct(peer), /* backOff= */ false, nowNs);
-        // A usable connection can only be a limited circuit here, on which hole punching is in progress.
-        if (keeper.usable(peer).isEmpty()) {
+        // A limited circuit serves only for hole punching, for which one is enough.
+        if (keeper.usable(peer).stream().allMatch(connection -> connection.relayLimit().isEmpty())) {
             List<Multiaddr> circuits =
                     relays.stream().map(relay -> relay.circuitTo(peer)).toList();
             relayed.dial(circuits, relays.stream().anyMatch(Relay::limited), nowNs);
