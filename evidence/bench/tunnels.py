@@ -14,7 +14,7 @@ from harness import expect, start, until
 STARLING, WORK, ROUNDS, FIGURES = sys.argv[1], sys.argv[2], int(sys.argv[3]), sys.argv[4]
 BYTES = 1 << 30
 CONNECTIONS = 1000
-TARGET, STARLING_PORT, KUBO_PORT = 7000, 7001, 7002
+TARGET, STARLING_PORT, KUBO_PORT, ORDINARY_PORT = 7000, 7001, 7002, 7003
 DOWNLOAD, ECHO = b'd', b'e'
 BLOCK = bytes(1 << 20)
 
@@ -60,14 +60,14 @@ def round_trip(connection: socket.socket, count: int) -> float:
     return time.perf_counter() - began
 
 
-def start_starling() -> list[subprocess.Popen]:
+def start_starling(port: int, *options: str) -> list[subprocess.Popen]:
     expose = start(STARLING, 'expose', str(TARGET), '--name', 'bench', '--public', '--listen', '/ip4/127.0.0.1/tcp/0', '--json',
-                   stdout=open(f'{WORK}/expose', 'w'), stderr=subprocess.DEVNULL)
-    until('expose', lambda: '\n' in open(f'{WORK}/expose').read())
-    address = json.loads(open(f'{WORK}/expose').readline())['addrs'][0]
-    forward = start(STARLING, 'forward', address, 'bench', '--local', str(STARLING_PORT),
-                    stdout=open(f'{WORK}/forward', 'w'), stderr=subprocess.DEVNULL)
-    until('forward', lambda: '\n' in open(f'{WORK}/forward').read())
+                   stdout=open(f'{WORK}/expose{port}', 'w'), stderr=subprocess.DEVNULL)
+    until('expose', lambda: '\n' in open(f'{WORK}/expose{port}').read())
+    address = json.loads(open(f'{WORK}/expose{port}').readline())['addrs'][0]
+    forward = start(STARLING, 'forward', address, 'bench', '--local', str(port), *options,
+                    stdout=open(f'{WORK}/forward{port}', 'w'), stderr=subprocess.DEVNULL)
+    until('forward', lambda: '\n' in open(f'{WORK}/forward{port}').read())
     return [expose, forward]
 
 
@@ -135,7 +135,8 @@ def longest_round_trip_ms(port: int) -> float:
 
 def main() -> None:
     threading.Thread(target=accept, args=(socket.create_server(('127.0.0.1', TARGET), backlog=4096),), daemon=True).start()
-    sides = {'Kubo': (KUBO_PORT, start_kubo()), 'Starling': (STARLING_PORT, start_starling())}
+    sides = {'Kubo': (KUBO_PORT, start_kubo()), 'Starling': (STARLING_PORT, start_starling(STARLING_PORT)),
+             'Starling, not resumable': (ORDINARY_PORT, start_starling(ORDINARY_PORT, '--resume-timeout', '0s'))}
     rates: dict[str, list[float]] = {name: [] for name in sides}
     for _ in range(1 + ROUNDS):
         for name, (port, _processes) in sides.items():
@@ -154,7 +155,8 @@ def main() -> None:
     rate, count, most_rss, stalled = figures['Starling']
     expect(count == CONNECTIONS, f'Starling carried only {count} connections at once')
     with open(FIGURES, 'w') as out:
-        print(int(100 * rate / figures['Kubo'][0]), most_rss, round(stalled), file=out)
+        print(int(100 * rate / figures['Kubo'][0]), most_rss, round(stalled),
+              int(100 * rate / figures['Starling, not resumable'][0]), file=out)
 
 
 main()

@@ -13,8 +13,8 @@ import time
 from pathlib import Path
 
 from harness import STARLING, expect, until
-from peers import (A, B, FOLDER, Kubo, Process, address, await_port, await_quiet_link, curl, firewall, java, kubo_tunnel, peer_id,
-                   perf_host, received_bytes, run, sample, starling, web_server)
+from peers import (A, B, FOLDER, HTTP_PORT, Kubo, Process, address, await_port, await_quiet_link, curl, firewall, java, kubo_tunnel,
+                   peer_id, perf_host, received_bytes, run, sample, starling, web_server)
 
 SECONDS = int(os.environ['LINKS_SECONDS'])
 LOCAL_BYTES = int(os.environ['LINKS_MIB']) << 20
@@ -88,6 +88,24 @@ def stream() -> None:
     rates = {name: download(f'Starling, {name}', perf(address(B, name), LINK_BYTES), rate=perf_rate) for name in TRANSPORTS}
     target('QUIC over curl', rates['QUIC'] / kernel, at_least=0.85)
     target('QUIC over Kubo', rates['QUIC'] / go, at_least=EQUAL)
+
+
+def tunnel() -> None:
+    sample(LINK_BYTES)
+    web_server()
+    kernel = download('curl (kernel TCP)', curl(B))
+    daemons = kubo_tunnel('a', B, 7000)
+    go = [download(f'Kubo, {name} download', curl(LOOPBACK, 7000)) for name in ('first', 'second')]
+    for daemon in daemons:
+        daemon.stop()
+    # The ticket names both transports, so the connection begins on QUIC, as it does between two configured machines.
+    server = starling('b', 'expose', HTTP_PORT, '--name', 'bench', '--public', '--listen', address(B, 'TCP'), '--listen', address(B, 'QUIC'))
+    client = Process('a', STARLING, 'forward', server.prints('(?<="ticket":")[a-z0-9]+'), 'bench', '--local', 7001, '--json')
+    client.prints('"forwarding"')
+    run('a', *curl(LOOPBACK, 7001), '--head')
+    ours = [download(f'Starling, {name} download', curl(LOOPBACK, 7001)) for name in ('first', 'second')]
+    target('Starling over curl', min(ours) / kernel, at_least=0.9)
+    target('Starling over Kubo', min(ours) / max(go), at_least=EQUAL)
 
 
 def fairness() -> None:
@@ -268,7 +286,7 @@ def idle() -> None:
     target('the RSS in MB', show('an idle host', host.rss_mb(), 'MB of RSS'), at_most=80)
 
 
-ROWS = {'stream': stream, 'fairness': fairness, 'send': send, 'torrent': torrent, 'utp': lambda: torrent('utp'), 'relay': relay,
-        'ping': ping, 'cpu': cpu, 'start': start, 'relay-cpu': relay_cpu, 'reservations': reservations, 'idle': idle}
+ROWS = {'stream': stream, 'tunnel': tunnel, 'fairness': fairness, 'send': send, 'torrent': torrent, 'utp': lambda: torrent('utp'),
+        'relay': relay, 'ping': ping, 'cpu': cpu, 'start': start, 'relay-cpu': relay_cpu, 'reservations': reservations, 'idle': idle}
 ROWS[sys.argv[1]]()
 sys.exit(1 if missed else 0)

@@ -125,7 +125,9 @@ final class RelayReservation {
     void onNewConnection(HostConnection connection) {
         HostConnection before = asking ? requestedOn : addresses.isEmpty() ? null : grantedOn;
         // A running dial is completed by the new connection.
-        boolean needed = before == null ? !asking : !before.isOpen() || before.activityMonitor().isSilent();
+        boolean needed = before == null
+                ? !asking
+                : !before.isOpen() || before.activityMonitor().isSilent();
         if (!ended && needed) {
             asking = true;
             requestReservation(connection);

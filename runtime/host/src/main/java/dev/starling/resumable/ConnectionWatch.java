@@ -5,7 +5,6 @@ import static dev.starling.util.Nanos.SECOND;
 
 import dev.starling.core.Env;
 import dev.starling.peer.protocol.HostConnection;
-import dev.starling.peer.protocol.OpenedStream;
 import dev.starling.peer.protocol.StreamUse;
 import dev.starling.peer.protocol.Traffic;
 import dev.starling.ping.PingResponder;
@@ -32,6 +31,7 @@ final class ConnectionWatch {
     private final Traffic traffic;
     private long receiveCount;
     private long heardNs;
+    private long gapNs;
     private long deadlineNs = Env.NEVER;
     private long heartbeatNs;
     private long testNs;
@@ -55,24 +55,35 @@ final class ConnectionWatch {
         usedNs = nowNs;
     }
 
-    /** Updates the verdict, and returns whether a silent connection has recovered. */
-    boolean update(long nowNs) {
-        boolean recovered = silent && echoed;
+    /** Updates the verdict at the start of a round. */
+    void update(long nowNs) {
+        gapNs = 0;
         if (traffic.receiveCount() != receiveCount) {
             receiveCount = traffic.receiveCount();
+            gapNs = nowNs - heardNs;
             heardNs = nowNs;
             deadlineNs = Env.NEVER;
         }
-        if (recovered) {
+        if (silent && echoed) {
             silent = false;
             deadlineNs = Env.NEVER;
         } else if (silent || nowNs >= deadlineNs) {
             markSilent(nowNs);
         }
-        return recovered;
     }
 
-    /** Only a round trip revokes this verdict. After an outage, one direction may work while the other is still in its backoff. */
+    /**
+     * Records that bulk data has arrived in this round. It revokes a verdict of silence, because the response to a test would wait
+     * behind all that data.
+     *
+     * @return the time for which nothing had arrived before
+     */
+    long onBulkData() {
+        silent = false;
+        return gapNs;
+    }
+
+    /** A few bytes do not revoke this verdict, because after an outage one direction may work while the other is still in its backoff. */
     private void markSilent(long nowNs) {
         if (!silent) {
             silent = true;
@@ -97,8 +108,8 @@ final class ConnectionWatch {
     }
 
     /** Returns whether a heartbeat is overdue, so that the alternatives should be tested. */
-    boolean isLate(long nowNs) {
-        return nowNs - heardNs > HEARTBEAT_NS + RESPONSE_NS;
+    boolean isLate(long nowNs, long slackNs) {
+        return nowNs - heardNs > HEARTBEAT_NS + RESPONSE_NS + slackNs;
     }
 
     /** Returns whether this watch is no longer needed. A verdict of silence is retained. */
@@ -109,7 +120,7 @@ final class ConnectionWatch {
     /**
      * Expects the heartbeats of a connection that carries streams.
      *
-     * @param slackNs extra time, for a path that has caused false alarms
+     * @param slackNs extra time, for a slow path
      * @return whether a heartbeat of this side is due
      */
     boolean expectHeartbeats(long nowNs, long slackNs) {
@@ -129,7 +140,9 @@ final class ConnectionWatch {
 
     private void expect(long nowNs, long extraNs) {
         usedNs = nowNs;
-        long probeNs = traffic.hasRoundTripTime() ? Math.min(traffic.probeTimeoutNs(0), PROBE_TIMEOUT_MAX_NS) : FIRST_PROBE_TIMEOUT_NS;
+        long probeNs = traffic.hasRoundTripTime()
+                ? Math.min(traffic.probeTimeoutNs(0), PROBE_TIMEOUT_MAX_NS)
+                : FIRST_PROBE_TIMEOUT_NS;
         deadlineNs = Math.min(deadlineNs, nowNs + extraNs + RESPONSE_NS + probeNs);
     }
 
@@ -139,7 +152,8 @@ final class ConnectionWatch {
         if (!testing && nowNs >= testNs && isUsable()) {
             sendTest(nowNs);
         }
-        // Data that was queued during a suspension says nothing about the path, so the deadline is renewed until the response.
+        // Data that was queued during a suspension says nothing about the path, so the deadline is renewed until the
+        // response.
         if (testing) {
             expectResponse(nowNs);
         }
@@ -157,6 +171,9 @@ final class ConnectionWatch {
             }
             testing = false;
         });
-        connection.loop().execute(() -> connection.open(List.of(PingResponder.PROTOCOL), use).finish());
+        connection
+                .loop()
+                .execute(() ->
+                        connection.open(List.of(PingResponder.PROTOCOL), use).finish());
     }
 }

@@ -112,7 +112,7 @@ final class PathKeeper {
         if (!byPeer.isEmpty()) {
             running.set(true);
         }
-        updateWatches();
+        watches.values().forEach(watch -> watch.update(nowNs));
         detectSuspension(loop.epochMs() - nowNs / MS);
         byPeer.forEach((peer, own) -> paths.computeIfAbsent(peer, first -> new PeerPath(this, peer, nowNs))
                 .check(own, nowNs));
@@ -121,15 +121,6 @@ final class PathKeeper {
             timer = loop.timer(this::round);
         }
         timer.at(byPeer.isEmpty() ? Env.NEVER : nowNs + ROUND_NS);
-    }
-
-    private void updateWatches() {
-        for (ConnectionWatch watch : watches.values()) {
-            PeerPath path = paths.get(watch.connection.remote());
-            if (watch.update(nowNs) && path != null && watch.connection.relayed()) {
-                path.onFalseAlarm(nowNs);
-            }
-        }
     }
 
     /** After a suspension, NATs have probably forgotten their mappings, so all connections are tested at once. */

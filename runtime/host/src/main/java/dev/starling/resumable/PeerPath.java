@@ -1,6 +1,5 @@
 package dev.starling.resumable;
 
-import static dev.starling.util.Nanos.MINUTE;
 import static dev.starling.util.Nanos.MS;
 import static dev.starling.util.Nanos.SECOND;
 
@@ -22,8 +21,10 @@ import org.jspecify.annotations.Nullable;
  */
 final class PeerPath {
     private static final String TAG = "resumable";
-    private static final long SLACK_MAX_NS = 30 * SECOND;
-    private static final long SLACK_LIFETIME_NS = MINUTE;
+    private static final long SLACK_MAX_NS = 15 * SECOND;
+    private static final long GAP_NS = 1500 * MS;
+    private static final int BULK_BYTES = 8 << 10;
+    private static final long SLACK_LIFETIME_NS = 30 * SECOND;
 
     /** The interval of ordinary connection requests, which find a peer that has moved to another relay or address. */
     private static final Duration SEARCH_INTERVAL = Duration.ofSeconds(15);
@@ -55,15 +56,6 @@ final class PeerPath {
         bulk = new BulkPath(keeper.carrierHost, nowNs);
         searchNs = nowNs + FIRST_SEARCH_NS;
         keeper.host.protect(peer, TAG, true);
-    }
-
-    /**
-     * Called when a relayed connection was only slow. A relay forwards whole records, so a slow uplink at the other side causes long
-     * gaps, and moving the streams each time would stop all progress.
-     */
-    void onFalseAlarm(long nowNs) {
-        slackNs = Math.min(2 * slackNs + SECOND, SLACK_MAX_NS);
-        slackEndNs = nowNs + SLACK_LIFETIME_NS;
     }
 
     /** Tests all connections for a moment, without waiting for a heartbeat to be overdue. */
@@ -111,14 +103,28 @@ final class PeerPath {
         // Heartbeats would use up the allowance of a limited circuit.
         if (current != null && current.relayLimit().isEmpty()) {
             ConnectionWatch watch = keeper.watch(current);
-            heartbeat = watch.expectHeartbeats(nowNs, current.relayed() ? slackNs : 0);
+            if (attachment.newBytes() >= BULK_BYTES) {
+                allowFor(watch.onBulkData(), nowNs);
+            }
+            heartbeat = watch.expectHeartbeats(nowNs, slackNs);
             silent = watch.isSilent();
-            late |= watch.isLate(nowNs);
+            late |= watch.isLate(nowNs, slackNs);
         }
         stream.tick(silent, heartbeat);
         waiting |= current == null || silent;
         if (stream.key.opener()) {
             choose(stream, attachment, current != null && !silent && current.isOpen() ? current : null, nowNs);
+        }
+    }
+
+    /**
+     * On a slow uplink, bulk data arrives with long gaps, because a relay forwards only whole records and a retransmission waits in a
+     * full queue. Moving the streams after each gap would stop all progress.
+     */
+    private void allowFor(long gapNs, long nowNs) {
+        if (gapNs > GAP_NS) {
+            slackNs = Math.clamp(3 * gapNs, slackNs, SLACK_MAX_NS);
+            slackEndNs = nowNs + SLACK_LIFETIME_NS;
         }
     }
 
@@ -166,7 +172,8 @@ final class PeerPath {
     private void reconnect(List<Relay> relays, long nowNs) {
         direct.dial(keeper.routes.direct(peer), /* backOff= */ false, nowNs);
         // A limited circuit serves only for hole punching, for which one is enough.
-        if (keeper.usable(peer).stream().allMatch(connection -> connection.relayLimit().isEmpty())) {
+        if (keeper.usable(peer).stream()
+                .allMatch(connection -> connection.relayLimit().isEmpty())) {
             List<Multiaddr> circuits =
                     relays.stream().map(relay -> relay.circuitTo(peer)).toList();
             relayed.dial(circuits, relays.stream().anyMatch(Relay::limited), nowNs);

@@ -53,9 +53,13 @@ final class ResumingStream implements ResumableStream, ApplicationStream, Outgoi
     /** The identity of a stream within one host. */
     record Key(PeerId remote, Bytes id, boolean opener) {}
 
-    /** The carriers of a stream at one moment. Either connection is null if the stream has no such carrier. */
+    /**
+     * The carriers of a stream at one moment. Either connection is null if the stream has no such carrier.
+     *
+     * @param newBytes the bytes that have arrived since the previous snapshot
+     */
     record Attachment(
-            @Nullable HostConnection current, @Nullable HostConnection candidate, boolean accepted) {}
+            @Nullable HostConnection current, @Nullable HostConnection candidate, boolean accepted, long newBytes) {}
 
     final Key key;
     private final ResumeService service;
@@ -81,6 +85,7 @@ final class ResumingStream implements ResumableStream, ApplicationStream, Outgoi
     private ByteBuffer frames = NOTHING;
 
     private long receivedBytes;
+    private long reportedBytes;
     private long readBytes;
     private long acknowledgedBytes;
     private int unsignalledBytes;
@@ -337,8 +342,10 @@ final class ResumingStream implements ResumableStream, ApplicationStream, Outgoi
 
     Attachment attachment() {
         synchronized (lock) {
+            long newBytes = receivedBytes - reportedBytes;
+            reportedBytes = receivedBytes;
             return new Attachment(
-                    connectionOf(machine.carrier()), connectionOf(machine.candidate()), machine.isAccepted());
+                    connectionOf(machine.carrier()), connectionOf(machine.candidate()), machine.isAccepted(), newBytes);
         }
     }
 

@@ -28,7 +28,9 @@ class ResumeSimulationTest {
     private boolean talking = true;
     private boolean finishing;
 
-    @SimulationTest(seeds = 3, excludedFaults = {FaultKind.CRASH, FaultKind.CRASH_DURING_WRITE, FaultKind.KILL})
+    @SimulationTest(
+            seeds = 3,
+            excludedFaults = {FaultKind.CRASH, FaultKind.CRASH_DURING_WRITE, FaultKind.KILL})
     void no_byte_is_lost_or_repeated_and_no_stream_fails_while_both_processes_run(Simulation simulation) {
         start(simulation, /* bulk= */ true, /* mayFail= */ false);
         simulation.world().at(simulation.now().plusSeconds(20), () -> {
@@ -38,11 +40,16 @@ class ResumeSimulationTest {
         });
         simulation.runWithFaults(ofMinutes(1));
         finishing = true;
-        simulation.eventually("both sides have read everything", ofSeconds(90), () -> sides.stream().allMatch(side -> side.finished));
+        simulation.eventually(
+                "both sides have read everything",
+                ofSeconds(90),
+                () -> sides.stream().allMatch(side -> side.finished));
         assertThat(sides.get(0).read).isEqualTo(sides.get(1).written);
         assertThat(sides.get(1).read).isEqualTo(sides.get(0).written);
-        simulation.eventually("both streams have ended", ofSeconds(10), () -> sides.stream()
-                .allMatch(side -> side.stream.state() == ResumableStream.State.ENDED));
+        simulation.eventually(
+                "both streams have ended",
+                ofSeconds(10),
+                () -> sides.stream().allMatch(side -> side.stream.state() == ResumableStream.State.ENDED));
         Baseline.check(simulation);
     }
 
@@ -51,8 +58,12 @@ class ResumeSimulationTest {
         start(simulation, /* bulk= */ false, /* mayFail= */ true);
         simulation.runWithFaults(ofSeconds(45));
         finishing = true;
-        simulation.eventually("the client has no stream left", ofSeconds(90), () -> sides.stream()
-                .noneMatch(side -> side.node.name().equals("client") && side.isAlive() && !side.finished && !side.failed));
+        simulation.eventually(
+                "the client has no stream left",
+                ofSeconds(90),
+                () -> sides.stream()
+                        .noneMatch(side ->
+                                side.node.name().equals("client") && side.isAlive() && !side.finished && !side.failed));
     }
 
     @SimulationTest(seeds = 4, faults = FaultKind.CLOCK_JUMP)
@@ -103,20 +114,27 @@ class ResumeSimulationTest {
         talking = random.nextBoolean();
         simulation.runWithFaults(ofMillis(random.nextLong(5_000, 20_000)));
         Node node = nodes.get(random.nextInt(2));
-        simulation.log("disturbing " + node + " while the stream is " + (talking ? "busy" : "idle") + " on " + sides.getFirst().stream);
+        simulation.log("disturbing " + node + " while the stream is " + (talking ? "busy" : "idle") + " on "
+                + sides.getFirst().stream);
         disturbance.accept(node);
         simulation.log("the disturbance is over");
         talking = true;
         long first = sides.get(0).written;
         long second = sides.get(1).written;
-        Duration took = simulation.eventually("data passes again", ofMinutes(1), () -> sides.get(1).read > first && sides.get(0).read > second);
+        Duration took = simulation.eventually(
+                "data passes again", ofMinutes(1), () -> sides.get(1).read > first && sides.get(0).read > second);
         simulation.log("data passed after " + took + " on " + sides.getFirst().stream);
         assertThat(took).isLessThanOrEqualTo(limit);
     }
 
     private List<Node> start(Simulation simulation, boolean bulk, boolean mayFail) {
-        Node server = simulation.node("server", node -> ResumableStreams.on(node.openPeer())
-                .handle(PROTOCOL, ofHours(1), stream -> new Side(simulation, node, stream, bulk, mayFail).run()));
+        Node server = simulation.node(
+                "server",
+                node -> ResumableStreams.on(node.openPeer())
+                        .handle(
+                                PROTOCOL,
+                                ofHours(1),
+                                stream -> new Side(simulation, node, stream, bulk, mayFail).run()));
         Node client = simulation.node("client", node -> {
             Peer peer = node.openPeer();
             ResumableStreams streams = ResumableStreams.on(peer);
@@ -126,12 +144,15 @@ class ResumeSimulationTest {
                 operations
                         .attempt("connect", ofSeconds(20), timeout -> peer.connect(server.peerId(), timeout))
                         .flatMap(connection -> operations.attempt(
-                                "open", ofSeconds(20), timeout -> streams.open(connection, PROTOCOL, ofHours(1), timeout)))
+                                "open",
+                                ofSeconds(20),
+                                timeout -> streams.open(connection, PROTOCOL, ofHours(1), timeout)))
                         .filter(ResumableStream.class::isInstance)
                         .ifPresent(stream -> new Side(simulation, node, stream, bulk, mayFail).run());
             } while (!finishing);
         });
-        simulation.eventually("both sides have the stream", ofSeconds(30), () -> sides.size() == 2 && sides.getFirst().read > 0);
+        simulation.eventually(
+                "both sides have the stream", ofSeconds(30), () -> sides.size() == 2 && sides.getFirst().read > 0);
         return List.of(server, client);
     }
 
@@ -183,7 +204,9 @@ class ResumeSimulationTest {
                 node.log(e.code() + ": " + e.getMessage());
                 simulation.sometimes("a stream fails", true);
                 failed = true;
-                assertThat(mayFail).withFailMessage("%s: %s", node, e.getMessage()).isTrue();
+                assertThat(mayFail)
+                        .withFailMessage("%s: %s", node, e.getMessage())
+                        .isTrue();
             }
         }
 
@@ -191,7 +214,8 @@ class ResumeSimulationTest {
             while (!finishing) {
                 if (talking) {
                     // Some writes exceed the initial window.
-                    byte[] data = new byte[node.random().nextInt(1, bulk && node.random().nextInt(150) == 0 ? 600_000 : 200)];
+                    byte[] data = new byte
+                            [node.random().nextInt(1, bulk && node.random().nextInt(150) == 0 ? 600_000 : 200)];
                     for (int index = 0; index < data.length; index++) {
                         data[index] = expected(written + index);
                     }
@@ -212,7 +236,9 @@ class ResumeSimulationTest {
                 }
                 simulation.sometimes("a stream is relayed", stream.connection().relayed());
             }
-            assertThat(finishing).withFailMessage("%s has seen a clean end that was never sent", node).isTrue();
+            assertThat(finishing)
+                    .withFailMessage("%s has seen a clean end that was never sent", node)
+                    .isTrue();
             finished = true;
         }
     }

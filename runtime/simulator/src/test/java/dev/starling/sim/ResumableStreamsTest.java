@@ -1,0 +1,288 @@
+package dev.starling.sim;
+
+import static java.time.Duration.ofHours;
+import static java.time.Duration.ofMillis;
+import static java.time.Duration.ofMinutes;
+import static java.time.Duration.ofSeconds;
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.catchThrowableOfType;
+
+import dev.starling.core.Bytes;
+import dev.starling.encoding.Multiaddr;
+import dev.starling.encoding.MultiaddrProtocol;
+import dev.starling.peer.Connection;
+import dev.starling.peer.Peer;
+import dev.starling.peer.PeerException;
+import dev.starling.peer.PeerException.Code;
+import dev.starling.peer.Stream;
+import dev.starling.reach.RelayService;
+import dev.starling.relay.CircuitLimit;
+import dev.starling.relay.RelayLimits;
+import dev.starling.resumable.ResumableStream;
+import dev.starling.resumable.ResumableStream.State;
+import dev.starling.resumable.ResumableStreams;
+import dev.starling.resume.CloseReason;
+import dev.starling.resume.ResumeCodec;
+import dev.starling.resume.ResumeFrame;
+import java.nio.ByteBuffer;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.Arrays;
+import java.util.List;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Test;
+
+class ResumableStreamsTest {
+    private static final String PROTOCOL = "/session/1";
+    private static final Duration SOON = ofSeconds(20);
+    private static final Bytes ID = Bytes.wrap(new byte[ResumeCodec.STREAM_ID_BYTES]);
+
+    private final SimulatedWorld world = SimulatedWorld.seeded(5).latency(ofMillis(10), ofMillis(20));
+    private final List<Stream> accepted = new ArrayList<>();
+
+    @AfterEach
+    void close() {
+        world.close();
+    }
+
+    /** Lets the test use the streams that a peer accepts. */
+    private Peer serving(Peer peer, Duration resumeTimeout) {
+        ResumableStreams.on(peer).handle(PROTOCOL, resumeTimeout, stream -> {
+            accepted.add(stream);
+            world.sleep(ofHours(10));
+        });
+        return peer;
+    }
+
+    private Peer publicPeer() {
+        Peer peer = world.peer(options -> options.srp(false).listen("/ip4/0.0.0.0/tcp/4001"));
+        ResumableStreams.on(peer);
+        return peer;
+    }
+
+    private Peer relay(CircuitLimit limit) {
+        return world.peer(options -> options.srp(false)
+                .listen("/ip4/0.0.0.0/tcp/4001")
+                .protocol(new RelayService(RelayLimits.DEFAULT.circuit(limit))));
+    }
+
+    private Peer behind(NatKind nat, Peer relay) {
+        Peer peer = world.nextNat(nat)
+                .peer(options -> options.srp(false)
+                        .listen("/ip4/0.0.0.0/tcp/4001")
+                        .bootstrap(relay.addresses().getFirst().toString()));
+        ResumableStreams.on(peer);
+        world.run(ofSeconds(3));
+        return peer;
+    }
+
+    private Stream open(Peer client, Connection connection) {
+        Stream stream = ResumableStreams.on(client).open(connection, PROTOCOL, ofHours(1));
+        stream.write(new byte[] {1});
+        world.run(ofSeconds(1));
+        assertThat(accepted.getLast().readExactly(1)).containsExactly(1);
+        return stream;
+    }
+
+    private Stream open(Peer client, Peer server) {
+        return open(client, client.connect(server.addresses(), SOON));
+    }
+
+    private static Code failureOf(Runnable call) {
+        return catchThrowableOfType(PeerException.class, call::run).code();
+    }
+
+    @Test
+    void a_stream_is_ordinary_unless_both_sides_ask_for_resumption() {
+        Peer server = serving(publicPeer(), ofHours(1));
+        assertThat(open(publicPeer(), server)).isInstanceOf(ResumableStream.class);
+        assertThat(open(publicPeer(), serving(publicPeer(), Duration.ZERO))).isNotInstanceOf(ResumableStream.class);
+
+        publicPeer().open(server.addresses().getFirst(), PROTOCOL).write(new byte[1]);
+        world.run(ofSeconds(1));
+        assertThat(accepted).hasSize(3).last().isNotInstanceOf(ResumableStream.class);
+    }
+
+    @Test
+    void a_stream_reports_that_it_waits_and_fails_after_the_smaller_timeout() {
+        Peer client = publicPeer();
+        ResumableStream stream = (ResumableStream) open(client, serving(publicPeer(), ofMinutes(2)));
+        List<State> states = new ArrayList<>();
+        stream.onStateChange(states::add);
+        world.host(client).disconnect(ofSeconds(100));
+        world.run(ofSeconds(110));
+        assertThat(states).containsExactly(State.WAITING, State.CONNECTED);
+
+        world.host(client).disconnect(ofHours(1));
+        Duration began = world.elapsed();
+        stream.write(new byte[10]);
+        assertThat(failureOf(stream::awaitDelivery)).isEqualTo(Code.CLOSED);
+        assertThat(world.elapsed().minus(began)).isBetween(ofSeconds(120), ofSeconds(124));
+        assertThat(failureOf(accepted.getFirst()::read)).isEqualTo(Code.CLOSED);
+        assertThat(client.status().counters())
+                .containsEntry("host.undelivered-bytes", 10L)
+                .containsEntry("host.resume-failed-expired", 1L);
+    }
+
+    @Test
+    void a_peer_that_closes_delivers_its_data_and_ends_its_streams_at_once() {
+        Peer client = publicPeer();
+        Stream stream = open(client, serving(publicPeer(), ofHours(1)));
+        stream.write(new byte[200_000]);
+        Duration began = world.elapsed();
+        client.close();
+        assertThat(world.elapsed().minus(began)).isLessThan(ofSeconds(1));
+        assertThat(accepted.getFirst().readAll(1 << 20)).hasSize(200_000);
+        assertThat(failureOf(() -> accepted.getFirst().write(new byte[1]))).isEqualTo(Code.CLOSED);
+    }
+
+    @Test
+    void a_restarted_server_resets_the_streams_of_its_predecessor() {
+        Peer server = serving(publicPeer(), ofHours(1));
+        Stream stream = open(publicPeer(), server);
+        var absent = world.crash(server);
+        world.run(ofMinutes(3));
+        serving(world.restart(absent), ofHours(1));
+        stream.timeout(ofSeconds(3));
+        assertThat(failureOf(stream::read)).isEqualTo(Code.RESET);
+        assertThat(accepted).hasSize(1);
+    }
+
+    @Test
+    void access_is_checked_again_before_a_stream_resumes() {
+        Peer client = publicPeer();
+        Stream stream = open(client, serving(publicPeer(), ofHours(1)));
+        ((ResumableStream) accepted.getFirst()).resumeOnlyIf(() -> false);
+        world.host(client).resetConnections();
+        accepted.getFirst().write(new byte[1]);
+        assertThat(catchThrowableOfType(PeerException.class, stream::read))
+                .hasMessageContaining("no longer has access");
+        assertThat(failureOf(accepted.getFirst()::read)).isEqualTo(Code.RESET);
+    }
+
+    private static Stream send(Peer from, Peer to, String protocol, ResumeFrame frame) {
+        ByteBuffer bytes = ByteBuffer.allocate(ResumeCodec.FRAME_BYTES_MAX);
+        ResumeCodec.encode(frame, bytes);
+        Stream carrier = from.open(to.addresses().getFirst(), protocol);
+        carrier.write(Arrays.copyOf(bytes.array(), bytes.position()));
+        return carrier;
+    }
+
+    @Test
+    void another_peer_cannot_resume_a_stream_even_with_its_id() {
+        Peer server = serving(publicPeer(), ofHours(1));
+        Peer owner = publicPeer();
+        send(owner, server, ResumeCodec.openProtocol(PROTOCOL), new ResumeFrame.Open(ID, 60_000))
+                .readExactly(1);
+        ResumeFrame resume = new ResumeFrame.Resume(ID, 1, new ResumeFrame.Ack(0, 1000));
+
+        assertThat(send(publicPeer(), server, ResumeCodec.RESUME_PROTOCOL, resume)
+                        .readAll(100))
+                .containsExactly(7, 3);
+        assertThat(send(owner, server, ResumeCodec.RESUME_PROTOCOL, resume).readExactly(1))
+                .containsExactly(3);
+    }
+
+    @Test
+    void a_peer_that_leaves_streams_waiting_displaces_only_its_own() {
+        Peer server = serving(publicPeer(), ofHours(1));
+        Peer other = publicPeer();
+        open(other, server);
+        world.host(other).disconnect(ofHours(1));
+        Peer flooder = publicPeer();
+        for (int index = 0; index < 520; index++) {
+            Bytes id = Bytes.wrap(ByteBuffer.allocate(ID.length()).putInt(index).array());
+            Stream carrier =
+                    send(flooder, server, ResumeCodec.openProtocol(PROTOCOL), new ResumeFrame.Open(id, 3_600_000));
+            carrier.readExactly(1);
+            carrier.reset();
+        }
+        assertThat(server.status().counters())
+                .containsEntry("host.resume-evicted", 8L)
+                .doesNotContainKey("host.resume-refused-" + CloseReason.BUSY.code());
+        assertThat(((ResumableStream) accepted.getFirst()).state()).isEqualTo(State.WAITING);
+    }
+
+    @Test
+    void a_stream_moves_from_a_limited_relay_to_the_direct_path() {
+        Peer relay = relay(new CircuitLimit(120, 128 << 10));
+        Peer server = serving(behind(NatKind.PRC, relay), ofHours(1));
+        Peer client = behind(NatKind.PRC, relay);
+        Stream stream = ResumableStreams.on(client).open(client.connect(server.peerId(), SOON), PROTOCOL, ofHours(1));
+        assertThat(stream.connection().relayed()).isTrue();
+        world.run(ofMinutes(3));
+        assertThat(stream.connection().relayed()).isFalse();
+        stream.write(new byte[200_000]);
+        assertThat(accepted.getFirst().readExactly(200_000)).hasSize(200_000);
+    }
+
+    @Test
+    void a_stream_obeys_the_limit_of_a_public_relay_and_ends_with_its_circuit() {
+        Peer relay = relay(new CircuitLimit(120, 128 << 10));
+        Peer server = serving(behind(NatKind.SYM, relay), ofHours(1));
+        Peer client = behind(NatKind.SYM, relay);
+        Stream stream = open(client, client.connect(server.peerId(), SOON));
+        assertThat(failureOf(() -> stream.write(new byte[200_000]))).isEqualTo(Code.LIMITED);
+        world.run(ofMinutes(3));
+        assertThat(failureOf(stream::read)).isEqualTo(Code.CLOSED);
+        assertThat(failureOf(accepted.getFirst()::read)).isEqualTo(Code.CLOSED);
+        assertThat(client.status().counters()).doesNotContainKey("host.resume-succeeded");
+    }
+
+    @Test
+    void a_stream_that_has_lost_its_direct_path_waits_instead_of_using_a_limited_relay() {
+        Peer relay = relay(new CircuitLimit(120, 128 << 10));
+        Peer server = serving(behind(NatKind.PRC, relay), ofHours(1));
+        Peer client = behind(NatKind.PRC, relay);
+        ResumableStream stream = (ResumableStream) open(client, client.connect(server.peerId(), SOON));
+        world.run(ofSeconds(5));
+        world.host(client).blockTo(world.host(server), ofMinutes(5));
+        world.host(server).blockTo(world.host(client), ofMinutes(5));
+        stream.write(new byte[1]);
+        world.run(ofMinutes(5));
+        assertThat(stream.state()).isEqualTo(State.WAITING);
+        assertThat(relay.status().counters().get("host.relay-connected")).isLessThan(15);
+        accepted.getFirst().timeout(ofMinutes(3));
+        assertThat(accepted.getFirst().readExactly(1)).hasSize(1);
+        assertThat(stream.connection().relayed()).isFalse();
+    }
+
+    @Test
+    void bulk_data_moves_from_quic_to_tcp_but_a_quiet_stream_does_not() {
+        world.quic().latency(ofMillis(2), ofMillis(3));
+        Peer server = serving(
+                world.peer(options ->
+                        options.srp(false).listen("/ip4/0.0.0.0/tcp/4001").listen("/ip4/0.0.0.0/udp/4001/quic-v1")),
+                ofHours(1));
+        Multiaddr quic = server.addresses().stream()
+                .filter(address -> address.has(MultiaddrProtocol.QUIC_V1))
+                .findFirst()
+                .orElseThrow();
+        Peer client = publicPeer();
+        Stream stream = open(client, client.connect(quic));
+        world.run(ofSeconds(10));
+        assertThat(stream.connection().remoteAddress().has(MultiaddrProtocol.QUIC_V1))
+                .isTrue();
+        for (int block = 0; block < 40; block++) {
+            stream.write(new byte[100_000]);
+            accepted.getFirst().readExactly(100_000);
+        }
+        world.run(ofSeconds(1));
+        assertThat(stream.connection().remoteAddress().has(MultiaddrProtocol.TCP))
+                .isTrue();
+    }
+
+    @Test
+    void an_upload_through_a_relay_makes_progress_on_a_slow_link() {
+        Peer relay = relay(CircuitLimit.NONE);
+        Peer client = behind(NatKind.SYM, relay);
+        world.bandwidth(128_000, 32 << 10);
+        Peer server = serving(behind(NatKind.SYM, relay), ofHours(1));
+        Stream stream = open(client, client.connect(server.peerId(), SOON));
+        Duration began = world.elapsed();
+        world.spawn("upload", () -> accepted.getFirst().write(new byte[1_000_000]));
+        stream.readExactly(1_000_000);
+        // The link alone needs 63 s.
+        assertThat(world.elapsed().minus(began)).isBetween(ofSeconds(63), ofSeconds(90));
+    }
+}
