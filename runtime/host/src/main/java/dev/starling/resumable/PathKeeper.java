@@ -14,6 +14,7 @@ import java.util.LinkedHashMap;
 import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.Set;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.function.BiConsumer;
@@ -134,12 +135,12 @@ final class PathKeeper {
     private void endRound(Set<PeerId> peers) {
         for (PeerId peer : List.copyOf(paths.keySet())) {
             if (!peers.contains(peer)) {
-                paths.remove(peer).close();
+                Objects.requireNonNull(paths.remove(peer)).close();
             }
         }
         for (PeerId relay : List.copyOf(relayDialers.keySet())) {
             if (!missingRelays.contains(relay)) {
-                relayDialers.remove(relay).stop();
+                Objects.requireNonNull(relayDialers.remove(relay)).stop();
             }
         }
         missingRelays.clear();

@@ -9,7 +9,7 @@ import dev.starling.peer.PeerException;
 import dev.starling.peer.protocol.HostConnection;
 import dev.starling.peer.protocol.ProtocolHost;
 import dev.starling.resumable.KnownRoutes.Relay;
-import dev.starling.resumable.ResumingStream.Attachment;
+import dev.starling.resumable.StreamDriver.Attachment;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
@@ -96,7 +96,7 @@ final class PeerPath {
     }
 
     private void check(ResumingStream stream, long nowNs) {
-        Attachment attachment = stream.attachment();
+        Attachment attachment = stream.driver.attachment();
         HostConnection current = attachment.current();
         boolean silent = false;
         boolean heartbeat = false;
@@ -110,7 +110,7 @@ final class PeerPath {
             silent = watch.isSilent();
             late |= watch.isLate(nowNs, slackNs);
         }
-        stream.tick(silent, heartbeat);
+        stream.driver.tick(silent, heartbeat);
         waiting |= current == null || silent;
         if (stream.key.opener()) {
             choose(stream, attachment, current != null && !silent && current.isOpen() ? current : null, nowNs);

@@ -14,7 +14,6 @@ import dev.starling.peer.protocol.HostConnection;
 import dev.starling.peer.protocol.ProtocolHost;
 import dev.starling.peer.protocol.StreamService;
 import dev.starling.peer.serving.HandlerFailures;
-import dev.starling.resumable.ResumingStream.Key;
 import dev.starling.resume.CloseReason;
 import dev.starling.resume.ResumeCodec;
 import dev.starling.resume.ResumeFrame;
@@ -85,12 +84,12 @@ final class ResumeService implements CarrierHost.StreamOwner {
         byte[] id = new byte[ResumeCodec.STREAM_ID_BYTES];
         first.connection.loop().random().nextBytes(id);
         return new ResumingStream(
-                this, new Key(first.connection.remote(), Bytes.wrap(id), true), protocol, timeoutNs, first);
+                this, new StreamKey(first.connection.remote(), Bytes.wrap(id), true), protocol, timeoutNs, first);
     }
 
     private void resume(ResumingStream stream, HostConnection connection) {
-        Carrier carrier = new Carrier(carrierIds.incrementAndGet(), connection, stream);
-        if (stream.attach(carrier)) {
+        Carrier carrier = new Carrier(carrierIds.incrementAndGet(), connection, stream.driver);
+        if (stream.driver.attach(carrier)) {
             carrier.open(ResumeCodec.RESUME_PROTOCOL);
         }
     }
@@ -104,7 +103,7 @@ final class ResumeService implements CarrierHost.StreamOwner {
                 refuse(carrier, CloseReason.VIOLATION);
                 return;
             }
-            Key key = new Key(carrier.connection.remote(), open.stream(), false);
+            StreamKey key = new StreamKey(carrier.connection.remote(), open.stream(), false);
             if (closing || !makeRoom(key)) {
                 refuse(carrier, CloseReason.BUSY);
                 return;
@@ -119,7 +118,7 @@ final class ResumeService implements CarrierHost.StreamOwner {
         });
     }
 
-    private boolean makeRoom(Key key) {
+    private boolean makeRoom(StreamKey key) {
         if (!streams.hasRoomFor(key.remote())) {
             streams.victimFor(key.remote()).ifPresent(victim -> {
                 count("resume-evicted");
@@ -143,7 +142,8 @@ final class ResumeService implements CarrierHost.StreamOwner {
             return;
         }
         // The key includes the authenticated peer id, so knowing a stream's id gives another peer nothing.
-        ResumingStream stream = streams.findOrRefuse(new Key(carrier.connection.remote(), resume.stream(), false));
+        ResumingStream stream =
+                streams.findOrRefuse(new StreamKey(carrier.connection.remote(), resume.stream(), false));
         if (stream == null) {
             refuse(carrier, CloseReason.UNKNOWN);
         } else {
@@ -249,7 +249,7 @@ final class ResumeService implements CarrierHost.StreamOwner {
     @Override
     public boolean isDelivering() {
         return streams.all().stream()
-                .anyMatch(stream -> stream.undeliveredBytes() > 0 && stream.waitingSinceNs() == Env.NEVER);
+                .anyMatch(stream -> stream.undeliveredBytes() > 0 && stream.driver.waitingSinceNs() == Env.NEVER);
     }
 
     @Override

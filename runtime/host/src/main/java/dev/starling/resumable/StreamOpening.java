@@ -41,7 +41,7 @@ final class StreamOpening implements Carrier.Owner {
         }
         ResumingStream created = service.newOutbound(carrier, protocol, timeoutNs);
         stream = created;
-        created.attach(carrier);
+        created.driver.attach(carrier);
         if (announced) {
             complete(carrier, created);
         }
@@ -50,7 +50,7 @@ final class StreamOpening implements Carrier.Owner {
     @Override
     public void poll(Carrier carrier, ByteBuffer into) {
         if (stream != null) {
-            stream.poll(carrier, into);
+            stream.driver.poll(carrier, into);
         }
     }
 
@@ -59,12 +59,12 @@ final class StreamOpening implements Carrier.Owner {
         ResumingStream created = stream;
         if (created != null) {
             complete(carrier, created);
-            created.received(carrier, frame, data);
+            created.driver.received(carrier, frame, data);
         }
     }
 
     private void complete(Carrier carrier, ResumingStream created) {
-        carrier.handOver(created);
+        carrier.handOver(created.driver);
         service.register(created);
         if (!result.complete(Optional.of(created))) {
             created.reset();

@@ -2,7 +2,6 @@ package dev.starling.resumable;
 
 import dev.starling.core.Env;
 import dev.starling.encoding.PeerId;
-import dev.starling.resumable.ResumingStream.Key;
 import dev.starling.util.BoundedMap;
 import java.util.Comparator;
 import java.util.HashMap;
@@ -21,10 +20,10 @@ final class StreamRegistry {
     private static final int REFUSED_MAX = 1024;
 
     private final int inboundPerPeerMax;
-    private final Map<Key, ResumingStream> streams = new LinkedHashMap<>();
+    private final Map<StreamKey, ResumingStream> streams = new LinkedHashMap<>();
     private final Map<PeerId, Integer> inboundByPeer = new HashMap<>();
     /** The streams that could not be resumed. The OPEN frame of such a stream may still arrive on an older connection. */
-    private final Map<Key, Boolean> refused = BoundedMap.fifo(REFUSED_MAX);
+    private final Map<StreamKey, Boolean> refused = BoundedMap.fifo(REFUSED_MAX);
 
     private int inbound;
 
@@ -49,7 +48,7 @@ final class StreamRegistry {
         return removed;
     }
 
-    private void count(Key key, int change) {
+    private void count(StreamKey key, int change) {
         if (!key.opener()) {
             inbound += change;
             inboundByPeer.merge(key.remote(), change, (before, more) -> before + more == 0 ? null : before + more);
@@ -57,7 +56,7 @@ final class StreamRegistry {
     }
 
     /** Returns the stream that a RESUME frame names. If there is no such stream, the key can no longer be added. */
-    synchronized @Nullable ResumingStream findOrRefuse(Key key) {
+    synchronized @Nullable ResumingStream findOrRefuse(StreamKey key) {
         ResumingStream stream = streams.get(key);
         if (stream == null) {
             refused.put(key, true);
@@ -87,7 +86,7 @@ final class StreamRegistry {
         return all().stream()
                 .filter(stream ->
                         !stream.key.opener() && (!own || stream.key.remote().equals(remote)))
-                .filter(stream -> stream.waitingSinceNs() != Env.NEVER)
+                .filter(stream -> stream.driver.waitingSinceNs() != Env.NEVER)
                 .min(Comparator.comparingInt((ResumingStream stream) -> -inboundOf(stream.key.remote())));
     }
 }
