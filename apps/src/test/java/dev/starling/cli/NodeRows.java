@@ -21,11 +21,13 @@ final class NodeRows {
                         profile(),
                         tunnels("expose 22 --name ssh --public"),
                         tunnels("forward 127.0.0.1:9 ssh --stdio"),
+                        tunnels("up"),
                         services(),
                         Stream.of(
                                 row(
                                         "expose 22 --name ssh --allow 12D3KooWnobody0000000000000000000000000000000000",
                                         "12D3KooWnobody"),
+                                row("service install --print --manager upstart", "--manager", "upstart"),
                                 row("expose 22 --public --name -", "\"-\"", "service name"),
                                 row("forward 127.0.0.1:9 ssh --local nowhere", "nowhere", "no port")))
                 .flatMap(rows -> rows);
@@ -48,6 +50,7 @@ final class NodeRows {
     private static Stream<Arguments> tunnels(String start) {
         return Stream.of(
                         hostSettings(start),
+                        Stream.of(row(start + " --resume-timeout never", "--resume-timeout", "never")),
                         streamAddresses(start + " --listen"),
                         streamAddresses(start + " --bootstrap"))
                 .flatMap(rows -> rows);
