@@ -19,9 +19,13 @@ const TOKEN_KEY = 'starling-inspector-token';
 
 const setText = (id, text) => fill($(id), text, () => text ? [text] : []);
 
+// On a phone, the details of a failure would push the diagram off the screen.
+$('failure').open = !matchMedia('(max-width: 600px)').matches;
+
 function drawHeader() {
   document.title = run.title || 'Starling inspector';
   setText('title', document.title);
+  $('title').title = document.title;
   const chips = [run.simulated ? 'simulated' : 'real network', counted(run.lanes.filter(lane => lane.observed).length, 'peer'), counted(run.faults.length, 'fault')];
   fill($('chips'), chips, () => chips.map(text => element('span', text, 'chip')));
   $('failure').hidden = !run.failure;
