@@ -28,6 +28,8 @@ final class FaultCases {
                         FaultCases::longOutageInUse),
                 transport.test("an idle stream survives a short outage", "ok", FaultCases::shortOutage),
                 transport.test(
+                        "an idle stream survives an outage that hits a keep-alive", "ok", FaultCases::mediumOutage),
+                transport.test(
                         "a client that writes during a short outage recovers", "ok", FaultCases::shortOutageInUse),
                 transport.test(
                         "a client that writes after an address change",
@@ -63,6 +65,14 @@ final class FaultCases {
         Stream stream = settled(pair);
         pair.clientHost.disconnect(ofSeconds(2));
         pair.world.sleep(ofSeconds(3));
+        return timed(pair.world, 0, 5, () -> PeerPair.echo(stream));
+    }
+
+    /** The first keep-alive is lost, so this depends on its retransmission. */
+    private static String mediumOutage(PeerPair pair) {
+        Stream stream = settled(pair);
+        pair.clientHost.disconnect(ofSeconds(15));
+        pair.world.sleep(ofSeconds(45));
         return timed(pair.world, 0, 5, () -> PeerPair.echo(stream));
     }
 
