@@ -29,7 +29,8 @@ module dev.starling.libp2p {
     exports dev.starling.rendezvous;
     exports dev.starling.resources;
     exports dev.starling.resume to
-            dev.starling.host;
+            dev.starling.host,
+            dev.starling.simulator;
     exports dev.starling.secure;
     exports dev.starling.swarm;
     exports dev.starling.secure.struct to

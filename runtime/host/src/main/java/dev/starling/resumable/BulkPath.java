@@ -5,7 +5,7 @@ import static dev.starling.util.Nanos.SECOND;
 
 import dev.starling.encoding.MultiaddrProtocol;
 import dev.starling.peer.flow.TcpAlternative;
-import dev.starling.peer.libp2p.CarrierHost;
+import dev.starling.peer.libp2p.stream.CarrierHost;
 import dev.starling.peer.protocol.HostConnection;
 import java.util.List;
 

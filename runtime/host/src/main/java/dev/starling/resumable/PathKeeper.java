@@ -4,7 +4,7 @@ import static dev.starling.util.Nanos.MS;
 
 import dev.starling.core.Env;
 import dev.starling.encoding.PeerId;
-import dev.starling.peer.libp2p.CarrierHost;
+import dev.starling.peer.libp2p.stream.CarrierHost;
 import dev.starling.peer.link.LinkLoop;
 import dev.starling.peer.protocol.HostConnection;
 import dev.starling.peer.protocol.ProtocolHost;

@@ -5,7 +5,7 @@ import static dev.starling.util.Nanos.SECOND;
 
 import dev.starling.encoding.Multiaddr;
 import dev.starling.encoding.PeerId;
-import dev.starling.peer.libp2p.CarrierHost;
+import dev.starling.peer.libp2p.stream.CarrierHost;
 import java.util.ArrayDeque;
 import java.util.Deque;
 import java.util.List;

@@ -25,13 +25,6 @@ import java.util.concurrent.locks.ReentrantLock;
  * Opens and serves {@link ResumableStream}s. Resumption is negotiated: if the other side does not support it, both methods fall back to
  * an ordinary {@link Stream}. The side that opened a stream reconnects, so the other side must remain reachable, for example through a
  * relay. This class is thread-safe.
- *
- * <pre>{@code
- * ResumableStreams.on(server).handle("/shell/1.0.0", Duration.ofHours(1), stream -> serve(stream));
- *
- * Connection connection = client.connect(server.peerId(), Duration.ofSeconds(30));
- * Stream stream = ResumableStreams.on(client).open(connection, "/shell/1.0.0", Duration.ofHours(1));
- * }</pre>
  */
 public final class ResumableStreams {
     private static final Duration OPEN_TIMEOUT = Duration.ofSeconds(30);

@@ -8,7 +8,7 @@ import dev.starling.peer.PeerException;
 import dev.starling.peer.Pending;
 import dev.starling.peer.StreamHandler;
 import dev.starling.peer.flow.HeapBudgets;
-import dev.starling.peer.libp2p.CarrierHost;
+import dev.starling.peer.libp2p.stream.CarrierHost;
 import dev.starling.peer.link.LinkLoop;
 import dev.starling.peer.protocol.HostConnection;
 import dev.starling.peer.protocol.ProtocolHost;

@@ -80,6 +80,7 @@ class ManualTest {
                     "net.web",
                     "peer",
                     "reach",
+                    "resumable",
                     "rpc",
                     "seed",
                     "sim",

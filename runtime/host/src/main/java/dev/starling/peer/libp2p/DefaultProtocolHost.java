@@ -20,6 +20,8 @@ import dev.starling.peer.host.Mailbox;
 import dev.starling.peer.host.WaitPoint;
 import dev.starling.peer.host.WorldDriver;
 import dev.starling.peer.journal.ShelfAdapter;
+import dev.starling.peer.libp2p.stream.ApplicationStream;
+import dev.starling.peer.libp2p.stream.CarrierHost;
 import dev.starling.peer.link.DatagramDriver;
 import dev.starling.peer.link.Dialing;
 import dev.starling.peer.link.LinkAcceptor;
@@ -201,7 +203,7 @@ record DefaultProtocolHost(
 
     @Override
     public List<HostConnection> connections() {
-        return List.copyOf(swarm.established());
+        return List.copyOf(swarm.connections().all());
     }
 
     @Override

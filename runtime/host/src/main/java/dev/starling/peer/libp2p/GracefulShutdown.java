@@ -2,6 +2,7 @@ package dev.starling.peer.libp2p;
 
 import dev.starling.peer.host.Uninterrupted;
 import dev.starling.peer.host.WaitPoint;
+import dev.starling.peer.libp2p.stream.CarrierHost;
 import java.time.Duration;
 import java.util.Optional;
 import java.util.function.BooleanSupplier;
@@ -22,26 +23,26 @@ final class GracefulShutdown {
     /** The overall limit, so that a peer that reads a byte occasionally cannot delay the shutdown forever. */
     private static final int LONGEST_SECONDS = 600;
 
-    private final SwarmDriver swarm;
+    private final EstablishedConnections connections;
     private final StreamHandlerRunner handlers;
     private final WaitPoint changed;
     private int secondsLeft = LONGEST_SECONDS;
 
     /** @param changed signalled when a connection has closed */
-    GracefulShutdown(SwarmDriver swarm, StreamHandlerRunner handlers, WaitPoint changed) {
-        this.swarm = swarm;
+    GracefulShutdown(EstablishedConnections connections, StreamHandlerRunner handlers, WaitPoint changed) {
+        this.connections = connections;
         this.handlers = handlers;
         this.changed = changed;
     }
 
     /** Performs the shutdown. Returns when all connections have closed or make no more progress. */
     void run(Optional<CarrierHost.StreamOwner> owner) {
-        swarm.established().forEach(HostedConnection::interruptReaders);
+        connections.all().forEach(HostedConnection::interruptReaders);
         owner.ifPresent(CarrierHost.StreamOwner::interruptReaders);
         Uninterrupted.get(() -> handlers.awaitNone(HANDLER_GRACE));
         owner.ifPresent(this::drain);
-        swarm.established().forEach(HostedConnection::end);
-        awaitDelivery(swarm::isEmpty, swarm::isAwaited, swarm::takenBytes);
+        connections.all().forEach(HostedConnection::end);
+        awaitDelivery(connections::isEmpty, connections::isAwaited, connections::takenBytes);
     }
 
     /** Streams that outlive connections end first, because they need a connection to tell the other side. */

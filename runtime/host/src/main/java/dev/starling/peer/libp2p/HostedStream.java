@@ -14,6 +14,7 @@ import dev.starling.peer.libp2p.buffer.SendBuffer;
 import dev.starling.peer.libp2p.resources.ConnectionResources;
 import dev.starling.peer.libp2p.resources.SendCredit;
 import dev.starling.peer.libp2p.resources.StreamMemory;
+import dev.starling.peer.libp2p.stream.ApplicationStream;
 import dev.starling.swarm.ConnectionInput;
 import java.nio.ByteBuffer;
 import java.time.Duration;

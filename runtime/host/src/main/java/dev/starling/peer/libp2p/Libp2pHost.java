@@ -23,6 +23,8 @@ import dev.starling.peer.libp2p.cache.CachingProofVerifier;
 import dev.starling.peer.libp2p.cache.PeerRecordCache;
 import dev.starling.peer.libp2p.delay.DelayedLinkDriver;
 import dev.starling.peer.libp2p.identify.LocalIdentifyInfo;
+import dev.starling.peer.libp2p.stream.ApplicationStream;
+import dev.starling.peer.libp2p.stream.CarrierHost;
 import dev.starling.peer.link.LinkDriver;
 import dev.starling.peer.link.LinkLoop;
 import dev.starling.peer.link.Listening;
@@ -45,7 +47,6 @@ import java.util.Optional;
 import java.util.SortedMap;
 import java.util.TreeMap;
 import java.util.concurrent.ConcurrentHashMap;
-import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.Consumer;
 import java.util.function.Predicate;
@@ -70,7 +71,7 @@ public final class Libp2pHost implements AutoCloseable {
     private final TransportRegistry links;
     private final ProtocolRegistry protocols;
     private final DefaultProtocolHost protocolHost;
-    private final List<Consumer<? super ConnectionEvent>> listeners = new CopyOnWriteArrayList<>();
+    private final ConnectionListeners listeners;
     private final Map<String, Long> counts = new ConcurrentHashMap<>();
     private final Map<String, ProtocolStore> protocolStores = new ConcurrentHashMap<>();
 
@@ -103,7 +104,8 @@ public final class Libp2pHost implements AutoCloseable {
         budgets = HeapBudgets.of(world);
         links = new TransportRegistry(
                 delay == null ? world : new DelayedLinkDriver(world, delay), this::protocolFailed);
-        listeners.addAll(options.peerOptions().connectionListeners());
+        listeners = new ConnectionListeners(links.hostLoop(), this::listenerFailed);
+        options.peerOptions().connectionListeners().forEach(listeners::add);
         hostAddresses =
                 new HostAddresses(links.hostLoop(), options.peerOptions().announced(), this::addressesChanged);
         credentials = new HandshakeCredentials(options.identity(), verified);
@@ -144,6 +146,11 @@ public final class Libp2pHost implements AutoCloseable {
 
     HeapBudgets budgets() {
         return budgets;
+    }
+
+    private void listenerFailed(RuntimeException cause) {
+        count("listener-failed");
+        failures.report("a listener for connections", cause);
     }
 
     void protocolFailed(String what, RuntimeException cause) {
@@ -369,7 +376,7 @@ public final class Libp2pHost implements AutoCloseable {
 
     /** Returns the established connections, oldest first. */
     public List<Connection> connections() {
-        return List.copyOf(swarm.established());
+        return List.copyOf(swarm.connections().all());
     }
 
     /** Returns the counters of the host, its links, its resources, the swarm and mDNS. */
@@ -407,7 +414,8 @@ public final class Libp2pHost implements AutoCloseable {
         hostAddresses.listeners().forEach(Listening::close);
         long before = undelivered.get();
         List<Pending<Boolean>> cleanups = protocols.leave();
-        new GracefulShutdown(swarm, handlers, changed).run(protocols.joined(CarrierHost.StreamOwner.class));
+        new GracefulShutdown(swarm.connections(), handlers, changed)
+                .run(protocols.joined(CarrierHost.StreamOwner.class));
         cleanups.forEach(cleanup -> Uninterrupted.get(() -> cleanup.await(CLEANUP_TIMEOUT)));
         links.hostLoop().execute(() -> {
             hostAddresses.stop();
@@ -565,32 +573,12 @@ public final class Libp2pHost implements AutoCloseable {
      */
     @Nullable
     HostedConnection directReplacement(HostedConnection connection) {
-        return connection.relayed() ? swarm.direct(connection.remote()) : null;
+        return connection.relayed() ? swarm.connections().direct(connection.remote()) : null;
     }
 
-    /**
-     * Delivers an event to the listeners. May be called on any event loop. Delivery goes through the host's event loop,
-     * so a connection's events stay behind its {@code Opened} event.
-     */
+    /** Delivers an event to the listeners. May be called on any event loop. */
     void publishEvent(ConnectionEvent event) {
-        if (listeners.isEmpty()) {
-            return;
-        }
-        if (links.hostLoop().inLoop()) {
-            listeners.forEach(listener -> publishEvent(listener, event));
-        } else {
-            links.hostLoop().execute(() -> listeners.forEach(listener -> publishEvent(listener, event)));
-        }
-    }
-
-    /** Calls one listener, so that its exceptions do not affect the connection, other listeners or the event loop. */
-    private void publishEvent(Consumer<? super ConnectionEvent> listener, ConnectionEvent event) {
-        try {
-            listener.accept(event);
-        } catch (RuntimeException e) {
-            count("listener-failed");
-            failures.report("a listener for connections", e);
-        }
+        listeners.publish(event);
     }
 
     void count(String code) {

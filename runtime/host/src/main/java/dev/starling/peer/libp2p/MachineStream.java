@@ -6,6 +6,7 @@ import dev.starling.core.Machine;
 import dev.starling.peer.flow.ByteBudget;
 import dev.starling.peer.flow.HeapBudgets;
 import dev.starling.peer.libp2p.resources.ConnectionResources;
+import dev.starling.peer.libp2p.stream.CarrierHost;
 import dev.starling.peer.link.Link;
 import dev.starling.peer.link.LoopEnv;
 import dev.starling.peer.protocol.StreamUse;

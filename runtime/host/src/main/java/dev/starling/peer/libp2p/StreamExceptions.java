@@ -103,18 +103,4 @@ public final class StreamExceptions {
         return new PeerException(
                 Code.RESET, "the stream for " + protocol + " was reset locally, so it can no longer be used");
     }
-
-    static PeerException truncated(String protocol, int received, int expected) {
-        return new PeerException(
-                PeerException.Code.RESET,
-                "the stream for " + protocol + " ended after " + received + " of " + expected
-                        + " bytes; the other side has closed it too early");
-    }
-
-    static PeerException tooLarge(String protocol, int bytesMax) {
-        return new PeerException(
-                PeerException.Code.TOO_LARGE,
-                "more than " + bytesMax + " bytes came on the stream for " + protocol
-                        + "; send less, or read with a higher limit");
-    }
 }

@@ -4,6 +4,7 @@ import dev.starling.peer.PeerException;
 import dev.starling.peer.StreamHandler;
 import dev.starling.peer.host.WaitPoint;
 import dev.starling.peer.host.WorldDriver;
+import dev.starling.peer.libp2p.stream.ApplicationStream;
 import dev.starling.peer.observe.PeerObservers;
 import java.io.IOException;
 import java.time.Duration;

@@ -15,6 +15,7 @@ import dev.starling.peer.Pending;
 import dev.starling.peer.libp2p.cache.HandshakeTimeouts;
 import dev.starling.peer.libp2p.cache.SecurityProtocolCache;
 import dev.starling.peer.libp2p.resources.ConnectionResources;
+import dev.starling.peer.libp2p.stream.CarrierHost;
 import dev.starling.peer.link.Dialing;
 import dev.starling.peer.link.Link;
 import dev.starling.peer.link.LinkHandler;
@@ -31,17 +32,13 @@ import dev.starling.swarm.SwarmMachine;
 import dev.starling.swarm.SwarmOutput;
 import java.time.Duration;
 import java.util.ArrayDeque;
-import java.util.Collection;
 import java.util.Deque;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
-import java.util.Set;
 import java.util.SortedMap;
 import java.util.TreeMap;
-import java.util.concurrent.ConcurrentHashMap;
-import java.util.concurrent.ConcurrentSkipListMap;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
@@ -68,15 +65,13 @@ final class SwarmDriver implements ConnectionLifecycleListener {
     private final Map<Long, Attempt> attempts = new HashMap<>();
     /** All connections that have a link, including those still in their handshake. */
     private final Map<Long, HostedConnection> live = new HashMap<>();
-    /** The established connections. Read from any thread. */
-    private final ConcurrentSkipListMap<Long, HostedConnection> established = new ConcurrentSkipListMap<>();
+
+    private final EstablishedConnections established = new EstablishedConnections();
 
     private final ConnectionGate gate;
     private final ConnectionResources connectionResources;
     private final SecurityProtocolCache securityCache;
     private final HandshakeTimeouts handshakeTimeouts = new HandshakeTimeouts();
-    /** The connections that have ended but are still sending their last data. Accessed from any thread. */
-    private final Set<HostedConnection> draining = ConcurrentHashMap.newKeySet();
 
     private final ConnectRequests requests;
     private final PeerSearches searches;
@@ -111,7 +106,7 @@ final class SwarmDriver implements ConnectionLifecycleListener {
                 options.peerOptions().dialMdnsPeers(),
                 home,
                 book,
-                peer -> established(peer) != null,
+                peer -> established.open(peer) != null,
                 this::requestConnection);
         bootstrap = new BootstrapDialer(
                 options.peerOptions().libp2pBootstrap(),
@@ -121,14 +116,13 @@ final class SwarmDriver implements ConnectionLifecycleListener {
                         home,
                         requests.resolver(),
                         established::size,
-                        peer -> established(peer) != null,
+                        peer -> established.open(peer) != null,
                         request -> requests.submit(tokens.incrementAndGet(), request),
                         this::dialed));
         searches = new PeerSearches(home, requests, tokens::incrementAndGet, this::search, bootstrap);
         retries = new ConnectRetries(home, searches);
         outboundOnly = options.peerOptions().outboundOnly()
-                ? new OutboundOnly(
-                        home, established.values(), bootstrap, searches::isSearching, this::requestConnection)
+                ? new OutboundOnly(home, established.all(), bootstrap, searches::isSearching, this::requestConnection)
                 : null;
         env = new LoopEnv<>(home, this::out);
         deadlineTimer = new DeadlineTimer(home, machine::deadlineNs, () -> feed(new SwarmInput.Tick()));
@@ -349,7 +343,7 @@ final class SwarmDriver implements ConnectionLifecycleListener {
             if (retryWithAllSecurity(connection, code)) {
                 return;
             }
-            if (established.remove(connection.number()) != null) {
+            if (established.remove(connection.number())) {
                 host.publishEvent(new ConnectionEvent.Closed(connection, code, reason));
                 searches.connectionIdentified(connection);
                 changed();
@@ -377,18 +371,18 @@ final class SwarmDriver implements ConnectionLifecycleListener {
 
     @Override
     public void draining(HostedConnection connection) {
-        draining.add(connection);
+        established.beginDraining(connection);
     }
 
     @Override
     public void linkClosed(HostedConnection connection) {
-        if (draining.remove(connection)) {
+        if (established.endDraining(connection)) {
             host.connectionsChanged();
         }
     }
 
     private void establish(HostedConnection connection) {
-        established.put(connection.number(), connection);
+        established.add(connection);
         searches.connectionOpened(connection);
         host.publishEvent(new ConnectionEvent.Opened(connection));
         connection.admit(() -> host.protocols().opened(connection));
@@ -408,7 +402,7 @@ final class SwarmDriver implements ConnectionLifecycleListener {
         }
         host.count("dropped-" + code);
         Optional<ConnectionEvent> end = Optional.empty();
-        if (established.remove(link) != null) {
+        if (established.remove(link)) {
             end = Optional.of(new ConnectionEvent.Closed(connection, code, reason));
             searches.connectionIdentified(connection);
             changed();
@@ -556,47 +550,8 @@ final class SwarmDriver implements ConnectionLifecycleListener {
         return connection;
     }
 
-    /** Returns whether all established connections have closed and sent their last data. */
-    boolean isEmpty() {
-        return established.isEmpty() && draining.isEmpty();
-    }
-
-    /** Returns whether a closing connection still has data that is worth waiting for. */
-    boolean isAwaited() {
-        return established.values().stream()
-                .anyMatch(connection -> connection.gracefulClose().isAwaited());
-    }
-
-    /** Returns the total number of bytes that closing connections have sent. */
-    long takenBytes() {
-        return established.values().stream()
-                .mapToLong(connection -> connection.gracefulClose().takenBytes())
-                .sum();
-    }
-
-    Collection<HostedConnection> established() {
-        return established.values();
-    }
-
-    @Nullable
-    HostedConnection established(PeerId peer) {
-        for (HostedConnection connection : established.values()) {
-            if (connection.remote().equals(peer) && connection.isOpen()) {
-                return connection;
-            }
-        }
-        return null;
-    }
-
-    /** Returns an open direct connection to a peer, or null. */
-    @Nullable
-    HostedConnection direct(PeerId peer) {
-        for (HostedConnection connection : established.values()) {
-            if (!connection.relayed() && connection.remote().equals(peer) && connection.isOpen()) {
-                return connection;
-            }
-        }
-        return null;
+    EstablishedConnections connections() {
+        return established;
     }
 
     /** Collects the counters of the components on the host's event loop, and blocks for the result. */

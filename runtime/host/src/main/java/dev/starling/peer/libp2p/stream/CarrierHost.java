@@ -1,4 +1,4 @@
-package dev.starling.peer.libp2p;
+package dev.starling.peer.libp2p.stream;
 
 import dev.starling.encoding.Multiaddr;
 import dev.starling.encoding.PeerId;

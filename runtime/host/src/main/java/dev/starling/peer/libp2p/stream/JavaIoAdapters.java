@@ -1,4 +1,4 @@
-package dev.starling.peer.libp2p;
+package dev.starling.peer.libp2p.stream;
 
 import dev.starling.peer.PeerException;
 import dev.starling.peer.Stream;
