@@ -13,6 +13,7 @@ import dev.starling.resumable.StreamDriver.Attachment;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -144,7 +145,7 @@ final class PeerPath {
         if (working != null && !working.relayed() && !bulk.wantsTcp(working, nowNs)) {
             return;
         }
-        HostConnection best = best();
+        HostConnection best = best(connection -> working == null || !stream.driver.wasRefusedOn(connection));
         if (best == null) {
             needsConnection |= working == null;
         } else if (working == null || rank(best) < rank(working)) {
@@ -155,10 +156,12 @@ final class PeerPath {
     }
 
     /** Returns the newest connection of the best rank. A stream never moves to a limited circuit, which would get around the limit. */
-    private @Nullable HostConnection best() {
+    private @Nullable HostConnection best(Predicate<HostConnection> eligible) {
         HostConnection best = null;
         for (HostConnection connection : keeper.usable(peer)) {
-            if (connection.relayLimit().isEmpty() && (best == null || rank(connection) <= rank(best))) {
+            if (connection.relayLimit().isEmpty()
+                    && eligible.test(connection)
+                    && (best == null || rank(connection) <= rank(best))) {
                 best = connection;
             }
         }

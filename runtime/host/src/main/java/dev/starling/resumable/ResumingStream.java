@@ -69,6 +69,9 @@ final class ResumingStream
     private boolean finished;
     private boolean readClosed;
     private boolean writeClosed;
+    /** Whether the application has closed its sending half before any failure. */
+    private boolean finishedWriting;
+
     private @Nullable PeerException failure;
 
     /** Creates a stream. The caller then passes its first carrier to {@link StreamDriver#attach} or {@link #adopt}. */
@@ -402,6 +405,7 @@ final class ResumingStream
     public void closeWrite() {
         synchronized (driver) {
             writeClosed = true;
+            finishedWriting |= failure == null;
             wakeWriter = true;
             driver.handle(readClosed ? new ResumeInput.Release(LINGER_NS) : new ResumeInput.Finish());
         }
@@ -462,7 +466,8 @@ final class ResumingStream
     @Override
     public StreamUsage usage() {
         synchronized (driver) {
-            return new StreamUsage(out.end(), readBytes, failure != null && in.size() == 0);
+            boolean complete = finished && finishedWriting && acknowledgedBytes == out.end();
+            return new StreamUsage(out.end(), readBytes, failure != null && in.size() == 0, complete ? null : failure);
         }
     }
 

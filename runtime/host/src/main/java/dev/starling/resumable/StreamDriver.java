@@ -13,9 +13,11 @@ import dev.starling.resume.ResumeFrame;
 import dev.starling.resume.ResumeInput;
 import dev.starling.resume.ResumeMachine;
 import dev.starling.resume.ResumeOutput;
+import dev.starling.util.BoundedMap;
 import java.nio.ByteBuffer;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Map;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -24,6 +26,8 @@ import org.jspecify.annotations.Nullable;
  */
 final class StreamDriver implements Carrier.Owner {
     private static final ByteBuffer NOTHING = ByteBuffer.allocate(0);
+
+    private static final int OTHER_PROCESSES_MAX = 64;
 
     /** A shorter wait is not reported, because every move between connections has one. */
     private static final long REPORTED_WAIT_NS = SECOND;
@@ -65,6 +69,7 @@ final class StreamDriver implements Carrier.Owner {
     private final Application application;
     private final LoopEnv<ResumeOutput> env;
     private final List<Carrier> carriers = new ArrayList<>(2);
+    private final Map<Long, Boolean> otherProcesses = BoundedMap.fifo(OTHER_PROCESSES_MAX);
     private volatile Carrier latest;
     /** The buffer of the current input: the data of a received frame, or the room for polled frames. */
     private ByteBuffer frames = NOTHING;
@@ -146,6 +151,11 @@ final class StreamDriver implements Carrier.Owner {
     @Override
     public void received(Carrier from, ResumeFrame frame, ByteBuffer data) {
         synchronized (this) {
+            if (frame instanceof ResumeFrame.Close(CloseReason reason)
+                    && reason == CloseReason.UNKNOWN
+                    && skipOtherProcess(from)) {
+                return;
+            }
             frames = frame instanceof ResumeFrame.Data part ? data.slice(data.position(), part.length()) : NOTHING;
             handle(new ResumeInput.Received(from.id, frame));
             frames = NOTHING;
@@ -193,7 +203,7 @@ final class StreamDriver implements Carrier.Owner {
     public void lost(Carrier carrier, String code, String reason) {
         boolean wasCurrent;
         synchronized (this) {
-            if (!carriers.remove(carrier)) {
+            if ((code.equals("refused") && skipOtherProcess(carrier)) || !carriers.remove(carrier)) {
                 return;
             }
             wasCurrent = carrier.id == machine.carrier();
@@ -204,6 +214,26 @@ final class StreamDriver implements Carrier.Owner {
         if (wasCurrent) {
             service.checkSoon();
         }
+    }
+
+    /**
+     * Drops a candidate that does not know the stream although its current carrier works, and returns whether it did. That connection
+     * leads to another process with the same identity.
+     */
+    private boolean skipOtherProcess(Carrier refused) {
+        if (refused.id != machine.candidate() || machine.waitingSinceNs() != Env.NEVER) {
+            return false;
+        }
+        otherProcesses.put(refused.connection.number(), true);
+        carriers.remove(refused);
+        refused.drop(/* graceful= */ false);
+        handle(new ResumeInput.Lost(refused.id));
+        return true;
+    }
+
+    /** Returns whether a connection has refused this stream while another one carried it. */
+    synchronized boolean wasRefusedOn(HostConnection connection) {
+        return otherProcesses.containsKey(connection.number());
     }
 
     private void endIfHopeless(String code, String reason) {

@@ -15,6 +15,7 @@ import dev.starling.peer.Peer;
 import dev.starling.peer.PeerException;
 import dev.starling.peer.PeerException.Code;
 import dev.starling.peer.Stream;
+import dev.starling.peer.flow.StreamUsage;
 import dev.starling.reach.RelayService;
 import dev.starling.relay.CircuitLimit;
 import dev.starling.relay.RelayLimits;
@@ -201,6 +202,35 @@ class ResumableStreamsTest {
                 .containsEntry("host.resume-evicted", 8L)
                 .doesNotContainKey("host.resume-refused-" + CloseReason.BUSY.code());
         assertThat(((ResumableStream) accepted.getFirst()).state()).isEqualTo(State.WAITING);
+    }
+
+    @Test
+    void a_better_connection_to_another_process_with_the_same_identity_does_not_end_a_stream() {
+        Peer relay = relay(CircuitLimit.NONE);
+        Peer server = serving(behind(NatKind.SYM, relay), ofHours(1));
+        Peer client = behind(NatKind.SYM, relay);
+        Stream stream = open(client, client.connect(server.peerId(), SOON));
+        Peer twin = world.peer(server.identity(), options -> options.srp(false).listen("/ip4/0.0.0.0/tcp/4001"));
+        ResumableStreams.on(twin);
+        client.dialNewConnection(twin.addresses(), SOON);
+        world.run(SOON);
+        stream.write(new byte[] {2});
+        assertThat(accepted.getFirst().readExactly(1)).containsExactly(2);
+        // The stream tries each connection once.
+        assertThat(twin.status().counters().get("host.resume-refused-unknown")).isBetween(1L, 4L);
+    }
+
+    @Test
+    void a_reset_after_the_other_sides_fin_counts_as_a_failure_for_both_kinds_of_stream() {
+        for (Duration resumeTimeout : List.of(ofHours(1), Duration.ZERO)) {
+            Stream stream = open(publicPeer(), serving(publicPeer(), resumeTimeout));
+            accepted.getLast().closeWrite();
+            assertThat(stream.read()).isEmpty();
+            accepted.getLast().reset();
+            world.run(ofSeconds(1));
+            stream.closeWrite();
+            assertThat(((StreamUsage.Source) stream).usage().failure()).hasMessageContaining("reset");
+        }
     }
 
     @Test

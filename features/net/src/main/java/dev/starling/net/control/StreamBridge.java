@@ -3,6 +3,7 @@ package dev.starling.net.control;
 import dev.starling.net.control.ControlFrame.Message;
 import dev.starling.peer.PeerException;
 import dev.starling.peer.Stream;
+import dev.starling.peer.flow.OutgoingMessage;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionException;
 
@@ -27,6 +28,8 @@ public final class StreamBridge {
      * @param awaitFinished blocks, after both directions have ended, until the remote peer has all data
      */
     public static void run(ControlChannel channel, Stream stream, Runnable awaitFinished) {
+        // Only the other process knows where its data ends. If this host closes first, the stream must be reset.
+        OutgoingMessage.of(stream).setUnfinished(true);
         StreamBridge bridge = new StreamBridge(channel, stream);
         Thread.ofVirtual().name("control stream").start(bridge::toPeer);
         try (channel) {

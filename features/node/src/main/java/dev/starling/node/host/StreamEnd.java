@@ -5,7 +5,6 @@ import dev.starling.peer.Pending;
 import dev.starling.peer.Stream;
 import dev.starling.peer.flow.StreamUsage;
 import dev.starling.peer.protocol.ProtocolHost;
-import dev.starling.resumable.ResumableStream;
 import java.time.Duration;
 
 /** Waits for the end of a stream whose incoming direction has already ended. */
@@ -23,11 +22,11 @@ final class StreamEnd {
                 never.await(pause);
                 pause = pause.compareTo(POLL_MAX) < 0 ? pause.multipliedBy(2) : pause;
             }
+            // A read would not show a reset that has followed the other side's FIN.
+            RuntimeException failure = source.usage().failure();
+            if (failure != null) {
+                throw failure;
+            }
         }
-        if (stream instanceof ResumableStream resumable) {
-            resumable.awaitDelivery();
-        }
-        // After a reset, this read fails instead of reporting the end again.
-        stream.read();
     }
 }

@@ -37,7 +37,11 @@ public interface TunnelHost extends ContactNetwork {
 
     @Override
     default Stream open(Ticket contact, String service, Duration timeout) {
-        try (OpenService open = open(new ServiceRequest(contact.toString(), service, timeout), notice -> {})) {
+        // Chat and file deliveries retry on a new stream, so an abandoned one must not keep the host redialing for an
+        // hour.
+        Optional<Duration> resumeTimeout = Optional.of(Duration.ofSeconds(30));
+        try (OpenService open =
+                open(new ServiceRequest(contact.toString(), service, timeout, resumeTimeout), notice -> {})) {
             return open.stream();
         }
     }

@@ -60,6 +60,7 @@ final class HostedStream implements ApplicationStream, StreamListener, OutgoingM
     private boolean readClosed;
     private boolean writeClosed;
     private boolean finishSent;
+    private volatile boolean complete;
     private boolean pumping;
     private final AtomicBoolean closeReported = new AtomicBoolean();
     private final InFlightWrites writes = new InFlightWrites();
@@ -228,13 +229,15 @@ final class HostedStream implements ApplicationStream, StreamListener, OutgoingM
 
     @Override
     public void connectionLost(String code, String reason) {
-        markFailed(StreamExceptions.connectionLost(code, reason), false);
         // Only this loop writes the two flags while the stream is open.
-        connection.host().streamClosed(this, ended && finishSent && connection.sentAll() ? "finished" : code);
+        complete = ended && finishSent && connection.sentAll();
+        markFailed(StreamExceptions.connectionLost(code, reason), false);
+        connection.host().streamClosed(this, complete ? "finished" : code);
     }
 
     @Override
     public void released() {
+        complete = ended && finishSent;
         markFailed(StreamExceptions.ended(protocol), false);
         connection.host().streamClosed(this, "finished");
     }
@@ -561,8 +564,8 @@ final class HostedStream implements ApplicationStream, StreamListener, OutgoingM
     @Override
     public StreamUsage usage() {
         synchronized (lock) {
-            return new StreamUsage(
-                    writtenBytes, readBytes, in.size() == 0 && (failure != null || (writeClosed && readClosed)));
+            boolean over = in.size() == 0 && (failure != null || (writeClosed && readClosed));
+            return new StreamUsage(writtenBytes, readBytes, over, complete ? null : failure);
         }
     }
 
