@@ -3,10 +3,13 @@ package dev.starling.cli.tunnel;
 import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatExceptionOfType;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import dev.starling.cli.Cli;
 import dev.starling.cli.Json;
 import java.io.IOException;
+import java.io.PipedInputStream;
+import java.io.PipedOutputStream;
 import java.net.InetAddress;
 import java.net.ServerSocket;
 import java.net.Socket;
@@ -165,6 +168,29 @@ class UpCommandTest {
         try (DirectoryStream<Path> sockets = Files.newDirectoryStream(folder.resolve("laptop/running.d"), "*.sock")) {
             assertThat(Files.getPosixFilePermissions(sockets.iterator().next()))
                     .isEqualTo(PosixFilePermissions.fromString("rw-------"));
+        }
+    }
+
+    @Test
+    @Tag("system")
+    void stopping_up_resets_an_unfinished_upload() throws IOException, InterruptedException {
+        try (ServerSocket sink = new ServerSocket(0, 1, InetAddress.getLoopbackAddress());
+                PipedOutputStream stdin = new PipedOutputStream()) {
+            append("desktop", "[expose.sink]\ntarget = " + sink.getLocalPort() + "\nallow = [\"laptop\"]\n");
+            up("desktop");
+            Cli.Running laptop = up("laptop");
+            Cli.Running upload =
+                    as("laptop").reads(new PipedInputStream(stdin)).start("forward", "desktop", "sink", "--stdio");
+            stdin.write(7);
+            stdin.flush();
+            sink.setSoTimeout(20_000);
+            try (Socket accepted = sink.accept()) {
+                accepted.setSoTimeout(20_000);
+                assertThat(accepted.getInputStream().read()).isEqualTo(7);
+                end(laptop);
+                assertThatThrownBy(accepted.getInputStream()::read).isInstanceOf(SocketException.class);
+            }
+            assertThat(upload.end().exitCode()).isEqualTo(1);
         }
     }
 
