@@ -19,6 +19,7 @@ import dev.starling.peer.PeerException;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Objects;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
@@ -76,7 +77,7 @@ final class ForwardRun implements ProfileSession.Listener {
     /** Runs an attempt to connect, and prints one line if it takes long. */
     private <T> T connecting(Route route, Supplier<T> attempt) {
         CompletableFuture<Boolean> slow = new CompletableFuture<>();
-        var unused = slow.completeOnTimeout(true, SLOW_CONNECTION.toMillis(), TimeUnit.MILLISECONDS)
+        var _ = slow.completeOnTimeout(true, SLOW_CONNECTION.toMillis(), TimeUnit.MILLISECONDS)
                 .thenRun(
                         () -> session.log().note("connecting to " + route.peer().label() + " …"));
         try {
@@ -150,11 +151,12 @@ final class ForwardRun implements ProfileSession.Listener {
                 new AtomicReference<>(route.local().orElseThrow());
         try {
             session.offer(host -> {
-                TunnelHost.OpenForward open = host.forward(request(route), address.get(), session.log());
+                TunnelHost.OpenForward open =
+                        host.forward(request(route), Objects.requireNonNull(address.get()), session.log());
                 address.set(open.localAddress());
                 return (Registration) open::close;
             });
-            return address.get();
+            return Objects.requireNonNull(address.get());
         } catch (PeerException e) {
             throw new CommandFailed(route.name() + " at " + route.peer().label() + ": " + e.getMessage()
                     + delegate.map(up -> " (" + up.command() + " already runs the [forward.NAME] tables)")

@@ -166,7 +166,7 @@ public final class ControlClient implements TunnelHost, AutoCloseable {
         String protocol = Tunnels.protocol(service);
         ControlStream stream = new ControlStream(send(request, timeout, events).channel(), protocol, events);
         streams.add(stream);
-        var unused = stream.released().thenRun(() -> streams.remove(stream));
+        var _ = stream.released().thenRun(() -> streams.remove(stream));
         return stream;
     }
 
