@@ -143,7 +143,7 @@ class EnduranceTest {
             ground.use(400);
             ground.giveUp(200);
             Map<String, Integer> after = ground.held();
-            assertThat(after).hasSizeGreaterThan(100).containsKey("server.streamHost.swarm.draining");
+            assertThat(after).hasSizeGreaterThan(100).containsKey("server.streamHost.swarm.established.draining");
             after.entrySet().removeAll(before.entrySet());
             assertThat(after).isEmpty();
         }

@@ -56,7 +56,7 @@ class GivenUpDialsTest {
             assertThat(server.connections()).isEmpty();
             Eventually.passes(() -> {
                 Map<String, Integer> after = held(server, client);
-                assertThat(after).containsKey("client.streamHost.swarm.draining");
+                assertThat(after).containsKey("client.streamHost.swarm.established.draining");
                 after.entrySet().removeIf(entry -> entry.getValue() <= before.getOrDefault(entry.getKey(), 0));
                 assertThat(after).isEmpty();
             });
