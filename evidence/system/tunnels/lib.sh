@@ -43,6 +43,9 @@ start_sshd() {
   await_log sshd 'Server listening'
 }
 
+# change_address HOST IP: gives the host's router a new public address, with which it loses its mappings.
+change_address() { ip -4 -n "r-$1" addr flush dev wan && lab_outside "r-$1" "$2"; }
+
 # cut_line HOST and mend_line HOST: make the host's router drop all packets, and forward them again.
 cut_line() { lab_in "r-$1" nft 'add table inet cut; add chain inet cut f { type filter hook forward priority -2; policy drop; }'; }
 mend_line() { lab_in "r-$1" nft delete table inet cut; }

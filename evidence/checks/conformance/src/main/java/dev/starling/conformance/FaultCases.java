@@ -8,6 +8,8 @@ import static java.time.Duration.ofSeconds;
 import dev.starling.peer.Connection;
 import dev.starling.peer.Pending;
 import dev.starling.peer.Stream;
+import dev.starling.resumable.ResumableStream;
+import dev.starling.resumable.ResumableStreams;
 import java.time.Duration;
 import java.util.List;
 
@@ -39,6 +41,10 @@ final class FaultCases {
                         "a client that only reads after an address change",
                         transport.usesUdp() ? "ok" : "CLOSED",
                         FaultCases::addressChangeOfReader),
+                transport.test(
+                        "a resumable stream in use soon notices an outage, and continues after it",
+                        "ok ok",
+                        FaultCases::resumableOutage),
                 transport.test(
                         "a connection to a server that has restarted unnoticed fails", "CLOSED", FaultCases::restart));
     }
@@ -112,6 +118,24 @@ final class FaultCases {
                     case TCP, WEBSOCKET, RELAY -> 27;
                 },
                 () -> stream.readExactly(1));
+    }
+
+    private static String resumableOutage(PeerPair pair) {
+        String protocol = "/resumable-echo/1.0.0";
+        pair.serverHost.call(there -> ResumableStreams.on(pair.server).handle(protocol, TIMEOUT, PeerPair::serveEcho));
+        ResumableStream stream =
+                (ResumableStream) ResumableStreams.on(pair.client).open(pair.connect(), protocol, TIMEOUT);
+        stream.timeout(TIMEOUT);
+        PeerPair.echo(stream);
+        pair.world.sleep(ofSeconds(3));
+        pair.clientHost.disconnect(ofSeconds(12));
+        String noticed = timed(pair.world, 0, 5, () -> {
+            for (int i = 0; i < 100 && stream.state() != ResumableStream.State.WAITING; i++) {
+                stream.write(new byte[1]);
+                pair.world.sleep(Duration.ofMillis(100));
+            }
+        });
+        return noticed + " " + timed(pair.world, 0, 17, () -> PeerPair.echo(stream));
     }
 
     private static String restart(PeerPair pair) {

@@ -61,11 +61,7 @@ final class PeerPair {
     Peer startServer(Identity identity) {
         return serverHost.call(there -> {
             Peer peer = there.peer(identity, serverOptions);
-            peer.handle(ECHO, stream -> {
-                for (byte[] part = stream.read(); part.length > 0; part = stream.read()) {
-                    stream.write(part);
-                }
-            });
+            peer.handle(ECHO, PeerPair::serveEcho);
             if (transport == Transport.RELAY && !peer.awaitReachable(TIMEOUT)) {
                 throw new IllegalStateException("the server has no relay reservation");
             }
@@ -99,6 +95,12 @@ final class PeerPair {
         Stream stream = open(ECHO);
         echo(stream);
         return stream;
+    }
+
+    static void serveEcho(Stream stream) {
+        for (byte[] part = stream.read(); part.length > 0; part = stream.read()) {
+            stream.write(part);
+        }
     }
 
     static void echo(Stream stream) {

@@ -150,7 +150,11 @@ final class SessionLink implements SecuredLink, SessionRunner.Handler {
         LinkHandler current = handler;
         if (needed && reading && current != null) {
             polling = true;
-            current.received(POLL_SIGNAL.duplicate());
+            if (runner.hasReceived()) {
+                current.received(POLL_SIGNAL.duplicate());
+            } else {
+                current.poll(POLL_SIGNAL.duplicate());
+            }
             current.pause();
             polling = false;
         }

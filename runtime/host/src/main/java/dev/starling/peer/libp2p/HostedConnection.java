@@ -208,9 +208,14 @@ final class HostedConnection implements HostConnection, LinkHandler {
 
     @Override
     public void received(ByteBuffer data) {
-        inBatch = true;
         activityMonitor().recordReceive();
-        feed(new ConnectionInput.FromBelow(data));
+        poll(data);
+    }
+
+    @Override
+    public void poll(ByteBuffer signal) {
+        inBatch = true;
+        feed(new ConnectionInput.FromBelow(signal));
     }
 
     @Override

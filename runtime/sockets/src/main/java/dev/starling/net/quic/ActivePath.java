@@ -9,6 +9,7 @@ import org.jspecify.annotations.Nullable;
 final class ActivePath {
     private final QuicChannel channel;
     private int index;
+    private long receivedPackets;
 
     ActivePath(QuicChannel channel) {
         this.channel = channel;
@@ -24,6 +25,14 @@ final class ActivePath {
     boolean leadsTo(InetSocketAddress address) {
         QuicConnectionPathStats now = stats();
         return now != null && isSame(now.peerAddress(), address);
+    }
+
+    /** Returns whether a packet has arrived since the last call. */
+    boolean takeReception() {
+        QuicConnectionPathStats now = stats();
+        long before = receivedPackets;
+        receivedPackets = now == null ? before : now.recv();
+        return receivedPackets != before;
     }
 
     /** Returns null if the connection has closed or has no usable path. */

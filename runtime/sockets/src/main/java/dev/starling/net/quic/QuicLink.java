@@ -264,7 +264,11 @@ final class QuicLink extends ChannelInboundHandlerAdapter implements SecuredLink
             keepAlive.countActivity();
         }
         try {
-            current.received(POLL_SIGNAL.duplicate());
+            if (path.takeReception()) {
+                current.received(POLL_SIGNAL.duplicate());
+            } else {
+                current.poll(POLL_SIGNAL.duplicate());
+            }
             current.pause();
         } catch (RuntimeException | Error e) {
             broken(e);
