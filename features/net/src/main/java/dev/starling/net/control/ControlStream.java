@@ -29,6 +29,7 @@ public final class ControlStream implements Stream {
     static final String END = "end";
     static final String CLOSE = "close";
     static final String FINISHED = "finished";
+    static final String PROBE = "probe";
 
     private final ControlChannel channel;
     private final String protocol;
@@ -122,6 +123,7 @@ public final class ControlStream implements Stream {
             case ControlFrame.Data data -> unread = ByteBuffer.wrap(data.bytes());
             case Message message when message.is(END) -> ended = true;
             case Message message when message.is(FINISHED) -> finished = true;
+            case Message message when message.is(PROBE) -> {}
             case Message message -> events.accept(message);
         }
     }

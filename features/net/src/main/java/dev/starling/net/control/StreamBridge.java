@@ -4,11 +4,19 @@ import dev.starling.net.control.ControlFrame.Message;
 import dev.starling.peer.PeerException;
 import dev.starling.peer.Stream;
 import dev.starling.peer.flow.OutgoingMessage;
+import java.util.ArrayDeque;
+import java.util.Queue;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionException;
+import java.util.concurrent.ExecutionException;
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.TimeoutException;
+import java.util.concurrent.locks.ReentrantLock;
 
 /** Carries a stream for the {@link ControlStream} of another process. */
 public final class StreamBridge {
+    private static final long PROBE_INTERVAL_MS = 2000;
+
     private final ControlChannel channel;
     private final Stream stream;
     /** Completes when the other process will write no more, and fails if its data cannot be delivered. */
@@ -16,6 +24,14 @@ public final class StreamBridge {
 
     private final CompletableFuture<Boolean> clientLeft = new CompletableFuture<>();
     private volatile boolean closedInOrder;
+    private volatile boolean writing;
+
+    /** Guards the channel's receiving side and the following fields. */
+    private final ReentrantLock receiving = new ReentrantLock();
+    /** The last frames of a client that has left. The socket's buffer limits their size. */
+    private final Queue<ControlFrame> lastFrames = new ArrayDeque<>();
+
+    private boolean closeReceived;
 
     private StreamBridge(ControlChannel channel, Stream stream) {
         this.channel = channel;
@@ -32,6 +48,7 @@ public final class StreamBridge {
         OutgoingMessage.of(stream).setUnfinished(true);
         StreamBridge bridge = new StreamBridge(channel, stream);
         Thread.ofVirtual().name("control stream").start(bridge::toPeer);
+        Thread.ofVirtual().name("control stream probe").start(bridge::probeClient);
         try (channel) {
             bridge.toClient(awaitFinished);
         } finally {
@@ -94,7 +111,7 @@ public final class StreamBridge {
     private void toPeer() {
         try {
             while (!closedInOrder) {
-                switch (channel.receive()) {
+                switch (nextFrame()) {
                     case ControlFrame.Data data -> write(data.bytes());
                     case Message message
                     when message.is(ControlStream.END) -> {
@@ -117,6 +134,7 @@ public final class StreamBridge {
     private void write(byte[] data) {
         try {
             if (!sentAll.isDone()) {
+                writing = true;
                 stream.write(data);
             }
         } catch (PeerException e) {
@@ -124,6 +142,60 @@ public final class StreamBridge {
             if (e.code() == PeerException.Code.LIMITED) {
                 stream.reset();
             }
+        } finally {
+            writing = false;
+        }
+    }
+
+    private ControlFrame nextFrame() {
+        receiving.lock();
+        try {
+            return lastFrames.isEmpty() ? receive() : lastFrames.remove();
+        } finally {
+            receiving.unlock();
+        }
+    }
+
+    private ControlFrame receive() {
+        ControlFrame frame = channel.receive();
+        closeReceived |= frame instanceof Message message && message.is(ControlStream.CLOSE);
+        return frame;
+    }
+
+    /** While a write to the peer blocks, the channel is not read, so only sending on it reveals that the client was killed. */
+    private void probeClient() {
+        try {
+            while (!hasLeftWithin(PROBE_INTERVAL_MS)) {
+                if (writing) {
+                    channel.send(Message.of(ControlStream.PROBE));
+                }
+            }
+        } catch (PeerException left) {
+            if (!readLastFrames()) {
+                stream.reset();
+            }
+        }
+    }
+
+    private boolean hasLeftWithin(long timeoutMs) {
+        try {
+            return clientLeft.get(timeoutMs, TimeUnit.MILLISECONDS);
+        } catch (TimeoutException | ExecutionException | InterruptedException e) {
+            return false;
+        }
+    }
+
+    /** Returns whether the client had closed the stream in order before it left. */
+    private boolean readLastFrames() {
+        receiving.lock();
+        try {
+            while (true) {
+                lastFrames.add(receive());
+            }
+        } catch (PeerException ended) {
+            return closeReceived;
+        } finally {
+            receiving.unlock();
         }
     }
 }
