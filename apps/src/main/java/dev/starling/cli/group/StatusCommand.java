@@ -101,7 +101,7 @@ public final class StatusCommand extends CliCommand {
         lines.add("reached      "
                 + switch (status.path("reached").asString()) {
                     case "directly" -> "publicly";
-                    case "by-relay" -> "publicly, through a relay";
+                    case "by-relay" -> "from other networks through a relay";
                     default -> allLoopback(status.path("addrs")) ? "by this machine only" : "by the local network only";
                 });
         status.path("addrs").forEach(address -> lines.add("  " + address.asString()));

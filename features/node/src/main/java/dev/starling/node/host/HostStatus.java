@@ -30,7 +30,7 @@ public record HostStatus(List<Contact> contacts, List<Tunnel> tunnels) {
     }
 
     /**
-     * The best connection to a peer.
+     * The best connection to a peer that responds, or the best of all if none does.
      *
      * @param method how it was established, or an empty string without a connection
      * @param reason why it is not direct, if that is known
@@ -191,17 +191,35 @@ public record HostStatus(List<Contact> contacts, List<Tunnel> tunnels) {
             return routes.computeIfAbsent(id, _ -> {
                 ProtocolHost protocols = ProtocolHost.of(host.peer());
                 Pending<Route> route = protocols.pending();
-                host.tunnels().connectionsOf(id).reversed().stream()
-                        .min(Comparator.comparing(Connection::relayed))
-                        .ifPresentOrElse(
-                                best -> protocols.spawn("status", () -> route.complete(measure(best))),
-                                () -> route.complete(new Route(
-                                        PathType.NONE,
-                                        "",
-                                        links.flatMap(all -> all.problemOf(id)).orElse(""),
-                                        Optional.empty())));
+                List<Pending<Route>> bestFirst = new ArrayList<>();
+                for (Connection connection : host.tunnels().connectionsOf(id).reversed().stream()
+                        .sorted(Comparator.comparing(Connection::relayed))
+                        .toList()) {
+                    Pending<Route> measured = protocols.pending();
+                    protocols.spawn("status", () -> measured.complete(measure(connection)));
+                    bestFirst.add(measured);
+                }
+                if (bestFirst.isEmpty()) {
+                    String problem = links.flatMap(all -> all.problemOf(id)).orElse("");
+                    route.complete(new Route(PathType.NONE, "", problem, Optional.empty()));
+                } else {
+                    protocols.spawn("status", () -> firstResponding(bestFirst).ifPresent(route::complete));
+                }
                 return route;
             });
+        }
+
+        /** After an address change, a failed connection stays open for a while beside the one that has replaced it. */
+        private static Optional<Route> firstResponding(List<Pending<Route>> routes) {
+            Optional<Route> first = Optional.empty();
+            for (Pending<Route> pending : routes) {
+                Optional<Route> route = pending.await(PING_TIMEOUT.multipliedBy(2));
+                if (route.flatMap(Route::roundTrip).isPresent()) {
+                    return route;
+                }
+                first = first.or(() -> route);
+            }
+            return first;
         }
 
         private Route measure(Connection connection) {
