@@ -76,7 +76,9 @@ public final class ChatService {
 
     private void run() {
         while (true) {
-            for (Ticket contact : contacts.get().all().values()) {
+            Contacts current = contacts.get();
+            conversations.keySet().removeIf(peer -> current.nameOf(peer).isEmpty());
+            for (Ticket contact : current.all().values()) {
                 with(contact.peerId()).poll();
             }
             world.sleep(POLL_INTERVAL);
