@@ -129,7 +129,8 @@ final class FaultCases {
         PeerPair.echo(stream);
         pair.world.sleep(ofSeconds(3));
         pair.clientHost.disconnect(ofSeconds(12));
-        String noticed = timed(pair.world, 0, 5, () -> {
+        // On WebRTC, silence begins only when SCTP's congestion window is full.
+        String noticed = timed(pair.world, 0, pair.transport == Transport.WEBRTC ? 10 : 5, () -> {
             for (int i = 0; i < 100 && stream.state() != ResumableStream.State.WAITING; i++) {
                 stream.write(new byte[1]);
                 pair.world.sleep(Duration.ofMillis(100));

@@ -150,11 +150,7 @@ final class SessionLink implements SecuredLink, SessionRunner.Handler {
         LinkHandler current = handler;
         if (needed && reading && current != null) {
             polling = true;
-            if (runner.hasReceived()) {
-                current.received(POLL_SIGNAL.duplicate());
-            } else {
-                current.poll(POLL_SIGNAL.duplicate());
-            }
+            current.received(POLL_SIGNAL.duplicate());
             current.pause();
             polling = false;
         }

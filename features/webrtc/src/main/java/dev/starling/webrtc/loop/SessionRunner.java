@@ -29,7 +29,6 @@ public abstract sealed class SessionRunner permits AcceptedSession, IceSession {
     private long connectDeadlineNs = Env.NEVER;
     private boolean flushScheduled;
     private boolean ended;
-    private boolean received;
 
     SessionRunner(SocketLoop loop, Duration connectTimeout) {
         this.loop = loop;
@@ -97,11 +96,6 @@ public abstract sealed class SessionRunner permits AcceptedSession, IceSession {
         return ended;
     }
 
-    /** Returns whether the burst that {@link Handler#afterBurst} reports included an authentic datagram. */
-    public final boolean hasReceived() {
-        return received;
-    }
-
     /** Schedules {@link Handler#afterBurst} and a transmission. */
     public final void wake() {
         if (!flushScheduled && !ended) {
@@ -125,7 +119,6 @@ public abstract sealed class SessionRunner permits AcceptedSession, IceSession {
                 return;
             }
             Objects.requireNonNull(handler).afterBurst();
-            received = false;
             long deadlineNs = Math.min(connectDeadlineNs, tickPath());
             if (session != null) {
                 session.flush(loop.env());
@@ -141,9 +134,7 @@ public abstract sealed class SessionRunner permits AcceptedSession, IceSession {
     final boolean deliver(byte[] datagram) {
         wake();
         try {
-            boolean authentic = session().receive(datagram, loop.env());
-            received |= authentic;
-            return authentic;
+            return session().receive(datagram, loop.env());
         } catch (RuntimeException e) {
             broken(e);
             return false;
