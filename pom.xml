@@ -29,6 +29,7 @@
     <module>features/transfer</module>
     <module>features/services</module>
     <module>features/ipfs</module>
+    <module>features/torrent</module>
     <module>features/webrtc</module>
     <module>dist/aggregates/protocols</module>
     <module>dist/aggregates/peer</module>
@@ -205,6 +206,11 @@
       <dependency>
         <groupId>dev.starling</groupId>
         <artifactId>starling-ipfs</artifactId>
+        <version>${project.version}</version>
+      </dependency>
+      <dependency>
+        <groupId>dev.starling</groupId>
+        <artifactId>starling-torrent</artifactId>
         <version>${project.version}</version>
       </dependency>
       <dependency>

@@ -9,7 +9,7 @@
   </parent>
   <artifactId>starling-programs</artifactId>
   <name>Starling Programs</name>
-  <description>Torrents, volunteer computing and other applications that run on real or simulated peers.</description>
+  <description>Volunteer computing and other applications that run on real or simulated peers.</description>
   <dependencies>
     <dependency>
       <groupId>dev.starling</groupId>
@@ -22,6 +22,11 @@
     <dependency>
       <groupId>dev.starling</groupId>
       <artifactId>starling-peer</artifactId>
+    </dependency>
+    <!-- This artifact was released with the BitTorrent client, and still provides it. -->
+    <dependency>
+      <groupId>dev.starling</groupId>
+      <artifactId>starling-torrent</artifactId>
     </dependency>
     <!-- Tests run programs in both worlds; the programs themselves see neither. -->
     <dependency>

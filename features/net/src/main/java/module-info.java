@@ -5,6 +5,7 @@ module dev.starling.net {
     requires transitive dev.starling.ipfs;
     requires transitive dev.starling.peer;
     requires transitive dev.starling.sockets;
+    requires transitive dev.starling.torrent;
     requires jdk.zipfs; // magic-wormhole sends folders as zip files with permissions.
 
     exports dev.starling.net.control to

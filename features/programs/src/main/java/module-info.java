@@ -1,6 +1,5 @@
 /**
- * Complete programs that run on the real network or in the simulator: BitTorrent, distributed jobs, Gnutella and
- * Napster.
+ * Complete programs that run on the real network or in the simulator: distributed jobs, Gnutella and Napster.
  */
 @SuppressWarnings("module") // The targets of the qualified exports are compiled later.
 module dev.starling.programs {
@@ -8,11 +7,11 @@ module dev.starling.programs {
     requires transitive dev.starling.compute;
     requires transitive dev.starling.overlays;
     requires transitive dev.starling.peer;
+    requires transitive dev.starling.torrent; // This module was released with the BitTorrent client.
 
     exports dev.starling.programs to
             dev.starling.apps,
             dev.starling.testbed;
-    exports dev.starling.programs.bittorrent;
     exports dev.starling.programs.frames to
             dev.starling.testbed;
     exports dev.starling.programs.gnutella to

@@ -6,11 +6,11 @@ module dev.starling.bittorrent {
 
     exports dev.starling.bittorrent;
     exports dev.starling.bittorrent.dht to
-            dev.starling.programs;
+            dev.starling.torrent;
     exports dev.starling.bittorrent.swarm;
     exports dev.starling.bittorrent.tracker to
-            dev.starling.programs;
+            dev.starling.torrent;
     exports dev.starling.bittorrent.utp to
-            dev.starling.programs;
+            dev.starling.torrent;
     exports dev.starling.bittorrent.wire;
 }

@@ -32,10 +32,10 @@ module dev.starling.host {
             dev.starling.ipfs,
             dev.starling.node,
             dev.starling.net,
-            dev.starling.programs,
             dev.starling.services,
             dev.starling.simulator,
             dev.starling.sockets,
+            dev.starling.torrent,
             dev.starling.transfer,
             dev.starling.webrtc;
     exports dev.starling.peer.host;
@@ -43,9 +43,9 @@ module dev.starling.host {
             dev.starling.apps,
             dev.starling.ipfs,
             dev.starling.net,
-            dev.starling.programs,
             dev.starling.services,
             dev.starling.sockets,
+            dev.starling.torrent,
             dev.starling.transfer;
     exports dev.starling.peer.journal to
             dev.starling.documents,
@@ -53,10 +53,10 @@ module dev.starling.host {
     exports dev.starling.peer.link;
     exports dev.starling.peer.listen to
             dev.starling.apps,
-            dev.starling.programs,
             dev.starling.seed,
             dev.starling.simulator,
             dev.starling.sockets,
+            dev.starling.torrent,
             dev.starling.transfer;
     exports dev.starling.peer.mdns to
             dev.starling.simulator,
@@ -69,6 +69,11 @@ module dev.starling.host {
     exports dev.starling.peer.proxy to
             dev.starling.sockets,
             dev.starling.transfer;
+    exports dev.starling.peer.runner to
+            dev.starling.apps,
+            dev.starling.programs,
+            dev.starling.testbed,
+            dev.starling.torrent;
     exports dev.starling.peer.serving to
             dev.starling.services,
             dev.starling.transfer;

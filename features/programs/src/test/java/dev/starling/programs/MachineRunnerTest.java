@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.starling.core.Env;
 import dev.starling.core.Machine;
+import dev.starling.peer.runner.MachineRunner;
 import dev.starling.sim.SimulatedWorld;
 import java.time.Duration;
 import java.util.ArrayList;

@@ -42,6 +42,7 @@ final class ModulesTest {
             Map.entry("junit", Set.of("simulator", "seed", "inspector", "org.junit.jupiter.api")),
             Map.entry("chat", Set.of("documents", "transfer", "webrtc")),
             Map.entry("ipfs", Set.of("host", "tools.jackson.core")),
+            Map.entry("torrent", Set.of("host", "bittorrent", "transfer")),
             Map.entry("services", Set.of("host", "tools.jackson.core", "jdk.httpserver")),
             Map.entry(
                     "protocols",
@@ -121,7 +122,7 @@ final class ModulesTest {
             return ANNOTATIONS.contains(required) || listed.contains(shortName(required));
         }
         Room room = room(module).orElseThrow();
-        if (required.equals(PREFIX + "ipfs")) {
+        if (required.equals(PREFIX + "ipfs") || required.equals(PREFIX + "torrent")) {
             return room.mayImport().contains(Room.PEER);
         }
         if (required.startsWith(PREFIX)) {

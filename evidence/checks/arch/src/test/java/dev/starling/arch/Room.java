@@ -58,7 +58,7 @@ enum Room {
 
     /** The modules {@code documents}, {@code transfer} and {@code ipfs} span two layers: state machines, and the API that runs them on a peer. */
     private static List<String> packagesOf(String layer) {
-        List<String> featureApis = List.of("documents", "transfer", "ipfs", "webrtc");
+        List<String> featureApis = List.of("documents", "transfer", "ipfs", "webrtc", "programs.bittorrent");
         return switch (layer) {
             case "protocols" ->
                 Stream.of("nat", "srp", "libp2p", "bittorrent", "snapshot", "documents", "transfer", "ipfs", "webrtc")

@@ -8,7 +8,7 @@ import dev.starling.peer.PeerException;
 import dev.starling.peer.Pending;
 import dev.starling.peer.Stream;
 import dev.starling.peer.World;
-import dev.starling.programs.DropLog;
+import dev.starling.peer.runner.DropLog;
 import java.io.EOFException;
 import java.nio.ByteBuffer;
 import java.time.Duration;

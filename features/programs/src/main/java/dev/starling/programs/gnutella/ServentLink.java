@@ -14,7 +14,7 @@ import dev.starling.gnutella.handshake.HandshakeMachine;
 import dev.starling.gnutella.handshake.Standing;
 import dev.starling.peer.link.LinkLoop;
 import dev.starling.peer.link.LoopEnv;
-import dev.starling.programs.ByteLink;
+import dev.starling.peer.runner.ByteLink;
 import dev.starling.programs.transfer.Downloads;
 import java.nio.ByteBuffer;
 import java.nio.charset.StandardCharsets;

@@ -2,7 +2,7 @@ package dev.starling.programs.napster;
 
 import dev.starling.napster.NapsterCodec;
 import dev.starling.napster.NapsterMessage;
-import dev.starling.programs.ByteLink;
+import dev.starling.peer.runner.ByteLink;
 import java.nio.ByteBuffer;
 import java.util.function.Consumer;
 

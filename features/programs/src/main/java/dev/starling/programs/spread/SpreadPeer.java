@@ -19,7 +19,7 @@ import dev.starling.membership.hyparview.HyParViewMachine;
 import dev.starling.peer.Peer;
 import dev.starling.peer.PeerException;
 import dev.starling.peer.World;
-import dev.starling.programs.MachineRunner;
+import dev.starling.peer.runner.MachineRunner;
 import dev.starling.programs.TrafficCounter;
 import dev.starling.programs.frames.PeerNumbers;
 import dev.starling.programs.frames.StreamLinks;

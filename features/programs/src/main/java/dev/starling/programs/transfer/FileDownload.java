@@ -5,7 +5,7 @@ import dev.starling.core.Endpoint;
 import dev.starling.peer.PeerException;
 import dev.starling.peer.Pending;
 import dev.starling.peer.World;
-import dev.starling.programs.ByteLink;
+import dev.starling.peer.runner.ByteLink;
 import dev.starling.programs.transfer.Downloads.Protocol;
 import dev.starling.programs.transfer.Downloads.RemoteFile;
 import dev.starling.transfer.Progress;

@@ -1,6 +1,6 @@
 package dev.starling.programs.transfer;
 
-import dev.starling.programs.ByteLink;
+import dev.starling.peer.runner.ByteLink;
 
 /** Obtains a connection to the source of a file, by dialing it or by requesting a push. */
 public interface SourceConnector {

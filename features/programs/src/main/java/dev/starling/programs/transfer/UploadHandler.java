@@ -8,7 +8,7 @@ import dev.starling.gnutella.transfer.UploadMachine;
 import dev.starling.napster.NapsterUpload;
 import dev.starling.peer.link.LinkLoop;
 import dev.starling.peer.link.LoopEnv;
-import dev.starling.programs.ByteLink;
+import dev.starling.peer.runner.ByteLink;
 import java.nio.ByteBuffer;
 import java.time.Duration;
 import org.jspecify.annotations.Nullable;

@@ -11,7 +11,7 @@ import dev.starling.gnutella.GnutellaMessage.QueryHit;
 import dev.starling.gnutella.GnutellaMessage.Result;
 import dev.starling.gnutella.Guid;
 import dev.starling.gnutella.Library;
-import dev.starling.programs.ByteLink;
+import dev.starling.peer.runner.ByteLink;
 import dev.starling.programs.TrafficCounter;
 import dev.starling.programs.transfer.Downloads;
 import dev.starling.programs.transfer.FileDownload;

@@ -7,7 +7,7 @@ import dev.starling.encoding.Multiaddr;
 import dev.starling.napster.NapsterCodec;
 import dev.starling.napster.NapsterEvent;
 import dev.starling.napster.NapsterMessage;
-import dev.starling.programs.ByteLink;
+import dev.starling.peer.runner.ByteLink;
 import dev.starling.programs.TrafficCounter;
 import dev.starling.programs.transfer.Downloads;
 import dev.starling.programs.transfer.FileDownload;

@@ -5,7 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import dev.starling.core.Endpoint;
 import dev.starling.encoding.Multiaddr;
 import dev.starling.peer.link.LinkDriver;
-import dev.starling.programs.ByteLink;
+import dev.starling.peer.runner.ByteLink;
 import dev.starling.sim.SimulatedWorld;
 import java.time.Duration;
 import java.util.List;

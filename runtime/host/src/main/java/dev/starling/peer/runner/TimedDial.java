@@ -1,4 +1,4 @@
-package dev.starling.programs;
+package dev.starling.peer.runner;
 
 import dev.starling.core.Endpoint;
 import dev.starling.core.IpAddress;

@@ -18,7 +18,7 @@ import dev.starling.peer.link.DatagramJob;
 import dev.starling.peer.link.DatagramRun;
 import dev.starling.peer.link.LinkDriver;
 import dev.starling.peer.listen.DualStackListener;
-import dev.starling.programs.ByteLink;
+import dev.starling.peer.runner.ByteLink;
 import dev.starling.tables.RateTable;
 import java.io.ByteArrayOutputStream;
 import java.nio.ByteBuffer;

@@ -9,7 +9,7 @@ import dev.starling.core.IpAddress;
 import dev.starling.peer.PeerException;
 import dev.starling.peer.World;
 import dev.starling.peer.http.UrlText;
-import dev.starling.programs.MachineRunner;
+import dev.starling.peer.runner.MachineRunner;
 import java.util.List;
 import java.util.Map;
 import java.util.Queue;
@@ -109,7 +109,7 @@ final class WebSeeds implements AutoCloseable {
         switch (output) {
             case WebSeed.Output.Say(WireMessage message) -> swarm.accept(new TorrentInput.Received(number, message));
             case WebSeed.Output.Fetch fetch -> world.spawn("asks a web server", () -> fetch(number, fetch));
-            case WebSeed.Output.GiveUp _ -> replace(number);
+            case WebSeed.Output.GiveUp giveUp -> replace(number);
         }
     }
 

@@ -14,7 +14,7 @@ import dev.starling.core.Endpoint;
 import dev.starling.peer.PeerException;
 import dev.starling.peer.Pending;
 import dev.starling.peer.World;
-import dev.starling.programs.MachineRunner;
+import dev.starling.peer.runner.MachineRunner;
 import dev.starling.transfer.Store;
 import java.nio.ByteBuffer;
 import java.time.Duration;
@@ -179,7 +179,7 @@ public final class Torrent implements AutoCloseable {
         described.complete(known);
         TorrentDisk opened = new TorrentDisk(world, known, opens.apply(known), arrays, new Disk());
         disk = opened;
-        BitSet there = opened.checkAll(_ -> tracker.onExamined());
+        BitSet there = opened.checkAll(piece -> tracker.onExamined());
         there.stream().forEach(piece -> tracker.onVerified(piece, known.bytesOf(piece)));
         keptBytes = there.stream().mapToLong(known::bytesOf).sum();
         completeAtStart = there.cardinality() == known.pieces();

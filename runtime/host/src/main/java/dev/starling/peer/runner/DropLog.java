@@ -1,6 +1,6 @@
-package dev.starling.programs;
+package dev.starling.peer.runner;
 
-/** Reports the losses of a bounded queue to the system logger {@code dev.starling.programs}. */
+/** Reports the losses of a bounded queue to the system logger {@code dev.starling.programs}, which is the name that was released. */
 public final class DropLog {
     private DropLog() {}
 

@@ -18,7 +18,7 @@ import dev.starling.peer.link.Link;
 import dev.starling.peer.link.LinkDriver;
 import dev.starling.peer.link.LinkHandler;
 import dev.starling.peer.listen.DualStackListener;
-import dev.starling.programs.TimedDial;
+import dev.starling.peer.runner.TimedDial;
 import dev.starling.transfer.Store;
 import java.nio.ByteBuffer;
 import java.util.ArrayList;
@@ -109,16 +109,16 @@ public final class TorrentClient implements AutoCloseable {
      * @param opens creates the files or opens the existing ones; it runs on a handler's thread
      */
     public Torrent add(Metainfo torrent, Function<Metainfo, Store.Part> opens) {
-        Torrent made = add(torrent.infoHash(), opens, _ -> new BitSet(), torrent.trackers());
+        Torrent made = add(torrent.infoHash(), opens, known -> new BitSet(), torrent.trackers());
         // The announce reports the bytes left, which are known only after the check.
-        made.whenInitialCheckDone().onValue(_ -> trackers.begin(made));
+        made.whenInitialCheckDone().onValue(valid -> trackers.begin(made));
         made.describe(torrent);
         return made;
     }
 
     /** Starts to download a magnet link, whose metadata is fetched from peers. It does not block. */
     public Torrent add(Magnet magnet, Function<Metainfo, Store.Part> opens) {
-        return add(magnet, List.of(), _ -> new BitSet(), opens);
+        return add(magnet, List.of(), known -> new BitSet(), opens);
     }
 
     /**

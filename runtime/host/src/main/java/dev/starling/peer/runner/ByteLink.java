@@ -1,4 +1,4 @@
-package dev.starling.programs;
+package dev.starling.peer.runner;
 
 import dev.starling.core.Env;
 import dev.starling.peer.link.Link;

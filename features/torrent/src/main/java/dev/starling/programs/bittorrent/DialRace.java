@@ -6,7 +6,7 @@ import dev.starling.peer.link.Link;
 import dev.starling.peer.link.LinkAcceptor;
 import dev.starling.peer.link.LinkDriver;
 import dev.starling.peer.link.LinkHandler;
-import dev.starling.programs.TimedDial;
+import dev.starling.peer.runner.TimedDial;
 import java.time.Duration;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.atomic.AtomicInteger;

@@ -30,7 +30,7 @@ final class BlockBufferPool {
         int block = length - HEAD_BYTES;
         boolean usual =
                 block >= WireCodec.BLOCK_BYTES && block <= WireCodec.LONG_BLOCK_BYTES && Integer.bitCount(block) == 1;
-        return usual ? byLength.computeIfAbsent(length, _ -> new ArrayDeque<>()) : null;
+        return usual ? byLength.computeIfAbsent(length, key -> new ArrayDeque<>()) : null;
     }
 
     /** Returns an array of this length with arbitrary content. */
