@@ -17,6 +17,7 @@ module dev.starling.net {
             dev.starling.apps;
     exports dev.starling.net.tunnel;
     exports dev.starling.net.web;
-    exports dev.starling.net.torrent to
+    exports dev.starling.net.torrent;
+    exports dev.starling.net.torrent.store to
             dev.starling.apps;
 }

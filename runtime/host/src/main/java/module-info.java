@@ -71,6 +71,7 @@ module dev.starling.host {
             dev.starling.transfer;
     exports dev.starling.peer.runner to
             dev.starling.apps,
+            dev.starling.net,
             dev.starling.programs,
             dev.starling.testbed,
             dev.starling.torrent;

@@ -54,9 +54,6 @@ public interface FileAccess {
      */
     Store.Part openExisting(Path path, Listing listing, int pieces);
 
-    /** Returns the path of each entry of a listing below {@code path}, whether it exists or not. */
-    List<Path> locate(Path path, Listing listing);
-
     /** Returns the destination in a folder for a name that an untrusted peer chose. */
     DownloadTarget downloadTarget(Path folder, String offered);
 
@@ -79,8 +76,5 @@ public interface FileAccess {
         DownloadTarget withUnusedName();
 
         Store store();
-
-        /** Returns the store for a listing with symbolic links, given as the target of each link by its path. */
-        Store store(Map<String, String> links);
     }
 }

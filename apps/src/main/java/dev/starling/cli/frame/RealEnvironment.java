@@ -199,11 +199,6 @@ public final class RealEnvironment implements CommandEnvironment {
             }
 
             @Override
-            public List<Path> locate(Path path, Listing listing) {
-                return SeededFiles.locate(path, listing);
-            }
-
-            @Override
             public DownloadTarget downloadTarget(Path folder, String offered) {
                 return new RealDownloadTarget(DownloadFolder.of(folder, offered));
             }
@@ -239,11 +234,6 @@ public final class RealEnvironment implements CommandEnvironment {
         @Override
         public FileAccess.DownloadTarget withUnusedName() {
             return new RealDownloadTarget(store.withUnusedName());
-        }
-
-        @Override
-        public Store store(Map<String, String> links) {
-            return store.withLinks(links);
         }
     }
 

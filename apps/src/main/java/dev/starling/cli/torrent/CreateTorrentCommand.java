@@ -11,7 +11,7 @@ import dev.starling.cli.frame.Progress;
 import dev.starling.cli.frame.Shell;
 import dev.starling.net.FileProblems;
 import dev.starling.net.disk.StagedFile;
-import dev.starling.net.torrent.FileMessages;
+import dev.starling.net.torrent.store.FileMessages;
 import dev.starling.peer.PeerException;
 import dev.starling.peer.http.UrlText;
 import dev.starling.programs.bittorrent.TorrentMaker;

@@ -7,28 +7,38 @@ import dev.starling.cli.frame.Console;
 import dev.starling.cli.frame.ExitCode;
 import dev.starling.cli.frame.FileAccess;
 import dev.starling.cli.frame.JsonLine;
+import dev.starling.cli.frame.PastedCommand;
 import dev.starling.cli.frame.Shell;
 import dev.starling.cli.frame.StopSignal;
 import dev.starling.cli.frame.TerminalText;
 import dev.starling.cli.transfer.Destination;
 import dev.starling.cli.transfer.TransferProgressLine;
+import dev.starling.core.Endpoint;
 import dev.starling.display.SizeText;
-import dev.starling.net.torrent.FileMessages;
-import dev.starling.net.torrent.FileSelection;
-import dev.starling.net.torrent.PartialDownloadStore;
-import dev.starling.net.torrent.SelectedFiles;
-import dev.starling.net.torrent.TorrentListing;
+import dev.starling.net.torrent.TorrentDownload;
+import dev.starling.net.torrent.TorrentOptions;
+import dev.starling.net.torrent.store.FileMessages;
+import dev.starling.net.torrent.store.FileSelection;
+import dev.starling.net.torrent.store.PartialDownloadStore;
+import dev.starling.net.torrent.store.SelectedFiles;
+import dev.starling.net.torrent.store.TorrentLinks;
+import dev.starling.net.torrent.store.TorrentListing;
 import dev.starling.peer.PeerException;
 import dev.starling.programs.bittorrent.Torrent;
 import dev.starling.programs.bittorrent.TorrentClient;
+import dev.starling.programs.bittorrent.TorrentSource;
 import dev.starling.transfer.Listing;
 import dev.starling.transfer.Store;
+import java.io.File;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.time.Duration;
+import java.util.List;
 import java.util.Objects;
 import java.util.OptionalLong;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.concurrent.atomic.AtomicReference;
+import java.util.function.Consumer;
 import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Command;
@@ -70,7 +80,7 @@ public final class GetTorrentCommand extends CliCommand {
     private boolean seeds;
 
     @Mixin
-    private final TorrentOptions options = new TorrentOptions();
+    private final NetworkOptions options = new NetworkOptions();
 
     public GetTorrentCommand(Shell shell) {
         super(shell);
@@ -88,165 +98,97 @@ public final class GetTorrentCommand extends CliCommand {
             throw usage("missing argument TORRENT: specify a torrent file, a URL or a magnet link");
         }
         Destination destination = Destination.of(shell(), output, this::usage);
-        TorrentArgument wanted = TorrentArgument.of(torrent, this);
-        FileSelection selection = wanted instanceof TorrentArgument.Link link ? link.selection() : FileSelection.ALL;
-        try (TorrentSession session = TorrentSession.open(shell(), console, options, this)) {
-            TorrentClient client = session.client();
-            AtomicReference<@Nullable Path> there = new AtomicReference<>();
-            AtomicReference<Store.@Nullable Part> opened = new AtomicReference<>();
-            AtomicLong skippedBytes = new AtomicLong();
-            Torrent fetched = join(session, wanted, known -> {
-                Store.Part part = place(known, selection, destination, there);
-                opened.set(part);
-                skippedBytes.set(selection.unwantedPieces(known).stream()
-                        .mapToLong(known::bytesOf)
-                        .sum());
-                return part;
-            });
-            fetched.addPeers(options.peers(this), true);
+        try (TorrentSession session = TorrentSession.open(shell(), console);
+                TorrentDownload download = start(session, argument(torrent), destination, console)) {
             try (TransferProgressLine _ = TransferProgressLine.begin(
-                            shell(), console.json(), () -> TorrentFormatter.progress(fetched, skippedBytes.get()));
-                    DownloadDiagnostics diagnostics = DownloadDiagnostics.begin(shell(), console, client, fetched)) {
-                if (wanted instanceof TorrentArgument.Link link) {
-                    session.resolvePeers(shell(), link.peers(), fetched, diagnostics::note);
-                }
-                Metainfo known = session.await("the torrent", fetched.whenMetadataKnown());
-                long bytes = describe(known, selection, console);
-                int kept = session.await("what is there", fetched.whenInitialCheckDone());
-                Path taken = there.get();
-                if (taken != null && kept < known.pieces()) {
-                    throw new CommandFailed(taken + " exists, and "
-                            + FileMessages.mismatch(known, fetched.verifiedPieces()) + FileMessages.ELSEWHERE);
-                }
-                if (kept > 0 && kept < known.pieces()) {
-                    console.note("resuming: " + 100L * kept / known.pieces() + " % is already downloaded");
-                }
-                String where = session.await("the torrent", fetched.whenComplete());
-                Objects.requireNonNull(opened.get()).reportChanges(console::note);
-                received(client, fetched, bytes, kept, where, console);
+                    shell(), console.json(), () -> TorrentFormatter.progress(download.progress()))) {
+                received(download, session.await("the torrent", download.whenComplete()), console);
             } catch (StopSignal.Stopped stopped) {
-                if (fetched.progress().have() > 0) {
+                if (download.progress().verifiedBytes() > 0) {
                     console.note("the downloaded part is kept: run the same command to resume");
                 }
                 throw stopped;
             }
             if (seeds) {
                 console.note("seeding; press Ctrl-C to stop");
-                session.await("others", fetched.whenFailed());
+                session.await("others", download.torrent().whenFailed());
             }
             return ExitCode.DONE;
         } catch (PeerException e) {
-            throw new CommandFailed(String.valueOf(e.getMessage()));
+            throw TorrentSession.failure(e);
         }
     }
 
-    private Torrent join(TorrentSession session, TorrentArgument wanted, Function<Metainfo, Store.Part> opens) {
-        TorrentClient client = session.client();
-        return switch (wanted) {
-            case TorrentArgument.Whole(Metainfo whole) -> client.add(whole, opens);
-            case TorrentArgument.Remote remote ->
-                client.add(
-                        session.download(shell(), remote.url(), options.config().privateAddresses()), opens);
-            case TorrentArgument.Link link ->
-                client.add(link.magnet(), link.webSeeds(), link.selection()::unwantedPieces, opens);
+    /** Returns the argument, also if a whole command was pasted. */
+    private String argument(String given) {
+        return new File(given).exists()
+                ? given
+                : PastedCommand.parse(given, "torrent get", this)
+                        .map(PastedCommand::argument)
+                        .orElse(given);
+    }
+
+    private TorrentDownload start(TorrentSession session, String source, Destination destination, Console console) {
+        List<Endpoint> peers = options.peers(this);
+        Path path = destination.path();
+        Path folder = destination.folder() ? path : path.resolveSibling("");
+        Consumer<TorrentOptions> configure = download -> {
+            options.applyTo(download)
+                    .onMetadata(known -> console.result(
+                            () -> TorrentFormatter.json("torrent", known), () -> TorrentFormatter.text(known)))
+                    .onNotice(notice -> note(console, notice))
+                    .onStall((stalled, idle) -> reportStall(stalled, idle.toSeconds(), console));
+            peers.forEach(download::peer);
+            if (!destination.folder()) {
+                download.saveAs(String.valueOf(path.getFileName()));
+            }
         };
-    }
-
-    /** Prints what the torrent is, and returns how many of its bytes are to be saved. */
-    private static long describe(Metainfo known, FileSelection selection, Console console) {
-        console.result(() -> TorrentFormatter.json("torrent", known), () -> TorrentFormatter.text(known));
-        TorrentListing files = TorrentListing.of(known);
-        files.repairs().forEach(console::note);
-        Listing selected = selection.filter(known, files.listing());
-        if (selected.entries().size() == files.listing().entries().size()) {
-            return known.bytes();
+        // A file's name may look like an info hash.
+        boolean isLink = TorrentLinks.isMagnet(source)
+                || TorrentLinks.isUrl(source)
+                || (TorrentLinks.magnet(source).isPresent() && !new File(source).exists());
+        if (!isLink) {
+            Path file = shell().path(source);
+            return session.await("the file", () -> TorrentDownload.start(session.world(), file, folder, configure));
         }
-        console.note("so= in the link selects " + selected.files() + " of "
-                + files.listing().files() + " files, " + SizeText.of((double) selected.bytes()));
-        return selected.bytes();
+        try {
+            return session.await("the link", () -> TorrentDownload.start(session.world(), source, folder, configure));
+        } catch (IllegalArgumentException e) {
+            throw usage(String.valueOf(e.getMessage()));
+        }
     }
 
-    private static void received(
-            TorrentClient client, Torrent fetched, long bytes, int kept, String where, Console console) {
+    private void reportStall(TorrentDownload download, long seconds, Console console) {
+        List<TorrentSource> sources = download.sources();
+        String problem =
+                download.progress().peers() == 0 ? "no peers found so far" : "no data has arrived for " + seconds + " s";
+        note(console, problem + "; still searching, press Ctrl-C to stop");
+        sources.forEach(source -> note(console, source.describe()));
+        if (console.json()) {
+            console.result(
+                    () -> TorrentFormatter.withSources(JsonLine.event("stalled").with("seconds", seconds), sources),
+                    () -> "");
+        }
+    }
+
+    private void note(Console console, String sentence) {
+        TransferProgressLine.note(shell(), console, sentence);
+    }
+
+    private static void received(TorrentDownload download, Path saved, Console console) {
+        Torrent fetched = download.torrent();
         Torrent.Progress end = fetched.progress();
+        int kept = fetched.whenInitialCheckDone().await(Duration.ZERO).orElseThrow();
         console.result(
-                () -> DownloadDiagnostics.withSources(
+                () -> TorrentFormatter.withSources(
                         JsonLine.event("received")
-                                .with("path", where)
-                                .with("bytes", bytes)
+                                .with("path", saved.toString())
+                                .with("bytes", download.size())
                                 .with("kept", kept)
                                 .with("keptBytes", fetched.resumedBytes())
                                 .with("sent", end.state().sent())
                                 .with("wasted", end.state().wasted()),
-                        client.sources(fetched)),
-                () -> "saved: " + TerminalText.inline(where));
-        if (end.wrong() > 0) {
-            console.note(end.wrong() + (end.wrong() == 1 ? " piece" : " pieces")
-                    + " failed verification and had to be downloaded again");
-        }
-    }
-
-    /**
-     * Opens the store for the download.
-     *
-     * @param there set if the target exists and is only read
-     */
-    private Store.Part place(
-            Metainfo known, FileSelection selection, Destination destination, AtomicReference<@Nullable Path> there) {
-        FileAccess fileAccess = shell().worlds().files();
-        FileAccess.DownloadTarget to = destination.place(fileAccess, TorrentListing.name(known));
-        TorrentListing files = TorrentListing.of(known);
-        Listing listing = selection.filter(known, files.listing());
-        boolean partial = listing.entries().size() < files.listing().entries().size();
-        if (listing.entries().isEmpty()) {
-            throw new PeerException(
-                    PeerException.Code.NOT_FOUND,
-                    "the file selection (so=) in the magnet link selects"
-                            + " no file; the torrent's files have the numbers 0 to "
-                            + (known.files().size() - 1));
-        }
-        if (to.exists()) {
-            if (partial) {
-                throw new PeerException(PeerException.Code.STORAGE, to.target() + " exists" + FileMessages.ELSEWHERE);
-            }
-            return existing(fileAccess, known, to.target(), files, there);
-        }
-        OptionalLong free = to.store().free();
-        if (free.isPresent() && free.getAsLong() < listing.bytes() && !to.hasPartialDownload()) {
-            throw new PeerException(
-                    PeerException.Code.STORAGE,
-                    to.target() + " needs " + SizeText.of((double) listing.bytes()) + ", but only "
-                            + SizeText.of((double) free.getAsLong())
-                            + " are free there; free some space, or choose another path with --output");
-        }
-        Store.Part part = to.store(files.links()).part(listing, known.pieceBytes());
-        return partial ? new SelectedFiles(known, files.listing(), selection, part) : part;
-    }
-
-    private static Store.Part existing(
-            FileAccess fileAccess,
-            Metainfo known,
-            Path target,
-            TorrentListing files,
-            AtomicReference<@Nullable Path> there) {
-        Listing listing = files.withoutLinks();
-        if (Files.isDirectory(target) != listing.folder()) {
-            throw new PeerException(
-                    PeerException.Code.STORAGE,
-                    target + " exists, and the torrent is a " + (listing.folder() ? "folder" : "file")
-                            + FileMessages.ELSEWHERE);
-        }
-        PartialDownloadStore begun =
-                new PartialDownloadStore(known, target, files, fileAccess.locate(target, files.listing()));
-        if (begun.isUnfinished()) {
-            begun.examine();
-            return begun;
-        }
-        there.set(target);
-        try {
-            return fileAccess.openExisting(target, listing, known.pieces());
-        } catch (PeerException other) {
-            throw new PeerException(other.code(), other.getMessage() + FileMessages.ELSEWHERE, other);
-        }
+                        download.sources()),
+                () -> "saved: " + TerminalText.inline(saved.toString()));
     }
 }

@@ -10,10 +10,14 @@ import dev.starling.cli.frame.JsonLine;
 import dev.starling.cli.frame.Shell;
 import dev.starling.cli.frame.TerminalText;
 import dev.starling.display.SizeText;
-import dev.starling.net.torrent.FileMessages;
-import dev.starling.net.torrent.TorrentListing;
+import dev.starling.net.torrent.TorrentOptions;
+import dev.starling.net.torrent.store.FileMessages;
+import dev.starling.net.torrent.store.TorrentFiles;
+import dev.starling.net.torrent.store.TorrentLinks;
+import dev.starling.net.torrent.store.TorrentListing;
 import dev.starling.peer.PeerException;
 import dev.starling.programs.bittorrent.Torrent;
+import dev.starling.programs.bittorrent.TorrentClient;
 import dev.starling.transfer.Listing;
 import dev.starling.transfer.Store;
 import java.nio.file.Files;
@@ -58,7 +62,7 @@ public final class SeedTorrentCommand extends CliCommand {
     private @Nullable Path files;
 
     @Mixin
-    private final TorrentOptions options = new TorrentOptions();
+    private final NetworkOptions options = new NetworkOptions();
 
     public SeedTorrentCommand(Shell shell) {
         super(shell);
@@ -75,19 +79,20 @@ public final class SeedTorrentCommand extends CliCommand {
         if (file == null) {
             throw usage("missing argument TORRENT: specify a torrent file");
         }
-        if (TorrentArgument.isLink(file.toString())) {
+        if (TorrentLinks.isMagnet(file.toString())) {
             throw usage(
                     "a magnet link does not describe the files; specify the torrent file, or run: starling torrent get LINK"
                             + " --seed");
         }
-        Metainfo torrent = TorrentArgument.read(file);
+        Metainfo torrent = read(file);
         Listing listing = TorrentListing.of(torrent).withoutLinks();
         Path given = files == null ? byName(Path.of(""), torrent) : within(files, torrent, listing);
         if (Files.notExists(given)) {
             throw new CommandFailed("cannot find the torrent's data: \"" + given + "\" does not exist" + FILES_HINT);
         }
-        try (TorrentSession session = TorrentSession.open(shell(), console, options, this)) {
-            Torrent seeded = session.client()
+        try (TorrentSession session = TorrentSession.open(shell(), console);
+ TorrentClient client = options.applyTo(new TorrentOptions()).openClient(session.world())) {
+            Torrent seeded = client
                     .add(torrent, known -> shell().worlds().files().openExisting(given, listing, known.pieces()));
             verify(session, seeded, torrent, given);
             seeded.addPeers(options.peers(this), true);
@@ -98,11 +103,11 @@ public final class SeedTorrentCommand extends CliCommand {
                             .with("name", torrent.name())
                             .with("bytes", torrent.bytes())
                             .with("infoHash", torrent.infoHash().hex())
-                            .with("port", session.client().listenAddress().port())
+                            .with("port", client.listenAddress().port())
                             .with("magnet", torrent.magnet().toString()),
                     () -> "seeding " + TorrentFormatter.text(torrent) + ", at port "
-                            + session.client().listenAddress().port() + "\n" + torrent.magnet());
-            session.client()
+                            + client.listenAddress().port() + "\n" + torrent.magnet());
+            client
                     .trackerProblems()
                     .forEach((tracker, why) ->
                             console.note("tracker " + TerminalText.inline(tracker) + ": " + TerminalText.inline(why)));
@@ -117,6 +122,14 @@ public final class SeedTorrentCommand extends CliCommand {
             return ExitCode.DONE;
         } catch (PeerException e) {
             throw new CommandFailed(String.valueOf(e.getMessage()));
+        }
+    }
+
+    private static Metainfo read(Path file) {
+        try {
+            return TorrentFiles.read(file);
+        } catch (PeerException e) {
+            throw TorrentSession.failure(e);
         }
     }
 

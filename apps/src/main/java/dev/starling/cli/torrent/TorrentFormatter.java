@@ -4,10 +4,13 @@ import dev.starling.bittorrent.Metainfo;
 import dev.starling.cli.frame.JsonLine;
 import dev.starling.cli.frame.TerminalText;
 import dev.starling.display.SizeText;
-import dev.starling.net.torrent.TorrentListing;
+import dev.starling.net.torrent.TorrentDownload;
+import dev.starling.net.torrent.store.TorrentListing;
 import dev.starling.programs.bittorrent.Torrent;
+import dev.starling.programs.bittorrent.TorrentSource;
 import dev.starling.transfer.Listing;
 import dev.starling.transfer.Progress;
+import java.util.List;
 
 /** Formats a torrent's description and progress. */
 final class TorrentFormatter {
@@ -31,13 +34,22 @@ final class TorrentFormatter {
                 .with("infoHash", torrent.infoHash().hex());
     }
 
-    static Progress progress(Torrent torrent, long skippedBytes) {
-        Torrent.Progress now = torrent.progress();
-        long total = torrent.metainfo().map(Metainfo::bytes).orElse(0L) - skippedBytes;
-        int peers = now.state().peers();
+    /** Adds the field {@code sources} to an event. */
+    static JsonLine withSources(JsonLine event, List<TorrentSource> sources) {
+        return event.with(
+                "sources",
+                sources,
+                (line, source) -> line.with("kind", source.kind())
+                        .with("url", source.url())
+                        .with("status", source.status())
+                        .with("failed", source.failed()));
+    }
+
+    static Progress progress(TorrentDownload.Progress now) {
+        int peers = now.peers();
         String peersText = peers == 0
                 ? "looking for peers"
-                : peers + (peers == 1 ? " peer" : " peers") + ", " + now.state().seeds() + " seeding";
-        return new Progress(total, now.haveBytes(), 0, peersText, 1, 0);
+                : peers + (peers == 1 ? " peer" : " peers") + ", " + now.seeders() + " seeding";
+        return new Progress(now.totalBytes(), now.verifiedBytes(), 0, peersText, 1, 0);
     }
 }

@@ -54,7 +54,7 @@ public final class TransferProgressLine implements AutoCloseable {
     }
 
     /** Prints a note in place of the line. */
-    static void note(Shell shell, Console console, String sentence) {
+    public static void note(Shell shell, Console console, String sentence) {
         erase(shell);
         console.note(sentence);
     }

@@ -158,7 +158,7 @@ final class Rules {
         return type.getPackageName().equals(root + ".net.tunnel")
                 || type.getPackageName().equals(root + ".net.ipfs")
                 || type.getPackageName().equals(root + ".net.disk")
-                || type.getPackageName().equals(root + ".net.torrent")
+                || type.getPackageName().startsWith(root + ".net.torrent")
                 || type.getName().equals(root + ".net.files.IpfsFiles")
                 || Set.of(root + ".net.FileProblems", root + ".net.OutputFile").contains(type.getName());
     }

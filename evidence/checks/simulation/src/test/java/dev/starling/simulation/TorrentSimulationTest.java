@@ -16,7 +16,9 @@ import dev.starling.junit.SimulationTest;
 import dev.starling.net.files.DownloadFolder;
 import dev.starling.net.files.FolderContents;
 import dev.starling.net.files.SeededFiles;
-import dev.starling.net.torrent.TorrentListing;
+import dev.starling.net.torrent.TorrentDownload;
+import dev.starling.net.torrent.TorrentOptions;
+import dev.starling.net.torrent.store.TorrentListing;
 import dev.starling.peer.PeerException;
 import dev.starling.programs.bittorrent.Torrent;
 import dev.starling.programs.bittorrent.TorrentClient;
@@ -26,15 +28,21 @@ import dev.starling.sim.NatKind;
 import dev.starling.transfer.Listing;
 import dev.starling.transfer.Store;
 import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
+import java.util.function.Consumer;
+import org.junit.jupiter.api.io.TempDir;
 
 class TorrentSimulationTest {
-    private static final Multiaddr LISTEN = Multiaddr.parse("/ip4/0.0.0.0/tcp/6881");
-
     private final SampleFolder folder = new SampleFolder(3, 70_000);
     private Endpoint tracker;
     private Metainfo metainfo;
+    private Path torrentFile;
+
+    @TempDir
+    private Path downloaded;
 
     @SimulationTest(seeds = 2)
     void a_torrent_file_and_a_magnet_link_complete_after_the_faults(Simulation simulation) throws IOException {
@@ -72,6 +80,7 @@ class TorrentSimulationTest {
         try (FolderContents contents = FolderContents.of(SampleFolder.on(seeder))) {
             metainfo = TorrentMaker.make(contents, 32 << 10, List.of(List.of("udp://" + tracker)), false, read -> {});
         }
+        torrentFile = Files.write(downloaded.resolve("sample.torrent"), metainfo.encode());
         simulation.world().run(ofSeconds(1));
         List<Node> downloaders = List.of(
                 simulation.node("file", node -> share(simulation, node, false)),
@@ -86,21 +95,21 @@ class TorrentSimulationTest {
 
     /** Downloads and then seeds, and starts again after a failure of the disk. */
     private void share(Simulation simulation, Node node, boolean magnet) {
+        Path target = SampleFolder.on(node);
+        Consumer<TorrentOptions> settings = options -> options.dht(false)
+                .saveAs(target.getFileName().toString())
+                .onNotice(node::log)
+                .onStall((download, idle) -> node.log("stalled at " + download.progress() + ": " + download.sources()));
         while (true) {
-            try (TorrentClient client = TorrentClient.open(simulation.world(), LISTEN, TorrentConfig.DEFAULT)) {
-                boolean downloads = !SampleFolder.isOn(node);
-                Torrent torrent = magnet
-                        ? client.add(metainfo.magnet(), known -> open(node, known))
-                        : client.add(metainfo, known -> open(node, known));
-                while (torrent.whenComplete().await(ofMinutes(1)).isEmpty()) {
-                    node.log("has " + torrent.verifiedPieces() + " from "
-                            + client.sources(torrent).stream()
-                                    .map(source -> source.status())
-                                    .toList());
-                }
+            boolean downloads = !SampleFolder.isOn(node);
+            try (TorrentDownload download = magnet
+                    ? TorrentDownload.start(simulation.world(), metainfo.magnet().toString(), target.getParent(), settings)
+                    : TorrentDownload.start(simulation.world(), torrentFile, target.getParent(), settings)) {
+                assertThat(download.await()).isEqualTo(target);
                 if (downloads) {
                     folder.acknowledge(node);
                 }
+                Torrent torrent = download.torrent();
                 assertThat(torrent.progress().banned()).as("the banned peers").isEmpty();
                 simulation.sometimes(
                         "a download resumes", torrent.resumedBytes() > 0 && torrent.resumedBytes() < metainfo.bytes());
@@ -111,12 +120,5 @@ class TorrentSimulationTest {
             }
             simulation.world().sleep(ofSeconds(3));
         }
-    }
-
-    private static Store.Part open(Node node, Metainfo torrent) {
-        Listing listing = TorrentListing.of(torrent).listing();
-        return SampleFolder.isOn(node)
-                ? SeededFiles.of(SampleFolder.on(node), listing, torrent.pieces())
-                : DownloadFolder.at(SampleFolder.on(node)).part(listing, torrent.pieceBytes());
     }
 }

@@ -77,6 +77,7 @@ public final class Torrent implements AutoCloseable {
     private final Pending<String> complete;
     private final Pending<String> over;
     private final Pending<Boolean> announced;
+    private final Pending<Boolean> filesClosed;
     /** Whether the torrent was complete at the start, in which case trackers must not count a download. */
     private volatile boolean completeAtStart;
 
@@ -132,6 +133,7 @@ public final class Torrent implements AutoCloseable {
         complete = world.pending();
         over = world.pending();
         announced = world.pending();
+        filesClosed = world.pending();
         run = new MachineRunner<>(
                 world,
                 new TorrentMachine(config, infoHash, peerId, unwanted),
@@ -164,6 +166,10 @@ public final class Torrent implements AutoCloseable {
                 open(known);
             } catch (PeerException e) {
                 fail(e);
+            } finally {
+                if (disk == null) {
+                    filesClosed.complete(true);
+                }
             }
         });
     }
@@ -179,6 +185,10 @@ public final class Torrent implements AutoCloseable {
         described.complete(known);
         TorrentDisk opened = new TorrentDisk(world, known, opens.apply(known), arrays, new Disk());
         disk = opened;
+        if (closed) {
+            opened.close(() -> filesClosed.complete(true));
+            return;
+        }
         BitSet there = opened.checkAll(piece -> tracker.onExamined());
         there.stream().forEach(piece -> tracker.onVerified(piece, known.bytesOf(piece)));
         keptBytes = there.stream().mapToLong(known::bytesOf).sum();
@@ -518,8 +528,14 @@ public final class Torrent implements AutoCloseable {
         links.values().forEach(PeerLink::abort);
         TorrentDisk files = disk;
         if (files != null) {
-            files.close();
+            files.close(() -> filesClosed.complete(true));
+        } else if (opening.compareAndSet(false, true)) {
+            filesClosed.complete(true);
         }
+    }
+
+    Pending<Boolean> whenFilesClosed() {
+        return filesClosed;
     }
 
     /** @deprecated Use {@link #resumedBytes}. */

@@ -10,6 +10,7 @@ import dev.starling.core.IpAddress;
 import dev.starling.encoding.Multiaddr;
 import dev.starling.identity.Hashes;
 import dev.starling.peer.PeerException;
+import dev.starling.peer.Pending;
 import dev.starling.peer.World;
 import dev.starling.peer.flow.ByteBudget;
 import dev.starling.peer.flow.HeapBudgets;
@@ -18,9 +19,11 @@ import dev.starling.peer.link.Link;
 import dev.starling.peer.link.LinkDriver;
 import dev.starling.peer.link.LinkHandler;
 import dev.starling.peer.listen.DualStackListener;
+import dev.starling.peer.runner.HostLookup;
 import dev.starling.peer.runner.TimedDial;
 import dev.starling.transfer.Store;
 import java.nio.ByteBuffer;
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.BitSet;
 import java.util.Collection;
@@ -37,6 +40,8 @@ public final class TorrentClient implements AutoCloseable {
     private static final String PROGRAM = "-SG0100-";
 
     private static final int PEER_ID_BYTES = 20;
+    private static final Duration DNS_RETRY_DELAY = Duration.ofSeconds(30);
+    private static final Duration FILES_CLOSE_TIMEOUT = Duration.ofSeconds(5);
 
     private final World world;
     private final TorrentConfig config;
@@ -49,9 +54,11 @@ public final class TorrentClient implements AutoCloseable {
     private final TrackerClient trackers;
     private final Map<Bytes, Torrent> torrents = new ConcurrentHashMap<>();
     private final DatagramPort port;
+    private final Pending<Boolean> closed;
 
     private TorrentClient(World world, Multiaddr listen, TorrentConfig config) {
         this.world = world;
+        closed = world.pending();
         // A secret that is unpredictable on the real network and reproducible in a simulation.
         byte[] secret = Hashes.sha256(world.newIdentity().peerId().bytes().toArray());
         random = new SplittableRandom(ByteBuffer.wrap(secret).getLong());
@@ -226,6 +233,35 @@ public final class TorrentClient implements AutoCloseable {
     }
 
     /**
+     * Adds a bootstrap node for the DHT by its host name or IP address, without blocking. A failed lookup is repeated while no node has
+     * responded, because the network may not be up yet. It has no effect unless the configuration enables the DHT.
+     */
+    public void addDhtBootstrap(String host, int port) {
+        if (config.dht()) {
+            world.spawn("looks up " + host, () -> resolveDhtNode(host, port));
+        }
+    }
+
+    private void resolveDhtNode(String host, int nodePort) {
+        try {
+            while (!closed.isDone() && !Thread.currentThread().isInterrupted() && dhtNodes() == 0) {
+                List<Endpoint> nodes = HostLookup.start(world, links, host, nodePort)
+                        .await(HostLookup.TIMEOUT)
+                        .orElse(List.of());
+                if (!nodes.isEmpty()) {
+                    addDhtBootstrap(nodes);
+                    return;
+                }
+                closed.await(DNS_RETRY_DELAY);
+            }
+        } catch (PeerException e) {
+            if (e.code() != PeerException.Code.INTERRUPTED && e.code() != PeerException.Code.CLOSED) {
+                throw e;
+            }
+        }
+    }
+
+    /**
      * Makes the DHT node read-only: it still queries, but does not respond and is not added to routing tables (BEP 43).
      */
     public void makeDhtReadOnly() {
@@ -336,13 +372,39 @@ public final class TorrentClient implements AutoCloseable {
         public void failed(PeerLink link) {}
     }
 
-    /** Sends "stopped" to the trackers, waiting up to two seconds, and closes all torrents and the port. */
+    /**
+     * Sends "stopped" to the trackers, waiting up to two seconds, and closes all torrents and the port. It then waits up to five seconds
+     * for the queued writes, so that another client can open the same files.
+     */
     @Override
     public void close() {
-        trackers.close();
-        torrents.values().forEach(Torrent::close);
-        port.close();
-        links.close();
+        closed.complete(true);
+        // An interrupted thread closes too, for example in a cancelled task.
+        boolean interrupted = Thread.interrupted();
+        try {
+            closeAll();
+        } finally {
+            if (interrupted) {
+                Thread.currentThread().interrupt();
+            }
+        }
+    }
+
+    private void closeAll() {
+        try {
+            trackers.close();
+        } finally {
+            torrents.values().forEach(Torrent::close);
+            port.close();
+            links.close();
+        }
+        Duration deadline = world.elapsed().plus(FILES_CLOSE_TIMEOUT);
+        for (Torrent torrent : torrents.values()) {
+            Duration left = deadline.minus(world.elapsed());
+            if (left.isPositive()) {
+                torrent.whenFilesClosed().await(left);
+            }
+        }
     }
 
     /** @deprecated Use {@link #listenAddress}. */

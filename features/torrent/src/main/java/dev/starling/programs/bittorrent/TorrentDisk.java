@@ -21,7 +21,7 @@ import org.jspecify.annotations.Nullable;
  * The disk I/O of a torrent. One task writes the received blocks in order and verifies complete pieces. A piece whose
  * blocks arrive in order is hashed as they arrive and not read again.
  */
-final class TorrentDisk implements AutoCloseable {
+final class TorrentDisk {
     /** The size of the write queue at which connections stop reading. */
     static final long BEHIND_BYTES = 4 << 20;
 
@@ -89,7 +89,12 @@ final class TorrentDisk implements AutoCloseable {
             }
             working = true;
         }
-        world.spawn("files of " + torrent.name(), this::work);
+        try {
+            world.spawn("files of " + torrent.name(), this::work);
+        } catch (PeerException worldClosed) {
+            // The files still have to be closed.
+            work();
+        }
     }
 
     private void work() {
@@ -252,8 +257,9 @@ final class TorrentDisk implements AutoCloseable {
         enqueue(() -> where.accept(files.finish()), 0);
     }
 
-    @Override
-    public void close() {
+    /** Closes the files after the queued writes. */
+    void close(Runnable done) {
         enqueue(files::close, 0);
+        enqueue(done, 0);
     }
 }

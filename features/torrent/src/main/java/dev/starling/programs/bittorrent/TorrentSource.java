@@ -8,4 +8,9 @@ package dev.starling.programs.bittorrent;
  * @param status a human-readable status, which may quote the remote side
  * @param failed whether the last request failed
  */
-public record TorrentSource(String kind, String url, String status, boolean failed) {}
+public record TorrentSource(String kind, String url, String status, boolean failed) {
+    /** Returns the source and its status as one line for humans. */
+    public String describe() {
+        return kind + (url.isEmpty() ? "" : " " + url) + ": " + status;
+    }
+}

@@ -13,6 +13,7 @@ import dev.starling.peer.http.HttpStatusException;
 import dev.starling.peer.http.UrlText;
 import dev.starling.peer.link.LinkDriver;
 import dev.starling.peer.link.WebQuestion;
+import dev.starling.peer.runner.HostLookup;
 import dev.starling.peer.runner.MachineRunner;
 import java.net.URI;
 import java.time.Duration;

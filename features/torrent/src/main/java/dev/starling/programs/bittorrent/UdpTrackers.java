@@ -11,6 +11,7 @@ import dev.starling.peer.link.DatagramDriver;
 import dev.starling.peer.link.DatagramJob;
 import dev.starling.peer.link.DatagramRun;
 import dev.starling.peer.link.LinkDriver;
+import dev.starling.peer.runner.HostLookup;
 import java.net.URI;
 import java.time.Duration;
 import java.util.Comparator;

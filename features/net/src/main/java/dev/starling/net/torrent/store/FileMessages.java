@@ -1,4 +1,4 @@
-package dev.starling.net.torrent;
+package dev.starling.net.torrent.store;
 
 import dev.starling.bittorrent.Metainfo;
 import java.util.BitSet;
@@ -7,7 +7,10 @@ import java.util.stream.Collectors;
 
 /** The parts of messages that describe the files of a torrent. */
 public final class FileMessages {
-    public static final String ELSEWHERE = "; existing files are not overwritten: choose another path with --output";
+    /** A remedy that ends a message, so that the command line can add its option. */
+    public static final String OTHER_PATH = "choose another path";
+
+    public static final String ELSEWHERE = "; existing files are not overwritten: " + OTHER_PATH;
 
     private static final int NAMED_FILES_MAX = 3;
 

@@ -1,4 +1,4 @@
-package dev.starling.net.torrent;
+package dev.starling.net.torrent.store;
 
 import dev.starling.net.FileProblems;
 import dev.starling.peer.PeerException;

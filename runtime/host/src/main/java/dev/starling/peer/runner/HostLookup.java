@@ -1,6 +1,7 @@
-package dev.starling.programs.bittorrent;
+package dev.starling.peer.runner;
 
 import dev.starling.core.Endpoint;
+import dev.starling.core.IpAddress;
 import dev.starling.encoding.Multiaddr;
 import dev.starling.peer.Pending;
 import dev.starling.peer.World;
@@ -10,15 +11,21 @@ import java.time.Duration;
 import java.util.List;
 
 /** Resolves the host names of trackers and peers. */
-final class HostLookup {
+public final class HostLookup {
     /** A wait that outlasts the resolver's own time limit. */
-    static final Duration TIMEOUT = Duration.ofMinutes(1);
+    public static final Duration TIMEOUT = Duration.ofMinutes(1);
 
     private HostLookup() {}
 
-    /** Starts a lookup. The result is empty if it fails. */
-    static Pending<List<Endpoint>> start(World world, LinkDriver links, String name, int port) {
+    /** Starts a lookup. The result is empty if it fails. An IP address needs none. */
+    public static Pending<List<Endpoint>> start(World world, LinkDriver links, String name, int port) {
         Pending<List<Endpoint>> found = world.pending();
+        try {
+            found.complete(List.of(new Endpoint(IpAddress.parse(name), port)));
+            return found;
+        } catch (IllegalArgumentException notAnAddress) {
+            // It is a host name.
+        }
         try {
             links.resolve(
                     Multiaddr.parse("/dns/" + IDN.toASCII(name) + "/udp/" + port),

@@ -1,4 +1,4 @@
-package dev.starling.net.torrent;
+package dev.starling.net.torrent.store;
 
 import static java.nio.file.LinkOption.NOFOLLOW_LINKS;
 
@@ -128,8 +128,7 @@ public final class PartialDownloadStore implements Store.Part {
     private void refuseLinks(Path file) {
         for (Path at = file; at != null && at.startsWith(target); at = at.getParent()) {
             if (Files.isSymbolicLink(at)) {
-                throw refusal(at + " is a symbolic link, and nothing is written through one; remove the link, or choose"
-                        + " another path with --output");
+                throw new PeerException(PeerException.Code.STORAGE, at + " is a symbolic link, and nothing is written through one; remove the link, or " + FileMessages.OTHER_PATH);
             }
         }
     }

@@ -1,4 +1,4 @@
-package dev.starling.net.torrent;
+package dev.starling.net.torrent.store;
 
 import dev.starling.bittorrent.Metainfo;
 import dev.starling.transfer.Listing;

@@ -6,6 +6,7 @@ import dev.starling.cli.frame.ByteSize;
 import dev.starling.cli.frame.CliCommand;
 import dev.starling.core.Endpoint;
 import dev.starling.encoding.Multiaddr;
+import dev.starling.net.torrent.TorrentOptions;
 import dev.starling.peer.PeerException;
 import dev.starling.text.Texts;
 import java.util.ArrayList;
@@ -14,11 +15,8 @@ import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Option;
 
 /** The network options of the torrent commands. */
-final class TorrentOptions {
+final class NetworkOptions {
     private static final int PORT_MAX = 65_535;
-    /** The public DHT bootstrap nodes of libtorrent and Transmission. */
-    private static final List<String> BOOTSTRAP_NODES =
-            List.of("dht.libtorrent.org:25401", "dht.transmissionbt.com:6881");
 
     @Option(
             names = "--port",
@@ -71,7 +69,7 @@ final class TorrentOptions {
             description = "Also connect to peers and trackers at private (LAN) addresses.")
     private boolean nearby;
 
-    TorrentOptions() {}
+    NetworkOptions() {}
 
     void check(CliCommand command) {
         if (port != null && (port < 0 || port > PORT_MAX)) {
@@ -88,12 +86,18 @@ final class TorrentOptions {
         }
         nodes = nodes.stream().map(Texts::pasted).toList();
         for (String node : nodes) {
-            if (!node.matches("\\S+:[0-9]{1,5}")) {
+            try {
+                new TorrentOptions().dhtBootstrap(node);
+            } catch (IllegalArgumentException e) {
                 throw command.usage("--dht must be HOST:PORT, not \"" + node + "\"");
             }
         }
         peerAddresses(command);
-        listen(command, 0);
+        try {
+            new TorrentOptions().host(host);
+        } catch (IllegalArgumentException e) {
+            throw command.usage("--host must be an IP address of this machine, not \"" + host + "\"");
+        }
     }
 
     /** Returns the peers that the user has named, and resolves their host names. */
@@ -111,30 +115,16 @@ final class TorrentOptions {
         }
     }
 
-    private Multiaddr listen(CliCommand command, int at) {
-        try {
-            return Multiaddr.parse((host.contains(":") ? "/ip6/" : "/ip4/") + host + "/tcp/" + at);
-        } catch (IllegalArgumentException e) {
-            throw command.usage("--host must be an IP address of this machine, not \"" + host + "\"");
+    /** Sets the checked values, except for the {@link #peers}. */
+    TorrentOptions applyTo(TorrentOptions options) {
+        if (port != null) {
+            options.port(port);
         }
-    }
-
-    /** Returns the addresses to try: the requested port, or else the default port and then any. */
-    List<Multiaddr> listens(CliCommand command) {
-        return port == null ? List.of(listen(command, 6881), listen(command, 0)) : List.of(listen(command, port));
-    }
-
-    TorrentConfig config() {
-        TorrentConfig config = TorrentConfig.DEFAULT.uploading(uploadLimit).nearby(nearby);
-        return noDht ? config : config.withDht();
-    }
-
-    boolean onlyReads() {
-        return onlyReads;
-    }
-
-    /** Returns the DHT bootstrap nodes, by name or address. */
-    List<String> nodes() {
-        return noDht ? List.of() : nodes.isEmpty() ? BOOTSTRAP_NODES : nodes;
+        nodes.forEach(options::dhtBootstrap);
+        return options.host(host)
+                .uploadLimit(uploadLimit)
+                .privateAddresses(nearby)
+                .dht(!noDht)
+                .dhtReadOnly(onlyReads);
     }
 }

@@ -1,0 +1,127 @@
+package dev.starling.net.torrent.store;
+
+import dev.starling.bittorrent.Metainfo;
+import dev.starling.display.SizeText;
+import dev.starling.net.FileProblems;
+import dev.starling.net.files.DownloadFolder;
+import dev.starling.net.files.SeededFiles;
+import dev.starling.peer.PeerException;
+import dev.starling.transfer.Listing;
+import dev.starling.transfer.Store;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.BitSet;
+import java.util.Objects;
+import java.util.OptionalLong;
+import java.util.function.Consumer;
+import org.jspecify.annotations.Nullable;
+
+/** Chooses the store of a download: a partial download, another program's unfinished files, or existing files that are only read. */
+public final class DownloadTarget {
+    private final Path folder;
+    private final @Nullable String name;
+    private final FileSelection selection;
+    private volatile Store.@Nullable Part opened;
+    /** The target, if it exists and is only read. */
+    private volatile @Nullable Path readOnly;
+
+    /** @param name the name in the folder, or null for the torrent's own */
+    public DownloadTarget(Path folder, @Nullable String name, FileSelection selection) {
+        this.folder = folder;
+        this.name = name;
+        this.selection = selection;
+    }
+
+    /** Creates the folder if it is missing. */
+    public void createFolder() {
+        if (Files.isDirectory(folder)) {
+            return;
+        }
+        if (Files.exists(folder)) {
+            throw new PeerException(PeerException.Code.STORAGE, folder + " is not a folder; " + FileMessages.OTHER_PATH);
+        }
+        try {
+            Files.createDirectories(folder);
+        } catch (IOException e) {
+            throw new PeerException(
+                    PeerException.Code.STORAGE, "cannot create the folder " + folder + ": " + FileProblems.text(e), e);
+        }
+    }
+
+    /** Opens the store. It blocks on the disk. */
+    public Store.Part open(Metainfo torrent) {
+        Store.Part part = choose(torrent);
+        opened = part;
+        return part;
+    }
+
+    private Store.Part choose(Metainfo torrent) {
+        DownloadFolder to = name == null
+                ? DownloadFolder.of(folder, TorrentListing.name(torrent))
+                : DownloadFolder.at(folder.resolve(name));
+        TorrentListing files = TorrentListing.of(torrent);
+        Listing listing = selection.filter(torrent, files.listing());
+        boolean partial = listing.entries().size() < files.listing().entries().size();
+        if (listing.entries().isEmpty()) {
+            throw new PeerException(
+                    PeerException.Code.NOT_FOUND,
+                    "the file selection (so=) in the magnet link selects no file; the torrent's files have the numbers 0 to "
+                            + (torrent.files().size() - 1));
+        }
+        if (to.exists()) {
+            if (partial) {
+                throw new PeerException(PeerException.Code.STORAGE, to.target() + " exists" + FileMessages.ELSEWHERE);
+            }
+            return existing(torrent, to.target(), files);
+        }
+        OptionalLong free = to.free();
+        if (free.isPresent() && free.getAsLong() < listing.bytes() && !to.hasPartialDownload()) {
+            throw new PeerException(
+                    PeerException.Code.STORAGE,
+                    to.target() + " needs " + SizeText.of((double) listing.bytes()) + ", but only "
+                            + SizeText.of((double) free.getAsLong()) + " are free there; free some space, or "
+                            + FileMessages.OTHER_PATH);
+        }
+        Store.Part part = to.withLinks(files.links()).part(listing, torrent.pieceBytes());
+        return partial ? new SelectedFiles(torrent, files.listing(), selection, part) : part;
+    }
+
+    private Store.Part existing(Metainfo torrent, Path target, TorrentListing files) {
+        Listing listing = files.withoutLinks();
+        if (Files.isDirectory(target) != listing.folder()) {
+            throw new PeerException(
+                    PeerException.Code.STORAGE,
+                    target + " exists, and the torrent is a " + (listing.folder() ? "folder" : "file")
+                            + FileMessages.ELSEWHERE);
+        }
+        PartialDownloadStore begun =
+                new PartialDownloadStore(torrent, target, files, SeededFiles.locate(target, files.listing()));
+        if (begun.isUnfinished()) {
+            begun.examine();
+            return begun;
+        }
+        readOnly = target;
+        try {
+            return SeededFiles.of(target, listing, torrent.pieces());
+        } catch (PeerException other) {
+            throw new PeerException(other.code(), other.getMessage() + FileMessages.ELSEWHERE, other);
+        }
+    }
+
+    /** Throws if the target is only read and not all of its pieces are valid. */
+    public void requireWritableOrValid(Metainfo torrent, BitSet valid) {
+        Path existing = readOnly;
+        if (existing != null && valid.cardinality() < torrent.pieces()) {
+            throw new PeerException(
+                    PeerException.Code.STORAGE,
+                    existing + " exists, and " + FileMessages.mismatch(torrent, valid) + FileMessages.ELSEWHERE);
+        }
+    }
+
+    /** Reports how the saved files differ from the torrent, and returns their path. */
+    public Path finished(String location, Consumer<String> notices) {
+        Objects.requireNonNull(opened).reportChanges(notices);
+        return folder.getFileSystem().getPath(location);
+    }
+}
