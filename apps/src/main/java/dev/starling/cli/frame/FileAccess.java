@@ -5,7 +5,6 @@ import dev.starling.transfer.Listing;
 import dev.starling.transfer.Store;
 import java.nio.file.Path;
 import java.util.List;
-import java.util.Map;
 import java.util.stream.Stream;
 
 /** Access to the user's files and folders, for sending and receiving. */

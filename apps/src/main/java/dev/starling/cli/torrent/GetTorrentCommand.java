@@ -1,11 +1,8 @@
 package dev.starling.cli.torrent;
 
-import dev.starling.bittorrent.Metainfo;
 import dev.starling.cli.frame.CliCommand;
-import dev.starling.cli.frame.CommandFailed;
 import dev.starling.cli.frame.Console;
 import dev.starling.cli.frame.ExitCode;
-import dev.starling.cli.frame.FileAccess;
 import dev.starling.cli.frame.JsonLine;
 import dev.starling.cli.frame.PastedCommand;
 import dev.starling.cli.frame.Shell;
@@ -14,32 +11,17 @@ import dev.starling.cli.frame.TerminalText;
 import dev.starling.cli.transfer.Destination;
 import dev.starling.cli.transfer.TransferProgressLine;
 import dev.starling.core.Endpoint;
-import dev.starling.display.SizeText;
 import dev.starling.net.torrent.TorrentDownload;
 import dev.starling.net.torrent.TorrentOptions;
-import dev.starling.net.torrent.store.FileMessages;
-import dev.starling.net.torrent.store.FileSelection;
-import dev.starling.net.torrent.store.PartialDownloadStore;
-import dev.starling.net.torrent.store.SelectedFiles;
 import dev.starling.net.torrent.store.TorrentLinks;
-import dev.starling.net.torrent.store.TorrentListing;
 import dev.starling.peer.PeerException;
 import dev.starling.programs.bittorrent.Torrent;
-import dev.starling.programs.bittorrent.TorrentClient;
 import dev.starling.programs.bittorrent.TorrentSource;
-import dev.starling.transfer.Listing;
-import dev.starling.transfer.Store;
 import java.io.File;
-import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
-import java.util.Objects;
-import java.util.OptionalLong;
-import java.util.concurrent.atomic.AtomicLong;
-import java.util.concurrent.atomic.AtomicReference;
 import java.util.function.Consumer;
-import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
@@ -160,8 +142,9 @@ public final class GetTorrentCommand extends CliCommand {
 
     private void reportStall(TorrentDownload download, long seconds, Console console) {
         List<TorrentSource> sources = download.sources();
-        String problem =
-                download.progress().peers() == 0 ? "no peers found so far" : "no data has arrived for " + seconds + " s";
+        String problem = download.progress().peers() == 0
+                ? "no peers found so far"
+                : "no data has arrived for " + seconds + " s";
         note(console, problem + "; still searching, press Ctrl-C to stop");
         sources.forEach(source -> note(console, source.describe()));
         if (console.json()) {

@@ -1,11 +1,9 @@
 package dev.starling.cli.torrent;
 
-import dev.starling.bittorrent.swarm.TorrentConfig;
 import dev.starling.cli.address.UdpAddress;
 import dev.starling.cli.frame.ByteSize;
 import dev.starling.cli.frame.CliCommand;
 import dev.starling.core.Endpoint;
-import dev.starling.encoding.Multiaddr;
 import dev.starling.net.torrent.TorrentOptions;
 import dev.starling.peer.PeerException;
 import dev.starling.text.Texts;

@@ -91,9 +91,9 @@ public final class SeedTorrentCommand extends CliCommand {
             throw new CommandFailed("cannot find the torrent's data: \"" + given + "\" does not exist" + FILES_HINT);
         }
         try (TorrentSession session = TorrentSession.open(shell(), console);
- TorrentClient client = options.applyTo(new TorrentOptions()).openClient(session.world())) {
-            Torrent seeded = client
-                    .add(torrent, known -> shell().worlds().files().openExisting(given, listing, known.pieces()));
+                TorrentClient client = options.applyTo(new TorrentOptions()).openClient(session.world())) {
+            Torrent seeded =
+                    client.add(torrent, known -> shell().worlds().files().openExisting(given, listing, known.pieces()));
             verify(session, seeded, torrent, given);
             seeded.addPeers(options.peers(this), true);
             // Wait for the trackers, so that a peer that starts right after the next line finds this one.
@@ -107,8 +107,7 @@ public final class SeedTorrentCommand extends CliCommand {
                             .with("magnet", torrent.magnet().toString()),
                     () -> "seeding " + TorrentFormatter.text(torrent) + ", at port "
                             + client.listenAddress().port() + "\n" + torrent.magnet());
-            client
-                    .trackerProblems()
+            client.trackerProblems()
                     .forEach((tracker, why) ->
                             console.note("tracker " + TerminalText.inline(tracker) + ": " + TerminalText.inline(why)));
             try {

@@ -6,7 +6,6 @@ import dev.starling.cli.frame.TerminalText;
 import dev.starling.display.SizeText;
 import dev.starling.net.torrent.TorrentDownload;
 import dev.starling.net.torrent.store.TorrentListing;
-import dev.starling.programs.bittorrent.Torrent;
 import dev.starling.programs.bittorrent.TorrentSource;
 import dev.starling.transfer.Listing;
 import dev.starling.transfer.Progress;

@@ -76,6 +76,7 @@ class ManualTest {
                     "junit",
                     "net",
                     "net.files",
+                    "net.torrent",
                     "net.tunnel",
                     "net.web",
                     "peer",

@@ -6,43 +6,31 @@ import static java.time.Duration.ofSeconds;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.starling.bittorrent.Metainfo;
-import dev.starling.bittorrent.swarm.TorrentConfig;
 import dev.starling.core.Endpoint;
-import dev.starling.encoding.Multiaddr;
 import dev.starling.junit.FaultKind;
 import dev.starling.junit.Node;
 import dev.starling.junit.Simulation;
 import dev.starling.junit.SimulationTest;
-import dev.starling.net.files.DownloadFolder;
 import dev.starling.net.files.FolderContents;
-import dev.starling.net.files.SeededFiles;
 import dev.starling.net.torrent.TorrentDownload;
 import dev.starling.net.torrent.TorrentOptions;
-import dev.starling.net.torrent.store.TorrentListing;
 import dev.starling.peer.PeerException;
 import dev.starling.programs.bittorrent.Torrent;
-import dev.starling.programs.bittorrent.TorrentClient;
 import dev.starling.programs.bittorrent.TorrentMaker;
 import dev.starling.programs.bittorrent.TrackerServer;
 import dev.starling.sim.NatKind;
-import dev.starling.transfer.Listing;
-import dev.starling.transfer.Store;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
 import java.util.function.Consumer;
-import org.junit.jupiter.api.io.TempDir;
 
 class TorrentSimulationTest {
     private final SampleFolder folder = new SampleFolder(3, 70_000);
     private Endpoint tracker;
     private Metainfo metainfo;
     private Path torrentFile;
-
-    @TempDir
-    private Path downloaded;
 
     @SimulationTest(seeds = 2)
     void a_torrent_file_and_a_magnet_link_complete_after_the_faults(Simulation simulation) throws IOException {
@@ -80,7 +68,7 @@ class TorrentSimulationTest {
         try (FolderContents contents = FolderContents.of(SampleFolder.on(seeder))) {
             metainfo = TorrentMaker.make(contents, 32 << 10, List.of(List.of("udp://" + tracker)), false, read -> {});
         }
-        torrentFile = Files.write(downloaded.resolve("sample.torrent"), metainfo.encode());
+        torrentFile = Files.write(simulation.seedNode().folder().resolve("sample.torrent"), metainfo.encode());
         simulation.world().run(ofSeconds(1));
         List<Node> downloaders = List.of(
                 simulation.node("file", node -> share(simulation, node, false)),
@@ -103,7 +91,8 @@ class TorrentSimulationTest {
         while (true) {
             boolean downloads = !SampleFolder.isOn(node);
             try (TorrentDownload download = magnet
-                    ? TorrentDownload.start(simulation.world(), metainfo.magnet().toString(), target.getParent(), settings)
+                    ? TorrentDownload.start(
+                            simulation.world(), metainfo.magnet().toString(), target.getParent(), settings)
                     : TorrentDownload.start(simulation.world(), torrentFile, target.getParent(), settings)) {
                 assertThat(download.await()).isEqualTo(target);
                 if (downloads) {

@@ -146,7 +146,8 @@ public final class TorrentDownload implements AutoCloseable {
      * @throws PeerException with {@code STORAGE} if the file cannot be read or the folder cannot be created, {@code PROTOCOL} or
      *     {@code TOO_LARGE} if the file is not a torrent, or {@code CANNOT_BIND} if the port is not available
      */
-    public static TorrentDownload start(World world, Path torrentFile, Path folder, Consumer<TorrentOptions> configure) {
+    public static TorrentDownload start(
+            World world, Path torrentFile, Path folder, Consumer<TorrentOptions> configure) {
         return begin(world, TorrentFiles.read(torrentFile), folder, optionsOf(configure));
     }
 
@@ -158,7 +159,11 @@ public final class TorrentDownload implements AutoCloseable {
 
     private static TorrentDownload begin(World world, Metainfo metainfo, Path folder, TorrentOptions options) {
         return new TorrentDownload(
-                        world, folder, options, FileSelection.ALL, (client, target) -> client.add(metainfo, target::open))
+                        world,
+                        folder,
+                        options,
+                        FileSelection.ALL,
+                        (client, target) -> client.add(metainfo, target::open))
                 .supervise();
     }
 
@@ -227,7 +232,8 @@ public final class TorrentDownload implements AutoCloseable {
         Path path = target.finished(monitor.await(torrent.whenComplete()), this::notice);
         int corrupt = torrent.progress().wrong();
         if (corrupt > 0) {
-            notice(corrupt + (corrupt == 1 ? " piece" : " pieces") + " failed verification and had to be downloaded again");
+            notice(corrupt + (corrupt == 1 ? " piece" : " pieces")
+                    + " failed verification and had to be downloaded again");
         }
         return path;
     }
@@ -255,7 +261,8 @@ public final class TorrentDownload implements AutoCloseable {
 
     static PeerException cancelled() {
         return new PeerException(
-                PeerException.Code.CLOSED, "the download was cancelled; start it again in the same folder to resume it");
+                PeerException.Code.CLOSED,
+                "the download was cancelled; start it again in the same folder to resume it");
     }
 
     /**

@@ -35,7 +35,10 @@ public final class TorrentOptions {
     private boolean dhtReadOnly;
 
     final List<Endpoint> peers = new ArrayList<>();
-    @Nullable String name;
+
+    @Nullable
+    String name;
+
     Consumer<? super Metainfo> metadataListener = metainfo -> {};
     Consumer<? super String> noticeListener = DownloadLog::notice;
     BiConsumer<? super TorrentDownload, ? super Duration> stallListener = DownloadLog::stall;

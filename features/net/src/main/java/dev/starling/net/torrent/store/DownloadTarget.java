@@ -39,7 +39,8 @@ public final class DownloadTarget {
             return;
         }
         if (Files.exists(folder)) {
-            throw new PeerException(PeerException.Code.STORAGE, folder + " is not a folder; " + FileMessages.OTHER_PATH);
+            throw new PeerException(
+                    PeerException.Code.STORAGE, folder + " is not a folder; " + FileMessages.OTHER_PATH);
         }
         try {
             Files.createDirectories(folder);

@@ -128,7 +128,10 @@ public final class PartialDownloadStore implements Store.Part {
     private void refuseLinks(Path file) {
         for (Path at = file; at != null && at.startsWith(target); at = at.getParent()) {
             if (Files.isSymbolicLink(at)) {
-                throw new PeerException(PeerException.Code.STORAGE, at + " is a symbolic link, and nothing is written through one; remove the link, or " + FileMessages.OTHER_PATH);
+                throw new PeerException(
+                        PeerException.Code.STORAGE,
+                        at + " is a symbolic link, and nothing is written through one; remove the link, or "
+                                + FileMessages.OTHER_PATH);
             }
         }
     }
