@@ -28,6 +28,12 @@ final class DialRace extends TimerQueue.Timer {
      */
     private static final long UNRESPONSIVE_NS = 1_000_000_000L;
 
+    /**
+     * The time after which a new request makes a failed address a candidate again. Overlapping requests keep a race alive for as
+     * long as one address stays silent, and would otherwise never notice that another address works again.
+     */
+    private static final long FAILURE_LIFETIME_NS = 5_000_000_000L;
+
     /** One dial in flight. */
     final class Dial {
         final long link;
@@ -75,6 +81,7 @@ final class DialRace extends TimerQueue.Timer {
     private final Map<Lane, LaneQueue> lanes = new EnumMap<>(Lane.class);
     private final Map<Long, Dial> running = new LinkedHashMap<>();
     private final Set<Candidate> seen = new LinkedHashSet<>();
+    private final Map<Candidate, Long> failedAtNs = new LinkedHashMap<>();
     private final List<Attempt> attempts = new ArrayList<>();
     private int refused;
     /** The number of candidates that passed the dial rules. */
@@ -105,6 +112,7 @@ final class DialRace extends TimerQueue.Timer {
      */
     void add(Candidate candidate, long nowNs) {
         Candidate key = key(candidate);
+        forgetOldFailure(key, nowNs);
         if (seen.contains(key)) {
             promote(candidate);
             return;
@@ -127,6 +135,16 @@ final class DialRace extends TimerQueue.Timer {
         seen.add(key);
         accepted++;
         lane(candidate).candidates.add(candidate);
+    }
+
+    private void forgetOldFailure(Candidate key, long nowNs) {
+        Long failedNs = failedAtNs.get(key);
+        if (failedNs != null && nowNs - failedNs >= FAILURE_LIFETIME_NS && notBeforeNs(key, nowNs) <= nowNs) {
+            failedAtNs.remove(key);
+            attempts.removeIf(attempt -> attempt.address().equals(key.address()));
+            seen.remove(key);
+            accepted--;
+        }
     }
 
     private static Candidate key(Candidate candidate) {
@@ -351,6 +369,7 @@ final class DialRace extends TimerQueue.Timer {
     /** Handles a failed dial. Its lane continues immediately. */
     void failed(Dial dial, String code, String reason, long nowNs) {
         running.remove(dial.link);
+        failedAtNs.put(key(dial.candidate), nowNs);
         report(dial.candidate, code, reason);
         lane(dial.candidate).nextNs = nowNs;
     }

@@ -59,6 +59,18 @@ final class DialRaceTest {
     }
 
     @Test
+    void a_later_request_retries_an_address_that_failed_while_a_silent_one_keeps_the_race_alive() {
+        net.place(V4, new Place.Fails(5 * MS, "refused"));
+        swarm.connect(PEER, V4, V6);
+        net.run(6 * SECOND);
+        net.place(V4, new Place.Answers(20 * MS, PEER));
+        long token = swarm.connect(PEER, V4, V6);
+        net.run(SECOND);
+        assertThat(swarm.dialed()).containsExactly(V6, V4, V4);
+        assertThat(swarm.reached(token)).isNotNull();
+    }
+
+    @Test
     void local_addresses_are_tried_beside_public_ones_and_faster() {
         swarm.connect(PEER, V4, "/ip4/192.168.1.2/tcp/1", "/ip4/10.0.0.1/tcp/1", "/ip4/127.0.0.1/tcp/1");
         assertThat(swarm.dialed()).containsExactly("/ip4/192.168.1.2/tcp/1", V4);
