@@ -20,6 +20,7 @@ nav:
       - docs/tutorials/write-a-protocol.md
   - Troubleshooting: docs/how-to/troubleshooting.md
   - RPC and HTTP: docs/how-to/http-and-rpc.md
+  - Shutdown and cancellation: docs/how-to/shutdown-and-cancellation.md
   - IPFS: docs/how-to/ipfs.md
   - WebRTC: docs/how-to/webrtc.md
   - Commands: docs/reference/commands.md

@@ -76,7 +76,13 @@ module dev.starling.host {
             dev.starling.testbed,
             dev.starling.torrent;
     exports dev.starling.peer.serving to
+            dev.starling.chat,
+            dev.starling.documents,
+            dev.starling.net,
+            dev.starling.programs,
             dev.starling.services,
+            dev.starling.simulator,
+            dev.starling.sockets,
             dev.starling.transfer;
     exports dev.starling.reach;
     exports dev.starling.resumable;

@@ -70,7 +70,7 @@ public final class GatewayCommand extends IpfsAction {
         IpAddress address = address();
         fetch.check(this);
         try (IpfsSession session = IpfsSession.forFetching(this, console, fetch, /* lasting= */ true);
-                IpfsGateway gateway = IpfsGateway.open(session.ipfs(), bind, port, console::note)) {
+                IpfsGateway gateway = IpfsGateway.open(session.host().peer(), bind, port, console::note)) {
             boolean local = address.equals(IpAddress.LOOPBACK) || address.isWildcard();
             String url = "http://" + (local ? "localhost" : address.v4() ? address : "[" + address + "]") + ":"
                     + gateway.port();

@@ -19,6 +19,7 @@ import dev.starling.peer.protocol.ProtocolHost;
 import dev.starling.peer.protocol.StreamLink;
 import dev.starling.peer.protocol.StreamService;
 import dev.starling.peer.protocol.StreamUse;
+import dev.starling.peer.serving.InFlight;
 import java.nio.ByteBuffer;
 import java.time.Duration;
 import java.util.LinkedHashSet;
@@ -109,6 +110,7 @@ final class RoomTunnels implements HostProtocol, Transport {
     static RoomTunnels on(Peer peer, Predicate<PeerId> isMember) {
         RoomTunnels tunnels = new RoomTunnels(peer, isMember);
         tunnels.host.add(tunnels);
+        InFlight.of(tunnels.host).ignore(HOP);
         peer.handle(HOP, tunnels::forward);
         return tunnels;
     }

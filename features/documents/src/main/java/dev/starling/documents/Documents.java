@@ -8,6 +8,7 @@ import dev.starling.peer.PeerStore;
 import dev.starling.peer.Stream;
 import dev.starling.peer.protocol.HostProtocol;
 import dev.starling.peer.protocol.ProtocolHost;
+import dev.starling.peer.serving.InFlight;
 import dev.starling.rendezvous.RendezvousLimits;
 import dev.starling.topics.Gossip;
 import dev.starling.topics.RendezvousPoint;
@@ -91,6 +92,7 @@ public final class Documents {
         PeerState made = new PeerState(host, random, peerStore);
         Documents documents = new Documents(peer, host, made);
         peer.handle(PROTOCOL, documents::answer);
+        InFlight.of(host).ignore(EphemeralStreams.PROTOCOL);
         peer.handle(EphemeralStreams.PROTOCOL, documents::answerEphemeral);
         host.add(made);
         addRendezvousPoint(host);

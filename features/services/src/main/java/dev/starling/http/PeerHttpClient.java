@@ -50,6 +50,15 @@ public final class PeerHttpClient {
         return send(request, limits);
     }
 
+    /**
+     * Starts {@link #send} without blocking. Cancelling the result stops the connection attempt or resets the stream. Reading
+     * the response's body still blocks.
+     */
+    public Pending<PeerHttpResponse> sendAsync(PeerHttpRequest request) {
+        Objects.requireNonNull(request, "request");
+        return peer.supplyAsync(() -> send(request), PeerHttpResponse::close);
+    }
+
     private PeerHttpResponse send(PeerHttpRequest request, HttpLimits applied) {
         Deadline deadline = new Deadline(host, request.timeout);
         Deadline opening = new Deadline(host, Deadline.shorter(request.timeout, applied.idleTimeout()));

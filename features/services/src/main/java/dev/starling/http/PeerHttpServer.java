@@ -1,11 +1,14 @@
 package dev.starling.http;
 
 import dev.starling.encoding.PeerId;
+import dev.starling.peer.DrainReport;
 import dev.starling.peer.Peer;
 import dev.starling.peer.PeerException;
 import dev.starling.peer.Stream;
 import dev.starling.peer.Subscription;
 import dev.starling.peer.protocol.ProtocolHost;
+import dev.starling.peer.serving.DrainableHandler;
+import java.time.Duration;
 import java.util.Objects;
 import java.util.function.Predicate;
 
@@ -13,7 +16,7 @@ import java.util.function.Predicate;
  * Serves HTTP to other peers under the protocol id {@code /http/1.1}. A peer has at most one such server. It always serves
  * {@code /.well-known/libp2p/protocols}, and responds with 404 if no route matches.
  *
- * <p>This class is thread-safe, and its methods do not block. Routes can be added at any time.
+ * <p>This class is thread-safe, and only {@link #drain} blocks. Routes can be added at any time.
  */
 public final class PeerHttpServer implements AutoCloseable {
     static final String PROTOCOL = "/http/1.1";
@@ -44,18 +47,25 @@ public final class PeerHttpServer implements AutoCloseable {
         Objects.requireNonNull(limits, "limits");
         ProtocolHost host = ProtocolHost.of(peer);
         Routes routes = new Routes();
-        return new PeerHttpServer(
-                routes, peer.handle(PROTOCOL, stream -> serve(host, stream, allowed, limits, routes)));
+        return new PeerHttpServer(routes, peer.handle(PROTOCOL, new Handler(host, allowed, limits, routes)));
     }
 
-    private static void serve(
-            ProtocolHost host, Stream stream, Predicate<? super PeerId> allowed, HttpLimits limits, Routes routes) {
-        ServerExchange exchange = new ServerExchange(host, stream, limits);
-        PeerId caller = stream.connection().remote();
-        if (allowed.test(caller)) {
-            exchange.serve(routes);
-        } else {
-            exchange.refuse(403, caller + " is not allowed to use this server");
+    private record Handler(ProtocolHost host, Predicate<? super PeerId> allowed, HttpLimits limits, Routes routes)
+            implements DrainableHandler.Refusing {
+        @Override
+        public void serve(Stream stream) {
+            ServerExchange exchange = new ServerExchange(host, stream, limits);
+            PeerId caller = stream.connection().remote();
+            if (allowed.test(caller)) {
+                exchange.serve(routes);
+            } else {
+                exchange.refuse(403, caller + " is not allowed to use this server");
+            }
+        }
+
+        @Override
+        public void refuse(Stream stream) {
+            new ServerExchange(host, stream, limits).refuse(503, "this server is shutting down; try again later");
         }
     }
 
@@ -95,7 +105,20 @@ public final class PeerHttpServer implements AutoCloseable {
         return protocol(HttpPing.PROTOCOL, HttpPing.PROTOCOL + "/", HttpPing::serve);
     }
 
-    /** Stops accepting requests. Requests that have begun are completed. This method is idempotent. */
+    /**
+     * Answers new requests with status 503, blocks until those that have begun are complete or the timeout has elapsed, and
+     * then closes this server. See {@link Subscription#drain}. Draining the peer or the world includes this server.
+     *
+     * @return the requests that were cut off
+     */
+    public DrainReport drain(Duration timeout) {
+        return subscription.drain(timeout);
+    }
+
+    /**
+     * Stops accepting requests. Those that have begun continue while the peer is open; {@link #drain} waits for them. This
+     * method is idempotent.
+     */
     @Override
     public void close() {
         subscription.close();

@@ -13,6 +13,8 @@ public final class RpcException extends RuntimeException {
     public static final String DENIED = "denied";
     /** The server is serving its maximum number of calls. The handler has not run. */
     public static final String BUSY = "busy";
+    /** The server is shutting down. The handler has not run, so the call can safely be repeated later or elsewhere. */
+    public static final String UNAVAILABLE = "unavailable";
     /** The request exceeds the server's size limit. The handler has not run. */
     public static final String TOO_LARGE = "too-large";
     /** The server could not decode the request. The handler has not run. */

@@ -9,8 +9,8 @@ package dev.starling.rpc;
 @FunctionalInterface
 public interface RpcHandler<Q, R> {
     /**
-     * Computes the response, and may block. The handler is not interrupted at the caller's deadline, so a long task
-     * should check {@link RpcCall#isExpired}.
+     * Computes the response, and may block. The handler is not interrupted when the call is cancelled or its deadline
+     * passes, so a long task should check {@link RpcCall#isCancelled} or call {@link RpcCall#interruptOnCancel}.
      *
      * @return the response, which must not be null
      * @throws RpcException to send its code and message to the caller

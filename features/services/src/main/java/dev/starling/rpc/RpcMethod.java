@@ -4,6 +4,7 @@ import dev.starling.encoding.Multiaddr;
 import dev.starling.encoding.PeerId;
 import dev.starling.peer.Peer;
 import dev.starling.peer.PeerException;
+import dev.starling.peer.Pending;
 import dev.starling.peer.Stream;
 import dev.starling.peer.Subscription;
 import dev.starling.peer.protocol.ProtocolHost;
@@ -11,6 +12,7 @@ import dev.starling.services.Deadline;
 import java.time.Duration;
 import java.util.Objects;
 import java.util.function.Predicate;
+import java.util.function.Supplier;
 
 /**
  * A remote procedure: a protocol id, two codecs and limits. The server calls {@link #serve}, and clients call
@@ -97,7 +99,8 @@ public final class RpcMethod<Q, R> {
     }
 
     /**
-     * Serves this method until the subscription or the peer is closed. This method does not block.
+     * Serves this method until the subscription or the peer is closed. This method does not block. While the subscription
+     * or the peer {@linkplain Subscription#drain drains}, new calls get {@link RpcException#UNAVAILABLE}.
      *
      * @param allowed decides for each call whether the caller may use the method, before the request is read. It must
      *     be thread-safe. Pass {@code friends::contains} for a set of peers, or {@code caller -> true} for all peers
@@ -131,8 +134,35 @@ public final class RpcMethod<Q, R> {
      * @throws IllegalArgumentException if the request cannot be encoded
      */
     public R call(Peer peer, Multiaddr server, Q request, Duration timeout) {
-        Deadline deadline = new Deadline(ProtocolHost.of(peer), timeout);
-        byte[] payload = encodeRequest(request);
+        return call(peer, server, encodeRequest(request), new Deadline(ProtocolHost.of(peer), timeout));
+    }
+
+    /** Starts {@link #call(Peer, PeerId, Object, Duration)} without blocking. See {@link #callAsync(Peer, Multiaddr, Object, Duration)}. */
+    public Pending<R> callAsync(Peer peer, PeerId server, Q request, Duration timeout) {
+        return callAsync(peer, Multiaddr.parse("/p2p/" + server), request, timeout);
+    }
+
+    /**
+     * Starts {@link #call(Peer, Multiaddr, Object, Duration)} without blocking. The request is encoded before this method returns,
+     * and the result fails with the exception that the blocking call would throw. Cancelling it stops the connection attempt or
+     * resets the stream, which the handler notices through {@link RpcCall#isCancelled}.
+     */
+    public Pending<R> callAsync(Peer peer, Multiaddr server, Q request, Duration timeout) {
+        Objects.requireNonNull(server, "server");
+        Supplier<R> call;
+        try {
+            byte[] payload = encodeRequest(request).clone();
+            Deadline deadline = new Deadline(ProtocolHost.of(peer), timeout);
+            call = () -> call(peer, server, payload, deadline);
+        } catch (PeerException | IllegalArgumentException e) {
+            call = () -> {
+                throw e;
+            };
+        }
+        return peer.supplyAsync(call, unused -> {});
+    }
+
+    private R call(Peer peer, Multiaddr server, byte[] payload, Deadline deadline) {
         Stream stream = deadline.open(peer, server, protocol);
         Runnable cancelReset = deadline.resetOnExpiry(stream);
         try {

@@ -3,20 +3,21 @@ package dev.starling.rpc;
 import dev.starling.encoding.PeerId;
 import dev.starling.peer.PeerException;
 import dev.starling.peer.Stream;
-import dev.starling.peer.StreamHandler;
 import dev.starling.peer.flow.ByteBudget;
 import dev.starling.peer.flow.HeapBudgets;
 import dev.starling.peer.flow.OutgoingMessage;
 import dev.starling.peer.protocol.ProtocolHost;
+import dev.starling.peer.serving.DrainableHandler;
 import dev.starling.services.Deadline;
 import dev.starling.services.Failures;
 import java.time.Duration;
 import java.util.Objects;
+import java.util.concurrent.CancellationException;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.Predicate;
 
 /** Serves the calls of one method, each on the thread of its stream. */
-final class RpcServer<Q, R> implements StreamHandler {
+final class RpcServer<Q, R> implements DrainableHandler.Refusing {
     /** The time that a caller may stall while it sends the request or receives the response. */
     static final Duration IDLE_TIMEOUT = Duration.ofSeconds(30);
 
@@ -54,6 +55,16 @@ final class RpcServer<Q, R> implements StreamHandler {
         }
     }
 
+    @Override
+    public void refuse(Stream stream) {
+        stream.timeout(IDLE_TIMEOUT);
+        RpcFrames.writeError(
+                stream,
+                error(
+                        RpcException.UNAVAILABLE,
+                        "the server of " + method.protocol + " is shutting down; try again later"));
+    }
+
     private void serveWithinLimit(Stream stream) {
         try {
             if (calls.incrementAndGet() > method.callsMax) {
@@ -69,13 +80,17 @@ final class RpcServer<Q, R> implements StreamHandler {
 
     private void serveUntilDeadline(Stream stream, Deadline deadline) {
         Runnable cancelReset = deadline.resetOnExpiry(stream);
+        RpcCall call = new RpcCall(host, stream.connection(), deadline);
+        OutgoingMessage.of(stream).onStreamEnd(call::cancel);
         try {
             byte[] response;
             try (ByteBudget.Lease memory = requests.lease()) {
-                response = respond(readRequest(stream, memory), new RpcCall(stream.connection(), deadline));
+                response = respond(readRequest(stream, memory), call);
+            } finally {
+                call.finish();
             }
-            if (deadline.isExpired()) {
-                host.incrementCounter("rpc-expired");
+            if (call.isCancelled()) {
+                host.incrementCounter(deadline.isExpired() ? "rpc-expired" : "rpc-cancelled");
                 stream.reset();
             } else {
                 writeResponse(stream, response);
@@ -151,14 +166,17 @@ final class RpcServer<Q, R> implements StreamHandler {
                         + " bytes, but RpcMethod.responseBytesMax is " + method.responseBytesMax);
             }
             return payload;
-        } catch (RpcException e) {
-            // The error of a nested call is about this server, so the caller would misread a code such as "denied".
-            throw e.isRemote() ? internalError() : e;
-        } catch (PeerException e) {
-            throw internalError();
         } catch (Exception e) {
-            Failures.report(host, "the handler of " + method.protocol, e);
-            throw internalError();
+            boolean expected = e instanceof RpcException || e instanceof PeerException;
+            if (call.isCancelled() && (expected || e instanceof CancellationException || call.wasInterrupted())) {
+                // The caller of this method discards the response.
+                return new byte[0];
+            }
+            if (!expected) {
+                Failures.report(host, "the handler of " + method.protocol, e);
+            }
+            // The error of a nested call is about this server, so the caller would misread a code such as "denied".
+            throw e instanceof RpcException own && !own.isRemote() ? own : internalError();
         }
     }
 

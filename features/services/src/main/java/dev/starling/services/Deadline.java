@@ -3,11 +3,13 @@ package dev.starling.services;
 import dev.starling.core.Env;
 import dev.starling.encoding.Multiaddr;
 import dev.starling.peer.Connection;
+import dev.starling.peer.DrainReport.CutOff;
 import dev.starling.peer.Peer;
 import dev.starling.peer.PeerException;
 import dev.starling.peer.Stream;
 import dev.starling.peer.link.LinkLoop;
 import dev.starling.peer.protocol.ProtocolHost;
+import dev.starling.peer.serving.InFlight;
 import dev.starling.retry.Timeouts;
 import java.time.Duration;
 import java.util.concurrent.atomic.AtomicReference;
@@ -49,12 +51,24 @@ public final class Deadline {
      * @throws PeerException with {@code TIMEOUT}, or with the codes of {@link Peer#open(Multiaddr, String...)}
      */
     public Stream open(Peer peer, Multiaddr address, String protocol) {
-        return connect(peer, address).open(remainingToOpen(address), protocol);
+        try (InFlight.Work unused = opening(peer, address, protocol)) {
+            return connect(peer, address).open(remainingToOpen(address), protocol);
+        }
     }
 
     /** Opens a stream like {@link #open}, and waits one round trip for the remote peer to confirm the protocol. */
     public Stream openConfirmed(Peer peer, Multiaddr address, String protocol) {
-        Connection connection = connect(peer, address);
+        try (InFlight.Work unused = opening(peer, address, protocol)) {
+            return openConfirmed(connect(peer, address), address, protocol);
+        }
+    }
+
+    /** Makes a drain wait for a request that has no stream yet. Closing the peer aborts it. */
+    private static InFlight.Work opening(Peer peer, Multiaddr address, String protocol) {
+        return InFlight.of(ProtocolHost.of(peer)).begin(new CutOff(protocol, address.peerId(), true), () -> {});
+    }
+
+    private Stream openConfirmed(Connection connection, Multiaddr address, String protocol) {
         try {
             // A connection waits for the answer only if it has more than one proposal.
             return connection.open(remainingToOpen(address), protocol, protocol);

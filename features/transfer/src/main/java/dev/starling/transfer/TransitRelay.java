@@ -9,6 +9,7 @@ import dev.starling.core.Endpoint;
 import dev.starling.core.Env;
 import dev.starling.core.IpAddress;
 import dev.starling.encoding.Multiaddr;
+import dev.starling.peer.DrainReport.CutOff;
 import dev.starling.peer.Peer;
 import dev.starling.peer.flow.ByteBudget;
 import dev.starling.peer.flow.HeapBudgets;
@@ -19,6 +20,7 @@ import dev.starling.peer.link.Listening;
 import dev.starling.peer.listen.DualStackListener;
 import dev.starling.peer.protocol.ProtocolHost;
 import dev.starling.peer.serving.BandwidthLimiter;
+import dev.starling.peer.serving.InFlight;
 import dev.starling.peer.serving.ServiceMonitor;
 import dev.starling.wormhole.transit.RelayDesk;
 import dev.starling.wormhole.transit.TransitKeys;
@@ -31,6 +33,7 @@ import java.util.SortedMap;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.Consumer;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -135,6 +138,9 @@ public final class TransitRelay implements AutoCloseable {
         ends.put(end.number, end);
         if (!isAllowed(end)) {
             refuse(end, Refusal.NOT_ALLOWED);
+        } else if (InFlight.of(host).isDraining()) {
+            host.incrementCounter("drain-refused");
+            refuse(end, Refusal.FULL);
         } else if (ends.size() > settings.connections()) {
             host.incrementCounter("transit-relay-full");
             refuse(end, Refusal.FULL);
@@ -180,6 +186,7 @@ public final class TransitRelay implements AutoCloseable {
                     monitor.debug(() -> "joined " + one.link.remoteAddress() + " and " + other.link.remoteAddress());
                     one.other = other;
                     other.other = one;
+                    track(one, other);
                     sendLine(first, TransitKeys.RELAYED, false);
                     sendLine(second, TransitKeys.RELAYED, false);
                 } else {
@@ -188,6 +195,18 @@ public final class TransitRelay implements AutoCloseable {
                 }
             }
         }
+    }
+
+    /** Makes a drain wait for a pair until both of its connections have closed. */
+    private void track(Client one, Client other) {
+        InFlight inFlight = InFlight.of(host);
+        one.work = inFlight.begin(new CutOff("transit", Optional.empty(), false), () -> {
+            one.link.loop().execute(one.link::abort);
+            other.link.loop().execute(other.link::abort);
+        });
+        other.work = inFlight.hold();
+        // A connection may have closed on its own event loop in the meantime.
+        Stream.of(one, other).filter(end -> !ends.containsKey(end.number)).forEach(Client::endWork);
     }
 
     private void sendLine(long connection, String line, boolean last) {
@@ -206,6 +225,8 @@ public final class TransitRelay implements AutoCloseable {
         private final LinkLoop.Timer timer;
         /** The paired connection. Both event loops read it. */
         private volatile @Nullable Client other;
+
+        private volatile InFlight.@Nullable Work work;
 
         private final AtomicLong unsent = new AtomicLong();
         private final ByteBudget.Backlog backlog;
@@ -231,6 +252,13 @@ public final class TransitRelay implements AutoCloseable {
 
         void begin() {
             link.loop().execute(() -> timer.at(link.loop().nowNs() + WAITING_NS_MAX));
+        }
+
+        void endWork() {
+            InFlight.Work present = work;
+            if (present != null) {
+                present.close();
+            }
         }
 
         /** Handles the timer: either the wait for a partner has timed out, or the rate limit's pause has ended. */
@@ -349,6 +377,7 @@ public final class TransitRelay implements AutoCloseable {
             closed = true;
             postponeReset();
             ends.remove(number);
+            endWork();
             backlog.close();
             Client to = other;
             if (to == null) {

@@ -8,6 +8,7 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Objects;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
@@ -31,11 +32,12 @@ public class DhtQuery<T> {
     DhtQuery(Pending<T> result, Runnable onCancel) {
         this.result = result;
         this.onCancel = onCancel;
+        result.onCancel(onCancel);
     }
 
     /**
      * Returns the result without blocking. It fails with one of the codes listed in {@link Dht}. Unlike {@link #await},
-     * a timeout while waiting on it does not cancel the query.
+     * a timeout while waiting on it does not cancel the query. Cancelling it does.
      */
     public Pending<T> result() {
         return result;
@@ -84,10 +86,12 @@ public class DhtQuery<T> {
      * query.
      */
     public void cancel() {
-        if (result.fail(new PeerException(
-                PeerException.Code.CLOSED, "the query was cancelled before the DHT had answered it"))) {
-            onCancel.run();
-        }
+        result.cancel();
+    }
+
+    /** Returns the result as a future, as in {@link Pending#toCompletableFuture}. Cancelling that future cancels the query. */
+    public CompletableFuture<T> toCompletableFuture() {
+        return result.toCompletableFuture();
     }
 
     /**

@@ -309,7 +309,7 @@ final class DhtService implements HostProtocol {
     private void find(PeerSearch search) {
         PeerId wanted = search.peer();
         Runnable done = search.beginLookup();
-        queries.begin(
+        long query = queries.begin(
                 now -> new KadWish.FindPeer(wanted),
                 event -> {
                     switch (event) {
@@ -327,6 +327,7 @@ final class DhtService implements HostProtocol {
                     }
                 },
                 () -> !search.isOver() && mayRecover());
+        search.onCancel(() -> queries.cancel(query));
     }
 
     /** Returns whether a node may respond later, although none has so far. */

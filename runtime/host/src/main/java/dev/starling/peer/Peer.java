@@ -5,12 +5,14 @@ import dev.starling.core.Endpoint;
 import dev.starling.encoding.Multiaddr;
 import dev.starling.encoding.PeerId;
 import dev.starling.identity.Identity;
+import dev.starling.peer.serving.Drain;
 import dev.starling.srp.ClusterKeys;
 import dev.starling.srp.NatType;
 import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
 import java.util.function.Consumer;
+import java.util.function.Supplier;
 
 /**
  * A local peer with an identity, its sockets and its protocols. Open one with {@link World#peer(Consumer)}. A peer has
@@ -275,6 +277,50 @@ public interface Peer extends AutoCloseable {
         return connect(peer, timeout).open(timeout, protocols);
     }
 
+    /**
+     * Starts {@link #connect(Multiaddr, Duration)} without blocking. Cancelling the result stops the dials and lookups that no
+     * other caller is waiting for. A connection that is already established stays open.
+     */
+    default Pending<Connection> connectAsync(Multiaddr address, Duration timeout) {
+        return supplyAsync(() -> connect(address, timeout), shared -> {});
+    }
+
+    /** Starts {@link #connect(PeerId, Duration)} without blocking. See {@link #connectAsync(Multiaddr, Duration)}. */
+    default Pending<Connection> connectAsync(PeerId peer, Duration timeout) {
+        return supplyAsync(() -> connect(peer, timeout), shared -> {});
+    }
+
+    /**
+     * Starts {@link #open(Multiaddr, Duration, String...)} without blocking. Cancelling the result stops the connection attempt
+     * like {@link #connectAsync(Multiaddr, Duration)}, and resets the stream if it has been requested.
+     */
+    default Pending<Stream> openAsync(Multiaddr address, Duration timeout, String... protocols) {
+        String[] proposed = protocols.clone();
+        return supplyAsync(() -> open(address, timeout, proposed), Stream::reset);
+    }
+
+    /**
+     * Starts {@link #open(PeerId, Duration, String...)} without blocking. See {@link #openAsync(Multiaddr, Duration, String...)}.
+     */
+    default Pending<Stream> openAsync(PeerId peer, Duration timeout, String... protocols) {
+        String[] proposed = protocols.clone();
+        return supplyAsync(() -> open(peer, timeout, proposed), Stream::reset);
+    }
+
+    /**
+     * Runs any blocking operation on a new thread of this peer, and returns its result or its exception. Cancelling the result
+     * interrupts that thread, in either world. The result fails with {@code CLOSED} if this peer closes first, and with
+     * {@code BUSY} if 65,536 operations are already running.
+     *
+     * @param operation returns a value that is not null
+     * @param discard releases a value that arrives after the cancellation; it must not block
+     */
+    default <T> Pending<T> supplyAsync(Supplier<? extends T> operation, Consumer<? super T> discard) {
+        throw new PeerException(
+                PeerException.Code.UNSUPPORTED,
+                "this implementation of Peer does not support asynchronous operations; use a peer that World.peer has opened");
+    }
+
     /** Returns a snapshot of the established libp2p connections, oldest first. */
     List<Connection> connections();
 
@@ -337,6 +383,28 @@ public interface Peer extends AutoCloseable {
     /** @deprecated Use {@link #awaitSrpLinks}. */
     @Deprecated
     boolean awaitLinks(int count, Duration timeout);
+
+    /**
+     * Shuts this peer down gracefully: refuses new streams for its handlers, blocks until the work in progress has finished or
+     * the timeout has elapsed, resets what remains, and {@linkplain #close closes} the peer.
+     *
+     * <p>The work in progress consists of the running stream handlers, the streams that this peer has opened and not closed,
+     * and its asynchronous operations. Meanwhile the peer can still connect and open streams, because a handler may need to.
+     * Delivering the written data also ends at the timeout, but gets at least one second.
+     *
+     * <p>An interrupt ends the wait early, and the interrupt status remains set. So does a concurrent call with an earlier
+     * deadline. A handler that calls this method does not wait for itself.
+     *
+     * @return what was cut off
+     */
+    default DrainReport drain(Duration timeout) {
+        return Drain.peers(List.of(this), timeout, this::close);
+    }
+
+    /** Returns whether {@link #drain} has begun. A handler that serves many requests on one stream should then stop after the current one. */
+    default boolean isDraining() {
+        return Drain.hasBegun(this);
+    }
 
     /**
      * Closes this peer: persists its state, closes its sockets and stops its handlers. Blocked calls fail with

@@ -1,5 +1,7 @@
 package dev.starling.peer;
 
+import java.util.function.Supplier;
+
 /**
  * The unchecked exception for network, storage and lifecycle failures in Starling. Programs should branch on
  * {@link #code()}, which is stable. The message is for humans and may change. Instances are safe to share between
@@ -57,6 +59,25 @@ public final class PeerException extends RuntimeException {
     public PeerException(Code code, String message, Throwable cause) {
         super(message, cause);
         this.code = code;
+    }
+
+    /**
+     * Runs a blocking operation, and reports an interrupt as the JDK does: with an {@link InterruptedException} and a cleared
+     * interrupt status, instead of the code {@code INTERRUPTED}. Kotlin's {@code runInterruptible} recognizes only that as a
+     * cancellation.
+     */
+    public static <T> T interruptibly(Supplier<T> operation) throws InterruptedException {
+        try {
+            return operation.get();
+        } catch (PeerException e) {
+            if (e.code() != Code.INTERRUPTED) {
+                throw e;
+            }
+            Thread.interrupted();
+            InterruptedException interrupted = new InterruptedException(e.getMessage());
+            interrupted.initCause(e);
+            throw interrupted;
+        }
     }
 
     /** Returns the category of this failure. */

@@ -1,8 +1,10 @@
 package dev.starling.peer;
 
+import java.time.Duration;
+
 /**
- * The registration of a handler or listener, which stays active until it is closed. This type is thread-safe, and its
- * methods do not block.
+ * The registration of a handler or listener, which stays active until it is closed. This type is thread-safe, and only
+ * {@link #drain} blocks.
  */
 public interface Subscription extends AutoCloseable {
     /**
@@ -10,6 +12,19 @@ public interface Subscription extends AutoCloseable {
      * registrations without a queue.
      */
     long dropped();
+
+    /**
+     * Accepts no new streams or messages, blocks until the handler has finished with the earlier ones or the timeout has
+     * elapsed, and then {@linkplain #close closes} this subscription. Streams that are still being served are reset, but their
+     * handlers are not interrupted. An interrupt ends the wait early, and the interrupt status remains set. A listener that
+     * runs on an event loop has no such work, so its subscription is just closed.
+     *
+     * @return what was cut off
+     */
+    default DrainReport drain(Duration timeout) {
+        close();
+        return DrainReport.CLEAN;
+    }
 
     /**
      * Unregisters the handler and discards its queued messages. A call of the handler that has already started is not

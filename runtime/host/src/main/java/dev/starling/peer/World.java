@@ -144,6 +144,16 @@ public interface World extends AutoCloseable {
     }
 
     /**
+     * Drains all peers at once as described in {@link Peer#drain}, and then {@linkplain #close closes} this world. No peer closes
+     * before all have finished. It does not wait for the tasks of {@link #spawn}.
+     *
+     * @return what was cut off, for all peers together
+     */
+    default DrainReport drain(Duration timeout) {
+        throw unsupported("drain");
+    }
+
+    /**
      * Closes all peers and then the world. Blocks while data written to streams is delivered, as described in
      * {@link Peer#close}.
      */

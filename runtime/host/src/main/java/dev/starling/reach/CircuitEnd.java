@@ -14,6 +14,9 @@ import org.jspecify.annotations.Nullable;
  * Back-pressure passes from one end to the other, so a slow reader costs the relay only a bounded amount of memory.
  */
 abstract class CircuitEnd implements StreamUse.Result<RelayMessage> {
+    /** A relay cannot see the requests in a circuit, so a drain waits only for circuits that have carried data within this time. */
+    private static final long IDLE_NS = 2_000_000_000L;
+
     /** The maximum number of bytes in flight from one end to the other. */
     private static final int IN_FLIGHT_MAX = 256 << 10;
 
@@ -35,6 +38,7 @@ abstract class CircuitEnd implements StreamUse.Result<RelayMessage> {
 
     private final Meter meter;
     private volatile boolean over;
+    private volatile long lastDataNs;
 
     /** The accounting of the data that one end receives. */
     interface Meter {
@@ -45,6 +49,12 @@ abstract class CircuitEnd implements StreamUse.Result<RelayMessage> {
     CircuitEnd(HostConnection connection, Meter meter) {
         this.connection = connection;
         this.meter = meter;
+        lastDataNs = connection.loop().nowNs();
+    }
+
+    /** Returns whether this end has received no data lately. May be called from any thread. */
+    boolean isIdle() {
+        return connection.loop().nowNs() - lastDataNs >= IDLE_NS;
     }
 
     /**
@@ -169,7 +179,8 @@ abstract class CircuitEnd implements StreamUse.Result<RelayMessage> {
     }
 
     private void chargeRate(int bytes) {
-        resumeAtNs = meter.charge(bytes, connection.loop().nowNs());
+        lastDataNs = connection.loop().nowNs();
+        resumeAtNs = meter.charge(bytes, lastDataNs);
         if (!throttled) {
             throttle();
         }

@@ -12,6 +12,7 @@ import dev.starling.encoding.MultiaddrProtocol;
 import dev.starling.encoding.PeerId;
 import dev.starling.holepunch.PathSignallingStream;
 import dev.starling.peer.Connection.Identified;
+import dev.starling.peer.DrainReport.CutOff;
 import dev.starling.peer.libp2p.identify.AddressSelection;
 import dev.starling.peer.link.LinkLoop;
 import dev.starling.peer.protocol.HostConnection;
@@ -21,6 +22,7 @@ import dev.starling.peer.protocol.ProtocolHost;
 import dev.starling.peer.protocol.StreamService;
 import dev.starling.peer.protocol.StreamUse;
 import dev.starling.peer.serving.BandwidthLimiter;
+import dev.starling.peer.serving.InFlight;
 import dev.starling.peer.serving.ServiceMonitor;
 import dev.starling.relay.CircuitLimit;
 import dev.starling.relay.RelayBook;
@@ -383,7 +385,9 @@ public final class RelayService implements HostProtocol {
         private void connect(PeerId wanted) {
             LinkLoop home = host().eventLoop();
             book.limits(limits);
-            RelayStatus status = book.open(connection.remote(), ip(connection), wanted, home.nowNs());
+            RelayStatus status = InFlight.of(host()).isDraining()
+                    ? RelayStatus.RESOURCE_LIMIT_EXCEEDED
+                    : book.open(connection.remote(), ip(connection), wanted, home.nowNs());
             if (status != RelayStatus.OK) {
                 refuse(status);
                 return;
@@ -511,6 +515,7 @@ public final class RelayService implements HostProtocol {
         private final PeerId from;
         private final PeerId to;
         private final AtomicBoolean over = new AtomicBoolean();
+        private final InFlight.Work work;
         private volatile LinkLoop.@Nullable Timer limit;
         /** The time at which the destination accepted. {@link #release} sets it to {@code RELEASED}. */
         private final AtomicLong connectedNs = new AtomicLong(Env.NEVER);
@@ -520,6 +525,12 @@ public final class RelayService implements HostProtocol {
             from = hop.connection.remote();
             this.to = to;
             carried.add(this);
+            work = InFlight.of(host())
+                    .begin(new CutOff(RelayCodec.HOP.protocol(), Optional.of(from), false), hop::reset)
+                    .idleWhile(() -> hop.isIdle()
+                            && Optional.ofNullable(hop.stop)
+                                    .map(CircuitEnd::isIdle)
+                                    .orElse(true));
         }
 
         void connected(long nowNs) {
@@ -566,6 +577,7 @@ public final class RelayService implements HostProtocol {
         void release() {
             if (over.compareAndSet(false, true)) {
                 carried.remove(this);
+                work.close();
                 reportClosed();
                 host().eventLoop().execute(() -> {
                     LinkLoop.Timer timer = limit;

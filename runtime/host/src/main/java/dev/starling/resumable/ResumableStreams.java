@@ -12,6 +12,8 @@ import dev.starling.peer.protocol.HostConnection;
 import dev.starling.peer.protocol.HostProtocol;
 import dev.starling.peer.protocol.ProtocolHost;
 import dev.starling.peer.protocol.StreamService;
+import dev.starling.peer.serving.DrainableHandler;
+import dev.starling.peer.serving.InFlight;
 import dev.starling.resume.ResumeCodec;
 import dev.starling.resume.ResumeMachine;
 import java.time.Duration;
@@ -71,34 +73,24 @@ public final class ResumableStreams {
         if (timeoutNs == 0) {
             return peer.handle(protocol, handler);
         }
+        DrainableHandler drainable = DrainableHandler.of(host, handler);
         // The resumable variant comes first, so that no identify message lists only the ordinary one.
         Subscription resumable = host.add(new HostProtocol() {
             @Override
             public Map<String, StreamService> serves() {
-                return Map.of(ResumeCodec.openProtocol(protocol), service.acceptor(protocol, timeoutNs, handler));
+                return Map.of(ResumeCodec.openProtocol(protocol), service.acceptor(protocol, timeoutNs, drainable));
             }
         });
         try {
-            return both(resumable, peer.handle(protocol, handler));
+            Subscription ordinary = peer.handle(protocol, drainable);
+            return drainable.subscription(() -> {
+                ordinary.close();
+                resumable.close();
+            });
         } catch (RuntimeException e) {
             resumable.close();
             throw e;
         }
-    }
-
-    private static Subscription both(Subscription resumable, Subscription ordinary) {
-        return new Subscription() {
-            @Override
-            public long dropped() {
-                return 0;
-            }
-
-            @Override
-            public void close() {
-                ordinary.close();
-                resumable.close();
-            }
-        };
     }
 
     /** Opens a stream like {@link #open(Connection, String, Duration, Duration)}, blocking for up to 30 seconds. */
@@ -128,6 +120,7 @@ public final class ResumableStreams {
         Pending<Optional<ResumingStream>> opened = service.open(carrying, protocol, timeoutNs, announced);
         Optional<ResumingStream> stream = await(opened, protocol, openTimeout);
         if (stream.isPresent()) {
+            InFlight.of(host).opened(stream.get());
             return stream.get();
         }
         return connection.open(openTimeout.minusNanos(host.eventLoop().nowNs() - beganNs), protocol);

@@ -194,7 +194,9 @@ final class ResumingStream
     public void signal() {
         boolean reader;
         boolean writer;
+        boolean over;
         synchronized (driver) {
+            over = failure != null || (readClosed && writeClosed);
             reader = wakeReader;
             writer = wakeWriter || (awaitedRoom > 0 && hasRoom(awaitedRoom));
             wakeReader = false;
@@ -206,6 +208,9 @@ final class ResumingStream
         }
         if (writer) {
             writable.signal();
+        }
+        if (over) {
+            outgoing.streamEnded();
         }
     }
 

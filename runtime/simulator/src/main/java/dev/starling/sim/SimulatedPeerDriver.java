@@ -9,9 +9,11 @@ import dev.starling.peer.host.WorldDriver;
 import dev.starling.peer.link.DatagramDriver;
 import dev.starling.peer.link.LinkDriver;
 import dev.starling.sim.handler.HandlerScheduler;
+import dev.starling.sim.handler.SimHandler;
 import dev.starling.sim.link.SimLinkDriver;
 import dev.starling.sim.tcp.QuicHello;
 import dev.starling.sim.time.SimProcess;
+import java.util.Objects;
 import java.util.SortedMap;
 import java.util.TreeMap;
 import org.jspecify.annotations.Nullable;
@@ -62,6 +64,11 @@ final class SimulatedPeerDriver implements WorldDriver {
     @Override
     public void spawn(String name, Runnable body) {
         handlers.spawn(process, name, body);
+    }
+
+    @Override
+    public Runnable interrupter() {
+        return Objects.requireNonNull(SimHandler.current(handlers), "only a handler can be interrupted")::interrupt;
     }
 
     @Override

@@ -1,6 +1,7 @@
 package dev.starling.sim;
 
 import dev.starling.identity.Identity;
+import dev.starling.peer.DrainReport;
 import dev.starling.peer.Peer;
 import dev.starling.peer.PeerException;
 import dev.starling.peer.PeerOptions;
@@ -9,6 +10,7 @@ import dev.starling.peer.World;
 import dev.starling.peer.link.DatagramDriver;
 import dev.starling.peer.link.LinkDriver;
 import dev.starling.peer.link.TextServer;
+import dev.starling.peer.serving.Drain;
 import dev.starling.sim.OpenPeers.OpenPeer;
 import dev.starling.sim.concurrent.VirtualExecutor;
 import dev.starling.sim.concurrent.VirtualLock;
@@ -578,6 +580,11 @@ public final class SimulatedWorld implements World {
     @Override
     public String name() {
         return "simulated";
+    }
+
+    @Override
+    public DrainReport drain(Duration timeout) {
+        return Drain.peers(peers.all(), timeout, this::close);
     }
 
     @Override

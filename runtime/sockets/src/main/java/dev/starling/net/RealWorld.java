@@ -14,6 +14,7 @@ import dev.starling.net.tls.WebTlsOptions;
 import dev.starling.net.udp.LocalNetworks;
 import dev.starling.net.udp.UdpDatagramDriver;
 import dev.starling.net.udp.WorldClock;
+import dev.starling.peer.DrainReport;
 import dev.starling.peer.Peer;
 import dev.starling.peer.PeerException;
 import dev.starling.peer.PeerOptions;
@@ -22,6 +23,7 @@ import dev.starling.peer.World;
 import dev.starling.peer.host.PeerHost;
 import dev.starling.peer.link.DatagramDriver;
 import dev.starling.peer.link.LinkDriver;
+import dev.starling.peer.serving.Drain;
 import dev.starling.reach.Connectivity;
 import java.nio.file.Path;
 import java.security.SecureRandom;
@@ -334,6 +336,11 @@ public final class RealWorld implements World {
     @Override
     public String name() {
         return "real";
+    }
+
+    @Override
+    public DrainReport drain(Duration timeout) {
+        return Drain.peers(peers, timeout, this::close);
     }
 
     /** Closes all peers in parallel, and blocks until their state is durable. Further calls have no effect. */

@@ -12,9 +12,13 @@ import dev.starling.net.http.RequestGuard;
 import dev.starling.net.http.RequestTarget;
 import dev.starling.net.http.ServerLimits;
 import dev.starling.net.web.ListeningSocket;
+import dev.starling.peer.DrainReport.CutOff;
+import dev.starling.peer.Peer;
 import dev.starling.peer.PeerException;
 import dev.starling.peer.flow.ByteBudget;
 import dev.starling.peer.flow.HeapBudgets;
+import dev.starling.peer.protocol.ProtocolHost;
+import dev.starling.peer.serving.InFlight;
 import java.io.IOException;
 import java.net.ServerSocket;
 import java.util.List;
@@ -41,29 +45,33 @@ public final class IpfsGateway implements AutoCloseable {
     private static final long NAME_LIFETIME_NS = 60_000_000_000L;
     private static final int NAMES_MAX = 256;
 
+    private static final CutOff REQUEST = new CutOff("gateway request", Optional.empty(), false);
+
     private record ResolvedName(IpfsPath value, long atNs) {}
 
     private final Ipfs ipfs;
+    private final InFlight inFlight;
     private final HttpServer server;
     private final RequestGuard guard;
     private final Consumer<String> problems;
     private final Map<PeerId, ResolvedName> names = new ConcurrentHashMap<>();
 
-    private IpfsGateway(Ipfs ipfs, ServerSocket socket, Consumer<String> problems) {
-        this.ipfs = ipfs;
+    private IpfsGateway(Peer peer, ServerSocket socket, Consumer<String> problems) {
+        ipfs = Ipfs.on(peer);
+        inFlight = InFlight.of(ProtocolHost.of(peer));
         this.problems = problems;
         server = new HttpServer(List.of(socket), ServerLimits.forNetwork(CONNECTIONS_MAX, CONNECTIONS_MAX));
         guard = RequestGuard.forLocalNetwork();
     }
 
     /**
-     * Starts a gateway.
+     * Starts a gateway for the content that a peer can fetch. {@link Peer#drain} waits for its requests, and new ones then get status 503.
      *
      * @param port the TCP port, or 0 for a free one
      * @param problems receives a sentence for each request that fails because of the network or the content
      */
-    public static IpfsGateway open(Ipfs ipfs, String host, int port, Consumer<String> problems) throws IOException {
-        IpfsGateway gateway = new IpfsGateway(ipfs, ListeningSocket.open(host, port), problems);
+    public static IpfsGateway open(Peer peer, String host, int port, Consumer<String> problems) throws IOException {
+        IpfsGateway gateway = new IpfsGateway(peer, ListeningSocket.open(host, port), problems);
         gateway.server.start("ipfs gateway", gateway::handle);
         return gateway;
     }
@@ -73,8 +81,12 @@ public final class IpfsGateway implements AutoCloseable {
     }
 
     private void handle(HttpExchange exchange) throws IOException, HttpException {
-        try (ByteBudget.Lease memory =
-                HeapBudgets.PROCESS.get(HeapBudgets.Use.MESSAGES).lease()) {
+        try (InFlight.Work work = inFlight.admit(REQUEST, exchange::close);
+                ByteBudget.Lease memory =
+                        HeapBudgets.PROCESS.get(HeapBudgets.Use.MESSAGES).lease()) {
+            if (work == null) {
+                throw new HttpException(503, "this gateway is shutting down; try again later");
+            }
             handle(exchange, memory);
         }
     }

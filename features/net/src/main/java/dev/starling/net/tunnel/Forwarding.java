@@ -5,6 +5,7 @@ import dev.starling.peer.Peer;
 import dev.starling.peer.PeerException;
 import dev.starling.peer.Stream;
 import dev.starling.peer.protocol.ProtocolHost;
+import dev.starling.peer.serving.InFlight;
 import java.io.IOException;
 import java.nio.channels.ServerSocketChannel;
 import java.nio.channels.SocketChannel;
@@ -75,9 +76,14 @@ public final class Forwarding implements AutoCloseable {
     private void serve(SocketChannel socket) {
         try (socket) {
             LocalSockets.prepare(socket);
+            if (InFlight.of(host).isDraining()) {
+                host.incrementCounter("drain-refused");
+                fail("this peer is shutting down");
+                return;
+            }
             PeerId remote = service.peerId();
             slots.acquire(remote);
-            try {
+            try (InFlight.Work unused = InFlight.of(host).hold()) {
                 Stream stream = service.open();
                 splices.watch(service.dialer());
                 splices.run(

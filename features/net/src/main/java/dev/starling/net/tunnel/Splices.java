@@ -6,6 +6,7 @@ import dev.starling.peer.Pending;
 import dev.starling.peer.Subscription;
 import dev.starling.peer.protocol.HostProtocol;
 import dev.starling.peer.protocol.ProtocolHost;
+import dev.starling.peer.serving.InFlight;
 import java.util.Collections;
 import java.util.LinkedHashSet;
 import java.util.List;
@@ -69,7 +70,8 @@ final class Splices {
     void run(TunnelConnection splice, TunnelEvent opened, Predicate<TunnelConnection> permitted) {
         open.add(splice);
         TunnelEvent outcome;
-        try {
+        // The stream can finish before its last bytes have reached the local socket.
+        try (InFlight.Work unused = InFlight.of(host).hold()) {
             if (closed || !permitted.test(splice)) {
                 splice.abort("the tunnel was closed");
             }

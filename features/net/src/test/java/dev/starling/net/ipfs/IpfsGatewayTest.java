@@ -57,7 +57,7 @@ class IpfsGatewayTest {
                                 Source.directory(
                                         Map.of("index.html", text("home"), "sub", Source.directory(Map.of()))))),
                 ImportProfile.UNIXFS_V0_2015);
-        gateway = IpfsGateway.open(ipfs, "127.0.0.1", 0, problem -> {});
+        gateway = IpfsGateway.open(peer, "127.0.0.1", 0, problem -> {});
     }
 
     @AfterEach

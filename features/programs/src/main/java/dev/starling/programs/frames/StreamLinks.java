@@ -8,7 +8,9 @@ import dev.starling.peer.PeerException;
 import dev.starling.peer.Pending;
 import dev.starling.peer.Stream;
 import dev.starling.peer.World;
+import dev.starling.peer.protocol.ProtocolHost;
 import dev.starling.peer.runner.DropLog;
+import dev.starling.peer.serving.InFlight;
 import java.io.EOFException;
 import java.nio.ByteBuffer;
 import java.time.Duration;
@@ -72,6 +74,7 @@ public final class StreamLinks implements AutoCloseable {
         this.book = book;
         this.idle = idle;
         this.receiver = receiver;
+        InFlight.of(ProtocolHost.of(peer)).ignore(protocol);
         peer.handle(protocol, this::serve);
     }
 

@@ -6,6 +6,7 @@ import dev.starling.peer.Stream;
 import dev.starling.peer.Subscription;
 import dev.starling.peer.protocol.HostProtocol;
 import dev.starling.peer.protocol.ProtocolHost;
+import dev.starling.peer.serving.InFlight;
 import dev.starling.topics.Gossip;
 import dev.starling.topics.Topic;
 import java.time.Duration;
@@ -58,6 +59,7 @@ public final class Jobs implements AutoCloseable {
             return present.get().jobs();
         }
         Jobs made = new Jobs(peer, host, programs);
+        InFlight.of(host).ignore(PROTOCOL);
         made.memberships.add(peer.handle(PROTOCOL, made::serve));
         made.memberships.add(host.add(new Registration(made)));
         host.spawn("calls for helpers", made::announce);

@@ -378,7 +378,7 @@ public final class CounterCatalog {
                             "host.rpc-CODE",
                             "rpc.errors",
                             "calls",
-                            "RPC calls that got a built-in error, or that expired before their response was ready"),
+                            "RPC calls that got a built-in error, or that expired or were cancelled before their response was ready"),
                     counter(
                             "host.http-STATUS",
                             "http.errors",

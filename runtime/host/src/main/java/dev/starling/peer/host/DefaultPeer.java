@@ -27,6 +27,8 @@ import dev.starling.peer.names.RepeatedLookup;
 import dev.starling.peer.observe.PeerObservers;
 import dev.starling.peer.observe.driver.ObservedDriver;
 import dev.starling.peer.protocol.ProtocolHost;
+import dev.starling.peer.serving.DrainableHandler;
+import dev.starling.peer.serving.InFlight;
 import dev.starling.peer.srp.SrpHost;
 import dev.starling.srp.ClusterKeys;
 import java.time.Duration;
@@ -39,13 +41,14 @@ import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.locks.Lock;
 import java.util.concurrent.locks.ReentrantLock;
 import java.util.function.Consumer;
+import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /**
  * The implementation of {@link Peer}. It combines an identity with the SRP and libp2p stacks, and reaches its world
  * only through a {@link WorldDriver}.
  */
-final class DefaultPeer implements Peer, ProtocolHost.Composable, PeerObservers.Source {
+final class DefaultPeer implements Peer, ProtocolHost.Composable, PeerObservers.Source, InFlight.Source {
     private static final int LABEL_DIGITS = 8;
     private static final String AGENT = "starling/0.1";
     private static final Duration CONNECT_WAIT = Duration.ofSeconds(30);
@@ -64,6 +67,8 @@ final class DefaultPeer implements Peer, ProtocolHost.Composable, PeerObservers.
 
     private final AtomicBoolean listening = new AtomicBoolean();
 
+    private final AsyncOperations operations;
+
     private volatile @Nullable Libp2pHost streamHost;
     private volatile @Nullable String closedBecause;
 
@@ -71,6 +76,7 @@ final class DefaultPeer implements Peer, ProtocolHost.Composable, PeerObservers.
         this.identity = identity;
         this.options = options;
         this.driver = ObservedDriver.of(driver);
+        operations = new AsyncOperations(this.driver);
         id = identity.srpId();
         srp = options.isSrpEnabled() ? new SrpHost(identity, label(), options, this.driver) : null;
     }
@@ -245,7 +251,25 @@ final class DefaultPeer implements Peer, ProtocolHost.Composable, PeerObservers.
     @Override
     public Subscription handle(String protocol, StreamHandler handler) {
         Objects.requireNonNull(handler, "handler");
+        DrainableHandler drainable = DrainableHandler.of(protocolHost(), handler);
+        return drainable.subscription(handleWithoutDrain(protocol, drainable)::close);
+    }
+
+    /** Registers a handler for a decorator, which has applied {@link DrainableHandler} itself. */
+    Subscription handleWithoutDrain(String protocol, StreamHandler handler) {
         return startedHost().handle(protocol, handler);
+    }
+
+    @Override
+    public <T> Pending<T> supplyAsync(Supplier<? extends T> operation, Consumer<? super T> discard) {
+        Objects.requireNonNull(operation, "operation");
+        Objects.requireNonNull(discard, "discard");
+        return operations.start(operation, discard, closedBecause == null ? host().inFlight() : null);
+    }
+
+    @Override
+    public Optional<InFlight> inFlight() {
+        return Optional.ofNullable(streamHost).map(Libp2pHost::inFlight);
     }
 
     @Override
@@ -329,6 +353,8 @@ final class DefaultPeer implements Peer, ProtocolHost.Composable, PeerObservers.
         if (closedBecause == null) {
             closedBecause = reason;
             observers().closed(reason);
+            operations.closed(reason);
+            inFlight().ifPresent(work -> work.closed(0));
             withSrp().ifPresent(present -> present.closed(reason));
         }
     }

@@ -1,9 +1,13 @@
 package dev.starling.peer.host;
 
+import dev.starling.peer.DrainReport;
+import dev.starling.peer.PeerException;
 import dev.starling.peer.protocol.Inbox;
 import java.time.Duration;
 import java.util.ArrayDeque;
+import java.util.Collections;
 import java.util.Deque;
+import java.util.Optional;
 import java.util.function.Consumer;
 import java.util.function.ToIntFunction;
 import org.jspecify.annotations.Nullable;
@@ -32,7 +36,10 @@ public final class Mailbox<T> implements Inbox<T> {
     private int extraCapacity;
 
     private long dropped;
+    private boolean draining;
     private boolean closed;
+    /** The thread that is running the handler. */
+    private @Nullable Thread handling;
 
     /** Creates a queue that is limited only by the number of messages, and starts its thread. */
     public Mailbox(WorldDriver driver, String name, Consumer<? super T> handler, Consumer<? super Mailbox<T>> onClose) {
@@ -64,7 +71,7 @@ public final class Mailbox<T> implements Inbox<T> {
     @Override
     public void put(T message) {
         synchronized (queue) {
-            if (closed) {
+            if (closed || draining) {
                 return;
             }
             int bytes = bytesOf.applyAsInt(message);
@@ -85,7 +92,7 @@ public final class Mailbox<T> implements Inbox<T> {
      */
     public void putWithoutLimit(T message) {
         synchronized (queue) {
-            if (closed) {
+            if (closed || draining) {
                 return;
             }
             extraCapacity++;
@@ -112,6 +119,14 @@ public final class Mailbox<T> implements Inbox<T> {
             handler.accept(message);
             returned = true;
         } finally {
+            boolean awaited;
+            synchronized (queue) {
+                handling = null;
+                awaited = draining;
+            }
+            if (awaited) {
+                waitPoint.signal();
+            }
             if (!returned) {
                 // The exception ends this thread, which is how the world learns of it. A new thread handles the next
                 // message.
@@ -131,6 +146,7 @@ public final class Mailbox<T> implements Inbox<T> {
             T next = closed ? null : queue.poll();
             queuedBytes -= next == null ? 0 : bytesOf.applyAsInt(next);
             extraCapacity = queue.isEmpty() ? 0 : extraCapacity;
+            handling = next == null ? null : Thread.currentThread();
             return next;
         }
     }
@@ -139,6 +155,32 @@ public final class Mailbox<T> implements Inbox<T> {
     public long dropped() {
         synchronized (queue) {
             return dropped;
+        }
+    }
+
+    @Override
+    public DrainReport drain(Duration timeout) {
+        boolean isHandler;
+        synchronized (queue) {
+            draining = true;
+            isHandler = Thread.currentThread().equals(handling);
+        }
+        try {
+            waitPoint.await(() -> isHandler || unfinished() == 0, timeout);
+        } catch (PeerException e) {
+            if (e.code() != PeerException.Code.INTERRUPTED) {
+                throw e;
+            }
+        }
+        int unfinished = unfinished() - (isHandler ? 1 : 0);
+        close();
+        return new DrainReport(
+                Collections.nCopies(unfinished, new DrainReport.CutOff(name, Optional.empty(), false)), 0);
+    }
+
+    private int unfinished() {
+        synchronized (queue) {
+            return queue.size() + (handling == null ? 0 : 1);
         }
     }
 

@@ -22,6 +22,8 @@ import dev.starling.peer.Subscription;
 import dev.starling.peer.Traced;
 import dev.starling.peer.observe.PeerObservers;
 import dev.starling.peer.protocol.ProtocolHost;
+import dev.starling.peer.serving.DrainableHandler;
+import dev.starling.peer.serving.InFlight;
 import dev.starling.srp.ClusterKeys;
 import java.time.Duration;
 import java.util.List;
@@ -38,7 +40,7 @@ import org.jspecify.annotations.Nullable;
  * A decorator that records a peer's dials and streams as spans. All stream tracing is in this layer, so a peer without
  * tracing pays nothing for it.
  */
-final class TracedPeer implements Peer, ProtocolHost.Composable, PeerObservers.Source {
+final class TracedPeer implements Peer, ProtocolHost.Composable, PeerObservers.Source, InFlight.Source {
     private final DefaultPeer peer;
     private final Tracing tracing;
     private final Map<String, StreamHandler> handlers = new ConcurrentHashMap<>();
@@ -70,23 +72,36 @@ final class TracedPeer implements Peer, ProtocolHost.Composable, PeerObservers.S
     @Override
     public Subscription handle(String protocol, StreamHandler handler) {
         Objects.requireNonNull(handler, "handler");
-        Subscription plain = peer.handle(protocol, stream -> serve(named(stream, protocol), null, handler));
-        handlers.put(protocol, handler);
+        DrainableHandler drainable = DrainableHandler.of(protocolHost(), handler);
+        Subscription plain =
+                peer.handleWithoutDrain(protocol, stream -> serve(named(stream, protocol), null, drainable));
+        handlers.put(protocol, drainable);
         if (unwraps.compareAndSet(false, true)) {
-            peer.handle(TracedProtocol.ID, this::unwrap);
+            peer.handleWithoutDrain(TracedProtocol.ID, this::unwrap);
         }
-        return new Subscription() {
-            @Override
-            public long dropped() {
-                return plain.dropped();
-            }
+        return drainable.subscription(() -> {
+            handlers.remove(protocol, drainable);
+            plain.close();
+        });
+    }
 
-            @Override
-            public void close() {
-                handlers.remove(protocol, handler);
-                plain.close();
-            }
-        };
+    /** The operation's spans become children of the caller's span, although it runs on another thread. */
+    @Override
+    public <T> Pending<T> supplyAsync(Supplier<? extends T> operation, Consumer<? super T> discard) {
+        Objects.requireNonNull(operation, "operation");
+        TraceContext parent = Traced.current();
+        if (parent == null) {
+            return peer.supplyAsync(operation, discard);
+        }
+        return peer.<T>supplyAsync(
+                () -> Traced.begin(tracing, parent, peer.label(), "async", Kind.INTERNAL)
+                        .<T>within(() -> operation.get()),
+                discard);
+    }
+
+    @Override
+    public Optional<InFlight> inFlight() {
+        return peer.inFlight();
     }
 
     /** Reads the trace context and the protocol id from a wrapped stream and calls that protocol's handler. */

@@ -24,6 +24,14 @@ public interface WorldDriver {
     /** Runs application code, which may block, on a new thread. A simulation schedules the thread deterministically. */
     void spawn(String name, Runnable body);
 
+    /**
+     * Returns a task that interrupts the calling thread, which {@link #spawn} has started. The task may be run on any thread. A
+     * simulation delivers the interrupt in that thread's next turn.
+     */
+    default Runnable interrupter() {
+        return Thread.currentThread()::interrupt;
+    }
+
     /** Returns a new {@link WaitPoint}. */
     WaitPoint waitPoint();
 

@@ -8,6 +8,7 @@ import dev.starling.peer.libp2p.resources.ConnectionResources;
 import dev.starling.peer.libp2p.resources.StreamMemory;
 import dev.starling.peer.libp2p.resources.StreamResources;
 import dev.starling.peer.protocol.StreamService;
+import dev.starling.peer.serving.InFlight;
 import dev.starling.resources.Refusal;
 import dev.starling.resources.Reserved;
 import dev.starling.resources.StreamScope;
@@ -90,10 +91,12 @@ final class ConnectionStreams {
         switch (by) {
             case OpenRequest.ForApplication(Pending<HostedStream> pending, StreamScope scope) -> {
                 HostedStream user = new HostedStream(connection, stream, protocol, true, new StreamMemory(scope));
+                InFlight.Work work = connection.host().inFlight().opened(user);
                 if (pending.complete(user)) {
                     put(stream, user);
                     connection.host().streamOpened(user);
                 } else {
+                    work.close();
                     releaseAndReset(stream);
                 }
             }

@@ -40,6 +40,8 @@ import dev.starling.peer.protocol.ProtocolHost;
 import dev.starling.peer.protocol.TextStreams;
 import dev.starling.peer.proxy.ProxyDialer;
 import dev.starling.peer.serving.HandlerFailures;
+import dev.starling.peer.serving.HandlerInterrupts;
+import dev.starling.peer.serving.InFlight;
 import dev.starling.peerstore.PeerBook;
 import java.net.URI;
 import java.time.Duration;
@@ -63,12 +65,24 @@ record DefaultProtocolHost(
                 CarrierHost,
                 NameService,
                 HandlerFailures,
+                HandlerInterrupts,
                 HeapBudgets.Source,
+                InFlight.Source,
                 PeerObservers.Source,
                 ProtocolWithdrawal {
     @Override
     public PeerObservers observers() {
         return host.observers();
+    }
+
+    @Override
+    public Optional<InFlight> inFlight() {
+        return Optional.of(host.inFlight());
+    }
+
+    @Override
+    public Runnable interrupter() {
+        return driver.interrupter();
     }
 
     @Override

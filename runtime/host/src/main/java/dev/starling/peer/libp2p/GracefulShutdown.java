@@ -1,9 +1,13 @@
 package dev.starling.peer.libp2p;
 
+import dev.starling.peer.DrainReport.CutOff;
+import dev.starling.peer.Pending;
 import dev.starling.peer.host.Uninterrupted;
 import dev.starling.peer.host.WaitPoint;
 import dev.starling.peer.libp2p.stream.CarrierHost;
+import dev.starling.peer.serving.InFlight;
 import java.time.Duration;
+import java.util.List;
 import java.util.Optional;
 import java.util.function.BooleanSupplier;
 import java.util.function.LongSupplier;
@@ -11,7 +15,7 @@ import java.util.function.LongSupplier;
 /**
  * Shuts down all connections of a host gracefully. It wakes blocked readers, lets handlers finish, closes each stream
  * after its written data, and then closes the connections. It waits as long as the remote peers continue to accept
- * data.
+ * data, but not beyond the deadline of a drain.
  */
 final class GracefulShutdown {
     /** The time that handlers get to notice the shutdown. */
@@ -22,27 +26,63 @@ final class GracefulShutdown {
     private static final int STALL_SECONDS = 30;
     /** The overall limit, so that a peer that reads a byte occasionally cannot delay the shutdown forever. */
     private static final int LONGEST_SECONDS = 600;
+    /** The time that a protocol gets for its cleanup. */
+    private static final Duration CLEANUP_TIMEOUT = Duration.ofSeconds(2);
+    /** The time that a drain gets even after its deadline, so that the last responses and resets can leave. */
+    private static final Duration DRAIN_GRACE = Duration.ofSeconds(1);
 
     private final EstablishedConnections connections;
     private final StreamHandlerRunner handlers;
     private final WaitPoint changed;
+    private final InFlight inFlight;
+    private final LongSupplier clockNs;
+    private final long beganNs;
     private int secondsLeft = LONGEST_SECONDS;
 
     /** @param changed signalled when a connection has closed */
-    GracefulShutdown(EstablishedConnections connections, StreamHandlerRunner handlers, WaitPoint changed) {
+    GracefulShutdown(
+            EstablishedConnections connections,
+            StreamHandlerRunner handlers,
+            WaitPoint changed,
+            InFlight inFlight,
+            LongSupplier clockNs) {
         this.connections = connections;
         this.handlers = handlers;
         this.changed = changed;
+        this.inFlight = inFlight;
+        this.clockNs = clockNs;
+        beganNs = clockNs.getAsLong();
     }
 
     /** Performs the shutdown. Returns when all connections have closed or make no more progress. */
-    void run(Optional<CarrierHost.StreamOwner> owner) {
+    void run(ProtocolRegistry protocols) {
+        List<Pending<Boolean>> cleanups = protocols.leave();
+        Optional<CarrierHost.StreamOwner> owner = protocols.joined(CarrierHost.StreamOwner.class);
         connections.all().forEach(HostedConnection::interruptReaders);
         owner.ifPresent(CarrierHost.StreamOwner::interruptReaders);
         Uninterrupted.get(() -> handlers.awaitNone(HANDLER_GRACE));
         owner.ifPresent(this::drain);
         connections.all().forEach(HostedConnection::end);
         awaitDelivery(connections::isEmpty, connections::isAwaited, connections::takenBytes);
+        reportUnconfirmed();
+        cleanups.forEach(cleanup -> Uninterrupted.get(() -> cleanup.await(limited(CLEANUP_TIMEOUT))));
+    }
+
+    /** Data that has left this host is not counted as undelivered, but a drain must not call its loss a success. */
+    private void reportUnconfirmed() {
+        for (HostedConnection connection : connections.all()) {
+            if (connection.gracefulClose().isAwaited()) {
+                inFlight.report(new CutOff("unconfirmed delivery", Optional.of(connection.remote()), true));
+            }
+        }
+    }
+
+    /** Shortens a wait to the time that a drain has left. */
+    private Duration limited(Duration wait) {
+        long graceNs = Math.max(0, DRAIN_GRACE.toNanos() - (clockNs.getAsLong() - beganNs));
+        return inFlight.remaining()
+                .map(left -> Duration.ofNanos(Math.min(wait.toNanos(), Math.max(graceNs, left.toNanos()))))
+                .orElse(wait);
     }
 
     /** Streams that outlive connections end first, because they need a connection to tell the other side. */
@@ -67,6 +107,6 @@ final class GracefulShutdown {
     }
 
     private boolean await(BooleanSupplier done, Duration atMost) {
-        return Uninterrupted.get(() -> changed.await(done, atMost));
+        return Uninterrupted.get(() -> changed.await(done, limited(atMost)));
     }
 }

@@ -269,6 +269,7 @@ final class HostedStream implements ApplicationStream, StreamListener, OutgoingM
         }
         readable.signal();
         writable.signal();
+        outgoing.streamEnded();
         return true;
     }
 
@@ -578,6 +579,7 @@ final class HostedStream implements ApplicationStream, StreamListener, OutgoingM
     public void close() {
         closeWrite();
         closeRead();
+        outgoing.streamEnded();
     }
 
     @Override

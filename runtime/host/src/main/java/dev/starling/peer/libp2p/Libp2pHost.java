@@ -16,7 +16,6 @@ import dev.starling.peer.ProtocolStore;
 import dev.starling.peer.StreamHandler;
 import dev.starling.peer.Subscription;
 import dev.starling.peer.flow.HeapBudgets;
-import dev.starling.peer.host.Uninterrupted;
 import dev.starling.peer.host.WaitPoint;
 import dev.starling.peer.host.WorldDriver;
 import dev.starling.peer.libp2p.cache.CachingProofVerifier;
@@ -24,7 +23,6 @@ import dev.starling.peer.libp2p.cache.PeerRecordCache;
 import dev.starling.peer.libp2p.delay.DelayedLinkDriver;
 import dev.starling.peer.libp2p.identify.LocalIdentifyInfo;
 import dev.starling.peer.libp2p.stream.ApplicationStream;
-import dev.starling.peer.libp2p.stream.CarrierHost;
 import dev.starling.peer.link.LinkDriver;
 import dev.starling.peer.link.LinkLoop;
 import dev.starling.peer.link.Listening;
@@ -37,6 +35,7 @@ import dev.starling.peer.observe.driver.ObservedDriver;
 import dev.starling.peer.protocol.DatagramDoor;
 import dev.starling.peer.protocol.HostProtocol;
 import dev.starling.peer.protocol.ProtocolHost;
+import dev.starling.peer.serving.InFlight;
 import dev.starling.swarm.ConnectionSetup;
 import dev.starling.swarm.SwarmInput;
 import java.time.Duration;
@@ -58,9 +57,6 @@ import org.jspecify.annotations.Nullable;
  */
 public final class Libp2pHost implements AutoCloseable {
     private static final Duration OPEN_TIMEOUT = Duration.ofSeconds(30);
-    /** The time that a protocol gets for its cleanup when the host closes. */
-    private static final Duration CLEANUP_TIMEOUT = Duration.ofSeconds(2);
-
     private static final long REACHABLE_POLL_NS = 50_000_000L;
 
     private static final List<String> SECURITY = List.of("noise", "tls");
@@ -81,6 +77,7 @@ public final class Libp2pHost implements AutoCloseable {
     private final WaitPoint changed;
     private final FailureReporter failures;
     private final StreamHandlerRunner handlers;
+    private final InFlight inFlight;
     private final AtomicLong undelivered = new AtomicLong();
     private final CachingProofVerifier verified = new CachingProofVerifier();
     private final PeerRecordCache records = new PeerRecordCache();
@@ -113,6 +110,7 @@ public final class Libp2pHost implements AutoCloseable {
         changed = driver.waitPoint();
         failures = new FailureReporter(driver, links.hostLoop()::nowNs);
         handlers = new StreamHandlerRunner(driver, this.driver.observers(), failures, this::count);
+        inFlight = new InFlight(driver.waitPoint(), links.hostLoop()::nowNs);
         swarm = new SwarmDriver(this, links, options);
         protocols = new ProtocolRegistry(links, links.hostLoop()::execute, this::protocolFailed);
         protocolHost = new DefaultProtocolHost(this, options.identity(), links.hostLoop(), links, driver, swarm);
@@ -142,6 +140,10 @@ public final class Libp2pHost implements AutoCloseable {
 
     PeerObservers observers() {
         return driver.observers();
+    }
+
+    public InFlight inFlight() {
+        return inFlight;
     }
 
     HeapBudgets budgets() {
@@ -413,10 +415,7 @@ public final class Libp2pHost implements AutoCloseable {
         }
         hostAddresses.listeners().forEach(Listening::close);
         long before = undelivered.get();
-        List<Pending<Boolean>> cleanups = protocols.leave();
-        new GracefulShutdown(swarm.connections(), handlers, changed)
-                .run(protocols.joined(CarrierHost.StreamOwner.class));
-        cleanups.forEach(cleanup -> Uninterrupted.get(() -> cleanup.await(CLEANUP_TIMEOUT)));
+        new GracefulShutdown(swarm.connections(), handlers, changed, inFlight, links.hostLoop()::nowNs).run(protocols);
         links.hostLoop().execute(() -> {
             hostAddresses.stop();
             protocols.end();
@@ -431,6 +430,7 @@ public final class Libp2pHost implements AutoCloseable {
                         && equals(stream.connection().host()));
         swarm.closed();
         long lost = undelivered.get() - before;
+        inFlight.closed(lost);
         if (lost > 0) {
             driver.warn(
                     lost + " bytes were not delivered before this peer closed",

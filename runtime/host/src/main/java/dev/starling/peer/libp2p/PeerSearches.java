@@ -8,6 +8,7 @@ import dev.starling.peer.PeerException;
 import dev.starling.peer.link.LinkLoop;
 import dev.starling.peer.protocol.PeerSearch;
 import dev.starling.swarm.SwarmOutput;
+import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.HashSet;
 import java.util.List;
@@ -76,6 +77,7 @@ final class PeerSearches {
             requests.cancel(token);
         } else {
             search.end();
+            search.cancelTasks.forEach(Runnable::run);
         }
     }
 
@@ -118,6 +120,7 @@ final class PeerSearches {
         private final LinkLoop.Timer timer;
         private final Set<Multiaddr> found = new HashSet<>();
         private final Set<Long> dials = new HashSet<>();
+        private final List<Runnable> cancelTasks = new ArrayList<>(0);
         private @Nullable PeerException failure;
 
         private boolean protocolsAsked;
@@ -254,6 +257,11 @@ final class PeerSearches {
                     reevaluate();
                 }
             };
+        }
+
+        @Override
+        public void onCancel(Runnable task) {
+            cancelTasks.add(task);
         }
 
         @Override

@@ -41,6 +41,9 @@ public interface PeerSearch {
     @Deprecated
     Runnable looking();
 
+    /** Adds a task that stops a lookup. It runs on the host's event loop if the caller cancels this search. */
+    default void onCancel(Runnable task) {}
+
     /** Returns whether the search has succeeded, failed or been cancelled. */
     boolean isOver();
 }

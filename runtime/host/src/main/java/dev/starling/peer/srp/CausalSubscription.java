@@ -2,6 +2,7 @@ package dev.starling.peer.srp;
 
 import dev.starling.core.Bytes;
 import dev.starling.peer.CausalOrder;
+import dev.starling.peer.DrainReport;
 import dev.starling.peer.Message;
 import dev.starling.peer.Subscription;
 import dev.starling.peer.host.Mailbox;
@@ -131,6 +132,11 @@ final class CausalSubscription implements Subscription {
     @Override
     public long dropped() {
         return tasks.dropped();
+    }
+
+    @Override
+    public DrainReport drain(Duration timeout) {
+        return tasks.drain(timeout);
     }
 
     @Override

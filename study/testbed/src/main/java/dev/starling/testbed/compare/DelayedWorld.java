@@ -3,6 +3,7 @@ package dev.starling.testbed.compare;
 import dev.starling.core.Endpoint;
 import dev.starling.encoding.Multiaddr;
 import dev.starling.identity.Identity;
+import dev.starling.peer.DrainReport;
 import dev.starling.peer.PathDelay;
 import dev.starling.peer.Peer;
 import dev.starling.peer.PeerOptions;
@@ -104,6 +105,11 @@ final class DelayedWorld implements World {
     @Override
     public String name() {
         return world.name();
+    }
+
+    @Override
+    public DrainReport drain(Duration timeout) {
+        return world.drain(timeout);
     }
 
     @Override

@@ -31,6 +31,11 @@ public record ObservedDriver(WorldDriver world, PeerObservers observers) impleme
     }
 
     @Override
+    public Runnable interrupter() {
+        return world.interrupter();
+    }
+
+    @Override
     public WaitPoint waitPoint() {
         return world.waitPoint();
     }

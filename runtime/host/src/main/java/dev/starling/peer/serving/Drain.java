@@ -1,0 +1,80 @@
+package dev.starling.peer.serving;
+
+import dev.starling.peer.DrainReport;
+import dev.starling.peer.Peer;
+import dev.starling.peer.PeerException;
+import dev.starling.peer.host.Uninterrupted;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.Collection;
+import java.util.List;
+import java.util.Objects;
+import java.util.Optional;
+
+/** The graceful shutdown of handlers, peers and worlds: stop admitting work, wait for the rest, abort what remains, and close. */
+public final class Drain {
+    /** The time beyond its deadline in which a concurrent drain normally closes its peer. */
+    private static final Duration CLOSE_MARGIN = Duration.ofSeconds(5);
+
+    private Drain() {}
+
+    /**
+     * Drains peers together, as described in {@link Peer#drain}.
+     *
+     * @param close closes all of them
+     */
+    public static DrainReport peers(Collection<? extends Peer> peers, Duration timeout, Runnable close) {
+        return run(peers.stream().flatMap(peer -> inFlightOf(peer).stream()).toList(), timeout, close);
+    }
+
+    /** Implements {@link Peer#isDraining}. */
+    public static boolean hasBegun(Peer peer) {
+        return inFlightOf(peer).filter(InFlight::isDraining).isPresent();
+    }
+
+    private static Optional<InFlight> inFlightOf(Peer peer) {
+        return peer instanceof InFlight.Source source ? source.inFlight() : Optional.empty();
+    }
+
+    /** @param close closes the owners of the work, each of which then calls {@link InFlight#closed} */
+    static DrainReport run(List<InFlight> all, Duration timeout, Runnable close) {
+        Objects.requireNonNull(timeout, "timeout");
+        List<InFlight> own = new ArrayList<>();
+        List<InFlight> ofOtherDrains = new ArrayList<>();
+        all.forEach(work -> (work.startDrain(timeout) ? own : ofOtherDrains).add(work));
+        awaitSettled(all);
+        // Closing writes files, and an interrupt would close their channels.
+        boolean interrupted = Thread.interrupted();
+        try {
+            if (interrupted) {
+                all.forEach(work -> work.startDrain(Duration.ZERO));
+            }
+            own.forEach(InFlight::cutOff);
+            for (InFlight work : ofOtherDrains) {
+                Uninterrupted.get(() -> {
+                    work.awaitClosed(CLOSE_MARGIN);
+                    return true;
+                });
+            }
+            close.run();
+        } finally {
+            if (interrupted) {
+                Thread.currentThread().interrupt();
+            }
+        }
+        return all.stream().map(InFlight::report).reduce(DrainReport.CLEAN, DrainReport::plus);
+    }
+
+    /** Returns early if the thread is interrupted. One peer's work can begin while another is awaited, so this repeats. */
+    private static void awaitSettled(List<InFlight> all) {
+        try {
+            while (!all.stream().allMatch(InFlight::isSettled)) {
+                all.forEach(InFlight::awaitSettled);
+            }
+        } catch (PeerException e) {
+            if (e.code() != PeerException.Code.INTERRUPTED) {
+                throw e;
+            }
+        }
+    }
+}

@@ -1,0 +1,250 @@
+package dev.starling.peer.serving;
+
+import dev.starling.peer.DrainReport;
+import dev.starling.peer.DrainReport.CutOff;
+import dev.starling.peer.Stream;
+import dev.starling.peer.flow.OutgoingMessage;
+import dev.starling.peer.host.WaitPoint;
+import dev.starling.peer.protocol.ProtocolHost;
+import dev.starling.ping.PingResponder;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.HashSet;
+import java.util.LinkedHashSet;
+import java.util.List;
+import java.util.Optional;
+import java.util.Set;
+import java.util.function.BooleanSupplier;
+import java.util.function.LongSupplier;
+import java.util.function.Supplier;
+import org.jspecify.annotations.Nullable;
+
+/** The work in progress of a peer or of one handler, for which a {@link Drain} waits. This class is thread-safe. */
+public final class InFlight {
+    /** Implemented by peers and by the host's {@link ProtocolHost}. */
+    public interface Source {
+        /** Returns the peer's work, or empty if it has not started libp2p. */
+        Optional<InFlight> inFlight();
+    }
+
+    /** The interval at which a drain checks for work that has become idle. */
+    private static final Duration POLL = Duration.ofMillis(250);
+
+    private static final Duration LONGEST = Duration.ofDays(3650);
+
+    private final WaitPoint changed;
+    private final LongSupplier clockNs;
+    private final @Nullable InFlight parent;
+    /** In order of arrival, so that a simulation aborts the work in the same order each time. */
+    private final Set<Work> running = new LinkedHashSet<>();
+
+    private Set<String> sessions = Set.of(PingResponder.PROTOCOL);
+    private DrainReport report = DrainReport.CLEAN;
+    private volatile long deadlineNs;
+    private volatile boolean draining;
+    private volatile boolean closed;
+
+    /** Creates the work of a peer. */
+    public InFlight(WaitPoint changed, LongSupplier clockNs) {
+        this(changed, clockNs, null);
+    }
+
+    private InFlight(WaitPoint changed, LongSupplier clockNs, @Nullable InFlight parent) {
+        this.changed = changed;
+        this.clockNs = clockNs;
+        this.parent = parent;
+    }
+
+    /** Returns a new instance for a part of this peer, which counts as closed once the peer has closed. */
+    InFlight newPart() {
+        return new InFlight(changed, clockNs, this);
+    }
+
+    private boolean isClosed() {
+        return closed || (parent != null && parent.closed);
+    }
+
+    /** Returns the work of a host's peer. */
+    public static InFlight of(ProtocolHost host) {
+        return ((Source) host).inFlight().orElseThrow();
+    }
+
+    /** One piece of work, which lasts until it is closed. */
+    public final class Work implements AutoCloseable {
+        private final @Nullable Supplier<CutOff> description;
+        private final Runnable abort;
+        private volatile BooleanSupplier idle = () -> false;
+        private volatile @Nullable Thread thread;
+
+        private Work(@Nullable Supplier<CutOff> description, Runnable abort) {
+            this.description = description;
+            this.abort = abort;
+        }
+
+        /** While the condition holds, a drain neither waits for this work nor reports it. The condition must not take locks. */
+        public Work idleWhile(BooleanSupplier condition) {
+            idle = condition;
+            return this;
+        }
+
+        /** Marks the calling thread as the one that does this work, so that a drain on that thread does not wait for it. */
+        public Work onThisThread() {
+            thread = Thread.currentThread();
+            return this;
+        }
+
+        @Override
+        public void close() {
+            synchronized (InFlight.this) {
+                running.remove(this);
+            }
+            if (draining) {
+                changed.signal();
+            }
+        }
+    }
+
+    /**
+     * Begins work that a remote party has requested, or returns null if a drain has begun.
+     *
+     * @param abort ends the work without blocking
+     */
+    public synchronized @Nullable Work admit(CutOff description, Runnable abort) {
+        return draining ? null : begin(description, abort);
+    }
+
+    /** Begins work even during a drain, because admitted work may depend on it. */
+    public synchronized Work begin(CutOff description, Runnable abort) {
+        return add(new Work(() -> description, abort));
+    }
+
+    /** Begins work for which a drain waits, but which it does not report, because a stream stands for it or its caller gets an exception. */
+    public synchronized Work hold() {
+        return add(new Work(null, () -> {}));
+    }
+
+    private Work add(Work work) {
+        running.add(work);
+        return work;
+    }
+
+    /** Tracks a stream that this peer has opened, until the stream ends or is closed. */
+    public Work opened(Stream stream) {
+        OutgoingMessage message = OutgoingMessage.of(stream);
+        Work work;
+        synchronized (this) {
+            work = add(new Work(() -> describe(stream, message.protocolOr(stream.protocol()), true), stream::reset));
+        }
+        message.onStreamEnd(work::close);
+        return work;
+    }
+
+    static CutOff describe(Stream stream, String protocol, boolean outbound) {
+        return new CutOff(protocol, Optional.of(stream.connection().remote()), outbound);
+    }
+
+    /** Declares that a protocol keeps its streams open for as long as the peer runs. They always count as idle. */
+    public synchronized void ignore(String protocol) {
+        Set<String> all = new HashSet<>(sessions);
+        all.add(protocol);
+        sessions = all;
+    }
+
+    public boolean isDraining() {
+        return draining;
+    }
+
+    /** Returns the time until the deadline of a drain, which may be negative, or empty if no drain has begun. */
+    public Optional<Duration> remaining() {
+        return draining ? Optional.of(Duration.ofNanos(deadlineNs - clockNs.getAsLong())) : Optional.empty();
+    }
+
+    /** Records a loss that has occurred while the owner was closing. */
+    public synchronized void report(CutOff loss) {
+        report = report.plus(new DrainReport(List.of(loss), 0));
+    }
+
+    /** Records that the owner has closed, which ends all waits. */
+    public void closed(long undeliveredBytes) {
+        synchronized (this) {
+            report = new DrainReport(report.cutOff(), report.undeliveredBytes() + undeliveredBytes);
+            closed = true;
+        }
+        changed.signal();
+    }
+
+    // ---- for Drain
+
+    /** Stops admitting work. Returns false if another drain has begun, and then keeps the earlier of the two deadlines. */
+    boolean startDrain(Duration timeout) {
+        long timeoutNs = timeout.isNegative() ? 0 : (timeout.compareTo(LONGEST) < 0 ? timeout : LONGEST).toNanos();
+        boolean first;
+        synchronized (this) {
+            first = !draining;
+            long atNs = clockNs.getAsLong() + timeoutNs;
+            deadlineNs = first ? atNs : Math.min(deadlineNs, atNs);
+            draining = true;
+        }
+        changed.signal();
+        return first;
+    }
+
+    /** Returns whether the calling thread has nothing more to wait for. */
+    boolean isSettled() {
+        return isSettled(Thread.currentThread());
+    }
+
+    private synchronized boolean isSettled(Thread caller) {
+        return isClosed()
+                || clockNs.getAsLong() >= deadlineNs
+                || running.stream().noneMatch(work -> isAwaited(work, caller));
+    }
+
+    private boolean isAwaited(Work work, Thread caller) {
+        return !caller.equals(work.thread)
+                && (work.description == null
+                        || !sessions.contains(work.description.get().protocol()))
+                && !work.idle.getAsBoolean();
+    }
+
+    void awaitSettled() {
+        // A simulation may evaluate the condition on another thread.
+        Thread caller = Thread.currentThread();
+        while (!isSettled(caller)) {
+            changed.await(() -> isSettled(caller), Duration.ofNanos(Math.min(POLL.toNanos(), remainingNs())));
+        }
+    }
+
+    private long remainingNs() {
+        return Math.max(0, deadlineNs - clockNs.getAsLong());
+    }
+
+    /** Blocks until the owner has closed, or until {@code margin} after the deadline. */
+    void awaitClosed(Duration margin) {
+        changed.await(this::isClosed, margin.plusNanos(remainingNs()));
+    }
+
+    /** Aborts the unfinished work and adds it to the report. */
+    void cutOff() {
+        List<Work> unfinished;
+        synchronized (this) {
+            Thread caller = Thread.currentThread();
+            unfinished = running.stream()
+                    .filter(work -> !isClosed() && isAwaited(work, caller))
+                    .toList();
+            List<CutOff> all = new ArrayList<>(report.cutOff());
+            for (Work work : unfinished) {
+                running.remove(work);
+                if (work.description != null) {
+                    all.add(work.description.get());
+                }
+            }
+            report = new DrainReport(all, report.undeliveredBytes());
+        }
+        unfinished.forEach(work -> work.abort.run());
+    }
+
+    synchronized DrainReport report() {
+        return report;
+    }
+}
