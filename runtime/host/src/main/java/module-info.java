@@ -79,6 +79,7 @@ module dev.starling.host {
             dev.starling.chat,
             dev.starling.documents,
             dev.starling.net,
+            dev.starling.node,
             dev.starling.programs,
             dev.starling.services,
             dev.starling.simulator,

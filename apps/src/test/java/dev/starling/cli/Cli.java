@@ -204,6 +204,13 @@ public final class Cli {
             return end();
         }
 
+        /** Sends SIGTERM without waiting, and returns the receiver of further signals. */
+        public StopSignal terminate() throws InterruptedException {
+            StopSignal stop = cli.stops.take();
+            stop.with(ExitCode.SIGNAL + 15);
+            return stop;
+        }
+
         public Result end() throws InterruptedException {
             thread.join(LIMIT_MS);
             if (thread.isAlive()) {

@@ -23,6 +23,8 @@ final class NodeRows {
                         tunnels("forward 127.0.0.1:9 ssh --stdio"),
                         tunnels("up"),
                         services(),
+                        Stream.of("chat room", "expose 22", "forward", "host", "ipfs gateway", "seed", "up")
+                                .map(start -> row(start + " --drain-timeout never", "--drain-timeout", "never")),
                         Stream.of(
                                 row(
                                         "expose 22 --name ssh --allow 12D3KooWnobody0000000000000000000000000000000000",

@@ -7,6 +7,7 @@ import dev.starling.cli.frame.JsonLine;
 import dev.starling.cli.frame.Shell;
 import dev.starling.cli.frame.TerminalText;
 import dev.starling.cli.session.DiscoveryOptions;
+import dev.starling.cli.session.DrainOptions;
 import dev.starling.cli.session.HostSession;
 import dev.starling.cli.session.HostSettings;
 import dev.starling.display.SizeText;
@@ -112,6 +113,7 @@ public final class VolunteerCommand extends CliCommand {
         JobPrinter printer = new JobPrinter(console);
         try (HostSession session = HostSession.open(shell(), console, settings, company::apply);
                 Volunteer volunteer = Volunteer.on(session.peer(), options, printer::onJob)) {
+            session.drainOnSigterm(new DrainOptions());
             console.note(
                     company.hasBootstrap()
                             ? "offering " + parallelism + (parallelism == 1 ? " core" : " cores")

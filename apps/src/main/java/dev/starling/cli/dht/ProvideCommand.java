@@ -8,6 +8,7 @@ import dev.starling.cli.frame.Console;
 import dev.starling.cli.frame.ExitCode;
 import dev.starling.cli.frame.JsonLine;
 import dev.starling.cli.frame.Shell;
+import dev.starling.cli.session.DrainOptions;
 import dev.starling.cli.session.HostSettings;
 import dev.starling.dht.DhtOptions.Mode;
 import dev.starling.encoding.Cid;
@@ -127,7 +128,7 @@ public final class ProvideCommand extends CliCommand {
                             + session.host().peer().peerId() + " has " + content
                             + (once ? "" : "\n" + console.paint().faint("(press Ctrl-C to stop)")));
             if (!once) {
-                session.host().stop().await();
+                session.host().serve(new DrainOptions());
             }
             return ExitCode.DONE;
         }

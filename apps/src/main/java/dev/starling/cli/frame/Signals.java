@@ -7,7 +7,7 @@ import java.util.function.IntConsumer;
 
 /**
  * Handles SIGINT, SIGTERM and SIGHUP: the first signal shuts the command down in order, and the second halts the
- * process. A signal that was ignored at startup, as under {@code nohup} or a shell's {@code &}, stays ignored. A server
+ * process. If the command is waiting for its work in progress, the second only ends that wait. A signal that was ignored at startup, as under {@code nohup} or a shell's {@code &}, stays ignored. A server
  * with a configuration file uses SIGHUP to reload it instead.
  *
  * <p>Only {@code sun.misc.Signal} can detect the second signal, because a running shutdown hook blocks further ones. It
@@ -79,7 +79,11 @@ final class Signals {
         if (stop.with(exitCode)) {
             firstNs = OptionalLong.of(nowNs);
         } else if (firstNs.isEmpty() || nowNs - firstNs.getAsLong() >= ECHO_NS) {
-            halt.accept(exitCode);
+            if (stop.endWait()) {
+                firstNs = OptionalLong.of(nowNs);
+            } else {
+                halt.accept(exitCode);
+            }
         }
     }
 }

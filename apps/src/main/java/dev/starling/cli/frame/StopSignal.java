@@ -24,6 +24,8 @@ public final class StopSignal {
         }
     }
 
+    private static final int SIGTERM = 15;
+
     private sealed interface Reason {
         record Code(int exitCode) implements Reason {}
 
@@ -32,6 +34,7 @@ public final class StopSignal {
 
     private final AtomicReference<@Nullable Reason> reason = new AtomicReference<>();
     private final CountDownLatch latch = new CountDownLatch(1);
+    private final AtomicReference<@Nullable Runnable> endWait = new AtomicReference<>();
 
     public StopSignal() {}
 
@@ -49,6 +52,25 @@ public final class StopSignal {
         boolean won = reason.compareAndSet(null, value);
         latch.countDown();
         return won;
+    }
+
+    /** Returns whether the first request was SIGTERM. */
+    public boolean isSigterm() {
+        return reason.get() instanceof Reason.Code(int exitCode) && exitCode == ExitCode.SIGNAL + SIGTERM;
+    }
+
+    /** Sets or removes an action that the next signal runs instead of halting the process. It must not block. */
+    public void onNextSignal(@Nullable Runnable action) {
+        endWait.set(action);
+    }
+
+    /** Runs and removes that action, and returns false if there is none. */
+    public boolean endWait() {
+        Runnable action = endWait.getAndSet(null);
+        if (action != null) {
+            action.run();
+        }
+        return action != null;
     }
 
     /** Throws {@link Stopped} or the failure if a stop has been requested. */

@@ -10,6 +10,7 @@ import dev.starling.cli.frame.JsonLine;
 import dev.starling.cli.frame.Shell;
 import dev.starling.cli.frame.TlsFiles;
 import dev.starling.cli.session.DhtMode;
+import dev.starling.cli.session.DrainOptions;
 import dev.starling.cli.session.HostSession;
 import dev.starling.cli.session.HostSettings;
 import dev.starling.cli.session.PeerStatusLine;
@@ -109,6 +110,9 @@ public final class HostCommand extends CliCommand {
             description =
                     "Discover and connect to peers on the local network by multicast DNS, and let them discover this host.")
     private boolean mdns;
+
+    @Mixin
+    private final DrainOptions drain = new DrainOptions();
 
     @Mixin
     private final RouterOptions router = new RouterOptions();
@@ -215,7 +219,7 @@ public final class HostCommand extends CliCommand {
                 printListening(peer, console);
                 events.start(session.stop());
                 BootstrapWatch.watch(peer, bootstrap, session.stop(), console);
-                session.stop().await();
+                session.serve(drain);
             } finally {
                 answering.close();
             }

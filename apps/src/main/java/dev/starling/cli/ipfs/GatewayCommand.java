@@ -5,6 +5,7 @@ import dev.starling.cli.frame.Console;
 import dev.starling.cli.frame.ExitCode;
 import dev.starling.cli.frame.JsonLine;
 import dev.starling.cli.frame.Shell;
+import dev.starling.cli.session.DrainOptions;
 import dev.starling.core.IpAddress;
 import dev.starling.net.ipfs.IpfsGateway;
 import java.io.IOException;
@@ -39,6 +40,9 @@ public final class GatewayCommand extends IpfsAction {
             description =
                     "Local IP address for the HTTP server; 0.0.0.0 lets other machines use the gateway. Default: 127.0.0.1.")
     private String bind = "127.0.0.1";
+
+    @Mixin
+    private final DrainOptions drain = new DrainOptions();
 
     @Mixin
     private final FetchOptions fetch = new FetchOptions();
@@ -81,7 +85,7 @@ public final class GatewayCommand extends IpfsAction {
                     () -> JsonLine.event("gateway").with("url", url).with("port", gateway.port()),
                     () -> "gateway at " + console.paint().strong(url + "/ipfs/CID") + "\n"
                             + console.paint().faint("(press Ctrl-C to stop)"));
-            session.host().stop().await();
+            session.host().serve(drain);
             return ExitCode.DONE;
         } catch (IOException e) {
             throw new CommandFailed("cannot listen on " + bind + ", port " + port + ": " + e.getMessage()

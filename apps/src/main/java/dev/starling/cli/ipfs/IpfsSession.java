@@ -7,6 +7,7 @@ import dev.starling.cli.frame.Durations;
 import dev.starling.cli.frame.JsonLine;
 import dev.starling.cli.frame.Output;
 import dev.starling.cli.frame.TlsFiles;
+import dev.starling.cli.session.DrainOptions;
 import dev.starling.cli.session.HostSession;
 import dev.starling.cli.session.HostSettings;
 import dev.starling.dht.Dht;
@@ -252,7 +253,7 @@ final class IpfsSession implements AutoCloseable {
                     "the content is not announced, so others need one of these addresses for --peer; to announce it, add"
                             + " --bootstrap with a DHT node, such as /dnsaddr/bootstrap.libp2p.io");
         }
-        host.stop().await();
+        host.serve(new DrainOptions());
     }
 
     /** Prints the addresses at relays, which a peer behind a NAT gets only later, until the world closes. */

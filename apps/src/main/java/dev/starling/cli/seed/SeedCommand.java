@@ -12,6 +12,7 @@ import dev.starling.cli.frame.OpenDefault;
 import dev.starling.cli.frame.Shell;
 import dev.starling.cli.operations.LogLevel;
 import dev.starling.cli.operations.NodeLog;
+import dev.starling.cli.session.DrainOptions;
 import dev.starling.cli.session.PeerSession;
 import dev.starling.cli.session.PeerStatusLine;
 import dev.starling.cli.session.SrpNetworkOptions;
@@ -80,6 +81,9 @@ public final class SeedCommand extends CliCommand {
 
     @Spec
     private @Nullable CommandSpec model;
+
+    @Mixin
+    private final DrainOptions drain = new DrainOptions();
 
     @Mixin
     private final SrpNetworkOptions network = new SrpNetworkOptions();
@@ -282,6 +286,10 @@ public final class SeedCommand extends CliCommand {
                 supervisor.monitor(services);
                 announceStart(console, log, banner);
                 supervisor.run(services, session.stop());
+                if (session.stop().isSigterm()) {
+                    drain.drain(session.stop(), console, List.of(session.world()::drain));
+                }
+                session.stop().check();
             }
         }
     }

@@ -122,7 +122,7 @@ final class SeedSupervisor implements AutoCloseable {
         });
     }
 
-    /** Reports the seed as ready to systemd, and blocks until a stop is requested. It then throws like {@link StopSignal#check}. */
+    /** Reports the seed as ready to systemd, and blocks until a stop is requested. */
     void run(RunningServices services, StopSignal stop) {
         notifier.ready();
         notifier.watchdogInterval()
@@ -139,7 +139,6 @@ final class SeedSupervisor implements AutoCloseable {
         notifier.stopping();
         refusals.endInterval();
         log.log(LogLevel.INFO, LOGGER, "stopping");
-        stop.check();
     }
 
     /** Only a healthy seed resets the watchdog, so that systemd restarts one whose event loop has stalled. */

@@ -113,6 +113,10 @@ final class DialingHost implements AutoCloseable {
         return peer;
     }
 
+    HostSession session() {
+        return session;
+    }
+
     @Override
     public void close() {
         session.close();

@@ -14,6 +14,7 @@ import dev.starling.cli.frame.TlsFiles;
 import dev.starling.encoding.Multiaddr;
 import dev.starling.identity.Identity;
 import dev.starling.peer.Connection;
+import dev.starling.peer.DrainReport;
 import dev.starling.peer.Peer;
 import dev.starling.peer.PeerException;
 import dev.starling.peer.PeerOptions;
@@ -45,6 +46,7 @@ public final class HostSession implements AutoCloseable {
     private final World world;
     private final Peer peer;
     private Optional<NamedPeer> named = Optional.empty();
+    private @Nullable DrainOptions drainOptions;
 
     private HostSession(
             Shell shell,
@@ -250,14 +252,50 @@ public final class HostSession implements AutoCloseable {
         return StoppableCall.of(world, stop, name, blocking);
     }
 
-    @Override
-    public void close() {
-        closing.set(true);
-        if (share != null) {
+    /** Makes SIGTERM drain this session when it closes. Any other end closes it at once. */
+    public void drainOnSigterm(DrainOptions options) {
+        drainOptions = options;
+    }
+
+    /**
+     * Blocks until a stop is requested. After SIGTERM it drains the world, before the caller closes what its requests use.
+     *
+     * @throws StopSignal.Stopped after a signal
+     */
+    public void serve(DrainOptions options) {
+        drainOnSigterm(options);
+        try {
+            stop.await();
+        } finally {
+            drainIfRequested();
+        }
+    }
+
+    private void drainIfRequested() {
+        DrainOptions options = drainOptions;
+        drainOptions = null;
+        if (options != null && stop.isSigterm()) {
+            options.drain(stop, console, List.of(this::drain));
+        }
+    }
+
+    DrainReport drain(Duration timeout) {
+        beginClosing();
+        return world.drain(timeout);
+    }
+
+    private void beginClosing() {
+        if (!closing.getAndSet(true) && share != null) {
             share.stop();
         }
+    }
+
+    @Override
+    public void close() {
         try (state;
                 share) {
+            beginClosing();
+            drainIfRequested();
             world.close();
         }
     }

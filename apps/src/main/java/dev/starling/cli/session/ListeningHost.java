@@ -111,6 +111,10 @@ public final class ListeningHost implements AutoCloseable {
         return peer().connections().isEmpty();
     }
 
+    HostSession session() {
+        return session;
+    }
+
     @Override
     public void close() {
         reachable = false;

@@ -22,6 +22,7 @@ import dev.starling.node.profile.RunningCommand;
 import dev.starling.node.profile.RunningCommand.Rank;
 import dev.starling.node.profile.Setting;
 import dev.starling.node.profile.UserFolders;
+import dev.starling.peer.DrainReport;
 import dev.starling.peer.PeerException;
 import dev.starling.peer.Stream;
 import dev.starling.peer.Subscription;
@@ -443,6 +444,37 @@ public final class ProfileSession implements ContactNetwork, AutoCloseable {
         services.stopOn(host.tunnels());
         keeper.remove(host.tunnels());
         host.close();
+    }
+
+    /**
+     * Blocks until a stop is requested, and then drains after SIGTERM.
+     *
+     * @throws StopSignal.Stopped after a signal
+     */
+    public void serve(DrainOptions options) {
+        try {
+            stop.await();
+        } finally {
+            drainOnSigterm(options);
+        }
+    }
+
+    /** After SIGTERM, drains this process's hosts, and the services that another process runs for this command. */
+    public void drainOnSigterm(DrainOptions options) {
+        if (!stop.isSigterm()) {
+            return;
+        }
+        closed = true;
+        keeper.stop();
+        List<Function<Duration, DrainReport>> parts = new ArrayList<>();
+        synchronized (this) {
+            if (current instanceof ControlClient other) {
+                services.runningOn(other).forEach(service -> parts.add(service::drain));
+            }
+            ownHosts.forEach(host -> parts.add(host.session()::drain));
+            Optional.ofNullable(dialer).ifPresent(host -> parts.add(host.session()::drain));
+        }
+        options.drain(stop, console, parts);
     }
 
     @Override

@@ -14,6 +14,7 @@ import dev.starling.cli.frame.SecretFile;
 import dev.starling.cli.frame.Shell;
 import dev.starling.cli.frame.StopSignal;
 import dev.starling.cli.session.DiscoveryOptions;
+import dev.starling.cli.session.DrainOptions;
 import dev.starling.cli.session.HostSession;
 import dev.starling.cli.session.HostSettings;
 import dev.starling.cli.session.ProfileSession;
@@ -114,6 +115,9 @@ public final class ChatCommand extends CliCommand {
     private @Nullable String server;
 
     @Mixin
+    private final DrainOptions drain = new DrainOptions();
+
+    @Mixin
     private final DiscoveryOptions company = new DiscoveryOptions();
 
     @Mixin
@@ -155,6 +159,7 @@ public final class ChatCommand extends CliCommand {
         ChatFiles.Settings transfers = transfers();
         HeapGrowthLimit heap = HeapGrowthLimit.ofThisProcess();
         try (HostSession session = HostSession.open(shell(), console, settings, company::apply)) {
+            session.drainOnSigterm(drain);
             company.joinTopics(session, shell());
             try (OpenDocument document = Documents.on(session.peer())
                             .onProblem(console::note)

@@ -10,6 +10,7 @@ import dev.starling.cli.frame.SecretFile;
 import dev.starling.cli.frame.Shell;
 import dev.starling.cli.frame.WebServer;
 import dev.starling.cli.session.DiscoveryOptions;
+import dev.starling.cli.session.DrainOptions;
 import dev.starling.cli.session.HostSession;
 import dev.starling.cli.session.HostSettings;
 import dev.starling.cli.terminal.QrCodeRenderer;
@@ -152,6 +153,7 @@ public final class CursorsCommand extends CliCommand {
         }
         try (HostSession session = HostSession.open(
                 shell(), console, settings, options -> company.applyAt(IpAddress.parse(host), options))) {
+            session.drainOnSigterm(new DrainOptions());
             company.joinTopics(session, shell());
             Documents documents = Documents.on(session.peer()).onProblem(problem -> noteOnce(problem, console));
             try (BrowserRooms rooms = BrowserRooms.on(

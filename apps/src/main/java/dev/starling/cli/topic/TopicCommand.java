@@ -12,6 +12,7 @@ import dev.starling.cli.frame.Output;
 import dev.starling.cli.frame.Shell;
 import dev.starling.cli.frame.StopSignal;
 import dev.starling.cli.frame.TerminalText;
+import dev.starling.cli.session.DrainOptions;
 import dev.starling.cli.session.HostSession;
 import dev.starling.cli.session.HostSettings;
 import dev.starling.core.Bytes;
@@ -114,6 +115,7 @@ public final class TopicCommand extends CliCommand {
         checkValues();
         String topicName = name();
         try (HostSession session = HostSession.open(shell(), console, settings, this::apply)) {
+            session.drainOnSigterm(new DrainOptions());
             Gossip gossip = Gossip.on(session.peer());
             gossip.dialPrivateAddresses(privateAddresses);
             if (!bootstrap.isEmpty()) {

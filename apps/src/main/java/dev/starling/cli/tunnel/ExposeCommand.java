@@ -4,6 +4,7 @@ import dev.starling.cli.frame.CliCommand;
 import dev.starling.cli.frame.Console;
 import dev.starling.cli.frame.ExitCode;
 import dev.starling.cli.frame.Shell;
+import dev.starling.cli.session.DrainOptions;
 import dev.starling.cli.session.HostSettings;
 import dev.starling.cli.session.ProfileSession;
 import dev.starling.cli.session.ResumeOptions;
@@ -71,6 +72,9 @@ public final class ExposeCommand extends CliCommand {
     private boolean everyone;
 
     @Mixin
+    private final DrainOptions drain = new DrainOptions();
+
+    @Mixin
     private final ResumeOptions resume = new ResumeOptions();
 
     @Mixin
@@ -99,7 +103,7 @@ public final class ExposeCommand extends CliCommand {
             if (session.process().isEmpty() && !settings.hasKey() && settings.state() == null) {
                 console.note("this peer id is new in each run; to keep one, run 'starling init' once");
             }
-            session.stop().await();
+            session.serve(drain);
             return ExitCode.DONE;
         }
     }

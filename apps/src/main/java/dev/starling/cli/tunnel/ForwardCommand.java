@@ -4,6 +4,7 @@ import dev.starling.cli.address.NamedPeer;
 import dev.starling.cli.frame.CliCommand;
 import dev.starling.cli.frame.Console;
 import dev.starling.cli.frame.Shell;
+import dev.starling.cli.session.DrainOptions;
 import dev.starling.cli.session.HostSettings;
 import dev.starling.cli.session.ProfileSession;
 import dev.starling.cli.session.ResumeOptions;
@@ -76,6 +77,9 @@ public final class ForwardCommand extends CliCommand {
     private boolean keepOpen;
 
     @Mixin
+    private final DrainOptions drain = new DrainOptions();
+
+    @Mixin
     private final ResumeOptions resume = new ResumeOptions();
 
     @Mixin
@@ -101,7 +105,7 @@ public final class ForwardCommand extends CliCommand {
         try (ProfileSession session = new ProfileSession(this, console, settings, network, Rank.CLIENT)) {
             routes.forEach(route -> requireLocatable(route.peer(), session));
             ForwardRun run = new ForwardRun(shell(), console, session, routes, resume.timeout());
-            return stdio ? run.pipe(keepOpen) : run.listen();
+            return stdio ? run.pipe(keepOpen) : run.listen(drain);
         }
     }
 

@@ -8,10 +8,10 @@ import dev.starling.cli.frame.Progress;
 import dev.starling.cli.frame.Shell;
 import dev.starling.cli.frame.TerminalText;
 import dev.starling.cli.host.StreamPipe;
+import dev.starling.cli.session.DrainOptions;
 import dev.starling.cli.session.ProfileSession;
 import dev.starling.net.tunnel.TunnelAddress;
 import dev.starling.net.tunnel.Tunnels;
-import dev.starling.node.host.Registration;
 import dev.starling.node.host.ServiceRequest;
 import dev.starling.node.host.TunnelHost;
 import dev.starling.node.profile.RunningCommand;
@@ -131,7 +131,7 @@ final class ForwardRun implements ProfileSession.Listener {
     }
 
     /** Forwards the local addresses until the command is stopped. */
-    int listen() {
+    int listen(DrainOptions drain) {
         session.listen(this);
         session.connect();
         List<TunnelAddress> bound = new ArrayList<>();
@@ -141,7 +141,7 @@ final class ForwardRun implements ProfileSession.Listener {
         }
         session.log().beVerbose();
         routes.forEach(route -> Thread.ofVirtual().name("connect").start(() -> connectEarly(route)));
-        session.stop().await();
+        session.serve(drain);
         return ExitCode.DONE;
     }
 
@@ -154,7 +154,7 @@ final class ForwardRun implements ProfileSession.Listener {
                 TunnelHost.OpenForward open =
                         host.forward(request(route), Objects.requireNonNull(address.get()), session.log());
                 address.set(open.localAddress());
-                return (Registration) open::close;
+                return open;
             });
             return Objects.requireNonNull(address.get());
         } catch (PeerException e) {

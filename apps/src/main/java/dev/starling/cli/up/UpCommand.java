@@ -5,6 +5,7 @@ import dev.starling.cli.frame.CommandFailed;
 import dev.starling.cli.frame.Console;
 import dev.starling.cli.frame.ExitCode;
 import dev.starling.cli.frame.Shell;
+import dev.starling.cli.session.DrainOptions;
 import dev.starling.cli.session.HostSettings;
 import dev.starling.cli.session.ProfileSession;
 import dev.starling.cli.session.ResumeOptions;
@@ -37,6 +38,9 @@ import picocli.CommandLine.Mixin;
             "  starling up --resume-timeout 8h"
         })
 public final class UpCommand extends CliCommand {
+    @Mixin
+    private final DrainOptions drain = new DrainOptions();
+
     @Mixin
     private final InboxOptions inbox = new InboxOptions();
 
@@ -76,7 +80,7 @@ public final class UpCommand extends CliCommand {
                 // Further services start here, so that they have their names before other commands can ask for them.
                 inbox.serve(this, console, session);
                 session.process().ifPresent(_ -> serveChats(session));
-                run.serve(() -> ((UpCommand) reread()).currentSettings());
+                run.serve(() -> ((UpCommand) reread()).currentSettings(), drain);
                 return ExitCode.DONE;
             }
         }

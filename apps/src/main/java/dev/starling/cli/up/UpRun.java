@@ -7,6 +7,7 @@ import dev.starling.cli.frame.Console;
 import dev.starling.cli.frame.JsonLine;
 import dev.starling.cli.frame.Shell;
 import dev.starling.cli.frame.TerminalText;
+import dev.starling.cli.session.DrainOptions;
 import dev.starling.cli.session.HostSettings;
 import dev.starling.cli.session.HostStatusServer;
 import dev.starling.cli.session.ListeningHost;
@@ -112,7 +113,7 @@ final class UpRun implements DeclaredServices.Listener, AutoCloseable {
      *
      * @param reader reads the configuration again
      */
-    void serve(Supplier<UpSettings> reader) {
+    void serve(Supplier<UpSettings> reader, DrainOptions drain) {
         session.admitOthers();
         printListening();
         notifier.ready();
@@ -135,6 +136,7 @@ final class UpRun implements DeclaredServices.Listener, AutoCloseable {
             }
         }
         notifier.stopping();
+        session.drainOnSigterm(drain);
         session.stop().check();
     }
 

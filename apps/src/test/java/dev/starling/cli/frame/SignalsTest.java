@@ -33,6 +33,19 @@ class SignalsTest {
     }
 
     @Test
+    void during_a_drain_the_second_signal_ends_the_wait_and_the_third_halts() {
+        List<String> ended = new ArrayList<>();
+        signals.received(TERM, 0);
+        stop.onNextSignal(() -> ended.add("wait"));
+        signals.received(TERM, 1000 * MS);
+        signals.received(TERM, 1005 * MS);
+        assertThat(ended).hasSize(1);
+        assertThat(halts).isEmpty();
+        signals.received(TERM, 2000 * MS);
+        assertThat(halts).containsExactly(143);
+    }
+
+    @Test
     void a_command_that_is_ending_for_another_reason_is_not_waited_for() {
         stop.with(1);
         signals.received(INT, 0);

@@ -7,6 +7,9 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import dev.starling.cli.Cli;
 import dev.starling.cli.Json;
+import dev.starling.cli.frame.StopSignal;
+import dev.starling.net.tunnel.Tunnels;
+import dev.starling.testing.Eventually;
 import java.io.IOException;
 import java.io.PipedInputStream;
 import java.io.PipedOutputStream;
@@ -169,6 +172,63 @@ class UpCommandTest {
             assertThat(Files.getPosixFilePermissions(sockets.iterator().next()))
                     .isEqualTo(PosixFilePermissions.fromString("rw-------"));
         }
+    }
+
+    @Test
+    @Tag("system")
+    void on_sigterm_open_connections_continue_until_they_end_or_a_second_signal_arrives()
+            throws IOException, InterruptedException {
+        List<String> users = List.of("desktop", "laptop");
+        for (String user : users) {
+            for (String command : List.of("up", "expose", "forward")) {
+                append(user, "[" + command + "]\ndrain-timeout = \"1m\"\n");
+            }
+        }
+        assertDrainsForwardAndExpose();
+        Cli.Running desktop = up("desktop");
+        up("laptop");
+        assertDrainsForwardAndExpose();
+
+        expose("\"listening\"");
+        try (Socket socket = connect()) {
+            terminate(desktop);
+            assertWorks(socket);
+        }
+        assertThat(desktop.end().exitCode()).isEqualTo(143);
+    }
+
+    private void assertDrainsForwardAndExpose() throws IOException, InterruptedException {
+        Cli.Running expose = expose("\"reached\"");
+        Cli.Running forward;
+        try (Socket socket = connect()) {
+            forward = running.getFirst();
+            terminate(forward);
+            assertWorks(socket);
+            try (Socket late = new Socket(socket.getInetAddress(), socket.getPort())) {
+                assertThatThrownBy(late.getInputStream()::read).isInstanceOf(SocketException.class);
+            }
+        }
+        assertThat(forward.end().exitCode()).isEqualTo(143);
+        assertThat(forward.end().out()).doesNotContain("cut-off");
+
+        try (Socket socket = connect()) {
+            StopSignal signals = terminate(expose);
+            assertWorks(socket);
+            assertThat(signals.endWait()).isTrue();
+            assertThatThrownBy(socket.getInputStream()::read).isInstanceOf(SocketException.class);
+        }
+        Cli.Result result = expose.end();
+        assertThat(result.exitCode()).isEqualTo(143);
+        assertThat(result.err()).contains("cut off 1 unfinished operation: " + Tunnels.protocol("echo"));
+        assertThat(result.out()).contains("\"event\":\"cut-off\"", "\"outbound\":false");
+        end(running.getFirst());
+    }
+
+    private StopSignal terminate(Cli.Running command) throws InterruptedException {
+        running.remove(command);
+        StopSignal signals = command.terminate();
+        Eventually.holds(() -> command.notes().contains("waiting up to"));
+        return signals;
     }
 
     @Test

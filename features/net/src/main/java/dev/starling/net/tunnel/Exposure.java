@@ -1,6 +1,7 @@
 package dev.starling.net.tunnel;
 
 import dev.starling.encoding.PeerId;
+import dev.starling.peer.DrainReport;
 import dev.starling.peer.Peer;
 import dev.starling.peer.Stream;
 import dev.starling.peer.StreamHandler;
@@ -12,6 +13,7 @@ import java.io.IOException;
 import java.net.InetSocketAddress;
 import java.net.SocketAddress;
 import java.nio.channels.SocketChannel;
+import java.time.Duration;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
@@ -179,6 +181,18 @@ public final class Exposure implements AutoCloseable {
     /** Returns the number of open connections. */
     public int connections() {
         return splices.size();
+    }
+
+    /**
+     * Refuses new connections, blocks until the open ones have ended or the timeout has elapsed, and then {@linkplain #close closes}
+     * this service. Draining the peer includes it.
+     *
+     * @return the connections that were cut off
+     */
+    public DrainReport drain(Duration timeout) {
+        DrainReport report = Objects.requireNonNull(handler).drain(timeout);
+        close();
+        return report;
     }
 
     /** Withdraws the service and resets its open connections, without blocking. Closing the peer does the same. */

@@ -1,10 +1,13 @@
 package dev.starling.net.tunnel;
 
 import dev.starling.encoding.PeerId;
+import dev.starling.peer.DrainReport;
+import dev.starling.peer.DrainReport.CutOff;
 import dev.starling.peer.Peer;
 import dev.starling.peer.PeerException;
 import dev.starling.peer.Stream;
 import dev.starling.peer.protocol.ProtocolHost;
+import dev.starling.peer.serving.Drain;
 import dev.starling.peer.serving.InFlight;
 import java.io.IOException;
 import java.nio.channels.ServerSocketChannel;
@@ -12,6 +15,7 @@ import java.nio.channels.SocketChannel;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
+import java.util.Optional;
 import java.util.function.Consumer;
 
 /** A local port that leads to another peer's service, from {@link Tunnels#forward}. This class is thread-safe. */
@@ -26,6 +30,7 @@ public final class Forwarding implements AutoCloseable {
     private final ProtocolHost host;
     private final Splices splices;
     private final ConnectionSlots slots;
+    private final InFlight inFlight;
 
     Forwarding(
             Peer peer,
@@ -37,6 +42,7 @@ public final class Forwarding implements AutoCloseable {
         this.service = service;
         this.events = events;
         host = ProtocolHost.of(peer);
+        inFlight = InFlight.of(host).newPart();
         server = LocalSockets.listen(local);
         try {
             localAddress = TunnelAddress.of(server.getLocalAddress());
@@ -74,14 +80,17 @@ public final class Forwarding implements AutoCloseable {
     }
 
     private void serve(SocketChannel socket) {
-        try (socket) {
+        PeerId remote = service.peerId();
+        CutOff description = new CutOff(Tunnels.protocol(service.name()), Optional.of(remote), true);
+        // Closing this forwarding aborts the connection.
+        try (InFlight.Work work = inFlight.admit(description, () -> {});
+                socket) {
             LocalSockets.prepare(socket);
-            if (InFlight.of(host).isDraining()) {
+            if (work == null || InFlight.of(host).isDraining()) {
                 host.incrementCounter("drain-refused");
-                fail("this peer is shutting down");
+                fail("the tunnel is shutting down");
                 return;
             }
-            PeerId remote = service.peerId();
             slots.acquire(remote);
             try (InFlight.Work unused = InFlight.of(host).hold()) {
                 Stream stream = service.open();
@@ -110,6 +119,16 @@ public final class Forwarding implements AutoCloseable {
     /** Returns the number of open connections. */
     public int connections() {
         return splices.size();
+    }
+
+    /**
+     * Resets new connections, blocks until the open ones have ended or the timeout has elapsed, and then {@linkplain #close closes}
+     * this forwarding. Draining the peer includes it.
+     *
+     * @return the connections that were cut off
+     */
+    public DrainReport drain(Duration timeout) {
+        return Drain.part(inFlight, timeout, this::close);
     }
 
     /** Stops listening and resets the open connections, without blocking. Closing the peer does the same. */

@@ -11,6 +11,7 @@ import dev.starling.ipfs.IpfsPath;
 import dev.starling.ipfs.Source;
 import dev.starling.net.RealWorld;
 import dev.starling.net.page.MonitoringServer;
+import dev.starling.peer.DrainReport;
 import dev.starling.peer.Peer;
 import dev.starling.peer.World;
 import dev.starling.peer.flow.ByteBudget;
@@ -18,6 +19,7 @@ import dev.starling.peer.flow.HeapBudgets;
 import dev.starling.testing.Eventually;
 import java.io.ByteArrayOutputStream;
 import java.io.IOException;
+import java.io.OutputStream;
 import java.net.InetAddress;
 import java.net.Socket;
 import java.net.URI;
@@ -27,6 +29,7 @@ import java.util.Arrays;
 import java.util.List;
 import java.util.Map;
 import java.util.Random;
+import java.util.concurrent.CompletableFuture;
 import java.util.stream.Collectors;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
@@ -83,6 +86,27 @@ class IpfsGatewayTest {
 
     private String get(String path, String... headers) throws IOException {
         return request("GET /ipfs/" + root + path, "127.0.0.1", headers);
+    }
+
+    @Test
+    void a_draining_peer_finishes_a_download_and_answers_new_requests_with_503() throws Exception {
+        Cid large = ipfs.add(Source.file(new byte[24 << 20]), ImportProfile.UNIXFS_V0_2015);
+        try (Socket socket = new Socket(InetAddress.getLoopbackAddress(), gateway.port())) {
+            socket.getOutputStream()
+                    .write(Bytes.utf8("GET /ipfs/" + large + " HTTP/1.1\r\nHost: 127.0.0.1\r\n\r\n")
+                            .toArray());
+            assertThat(socket.getInputStream().read()).isEqualTo('H');
+            CompletableFuture<DrainReport> drain =
+                    CompletableFuture.supplyAsync(() -> peer.drain(Duration.ofMinutes(1)), Thread::startVirtualThread);
+            Eventually.holds(peer::isDraining);
+            assertThat(get("/film.mp4")).startsWith("HTTP/1.1 503");
+            assertThat(drain).isNotDone();
+
+            assertThat(socket.getInputStream().transferTo(OutputStream.nullOutputStream()))
+                    .isGreaterThan(24 << 20);
+            socket.shutdownOutput();
+            assertThat(drain.get().isClean()).isTrue();
+        }
     }
 
     @Test

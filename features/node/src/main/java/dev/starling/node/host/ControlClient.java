@@ -8,6 +8,8 @@ import dev.starling.net.tunnel.TunnelAddress;
 import dev.starling.net.tunnel.Tunnels;
 import dev.starling.node.profile.RunningCommand;
 import dev.starling.node.profile.TunnelDeclaration;
+import dev.starling.peer.DrainReport;
+import dev.starling.peer.DrainReport.CutOff;
 import dev.starling.peer.PeerException;
 import dev.starling.peer.Stream;
 import dev.starling.peer.Subscription;
@@ -37,6 +39,12 @@ public final class ControlClient implements TunnelHost, AutoCloseable {
     private static final Duration OPEN_MARGIN = Duration.ofSeconds(15);
 
     private static final Duration FLUSH_WAIT = Duration.ofSeconds(5);
+
+    /** The time beyond a drain's timeout after which the host counts as suspended. */
+    private static final Duration DRAIN_MARGIN = Duration.ofSeconds(2);
+
+    private static final DrainReport UNANSWERED =
+            new DrainReport(List.of(new CutOff("service of an unresponsive host", Optional.empty(), false)), 0);
 
     private final RunningCommand process;
     private final Path socket;
@@ -95,6 +103,47 @@ public final class ControlClient implements TunnelHost, AutoCloseable {
             }
         });
         return exchange;
+    }
+
+    /** Something that the host runs for this client until its connection ends. */
+    private final class RemoteRegistration implements OpenForward {
+        private final CompletableFuture<DrainReport> drained = new CompletableFuture<>();
+        private final Exchange exchange;
+
+        RemoteRegistration(Message request, Consumer<Message> events) {
+            exchange = register(
+                    request,
+                    message -> {
+                        if (message.is(ControlProtocol.DRAINED)) {
+                            drained.complete(ControlProtocol.report(message));
+                        } else {
+                            events.accept(message);
+                        }
+                    },
+                    // A host that has ended has reported its own losses.
+                    () -> drained.complete(DrainReport.CLEAN));
+        }
+
+        /** Only the response to a forward has an address. */
+        @Override
+        public TunnelAddress localAddress() {
+            return TunnelAddress.parse(exchange.response().argument(0));
+        }
+
+        @Override
+        public DrainReport drain(Duration timeout) {
+            exchange.channel().post(ControlProtocol.drain(timeout));
+            DrainReport report = drained.completeOnTimeout(
+                            UNANSWERED, timeout.plus(DRAIN_MARGIN).toMillis(), TimeUnit.MILLISECONDS)
+                    .join();
+            close();
+            return report;
+        }
+
+        @Override
+        public void close() {
+            exchange.channel().close();
+        }
     }
 
     private static Consumer<Message> onlyNotices(Consumer<TunnelNotice> notices) {
@@ -172,42 +221,25 @@ public final class ControlClient implements TunnelHost, AutoCloseable {
 
     @Override
     public OpenForward forward(ServiceRequest service, TunnelAddress local, Consumer<TunnelNotice> notices) {
-        Exchange exchange = register(
+        return new RemoteRegistration(
                 ControlProtocol.request(ControlProtocol.FORWARD, service, ControlProtocol.text(local)),
-                onlyNotices(notices),
-                () -> {});
-        TunnelAddress bound = TunnelAddress.parse(exchange.response().argument(0));
-        return new OpenForward() {
-            @Override
-            public TunnelAddress localAddress() {
-                return bound;
-            }
-
-            @Override
-            public void close() {
-                exchange.channel().close();
-            }
-        };
+                onlyNotices(notices));
     }
 
     @Override
     public Subscription expose(
             TunnelDeclaration tunnel, Optional<Duration> resumeTimeout, Consumer<TunnelNotice> notices) {
-        Exchange exchange = register(ControlProtocol.expose(tunnel, resumeTimeout), onlyNotices(notices), () -> {});
-        return (Registration) exchange.channel()::close;
+        return new RemoteRegistration(ControlProtocol.expose(tunnel, resumeTimeout), onlyNotices(notices));
     }
 
     @Override
     public Subscription serve(String service, List<String> allowed, Handler handler) {
-        Exchange exchange = register(
-                ControlProtocol.message(ControlProtocol.SERVE, List.of(service), allowed),
-                message -> {
+        return new RemoteRegistration(
+                ControlProtocol.message(ControlProtocol.SERVE, List.of(service), allowed), message -> {
                     if (message.is(ControlProtocol.INCOMING)) {
                         Thread.ofVirtual().name(service).start(() -> accept(service, message, handler));
                     }
-                },
-                () -> {});
-        return (Registration) exchange.channel()::close;
+                });
     }
 
     private void accept(String service, Message incoming, Handler handler) {

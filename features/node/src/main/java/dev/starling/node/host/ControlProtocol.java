@@ -5,6 +5,8 @@ import dev.starling.net.control.ControlFrame.Message;
 import dev.starling.net.tunnel.TunnelAddress;
 import dev.starling.net.tunnel.TunnelEvent;
 import dev.starling.node.profile.TunnelDeclaration;
+import dev.starling.peer.DrainReport;
+import dev.starling.peer.DrainReport.CutOff;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Arrays;
@@ -39,6 +41,12 @@ final class ControlProtocol {
     /** Turns the connection into the incoming stream with the given number. */
     static final String ACCEPT = "accept";
 
+    /** Drains what its connection has set up, within a number of milliseconds. {@link #DRAINED} follows. */
+    static final String DRAIN = "drain";
+
+    /** Lists the connections that were cut off, each with its protocol, peer and direction. */
+    static final String DRAINED = "drained";
+
     static final String OK = "ok";
     static final String REACHED = "reached";
     static final String INCOMING = "incoming";
@@ -46,6 +54,8 @@ final class ControlProtocol {
 
     /** The number of arguments that describe a {@link ServiceRequest}. */
     static final int SERVICE_ARGUMENTS = 4;
+
+    private static final int CUT_OFF_ARGUMENTS = 3;
 
     private ControlProtocol() {}
 
@@ -102,6 +112,33 @@ final class ControlProtocol {
 
     static Optional<Duration> duration(String millis) {
         return millis.isEmpty() ? Optional.empty() : Optional.of(Duration.ofMillis(Long.parseLong(millis)));
+    }
+
+    static Message drain(Duration timeout) {
+        return Message.of(DRAIN, text(timeout));
+    }
+
+    static Message message(DrainReport report) {
+        List<String> arguments = new ArrayList<>();
+        for (CutOff work : report.cutOff()) {
+            arguments.add(work.protocol());
+            arguments.add(work.remote().map(PeerId::toString).orElse(""));
+            arguments.add(String.valueOf(work.outbound()));
+        }
+        return new Message(DRAINED, arguments);
+    }
+
+    static DrainReport report(Message drained) {
+        List<CutOff> all = new ArrayList<>();
+        for (int at = 0; at < drained.arguments().size(); at += CUT_OFF_ARGUMENTS) {
+            all.add(new CutOff(
+                    drained.argument(at),
+                    Optional.of(drained.argument(at + 1))
+                            .filter(id -> !id.isEmpty())
+                            .map(PeerId::parse),
+                    Boolean.parseBoolean(drained.argument(at + 2))));
+        }
+        return new DrainReport(all, 0);
     }
 
     static Message message(TunnelNotice notice) {

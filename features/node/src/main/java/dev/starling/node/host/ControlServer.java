@@ -11,6 +11,7 @@ import dev.starling.peer.PeerException;
 import dev.starling.peer.Stream;
 import dev.starling.peer.Subscription;
 import dev.starling.peer.protocol.ProtocolHost;
+import dev.starling.peer.serving.InFlight;
 import java.time.Duration;
 import java.util.HashSet;
 import java.util.List;
@@ -138,11 +139,19 @@ final class ControlServer {
         }
     }
 
-    /** Confirms a request, and blocks until the connection ends, which is reported as an exception. */
-    private static void hold(ControlChannel channel, String... results) {
+    /**
+     * Confirms a request, and blocks until the connection ends, which is reported as an exception.
+     *
+     * @param service what the request has set up, which the client may drain
+     */
+    private static void hold(ControlChannel channel, Subscription service, String... results) {
         channel.send(Message.of(ControlProtocol.OK, results));
         while (true) {
-            channel.receive();
+            if (channel.receive() instanceof Message message && message.is(ControlProtocol.DRAIN)) {
+                Duration timeout = Duration.ofMillis(Long.parseLong(message.argument(0)));
+                // This thread must still notice the end of the connection, and a request with an earlier deadline.
+                Thread.startVirtualThread(() -> channel.post(ControlProtocol.message(service.drain(timeout))));
+            }
         }
     }
 
@@ -172,11 +181,13 @@ final class ControlServer {
                 // The peer or the client has ended.
             }
         });
-        hold(channel);
+        hold(channel, (Registration) () -> {});
     }
 
     private static void open(ProfileHost host, Message request, ControlChannel channel) {
-        try (TunnelHost.OpenService open = host.open(ControlProtocol.service(request), noticesTo(channel, host))) {
+        try (TunnelHost.OpenService open = host.open(ControlProtocol.service(request), noticesTo(channel, host));
+                // The stream can finish before its last bytes have reached the client.
+                InFlight.Work _ = InFlight.of(ProtocolHost.of(host.peer())).hold()) {
             carry(channel, open.stream(), open::awaitFinished);
         }
     }
@@ -195,7 +206,7 @@ final class ControlServer {
         TunnelAddress local = TunnelAddress.parse(request.argument(ControlProtocol.SERVICE_ARGUMENTS));
         try (TunnelHost.OpenForward open =
                 host.forward(ControlProtocol.service(request), local, noticesTo(channel, host))) {
-            hold(channel, ControlProtocol.text(open.localAddress()));
+            hold(channel, open, ControlProtocol.text(open.localAddress()));
         }
     }
 
@@ -205,7 +216,7 @@ final class ControlServer {
                 ControlProtocol.duration(request.argument(0)),
                 noticesTo(channel, host));
         try (service) {
-            hold(channel);
+            hold(channel, service);
         }
     }
 
@@ -215,7 +226,7 @@ final class ControlServer {
                 List.copyOf(request.argumentsFrom(1)),
                 (caller, stream) -> pass(caller, stream, channel));
         try (service) {
-            hold(channel);
+            hold(channel, service);
         }
     }
 

@@ -6,6 +6,7 @@ import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.function.Consumer;
 import java.util.function.Function;
 
@@ -72,6 +73,13 @@ public final class MovableServices {
             hosts.add(host);
         }
         retry();
+    }
+
+    /** Returns the services that run on a host. */
+    public synchronized List<Subscription> runningOn(TunnelHost host) {
+        return services.stream()
+                .flatMap(service -> Optional.ofNullable(service.running.get(host)).stream())
+                .toList();
     }
 
     /** Removes a host, and ends the services on it. */

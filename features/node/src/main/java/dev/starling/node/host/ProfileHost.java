@@ -10,7 +10,9 @@ import dev.starling.net.tunnel.TunnelUsage;
 import dev.starling.net.tunnel.Tunnels;
 import dev.starling.node.profile.Contacts;
 import dev.starling.node.profile.TunnelDeclaration;
+import dev.starling.peer.DrainReport;
 import dev.starling.peer.Peer;
+import dev.starling.peer.PeerException;
 import dev.starling.peer.Stream;
 import dev.starling.peer.Subscription;
 import java.time.Duration;
@@ -154,10 +156,10 @@ public final class ProfileHost implements TunnelHost {
         Registration service = add(tunnel.name(), new Offered(exposure, Optional.of(tunnel.target()), tunnel::rule));
         Registration listener =
                 listen(notice -> notice.exposed() && notice.name().equals(tunnel.name()), notices);
-        return (Registration) () -> {
+        return Registration.of(service::drain, () -> {
             service.close();
             listener.close();
-        };
+        });
     }
 
     /** Gives an exposed service the allow-list of a new declaration. The connections of peers that are still allowed stay open. */
@@ -169,7 +171,7 @@ public final class ProfileHost implements TunnelHost {
 
     private Registration add(String name, Offered service) {
         offered.put(name, service);
-        return () -> withdraw(name, service.exposure());
+        return Registration.of(service.exposure()::drain, () -> withdraw(name, service.exposure()));
     }
 
     private synchronized void withdraw(String name, Exposure exposure) {
@@ -206,6 +208,9 @@ public final class ProfileHost implements TunnelHost {
 
     @Override
     public OpenService open(ServiceRequest service, Consumer<TunnelNotice> notices) {
+        if (peer.isDraining()) {
+            throw new PeerException(PeerException.Code.CLOSED, "the profile's host is shutting down");
+        }
         Registration listener = listenTo(service, notices);
         Stream stream;
         try {
@@ -244,6 +249,13 @@ public final class ProfileHost implements TunnelHost {
             @Override
             public TunnelAddress localAddress() {
                 return forwarding.localAddress();
+            }
+
+            @Override
+            public DrainReport drain(Duration timeout) {
+                DrainReport report = forwarding.drain(timeout);
+                close();
+                return report;
             }
 
             @Override

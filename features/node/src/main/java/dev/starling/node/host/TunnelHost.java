@@ -24,12 +24,9 @@ public interface TunnelHost extends ContactNetwork {
     }
 
     /** A local address that leads to a service until it is closed. */
-    interface OpenForward extends AutoCloseable {
+    interface OpenForward extends Registration {
         /** Returns the bound address, which has the actual port. */
         TunnelAddress localAddress();
-
-        @Override
-        void close();
     }
 
     /** Opens one connection like {@link #open(Ticket, String, Duration)}, and reports what happens to its tunnel. */

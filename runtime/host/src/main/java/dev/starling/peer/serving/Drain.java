@@ -27,6 +27,18 @@ public final class Drain {
         return run(peers.stream().flatMap(peer -> inFlightOf(peer).stream()).toList(), timeout, close);
     }
 
+    /**
+     * Drains a {@linkplain InFlight#newPart part} of a peer, such as one handler.
+     *
+     * @param close closes that part
+     */
+    public static DrainReport part(InFlight work, Duration timeout, Runnable close) {
+        return run(List.of(work), timeout, () -> {
+            close.run();
+            work.closed(0);
+        });
+    }
+
     /** Implements {@link Peer#isDraining}. */
     public static boolean hasBegun(Peer peer) {
         return inFlightOf(peer).filter(InFlight::isDraining).isPresent();
@@ -37,7 +49,7 @@ public final class Drain {
     }
 
     /** @param close closes the owners of the work, each of which then calls {@link InFlight#closed} */
-    static DrainReport run(List<InFlight> all, Duration timeout, Runnable close) {
+    private static DrainReport run(List<InFlight> all, Duration timeout, Runnable close) {
         Objects.requireNonNull(timeout, "timeout");
         List<InFlight> own = new ArrayList<>();
         List<InFlight> ofOtherDrains = new ArrayList<>();

@@ -7,7 +7,6 @@ import dev.starling.peer.StreamHandler;
 import dev.starling.peer.Subscription;
 import dev.starling.peer.protocol.ProtocolHost;
 import java.time.Duration;
-import java.util.List;
 
 /** A decorator that counts each stream of a handler as work of both its subscription and its peer. This class is thread-safe. */
 public final class DrainableHandler implements StreamHandler {
@@ -64,10 +63,7 @@ public final class DrainableHandler implements StreamHandler {
 
             @Override
             public DrainReport drain(Duration timeout) {
-                return Drain.run(List.of(own), timeout, () -> {
-                    close();
-                    own.closed(0);
-                });
+                return Drain.part(own, timeout, unregister);
             }
 
             @Override

@@ -56,7 +56,7 @@ public final class InFlight {
     }
 
     /** Returns a new instance for a part of this peer, which counts as closed once the peer has closed. */
-    InFlight newPart() {
+    public InFlight newPart() {
         return new InFlight(changed, clockNs, this);
     }
 
