@@ -45,7 +45,11 @@ select_profile() { # select_profile ARGUMENT…
     'perf '*) use streams standard streams ciphers dial bulk native-curves ;;
     'call '*) use streams standard streams ciphers dial native-curves ;;
     'expose '*) use streams standard server streams tunnel ciphers native-curves ;;
-    'up '*) use none standard server host streams tunnel ciphers native-curves up ;;
+    'up '*)
+      use none standard server host streams tunnel ciphers up
+      # glibc otherwise gives each thread an arena, and each arena keeps its own free pages.
+      export MALLOC_ARENA_MAX=${MALLOC_ARENA_MAX:-2}
+      ;;
     'forward '*)
       # Through 'starling up', the command needs neither Netty nor ciphers. It keeps the optimizing compiler in case 'up' has ended.
       if up_may_run; then

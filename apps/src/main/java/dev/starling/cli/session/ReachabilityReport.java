@@ -18,6 +18,9 @@ public final class ReachabilityReport {
     private static final Duration REACHABLE_BY_DHT_WITHIN = Duration.ofSeconds(30);
     private static final Duration CHECK_INTERVAL = Duration.ofSeconds(1);
 
+    /** The peer polls often while a caller waits, which would keep a host without a network busy. */
+    private static final Duration SINGLE_CHECK = Duration.ofMillis(40);
+
     private final ListeningHost host;
     private final Peer peer;
     private final List<Multiaddr> bootstrap;
@@ -63,8 +66,10 @@ public final class ReachabilityReport {
         boolean lookup = bootstrap.stream().anyMatch(address -> address.has(MultiaddrProtocol.DNSADDR));
         Duration quietUntil = host.world().elapsed().plus(lookup ? REACHABLE_BY_DHT_WITHIN : REACHABLE_WITHIN);
         boolean reported = false;
-        while (host.isReachable() && !peer.awaitReachable(CHECK_INTERVAL)) {
-            if (!reported && host.isReachable() && host.world().elapsed().compareTo(quietUntil) >= 0) {
+        while (host.isReachable() && !peer.awaitReachable(reported ? SINGLE_CHECK : CHECK_INTERVAL)) {
+            if (reported) {
+                host.world().sleep(CHECK_INTERVAL);
+            } else if (host.isReachable() && host.world().elapsed().compareTo(quietUntil) >= 0) {
                 log.note("other networks cannot reach this peer, because " + obstacle(refusals() > refusalsBefore)
                         + "; retrying periodically");
                 reported = true;

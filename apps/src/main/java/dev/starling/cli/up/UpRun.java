@@ -29,7 +29,6 @@ import dev.starling.node.profile.FileChanges;
 import dev.starling.node.profile.LastSeenFile;
 import dev.starling.node.profile.TunnelDeclaration;
 import dev.starling.node.profile.UserFolders;
-import dev.starling.node.profile.WatchedContacts;
 import dev.starling.peer.PeerException;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -45,8 +44,11 @@ import picocli.CommandLine.ParameterException;
 
 /** One run of {@code starling up}. The command's thread applies all changes. */
 final class UpRun implements DeclaredServices.Listener, AutoCloseable {
+    /** The session itself applies the removal of a contact sooner. */
+    private static final Duration POLL_INTERVAL = Duration.ofSeconds(1);
+
     /** The number of polls after which a tunnel that could not be started is tried again. */
-    private static final int POLLS_PER_RETRY = 4;
+    private static final int POLLS_PER_RETRY = 2;
 
     /** A process that is killed loses at most this much of the times at which it last saw the contacts. */
     private static final Duration SAVE_INTERVAL = Duration.ofMinutes(15);
@@ -118,8 +120,8 @@ final class UpRun implements DeclaredServices.Listener, AutoCloseable {
         printListening();
         notifier.ready();
         ReachabilityReport.start(host, bootstrap, log);
-        long pollsPerSave = SAVE_INTERVAL.dividedBy(WatchedContacts.POLL_INTERVAL);
-        for (long polls = 1; !session.stop().within(WatchedContacts.POLL_INTERVAL); polls++) {
+        long pollsPerSave = SAVE_INTERVAL.dividedBy(POLL_INTERVAL);
+        for (long polls = 1; !session.stop().within(POLL_INTERVAL); polls++) {
             String problem = "";
             try {
                 poll(reader, polls % POLLS_PER_RETRY == 0);

@@ -125,7 +125,8 @@ public final class ChatService {
 
         private boolean isWanted() {
             try {
-                return contacts.get().nameOf(link.peer()).isPresent() && log.undeliveredCount() > 0;
+                return log.undeliveredCount() > 0
+                        && contacts.get().nameOf(link.peer()).isPresent();
             } catch (PeerException e) {
                 onStatus(ChatStatus.of(e));
                 return false;

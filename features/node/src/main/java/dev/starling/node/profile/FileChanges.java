@@ -9,10 +9,10 @@ import java.util.Optional;
  */
 public final class FileChanges {
     private final Optional<Path> file;
-    private Optional<String> polled = Optional.empty();
+    private Optional<ProfileFiles.Version> polled = Optional.empty();
 
     /** The caller has read the file a moment earlier, so the first stable version is reported too. */
-    private Optional<String> reported = Optional.empty();
+    private Optional<ProfileFiles.Version> reported = Optional.empty();
 
     public FileChanges(Optional<Path> file) {
         this.file = file;
@@ -20,7 +20,7 @@ public final class FileChanges {
 
     /** Returns whether the file should be read again. */
     public boolean poll() {
-        Optional<String> before = polled;
+        Optional<ProfileFiles.Version> before = polled;
         polled = file.flatMap(ProfileFiles::version);
         if (!polled.equals(before) || polled.equals(reported)) {
             return false;

@@ -7,7 +7,9 @@ import java.nio.file.LinkOption;
 import java.nio.file.NoSuchFileException;
 import java.nio.file.Path;
 import java.nio.file.attribute.BasicFileAttributes;
+import java.nio.file.attribute.FileTime;
 import java.util.Optional;
+import org.jspecify.annotations.Nullable;
 
 /** Distinguishes an optional file of the profile that does not exist from one that cannot be read, whose settings must not be ignored. */
 public final class ProfileFiles {
@@ -39,11 +41,14 @@ public final class ProfileFiles {
         }
     }
 
-    /** Returns a text that changes with the file, or empty if it is missing. This needs no file descriptor, so it works during a shortage. */
-    public static Optional<String> version(Path file) {
+    /** A value that changes with a file. */
+    record Version(@Nullable Object key, FileTime modified, long bytes) {}
+
+    /** Returns empty if the file is missing. This needs no file descriptor, so it works during a shortage. */
+    static Optional<Version> version(Path file) {
         try {
             BasicFileAttributes attributes = Files.readAttributes(file, BasicFileAttributes.class);
-            return Optional.of(attributes.fileKey() + " " + attributes.lastModifiedTime() + " " + attributes.size());
+            return Optional.of(new Version(attributes.fileKey(), attributes.lastModifiedTime(), attributes.size()));
         } catch (IOException missingOrUnknown) {
             return Optional.empty();
         }

@@ -26,7 +26,7 @@ public final class WatchedContacts {
     private List<String> reported = List.of();
 
     /** The version of the file that {@link #last} reflects, or null if the file must be read. */
-    private @Nullable String version;
+    private ProfileFiles.@Nullable Version version;
 
     /**
      * Creates an instance without reading the file.
@@ -50,7 +50,7 @@ public final class WatchedContacts {
 
     /** Returns the contacts that the file has now. */
     public synchronized Contacts current() {
-        String now = file.flatMap(ProfileFiles::version).orElse(null);
+        ProfileFiles.Version now = file.flatMap(ProfileFiles::version).orElse(null);
         if (now != null && now.equals(version)) {
             return last;
         }
