@@ -7,8 +7,10 @@ import dev.starling.cli.frame.CommandEnvironment;
 import dev.starling.core.Endpoint;
 import dev.starling.encoding.Multiaddr;
 import dev.starling.encoding.MultiaddrProtocol;
+import dev.starling.net.HostAddresses;
 import dev.starling.peer.Peer;
 import dev.starling.peer.PeerOptions;
+import dev.starling.peer.listen.DualStack;
 import dev.starling.webrtc.WebRtc;
 import dev.starling.webrtc.WebRtcOptions;
 import java.util.List;
@@ -41,7 +43,7 @@ public final class WebRtcSupport {
     /** Resolves the URLs of STUN and TURN servers, and returns what adds them to the options. */
     private static Consumer<WebRtcOptions> servers(CliCommand command, String option, List<String> urls) {
         CommandEnvironment worlds = command.shell().worlds();
-        Consumer<WebRtcOptions> all = options -> {};
+        Consumer<WebRtcOptions> all = WebRtcSupport::bindBothFamilies;
         for (String url : urls) {
             try {
                 if (url.startsWith(STUN)) {
@@ -63,6 +65,12 @@ public final class WebRtcSupport {
         return all;
     }
 
+    private static void bindBothFamilies(WebRtcOptions options) {
+        if (DualStack.hasIpv6Network(HostAddresses.localAddresses())) {
+            options.bind(DualStack.ANY_IPV6.toString());
+        }
+    }
+
     /** Adds the WebRTC transports to a peer. */
     private static void enable(PeerOptions options, Consumer<? super WebRtcOptions> settings) {
         options.protocol(WebRtc.transports(settings));
@@ -74,7 +82,7 @@ public final class WebRtcSupport {
             for (Multiaddr address : addresses) {
                 if ((address.has(MultiaddrProtocol.WEBRTC_DIRECT) || address.has(MultiaddrProtocol.WEBRTC))
                         && !isEnabled(options)) {
-                    enable(options, defaults -> {});
+                    enable(options, WebRtcSupport::bindBothFamilies);
                 }
             }
         }

@@ -1,10 +1,12 @@
 package dev.starling.seed;
 
+import dev.starling.core.Endpoint;
 import dev.starling.core.IpAddress;
 import dev.starling.encoding.Multiaddr;
 import dev.starling.encoding.MultiaddrProtocol;
 import dev.starling.peer.PeerException;
 import dev.starling.peer.PeerOptions;
+import dev.starling.peer.listen.DualStack;
 import dev.starling.peer.listen.OptionalListeners;
 import dev.starling.peer.protocol.ProtocolHost;
 import dev.starling.reach.RelayService;
@@ -47,14 +49,18 @@ final class RelayListeners {
         return relay;
     }
 
-    /** Starts the listener for browsers, and returns all addresses of the relay with its peer id. */
-    List<Multiaddr> start(ProtocolHost host) {
+    /**
+     * Starts the listener for browsers, and returns all addresses of the relay with its peer id.
+     *
+     * @param own the machine's addresses
+     */
+    List<Multiaddr> start(ProtocolHost host, List<IpAddress> own) {
         List<Multiaddr> all = new ArrayList<>(advertised(host.boundAddresses()));
         if (options.announced.isPresent()) {
             host.setExternalAddresses("announced", List.copyOf(all));
         }
         if (options.runs(SeedService.WEBRTC)) {
-            all.addAll(listenForBrowsers(host));
+            all.addAll(listenForBrowsers(host, own));
         }
         return all.stream()
                 .map(address -> address.withPeerId(host.identity().peerId()))
@@ -62,9 +68,13 @@ final class RelayListeners {
     }
 
     /** If the default port is in use, the seed runs without this listener. */
-    private List<Multiaddr> listenForBrowsers(ProtocolHost host) {
+    private List<Multiaddr> listenForBrowsers(ProtocolHost host, List<IpAddress> own) {
+        Endpoint socket = ports.of(SeedService.WEBRTC);
+        if (socket.ip().equals(IpAddress.ANY) && DualStack.hasIpv6Network(own)) {
+            socket = new Endpoint(DualStack.ANY_IPV6, socket.port());
+        }
         try {
-            Multiaddr local = Multiaddr.parse(Multiaddr.of(ports.of(SeedService.WEBRTC), "udp") + "/webrtc-direct");
+            Multiaddr local = Multiaddr.parse(Multiaddr.of(socket, "udp") + "/webrtc-direct");
             List<Multiaddr> addresses = advertised(host.listen(local).addresses());
             host.setExternalAddresses("webrtc-direct", addresses);
             return addresses;

@@ -86,7 +86,7 @@ public final class SeedOptions {
     /**
      * Sets the {@code IP:PORT} to listen on. The default is {@code 127.0.0.1:9001} in the real world and {@code 0.0.0.0:9001} in
      * a simulation. With port 0, all services get free ports; on a simulated host, those are the default ports. At
-     * {@code 0.0.0.0}, all services except groups and WebRTC also accept IPv6.
+     * {@code 0.0.0.0}, all services except groups also accept IPv6.
      *
      * @throws PeerException with {@code BAD_ADDRESS} if the address is malformed
      */

@@ -75,7 +75,7 @@ final class SeedServices {
 
     void start(DatagramDriver datagrams) {
         if (relay.isPresent()) {
-            relayAddresses = new RelayListeners(options, ports).start(ProtocolHost.of(peer));
+            relayAddresses = new RelayListeners(options, ports).start(ProtocolHost.of(peer), localAddresses());
         }
         if (options.runs(SeedService.DHT)) {
             IpAddress ip = options.announced.orElse(ports.listen.ip());

@@ -116,7 +116,9 @@ public final class IceSession extends SessionRunner {
     private void gather(List<Endpoint> hosts) {
         if (!hasEnded()) {
             // The loopback address is a candidate only on a machine without a network (RFC 8445 §5.1.1.1).
-            agent.gather(hosts.size() > 1 ? hosts.subList(0, hosts.size() - 1) : hosts, loop.env());
+            List<Endpoint> shared =
+                    hosts.stream().filter(host -> !host.ip().isLoopback()).toList();
+            agent.gather(shared.isEmpty() ? hosts : shared, loop.env());
             wake();
         }
     }

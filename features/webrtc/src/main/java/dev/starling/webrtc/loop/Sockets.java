@@ -102,7 +102,7 @@ public final class Sockets {
         scanned().await(SCAN_TIMEOUT);
     }
 
-    /** Returns the addresses at which a socket receives. For a wildcard, the last one is the loopback address. */
+    /** Returns the addresses at which a socket receives. For a wildcard, the loopback addresses come last. */
     public List<Endpoint> expand(Endpoint bound) {
         if (!bound.ip().isWildcard()) {
             return List.of(bound);
@@ -116,7 +116,10 @@ public final class Sockets {
                 }
             }
         }
-        all.add(new Endpoint(bound.ip().v4() ? IpAddress.LOOPBACK : LOOPBACK_V6, bound.port()));
+        all.add(new Endpoint(IpAddress.LOOPBACK, bound.port()));
+        if (!bound.ip().v4()) {
+            all.add(new Endpoint(LOOPBACK_V6, bound.port()));
+        }
         return all;
     }
 

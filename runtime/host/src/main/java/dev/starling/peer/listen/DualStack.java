@@ -23,6 +23,11 @@ public final class DualStack {
 
     private DualStack() {}
 
+    /** Returns whether a machine with these addresses can reach others over IPv6. */
+    public static boolean hasIpv6Network(List<IpAddress> own) {
+        return own.stream().anyMatch(ip -> !ip.v4() && !ip.isLoopback());
+    }
+
     /** Listens on TCP. An IPv6 listener that cannot be bound is only counted. */
     public static void listenOnTcp(PeerOptions options, Endpoint at) {
         listen(options, at, OptionalListeners.ipv6Beside(at), failure -> {});
