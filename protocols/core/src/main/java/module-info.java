@@ -12,6 +12,7 @@ module dev.starling.core {
     exports dev.starling.display to
             dev.starling.apps,
             dev.starling.chat,
+            dev.starling.host,
             dev.starling.net,
             dev.starling.node,
             dev.starling.services,

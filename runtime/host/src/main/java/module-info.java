@@ -65,6 +65,8 @@ module dev.starling.host {
             dev.starling.webrtc;
     exports dev.starling.peer.observe to
             dev.starling.inspector;
+    exports dev.starling.peer.problems to
+            dev.starling.apps;
     exports dev.starling.peer.protocol;
     exports dev.starling.peer.proxy to
             dev.starling.sockets,

@@ -79,7 +79,10 @@ public final class RealEnvironment implements CommandEnvironment {
         }
         RealWorld world = RealWorld.open((text, cause) -> problems.accept(
                         text + " (" + (cause instanceof PeerException ? cause.getMessage() : cause) + ")"))
-                .onInvariantViolation(peer -> broken.run());
+                .onInvariantViolation(peer -> broken.run())
+                // Most commands report these problems themselves, in terms of their options. The others redirect their
+                // peer's log.
+                .onProblem((level, message) -> {});
         if (files.certificate() != null) {
             world.certificate(files.certificate(), files.key());
         }

@@ -24,6 +24,7 @@ import dev.starling.peer.PeerOptions;
 import dev.starling.peer.Perf;
 import dev.starling.peer.Stream;
 import dev.starling.peer.listen.DualStack;
+import dev.starling.peer.problems.ProblemLog;
 import dev.starling.topics.Gossip;
 import java.nio.file.Path;
 import java.util.ArrayList;
@@ -195,6 +196,9 @@ public final class HostCommand extends CliCommand {
                     o.mapPorts(router.mapPorts).onPortMapping(console::note);
                     o.mdns(mdns).dialMdnsPeers(mdns).onConnection(events::add);
                     o.protocol(new AddressWatch(events::reached));
+                    // The log reports a wrong peer id too.
+                    o.onWrongBootstrap(warning -> {})
+                            .protocol(ProblemLog.redirect((level, line) -> console.note(line)));
                     browsers.accept(o);
                 });
                 events) {
@@ -218,7 +222,6 @@ public final class HostCommand extends CliCommand {
             try {
                 printListening(peer, console);
                 events.start(session.stop());
-                BootstrapWatch.watch(peer, bootstrap, session.stop(), console);
                 session.serve(drain);
             } finally {
                 answering.close();

@@ -12,6 +12,7 @@ import dev.starling.peer.serving.InFlight;
 import dev.starling.rendezvous.RendezvousLimits;
 import dev.starling.topics.Gossip;
 import dev.starling.topics.RendezvousPoint;
+import dev.starling.topics.TopicOptions;
 import java.time.Duration;
 import java.util.List;
 import java.util.Map;
@@ -143,9 +144,12 @@ public final class Documents {
 
     private OpenDocument create(DocumentKeys keys, Gossip gossip, OptionalLong guest) {
         ProblemReporter problems = new ProblemReporter(keys.name(), host::incrementCounter, open::report);
+        // Browsers open rooms at will, and need no other peer.
+        Consumer<TopicOptions> logging =
+                options -> options.label("the document \"" + keys.name() + "\"").warnIfAlone(guest.isEmpty());
         return new OpenDocument(
                 peer,
-                gossip,
+                () -> gossip.topic(keys.topic(), logging),
                 open.random,
                 keys,
                 problems,

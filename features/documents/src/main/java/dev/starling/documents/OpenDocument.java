@@ -18,7 +18,6 @@ import dev.starling.peer.protocol.ProtocolHost;
 import dev.starling.rooms.RoomConfig;
 import dev.starling.rooms.RoomInput;
 import dev.starling.rooms.RoomMachine;
-import dev.starling.topics.Gossip;
 import dev.starling.topics.Topic;
 import dev.starling.topics.TopicMessage;
 import dev.starling.util.Nanos;
@@ -34,6 +33,7 @@ import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.function.Consumer;
 import java.util.function.Function;
 import java.util.function.Predicate;
+import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -102,7 +102,7 @@ public final class OpenDocument implements AutoCloseable {
      */
     OpenDocument(
             Peer peer,
-            Gossip gossip,
+            Supplier<Topic> joinTopic,
             HashRandom random,
             DocumentKeys keys,
             ProblemReporter problems,
@@ -128,7 +128,7 @@ public final class OpenDocument implements AutoCloseable {
                 change -> 0,
                 ended -> {});
         sync = new NeighbourSync(this, peer, keys, random, problems);
-        topic = gossip.topic(keys.topic());
+        topic = joinTopic.get();
         messages = topic.subscribe(this::received);
         timer = host.eventLoop().timer(this::tick);
         host.eventLoop().execute(this::tick);

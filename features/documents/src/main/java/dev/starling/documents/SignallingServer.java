@@ -150,7 +150,7 @@ final class SignallingServer implements AutoCloseable {
         if (wanted) {
             // The name is hashed, because it may reveal something about the room.
             Bytes name = Bytes.wrap(Hashes.sha256(Bytes.utf8(room).backingArray()));
-            Topic topic = gossip.topic("/starling/signalling/" + name.hex());
+            Topic topic = gossip.topic("/starling/signalling/" + name.hex(), options -> options.warnIfAlone(false));
             topic.subscribe(message -> onRemoteMessage(room, message.text()));
             if (topics.isEmpty()) {
                 host.eventLoop().execute(this::tick);

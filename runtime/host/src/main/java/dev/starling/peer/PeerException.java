@@ -1,6 +1,8 @@
 package dev.starling.peer;
 
 import java.util.function.Supplier;
+import java.util.Optional;
+import org.jspecify.annotations.Nullable;
 
 /**
  * The unchecked exception for network, storage and lifecycle failures in Starling. Programs should branch on
@@ -47,18 +49,38 @@ public final class PeerException extends RuntimeException {
         LIMITED
     }
 
+    /**
+     * The {@linkplain #subcode subcode} of {@link Code#UNREACHABLE} for an address at which a peer with another id has responded. Trying
+     * again cannot help: the address is outdated or mistyped, or another peer has intercepted the connection.
+     */
+    public static final String WRONG_PEER = "wrong-peer";
+
     private final Code code;
+    private final @Nullable String subcode;
 
     /** Creates an exception with a code and a human-readable message. */
     public PeerException(Code code, String message) {
         super(message);
         this.code = code;
+        subcode = null;
     }
 
-    /** Creates an exception with a code, a human-readable message and a cause. */
+    /** Creates an exception with a code, a {@linkplain #subcode subcode} and a human-readable message. */
+    public static PeerException withSubcode(Code code, String subcode, String message) {
+        return new PeerException(subcode, code, message);
+    }
+
+    private PeerException(String subcode, Code code, String message) {
+        super(message);
+        this.code = code;
+        this.subcode = subcode;
+    }
+
+    /** Creates an exception with a code, a human-readable message and a cause. A cause with the same code passes on its subcode. */
     public PeerException(Code code, String message, Throwable cause) {
         super(message, cause);
         this.code = code;
+        subcode = cause instanceof PeerException inner && inner.code == code ? inner.subcode : null;
     }
 
     /**
@@ -83,5 +105,13 @@ public final class PeerException extends RuntimeException {
     /** Returns the category of this failure. */
     public Code code() {
         return code;
+    }
+
+    /**
+     * Returns a stable name for a special case of the {@link #code}, such as {@link #WRONG_PEER}. Later versions may add subcodes, whereas
+     * the code of a failure stays as it is.
+     */
+    public Optional<String> subcode() {
+        return Optional.ofNullable(subcode);
     }
 }

@@ -66,6 +66,7 @@ public final class RelayClient implements HostProtocol, Transport {
     private final Set<PeerId> candidates = new LinkedHashSet<>();
 
     private @Nullable AutoNatClient autoNat;
+    private @Nullable ReservationProblems problems;
 
     private final RelayAssistedPunch assistedPunch;
 
@@ -106,6 +107,14 @@ public final class RelayClient implements HostProtocol, Transport {
             throw new IllegalStateException("this protocol has not been added to a host yet");
         }
         return present;
+    }
+
+    /** Runs on the host's event loop. */
+    private ReservationProblems problems() {
+        if (problems == null) {
+            problems = new ReservationProblems(host());
+        }
+        return problems;
     }
 
     @Override
@@ -212,6 +221,7 @@ public final class RelayClient implements HostProtocol, Transport {
         if (reservation != null && !reservation.isNamed() && !host().isBootstrapPeer(relay)) {
             reservationsByRelay.remove(relay);
             reservation.end();
+            problems().released(relay);
         }
     }
 
@@ -243,7 +253,7 @@ public final class RelayClient implements HostProtocol, Transport {
     }
 
     private RelayReservation reserve(PeerId relay, List<Multiaddr> relayAddresses, boolean named) {
-        RelayReservation reservation = new RelayReservation(host(), relay, relayAddresses, named, () -> {
+        RelayReservation reservation = new RelayReservation(host(), relay, relayAddresses, named, problems(), () -> {
             reservationsByRelay.remove(relay);
             candidates.remove(relay);
             LinkLoop home = host().eventLoop();
@@ -262,6 +272,9 @@ public final class RelayClient implements HostProtocol, Transport {
     public void end() {
         reservationsByRelay.values().forEach(RelayReservation::end);
         reservationsByRelay.clear();
+        if (problems != null) {
+            problems.cancel();
+        }
     }
 
     // ---- the transport
@@ -343,6 +356,7 @@ public final class RelayClient implements HostProtocol, Transport {
                     RelayReservation reservation = reservationsByRelay.remove(circuitAddress.relayId());
                     if (reservation != null) {
                         reservation.end();
+                        problems().released(circuitAddress.relayId());
                     }
                 });
             }

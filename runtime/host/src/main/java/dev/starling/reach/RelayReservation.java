@@ -28,6 +28,7 @@ import org.jspecify.annotations.Nullable;
  */
 final class RelayReservation {
     private static final String TAG = "relay";
+    private static final String CONNECTION_CLOSED = "the connection to it has closed";
     private static final Duration RELAY_DIAL_TIMEOUT = Duration.ofSeconds(15);
     private static final int ADDRESSES_MAX = 8;
     /** The bounds for a reservation's assumed lifetime, because the relay's clock may be wrong. */
@@ -58,6 +59,7 @@ final class RelayReservation {
     private final PeerId relay;
     private final List<Multiaddr> known;
     private final boolean named;
+    private final ReservationProblems problems;
     private final Runnable onAbandoned;
     private final LinkLoop.Timer next;
     private volatile List<Multiaddr> addresses = List.of();
@@ -78,7 +80,14 @@ final class RelayReservation {
      * @param named whether the application has configured this relay, in which case it is retried indefinitely
      * @param onAbandoned called when the relay is abandoned
      */
-    RelayReservation(ProtocolHost host, PeerId relay, List<Multiaddr> known, boolean named, Runnable onAbandoned) {
+    RelayReservation(
+            ProtocolHost host,
+            PeerId relay,
+            List<Multiaddr> known,
+            boolean named,
+            ReservationProblems problems,
+            Runnable onAbandoned) {
+        this.problems = problems;
         this.host = host;
         this.relay = relay;
         this.known = known;
@@ -113,7 +122,7 @@ final class RelayReservation {
 
             @Override
             public void failed(PeerException why) {
-                RelayReservation.this.failed();
+                RelayReservation.this.failed(String.valueOf(why.getMessage()));
             }
         });
     }
@@ -175,7 +184,7 @@ final class RelayReservation {
                     granted(granted.get(), connection);
                 } else {
                     host.incrementCounter(code.equals(StreamUse.DONE) ? "relay-no-reservation-given" : code);
-                    failed();
+                    failed(code.equals(StreamUse.DONE) ? "its response has no reservation" : reason);
                 }
             });
         }
@@ -188,6 +197,7 @@ final class RelayReservation {
             return;
         }
         failures = 0;
+        problems.granted(relay, named);
         holdBy(connection);
         grantedNs = host.eventLoop().nowNs();
         host.protect(relay, TAG, true);
@@ -238,12 +248,13 @@ final class RelayReservation {
         return TAG + " " + relay;
     }
 
-    private void failed() {
+    private void failed(String cause) {
         asking = false;
         failures++;
         if (ended) {
             return;
         }
+        problems.failed(relay, named, cause);
         if (!named && failures >= ATTEMPTS) {
             end();
             onAbandoned.run();
@@ -258,12 +269,15 @@ final class RelayReservation {
     void lost() {
         addresses = List.of();
         publishAddresses();
+        if (!ended) {
+            problems.failed(relay, named, CONNECTION_CLOSED);
+        }
         if (asking || ended) {
             return;
         }
         LinkLoop home = host.eventLoop();
         if (home.nowNs() - grantedNs < LASTING_NS) {
-            failed();
+            failed(CONNECTION_CLOSED);
         } else {
             next.at(home.nowNs() + home.random().nextLong(SOON_NS));
         }

@@ -76,6 +76,7 @@ final class GossipService implements HostProtocol, OutboundStream.Listener, Inbo
     private final Map<Long, Pending<Sent>> publishing = new HashMap<>();
     private final AtomicLong tokens = new AtomicLong();
     private final TopicPeerFinder peerFinder;
+    private final TopicProblems problems;
     private LinkLoop.@Nullable Timer timer;
     private boolean stopped;
     private Optional<Bytes> lastPublished = Optional.empty();
@@ -89,6 +90,7 @@ final class GossipService implements HostProtocol, OutboundStream.Listener, Inbo
         home = host.eventLoop();
         machine = new GossipMachine(host.identity(), config);
         env = new LoopEnv<>(home, outputs::add);
+        problems = new TopicProblems(host);
         peerFinder = new TopicPeerFinder(
                 host, config.mesh().wanted(), topic -> machine.present(topic).size());
     }
@@ -175,6 +177,7 @@ final class GossipService implements HostProtocol, OutboundStream.Listener, Inbo
             heartbeat.at(Env.NEVER);
         }
         peerFinder.end();
+        problems.cancel();
         outbound.values().forEach(OutboundStream::finish);
         outbound.clear();
         up.clear();
@@ -342,6 +345,7 @@ final class GossipService implements HostProtocol, OutboundStream.Listener, Inbo
                 Topic topic = topics.get(name);
                 if (topic != null) {
                     topic.present(peer, there);
+                    problems.update(name, !there && machine.present(name).isEmpty());
                 }
             }
             case GossipOutput.Meshed(PeerId peer, boolean wanted) -> host.tagPeer(peer, TAG, wanted ? WEIGHT : 0);
@@ -417,6 +421,10 @@ final class GossipService implements HostProtocol, OutboundStream.Listener, Inbo
                 feed(new GossipInput.Join(key, options.rules()));
                 machine.present(key).forEach(peer -> topic.present(peer, true));
                 peerFinder.join(key);
+                if (options.warnsIfAlone() && !stopped) {
+                    problems.watch(key, options.labelOf(key));
+                    problems.update(key, machine.present(key).isEmpty());
+                }
             });
             return topic;
         });
@@ -427,6 +435,7 @@ final class GossipService implements HostProtocol, OutboundStream.Listener, Inbo
             home.execute(() -> {
                 feed(new GossipInput.Leave(topic.name()));
                 peerFinder.leave(topic.name());
+                problems.forget(topic.name());
             });
         }
     }

@@ -74,10 +74,14 @@ final class RendezvousClient implements HostProtocol, Discovery {
         }
     }
 
+    static boolean isPoint(HostConnection connection) {
+        return connection.supportsProtocol(RendezvousCodec.PROTOCOL);
+    }
+
     @Override
     public void identified(HostConnection connection, Identified identified) {
         if (connection.isOpen()
-                && connection.supportsProtocol(RendezvousCodec.PROTOCOL)
+                && isPoint(connection)
                 && points.size() < POINTS_MAX
                 && points.putIfAbsent(connection.remote(), new Point(connection)) == null) {
             onChange.run();

@@ -4,6 +4,7 @@ import dev.starling.gossipsub.MessageIds;
 import dev.starling.gossipsub.TopicRules;
 import dev.starling.gossipsub.TopicScoring;
 import dev.starling.gossipsub.Verdict;
+import java.util.Objects;
 import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 
@@ -14,6 +15,8 @@ import org.jspecify.annotations.Nullable;
 public final class TopicOptions {
     private TopicRules rules = TopicRules.DEFAULT;
     private @Nullable Function<? super TopicMessage, Verdict> validator;
+    private String label = "";
+    private boolean warnIfAlone = true;
 
     /** Creates options with all defaults. */
     public TopicOptions() {}
@@ -47,6 +50,26 @@ public final class TopicOptions {
         validator = value;
         rules = rules.judged(true);
         return this;
+    }
+
+    /** Sets what the log calls this topic, such as {@code the lobby}. The default is {@code the topic "NAME"}. */
+    public TopicOptions label(String value) {
+        label = Objects.requireNonNull(value, "label");
+        return this;
+    }
+
+    /** Sets whether a warning is logged when the topic has had no peers for 30 seconds. The default is true. */
+    public TopicOptions warnIfAlone(boolean value) {
+        warnIfAlone = value;
+        return this;
+    }
+
+    String labelOf(String topic) {
+        return label.isEmpty() ? "the topic \"" + topic + "\"" : label;
+    }
+
+    boolean warnsIfAlone() {
+        return warnIfAlone;
     }
 
     TopicRules rules() {

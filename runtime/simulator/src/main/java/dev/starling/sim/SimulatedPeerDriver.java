@@ -112,6 +112,12 @@ final class SimulatedPeerDriver implements WorldDriver {
                         what + ": " + cause.getMessage());
     }
 
+    /** The level is low because simulations provoke faults in many peers on purpose. */
+    @Override
+    public void logProblem(System.Logger.Level level, String message) {
+        System.getLogger("dev.starling.sim").log(System.Logger.Level.DEBUG, message);
+    }
+
     /** Closes the peer after its queued commands, so that its goodbye messages are sent. */
     @Override
     public void close() {

@@ -40,6 +40,7 @@ final class RealPeerDriver implements WorldDriver {
     private final HandlerThreads handlers;
     private final WaitPoints waits;
     private final Supplier<? extends LinkDriver> newLinks;
+    private volatile BiConsumer<? super System.Logger.Level, ? super String> problems = (level, message) -> {};
     private @Nullable LinkDriver links;
     private boolean closed;
 
@@ -80,6 +81,20 @@ final class RealPeerDriver implements WorldDriver {
     @Override
     public void warn(String what, PeerException cause) {
         listeners.warnings().accept(what, cause);
+    }
+
+    /** Sets the destination of {@link #logProblem}, before the peer starts. */
+    void logProblemsTo(BiConsumer<? super System.Logger.Level, ? super String> listener) {
+        problems = listener;
+    }
+
+    @Override
+    public void logProblem(System.Logger.Level level, String message) {
+        try {
+            problems.accept(level, message);
+        } catch (RuntimeException e) {
+            listeners.threw().accept("the listener for problems", e);
+        }
     }
 
     @Override

@@ -31,6 +31,7 @@ import java.time.Clock;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Objects;
 import java.util.Set;
 import java.util.concurrent.BlockingQueue;
 import java.util.concurrent.ConcurrentHashMap;
@@ -77,6 +78,8 @@ public final class RealWorld implements World {
     private volatile MdnsOptions mdns = MdnsOptions.DEFAULT;
     private volatile WebTlsOptions tls = WebTlsOptions.NONE;
     private volatile Consumer<? super Peer> broken = any -> {};
+    private volatile BiConsumer<? super System.Logger.Level, ? super String> problems =
+            (level, message) -> System.getLogger("dev.starling.peer").log(level, message);
     private volatile boolean closed;
     /** The wait points of {@link #awaitClose}, which are released last. */
     private final WaitPoints ending = new WaitPoints(() -> false);
@@ -157,6 +160,18 @@ public final class RealWorld implements World {
     }
 
     /**
+     * Sets a listener for lasting problems, in place of the system logger {@code dev.starling.peer}. An unreachable bootstrap peer, a lost
+     * relay reservation, and a group, topic or document without peers each cause one {@code WARNING} with the cause, and one {@code INFO}
+     * when they end. Call it before opening the first peer.
+     *
+     * @param listener called with the level and a human-readable message, on an event loop; it must not block
+     */
+    public RealWorld onProblem(BiConsumer<? super System.Logger.Level, ? super String> listener) {
+        problems = Objects.requireNonNull(listener, "listener");
+        return this;
+    }
+
+    /**
      * Returns whether peers can use QUIC, which needs a native library for this platform and the JVM's permission to
      * load it. The first call blocks while it loads that library.
      */
@@ -180,6 +195,7 @@ public final class RealWorld implements World {
                         failures,
                         cause -> machineFailed(made.get(), cause),
                         () -> ended(made.get())));
+        driver.logProblemsTo(problems);
         PeerHost host = new PeerHost(identity, set, driver);
         made.set(host);
         Peer peer = host.peer();

@@ -26,6 +26,7 @@ import dev.starling.peer.listen.StartupHook;
 import dev.starling.peer.names.RepeatedLookup;
 import dev.starling.peer.observe.PeerObservers;
 import dev.starling.peer.observe.driver.ObservedDriver;
+import dev.starling.peer.problems.ProblemLog;
 import dev.starling.peer.protocol.ProtocolHost;
 import dev.starling.peer.serving.DrainableHandler;
 import dev.starling.peer.serving.InFlight;
@@ -57,6 +58,7 @@ final class DefaultPeer implements Peer, ProtocolHost.Composable, PeerObservers.
     private final PeerOptions options;
     private final ObservedDriver driver;
     private final Bytes id;
+    private final ProblemLog problems;
     /** Null if the Stream Relay Protocol is disabled. */
     private final @Nullable SrpHost srp;
     /**
@@ -78,7 +80,10 @@ final class DefaultPeer implements Peer, ProtocolHost.Composable, PeerObservers.
         this.driver = ObservedDriver.of(driver);
         operations = new AsyncOperations(this.driver);
         id = identity.srpId();
-        srp = options.isSrpEnabled() ? new SrpHost(identity, label(), options, this.driver) : null;
+        problems = new ProblemLog((level, message) -> driver.logProblem(level, "peer " + label() + ": " + message));
+        srp = options.isSrpEnabled()
+                ? new SrpHost(identity, label(), options, this.driver, problems, () -> streamHost != null)
+                : null;
     }
 
     /** Returns the SRP host, if that protocol is enabled. */
@@ -192,7 +197,8 @@ final class DefaultPeer implements Peer, ProtocolHost.Composable, PeerObservers.
                                 identity,
                                 options,
                                 AGENT,
-                                withSrp().map(SrpHost::mappableSocket).stream().toList()),
+                                withSrp().map(SrpHost::mappableSocket).stream().toList(),
+                                problems),
                         driver);
                 streamHost = again;
             }
@@ -352,6 +358,7 @@ final class DefaultPeer implements Peer, ProtocolHost.Composable, PeerObservers.
     void closed(String reason) {
         if (closedBecause == null) {
             closedBecause = reason;
+            problems.close();
             observers().closed(reason);
             operations.closed(reason);
             inFlight().ifPresent(work -> work.closed(0));
@@ -361,6 +368,7 @@ final class DefaultPeer implements Peer, ProtocolHost.Composable, PeerObservers.
 
     @Override
     public void close() {
+        problems.close();
         withSrp().ifPresent(SrpHost::stop);
         Libp2pHost made = streamHost;
         if (made != null) {

@@ -53,6 +53,13 @@ public interface WorldDriver {
     }
 
     /**
+     * Logs the start or the end of a lasting problem that the peer keeps working on, such as an unreachable bootstrap peer.
+     *
+     * @param level {@code WARNING} for the start, and {@code INFO} for the end
+     */
+    default void logProblem(System.Logger.Level level, String message) {}
+
+    /**
      * Reports that one of this peer's machines has thrown an exception, which is a bug. The world should report it and
      * close the peer. Called on the machine's event loop.
      *

@@ -8,6 +8,8 @@ import dev.starling.encoding.MultiaddrProtocol;
 import dev.starling.encoding.PeerId;
 import dev.starling.peer.PeerException;
 import dev.starling.peer.link.LinkLoop;
+import dev.starling.peer.problems.BootstrapProblems;
+import dev.starling.peer.problems.ProblemLog;
 import dev.starling.swarm.SwarmOutput.Unreachable.Attempt;
 import java.util.ArrayList;
 import java.util.HashMap;
@@ -41,6 +43,7 @@ final class BootstrapDialer {
     private static final int PEERS_MAX = 32;
 
     private static final int ANSWERED_MAX = 1024;
+    private static final String RETRYING = "; retrying periodically";
     private static final String DNS_REMEDY = "check the name and this machine's DNS settings";
 
     private final List<Multiaddr> addresses;
@@ -65,6 +68,11 @@ final class BootstrapDialer {
     private final Set<Multiaddr> reachedAt = new HashSet<>();
 
     private final Consumer<? super String> onWrongPeer;
+    private final ProblemLog log;
+    private final BootstrapProblems problems;
+    /** The configured name of each address that the latest lookup has returned. */
+    private final Map<Multiaddr, Multiaddr> namesByAddress = new HashMap<>();
+
     private int connectionsBefore;
     private boolean begun;
     private boolean waiting;
@@ -101,6 +109,7 @@ final class BootstrapDialer {
             List<Multiaddr> addresses,
             int minConnections,
             Consumer<? super String> onWrongPeer,
+            ProblemLog log,
             HostServices services) {
         this.onWrongPeer = onWrongPeer;
         this.addresses = List.copyOf(addresses);
@@ -112,6 +121,12 @@ final class BootstrapDialer {
         connect = services.connect();
         dialed = services.dialed();
         timer = home.timer(this::due);
+        this.log = log;
+        problems = new BootstrapProblems(log, home, addresses, connected, () -> connections.getAsInt() == 0);
+    }
+
+    ProblemLog log() {
+        return log;
     }
 
     /** Starts the first round. Called when the host is listening and may dial. */
@@ -186,6 +201,7 @@ final class BootstrapDialer {
 
     /** Schedules or cancels the next round after the number of connections has changed. */
     void reschedule() {
+        problems.connectionsChanged();
         if (!begun || paused || open > 0) {
             return;
         }
@@ -237,11 +253,38 @@ final class BootstrapDialer {
                 } else if (problem != null && problem.endsWith(DNS_REMEDY)) {
                     problem = null;
                 }
+                recordNames(named, answer);
                 dial(answer.all());
                 dialFinished();
             });
         }
         dialFinished();
+    }
+
+    private void recordNames(List<Multiaddr> named, NameResolver.Result answer) {
+        namesByAddress.clear();
+        for (Multiaddr name : named) {
+            List<Multiaddr> found = answer.found().getOrDefault(name, List.of());
+            found.forEach(address -> namesByAddress.put(address, name));
+            found.stream()
+                    .flatMap(address ->
+                            address.peerId().or(() -> Optional.ofNullable(peersByAddress.get(address))).stream())
+                    .filter(connected)
+                    .findFirst()
+                    .ifPresent(peer -> problems.reached(name, peer));
+            if (found.isEmpty()) {
+                String host = name.components().getFirst().text();
+                String reason = answer.problems().stream()
+                        .filter(problem -> problem.contains(host))
+                        .findFirst()
+                        .orElse(name + ": no address was found");
+                problems.failed(name, unresolved(reason) + RETRYING);
+            }
+        }
+    }
+
+    private Multiaddr configured(Multiaddr dialed) {
+        return namesByAddress.getOrDefault(dialed, dialed);
     }
 
     private static String unresolved(String reason) {
@@ -313,6 +356,7 @@ final class BootstrapDialer {
             }
             to.forEach(address -> reachedAt.add(address.withPeerId(connection.remote())));
             to.forEach(wrongPeerWarnings::remove);
+            to.forEach(address -> problems.reached(configured(address), connection.remote()));
             if (peer.isEmpty()) {
                 to.forEach(address -> peersByAddress.put(address, connection.remote()));
             }
@@ -323,11 +367,15 @@ final class BootstrapDialer {
         public void failed(PeerException why) {
             failed++;
             String reason = String.valueOf(why.getMessage());
-            if (!wrongPeerWarnings.isEmpty()) {
-                problem = ": " + String.join("; ", wrongPeerWarnings.values());
-            } else {
-                // A failed handshake shows that the network works, and it names its own remedy.
-                problem = handshakeFailed ? " (" + reason + ")" : unanswered(reason);
+            // A failed handshake shows that the network works, and it names its own remedy.
+            String cause = handshakeFailed ? " (" + reason + ")" : unanswered(reason);
+            problem = wrongPeerWarnings.isEmpty() ? cause : ": " + String.join("; ", wrongPeerWarnings.values());
+            to.forEach(address -> problems.failed(configured(address), cause + RETRYING));
+            for (Multiaddr address : to) {
+                String wrongPeer = wrongPeerWarnings.get(address);
+                if (wrongPeer != null) {
+                    problems.wrongPeer(configured(address), wrongPeer);
+                }
             }
             dialFinished();
         }
@@ -352,6 +400,7 @@ final class BootstrapDialer {
     /** Stops dialing. */
     void stop() {
         begun = false;
+        problems.cancel();
         timer.at(Env.NEVER);
     }
 

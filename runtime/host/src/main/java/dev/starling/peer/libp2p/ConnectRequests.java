@@ -12,6 +12,7 @@ import dev.starling.swarm.SwarmInput;
 import dev.starling.swarm.SwarmOutput;
 import java.util.ArrayList;
 import java.util.HashMap;
+import java.util.HashSet;
 import java.util.LinkedHashMap;
 import java.util.LinkedHashSet;
 import java.util.List;
@@ -205,6 +206,7 @@ final class ConnectRequests {
         private final Set<Long> dials = new LinkedHashSet<>();
         private final Map<Multiaddr, SwarmOutput.Unreachable.Attempt> attempts = new LinkedHashMap<>();
         private final List<Multiaddr> supplied = new ArrayList<>();
+        private final Set<Multiaddr> dialedForCaller = new HashSet<>();
         private final Set<String> problems = new LinkedHashSet<>();
         private SwarmOutput.@Nullable Unreachable failure;
         private NameResolver.@Nullable Lookup lookup;
@@ -286,6 +288,7 @@ final class ConnectRequests {
                     trusted.merge(location(address), 1, Integer::sum);
                 }
             }
+            to.forEach(address -> dialedForCaller.add(location(address)));
             long dial = tokens.getAsLong();
             dials.add(dial);
             byDial.put(dial, this);
@@ -303,7 +306,23 @@ final class ConnectRequests {
             SwarmOutput.Unreachable why =
                     new SwarmOutput.Unreachable(token, last.code(), last.reason(), List.copyOf(attempts.values()));
             spec.callback().tried(why.attempts());
-            spec.callback().failed(new PeerException(PeerException.Code.UNREACHABLE, text(why, List.copyOf(problems))));
+            String message = text(why, List.copyOf(problems));
+            spec.callback()
+                    .failed(
+                            isWrongPeer()
+                                    ? PeerException.withSubcode(
+                                            PeerException.Code.UNREACHABLE, PeerException.WRONG_PEER, message)
+                                    : new PeerException(PeerException.Code.UNREACHABLE, message));
+        }
+
+        /** An outdated address in the peer store does not count while the peer may be at another one. */
+        private boolean isWrongPeer() {
+            List<Multiaddr> wrong = attempts.values().stream()
+                    .filter(attempt -> attempt.code().endsWith("wrong-peer"))
+                    .map(attempt -> location(attempt.address()))
+                    .toList();
+            return !wrong.isEmpty()
+                    && (wrong.size() == attempts.size() || wrong.stream().anyMatch(dialedForCaller::contains));
         }
 
         private boolean isOpen() {

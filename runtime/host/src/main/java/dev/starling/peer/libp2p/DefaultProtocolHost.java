@@ -32,6 +32,7 @@ import dev.starling.peer.listen.ProtocolWithdrawal;
 import dev.starling.peer.names.NameService;
 import dev.starling.peer.names.RepeatedLookup;
 import dev.starling.peer.observe.PeerObservers;
+import dev.starling.peer.problems.ProblemLog;
 import dev.starling.peer.protocol.DatagramDoor;
 import dev.starling.peer.protocol.HostConnection;
 import dev.starling.peer.protocol.HostProtocol;
@@ -69,7 +70,13 @@ record DefaultProtocolHost(
                 HeapBudgets.Source,
                 InFlight.Source,
                 PeerObservers.Source,
+                ProblemLog.Source,
                 ProtocolWithdrawal {
+    @Override
+    public ProblemLog problems() {
+        return swarm.bootstrap().log();
+    }
+
     @Override
     public PeerObservers observers() {
         return host.observers();

@@ -112,6 +112,7 @@ final class SwarmDriver implements ConnectionLifecycleListener {
                 options.peerOptions().libp2pBootstrap(),
                 options.peerOptions().bootstrapRedialThreshold(),
                 options.peerOptions().wrongBootstrapListener(),
+                options.problems(),
                 new BootstrapDialer.HostServices(
                         home,
                         requests.resolver(),

@@ -27,6 +27,7 @@ import dev.starling.peer.link.DatagramJob;
 import dev.starling.peer.link.DatagramRun;
 import dev.starling.peer.link.LocalNetwork;
 import dev.starling.peer.observe.driver.ObservedDriver;
+import dev.starling.peer.problems.ProblemLog;
 import dev.starling.peer.protocol.DatagramDoor;
 import dev.starling.srp.ClusterKeys;
 import dev.starling.srp.NatType;
@@ -47,6 +48,7 @@ import java.util.SortedMap;
 import java.util.TreeMap;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.atomic.AtomicLong;
+import java.util.function.BooleanSupplier;
 import java.util.function.Consumer;
 import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
@@ -61,6 +63,8 @@ public final class SrpHost {
     private final String label;
     private final PeerOptions options;
     private final ObservedDriver driver;
+    private final ProblemLog problems;
+    private final BooleanSupplier usesLibp2p;
     private final SrpMachine machine;
     private final @Nullable PeerStore store;
     private final SrpStatePersister persister;
@@ -85,7 +89,15 @@ public final class SrpHost {
     private volatile @Nullable String closedBecause;
 
     /** Creates the host without starting it. */
-    public SrpHost(Identity identity, String label, PeerOptions options, ObservedDriver driver) {
+    public SrpHost(
+            Identity identity,
+            String label,
+            PeerOptions options,
+            ObservedDriver driver,
+            ProblemLog problems,
+            BooleanSupplier usesLibp2p) {
+        this.problems = problems;
+        this.usesLibp2p = usesLibp2p;
         this.identity = identity;
         this.label = label;
         this.options = options;
@@ -162,7 +174,7 @@ public final class SrpHost {
         PathDelay delay = options.pathDelay();
         Machine<DatagramInput<SrpCommand>, DatagramOutput<SrpEvent>> seen =
                 tap == null ? machine : new TappedMachine<>(machine, tap);
-        return delay == null ? seen : new DelayedMachine<>(seen, delay);
+        return new SrpProblems(delay == null ? seen : new DelayedMachine<>(seen, delay), machine, problems, usesLibp2p);
     }
 
     /** Queues the initial commands, which restore the stored state and add the bootstrap peers. May read from disk. */

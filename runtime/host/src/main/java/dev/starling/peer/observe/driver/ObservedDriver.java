@@ -58,6 +58,11 @@ public record ObservedDriver(WorldDriver world, PeerObservers observers) impleme
     }
 
     @Override
+    public void logProblem(System.Logger.Level level, String message) {
+        world.logProblem(level, message);
+    }
+
+    @Override
     public void broken(Throwable cause) {
         observers.warning("an internal consistency check failed", cause.toString());
         world.broken(cause);

@@ -1,0 +1,53 @@
+package dev.starling.peer.problems;
+
+import dev.starling.display.VisibleText;
+import dev.starling.peer.protocol.HostProtocol;
+import dev.starling.peer.protocol.ProtocolHost;
+import java.lang.System.Logger.Level;
+import java.util.function.BiConsumer;
+
+/** The destination of one peer's {@link Problem}s. Thread-safe. */
+public final class ProblemLog {
+    /** A peer or a host that has a log. */
+    public interface Source {
+        ProblemLog problems();
+    }
+
+    private volatile BiConsumer<Level, String> output;
+    private volatile boolean closed;
+
+    public ProblemLog(BiConsumer<Level, String> output) {
+        this.output = output;
+    }
+
+    public static ProblemLog silent() {
+        return new ProblemLog((level, message) -> {});
+    }
+
+    /** Returns the log of a host's peer. A host that an application has implemented has none. */
+    public static ProblemLog of(ProtocolHost host) {
+        return host instanceof Source source ? source.problems() : silent();
+    }
+
+    /** Returns a protocol for a peer's options that sends the peer's lines to another output, which runs on an event loop. */
+    public static HostProtocol redirect(BiConsumer<Level, String> output) {
+        return new HostProtocol() {
+            @Override
+            public void begin(ProtocolHost host) {
+                of(host).output = output;
+            }
+        };
+    }
+
+    /** Discards further lines, because a peer that closes loses everything on purpose. */
+    public void close() {
+        closed = true;
+    }
+
+    /** Writes one line. A cause may quote a remote peer, so control characters are made visible. */
+    void log(Level level, String message) {
+        if (!closed) {
+            output.accept(level, VisibleText.inline(message));
+        }
+    }
+}

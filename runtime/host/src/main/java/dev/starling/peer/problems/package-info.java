@@ -1,0 +1,8 @@
+/**
+ * Logs the lasting problems of a peer that no call can report, such as an unreachable bootstrap peer. Each problem has one warning, and one
+ * line when it ends (ADR 61). This package is not public API.
+ */
+@NullMarked
+package dev.starling.peer.problems;
+
+import org.jspecify.annotations.NullMarked;

@@ -1,0 +1,133 @@
+package dev.starling.peer.srp;
+
+import static dev.starling.util.Nanos.SECOND;
+
+import dev.starling.core.DatagramInput;
+import dev.starling.core.DatagramOutput;
+import dev.starling.core.Endpoint;
+import dev.starling.core.Env;
+import dev.starling.core.Machine;
+import dev.starling.core.Triage;
+import dev.starling.peer.problems.Problem;
+import dev.starling.peer.problems.ProblemLog;
+import dev.starling.srp.ClusterKeys;
+import dev.starling.srp.SrpCommand;
+import dev.starling.srp.SrpEvent;
+import dev.starling.srp.SrpMachine;
+import java.util.LinkedHashMap;
+import java.util.LinkedHashSet;
+import java.util.Map;
+import java.util.Set;
+import java.util.function.BooleanSupplier;
+
+/**
+ * A machine decorator that logs silent bootstrap peers and groups without members. The protocol has no event for a member that leaves, so
+ * this class inspects the machine after an input, at most once a second. It has a deadline of its own only while a line is pending.
+ */
+final class SrpProblems implements Machine<DatagramInput<SrpCommand>, DatagramOutput<SrpEvent>>, Triage {
+    private static final long BOOTSTRAP_GRACE_NS = 10 * SECOND;
+    private static final long GROUP_GRACE_NS = 30 * SECOND;
+    private static final int NAMED_PEERS_MAX = 4;
+    private static final int GROUP_DIGITS = 8;
+
+    private final Machine<DatagramInput<SrpCommand>, DatagramOutput<SrpEvent>> inner;
+    private final SrpMachine srp;
+    private final ProblemLog log;
+    private final BooleanSupplier usesLibp2p;
+    private final Set<Endpoint> bootstrap = new LinkedHashSet<>();
+    private final Problem bootstrapProblem;
+    private final Map<ClusterKeys, Problem> groups = new LinkedHashMap<>();
+    private long nextInspectionNs;
+    private long lineDueNs = Env.NEVER;
+
+    /**
+     * @param inner the machine to drive, which is or wraps {@code srp}
+     * @param usesLibp2p tests whether the application uses libp2p; if it also has no group, it does not need this protocol
+     */
+    SrpProblems(
+            Machine<DatagramInput<SrpCommand>, DatagramOutput<SrpEvent>> inner,
+            SrpMachine srp,
+            ProblemLog log,
+            BooleanSupplier usesLibp2p) {
+        this.inner = inner;
+        this.srp = srp;
+        this.log = log;
+        this.usesLibp2p = usesLibp2p;
+        bootstrapProblem = new Problem(
+                log,
+                BOOTSTRAP_GRACE_NS,
+                () -> "no bootstrap peer for groups responds at " + bootstrap
+                        + ": check that one is running and that this network allows UDP to its port",
+                () -> "the network for groups is reachable again");
+    }
+
+    @Override
+    public void handle(DatagramInput<SrpCommand> input, Env<? super DatagramOutput<SrpEvent>> env) {
+        long nowNs = env.nowNs();
+        boolean ownTick = input instanceof DatagramInput.Tick && nowNs >= lineDueNs && nowNs < inner.deadlineNs();
+        if (!ownTick) {
+            inner.handle(input, env);
+        }
+        boolean changed = input instanceof DatagramInput.Command<SrpCommand>(SrpCommand command) && follow(command);
+        if (changed || nowNs >= nextInspectionNs || nowNs >= lineDueNs) {
+            inspect(nowNs);
+        }
+    }
+
+    /** Returns whether a command has changed what is watched. */
+    private boolean follow(SrpCommand command) {
+        return switch (command) {
+            case SrpCommand.AddBootstrap(Endpoint at) -> bootstrap.size() < NAMED_PEERS_MAX && bootstrap.add(at);
+            case SrpCommand.Join join -> groups.putIfAbsent(join.keys(), groupProblem(join.keys())) == null;
+            case SrpCommand.Leave leave ->
+                groups.keySet()
+                        .removeIf(keys -> keys.clusterId().equals(leave.clusterId())
+                                && keys.subclusterId().equals(leave.subclusterId()));
+            default -> false;
+        };
+    }
+
+    private Problem groupProblem(ClusterKeys keys) {
+        String group = "the group " + keys.subclusterId().hex().substring(0, GROUP_DIGITS);
+        return new Problem(
+                log, GROUP_GRACE_NS, () -> group + " has no peers, because " + cause(), () -> group + " has peers now");
+    }
+
+    private String cause() {
+        if (srp.linkCount() > 0) {
+            return "no other member was found; check that the others are running, and use the same name, secret and"
+                    + " bootstrap peer";
+        }
+        return bootstrap.isEmpty()
+                ? "this peer has no bootstrap peer for groups; add one as HOST:PORT, because a libp2p address does not serve groups"
+                : "no bootstrap peer responds";
+    }
+
+    private void inspect(long nowNs) {
+        nextInspectionNs = nowNs + SECOND;
+        boolean needed = !bootstrap.isEmpty() && (!groups.isEmpty() || !usesLibp2p.getAsBoolean());
+        lineDueNs = Env.NEVER;
+        // A warning that is no longer relevant must not be followed by a false recovery.
+        if (needed || srp.linkCount() > 0) {
+            advance(bootstrapProblem, srp.linkCount() == 0, nowNs);
+        }
+        groups.forEach((keys, problem) -> advance(
+                problem, srp.members(keys.clusterId(), keys.subclusterId()).isEmpty(), nowNs));
+    }
+
+    private void advance(Problem problem, boolean failing, long nowNs) {
+        problem.update(failing, nowNs);
+        problem.tick(nowNs);
+        lineDueNs = Math.min(lineDueNs, problem.deadlineNs());
+    }
+
+    @Override
+    public boolean canWait(byte[] datagram) {
+        return inner instanceof Triage triage && triage.canWait(datagram);
+    }
+
+    @Override
+    public long deadlineNs() {
+        return Math.min(inner.deadlineNs(), lineDueNs);
+    }
+}

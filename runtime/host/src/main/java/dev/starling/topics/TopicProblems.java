@@ -1,0 +1,66 @@
+package dev.starling.topics;
+
+import static dev.starling.util.Nanos.SECOND;
+
+import dev.starling.peer.problems.Problem;
+import dev.starling.peer.problems.ProblemLog;
+import dev.starling.peer.problems.TimedProblem;
+import dev.starling.peer.protocol.ProtocolHost;
+import java.util.HashMap;
+import java.util.Map;
+
+/** Logs the topics that have no peers. Runs on the host's event loop. */
+final class TopicProblems {
+    /** Long enough for five lookups. */
+    private static final long GRACE_NS = 30 * SECOND;
+
+    private final ProtocolHost host;
+    private final Map<String, TimedProblem> byTopic = new HashMap<>();
+
+    TopicProblems(ProtocolHost host) {
+        this.host = host;
+    }
+
+    /** Starts to watch a topic, which the log calls {@code label}. */
+    void watch(String topic, String label) {
+        forget(topic);
+        Problem problem = new Problem(
+                ProblemLog.of(host),
+                GRACE_NS,
+                () -> label + " has no peers, because " + cause(),
+                () -> label + " has peers now");
+        byTopic.put(topic, new TimedProblem(host.eventLoop(), problem));
+    }
+
+    void update(String topic, boolean alone) {
+        TimedProblem problem = byTopic.get(topic);
+        if (problem != null) {
+            problem.update(alone);
+        }
+    }
+
+    void forget(String topic) {
+        TimedProblem problem = byTopic.remove(topic);
+        if (problem != null) {
+            problem.cancel();
+        }
+    }
+
+    void cancel() {
+        byTopic.values().forEach(TimedProblem::cancel);
+        byTopic.clear();
+    }
+
+    private String cause() {
+        if (host.connections().isEmpty()) {
+            return host.bootstrap().isEmpty()
+                    ? "this peer has no connection and no bootstrap peer; add one, enable mdns, or connect to a member"
+                    : "no bootstrap peer is connected";
+        }
+        if (host.connections().stream().noneMatch(RendezvousClient::isPoint)) {
+            return "no connected peer has joined it or is a rendezvous point; bootstrap from a seed, or connect to a member";
+        }
+        return "no other member was found or could be reached; check that the others are running, and use the same name,"
+                + " secret and bootstrap peer";
+    }
+}
