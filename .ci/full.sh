@@ -15,6 +15,7 @@ step 1200 evidence/checks/simulation/run 100
 
 part java21
 step 1800 evidence/checks/java21/run
+step 300 evidence/checks/modules/run
 
 part lint
 step 1200 evidence/checks/lint/run

@@ -27,6 +27,8 @@ public final class Starling {
         System.setProperty("picocli.disable.closures", "true");
         // Durations have our own converters; picocli's would load the JDK's date and SQL classes.
         System.setProperty("picocli.converters.excludes", "java\\.(sql|time)\\..*");
+        // Netty would search the interfaces for a part of its channel ids, and warn if there is only loopback.
+        System.getProperties().putIfAbsent("io.netty.machineId", "00:00:00:00:00:01");
         if (Boolean.getBoolean("starling.nativeCurves")) {
             NativeCurves.loadWhenBusy();
         }

@@ -200,7 +200,7 @@ public final class RealWorld implements World {
         made.set(host);
         Peer peer = host.peer();
         peers.add(peer);
-        host.open();
+        host.openOnDemand();
         if (closed) {
             peer.close();
             refuseIfClosed();

@@ -385,6 +385,9 @@ final class DefaultPeer implements Peer, ProtocolHost.Composable, PeerObservers.
     @Override
     public String toString() {
         return "Peer[" + label()
-                + withSrp().map(present -> " at " + present.localEndpoint()).orElse("") + "]";
+                + withSrp()
+                        .flatMap(SrpHost::boundEndpoint)
+                        .map(endpoint -> " at " + endpoint)
+                        .orElse("") + "]";
     }
 }

@@ -10,6 +10,7 @@ import dev.starling.peer.PeerOptions;
 import dev.starling.peer.srp.SrpHost;
 import dev.starling.srp.SrpCommand;
 import dev.starling.srp.SrpEvent;
+import java.util.function.Consumer;
 
 /**
  * The world's handle for the lifecycle of one peer. The world creates a driver, creates this host and calls
@@ -64,8 +65,20 @@ public final class PeerHost {
      * @throws PeerException if an address cannot be bound
      */
     public void open() {
+        open(SrpHost::open);
+    }
+
+    /**
+     * Like {@link #open()}, but the sockets of the Stream Relay Protocol are opened on first use, unless the options or the stored state
+     * need them at once. The world's datagram driver must then be usable from any thread.
+     */
+    public void openOnDemand() {
+        open(SrpHost::openOnDemand);
+    }
+
+    private void open(Consumer<SrpHost> openSrp) {
         try {
-            peer.withSrp().ifPresent(SrpHost::open);
+            peer.withSrp().ifPresent(openSrp);
         } catch (RuntimeException | Error e) {
             driver.close();
             throw e;

@@ -48,6 +48,8 @@ import java.util.SortedMap;
 import java.util.TreeMap;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.atomic.AtomicLong;
+import java.util.concurrent.locks.Lock;
+import java.util.concurrent.locks.ReentrantLock;
 import java.util.function.BooleanSupplier;
 import java.util.function.Consumer;
 import java.util.function.Function;
@@ -84,6 +86,13 @@ public final class SrpHost {
     /** Null until the host is opened. */
     private volatile @Nullable DatagramRun<SrpCommand> running;
 
+    /** Not a monitor, because opening waits for the event loop, which would pin a virtual thread on JDK 21. */
+    private final Lock openLock = new ReentrantLock();
+    /** Whether the host opens on first use and has not been used yet. */
+    private volatile boolean deferred;
+    /** The state from the store, until the machine has it. */
+    private volatile @Nullable SrpState stored;
+
     private @Nullable List<LocalNetwork> networks;
     private volatile int links;
     private volatile @Nullable String closedBecause;
@@ -117,6 +126,43 @@ public final class SrpHost {
     }
 
     /**
+     * Opens the host now if its options or its stored state give it anything to do, and otherwise on first use. Until then, no other peer
+     * could know its random port, so only the socket and the thread are missing.
+     */
+    public void openOnDemand() {
+        SrpState state = storedState();
+        deferred = !options.startsSrp()
+                && state.peers().isEmpty()
+                && state.packets().isEmpty();
+        if (!deferred) {
+            open();
+        }
+    }
+
+    private void openIfDeferred() {
+        if (!deferred) {
+            return;
+        }
+        openLock.lock();
+        try {
+            if (deferred && closedBecause == null) {
+                open();
+            }
+        } finally {
+            openLock.unlock();
+        }
+    }
+
+    private SrpState storedState() {
+        SrpState state = stored;
+        if (state == null) {
+            state = store == null ? SrpState.EMPTY : store.load();
+            stored = state;
+        }
+        return state;
+    }
+
+    /**
      * Binds the sockets and starts the machine.
      *
      * @throws PeerException if an address cannot be bound
@@ -142,6 +188,7 @@ public final class SrpHost {
                             "their socket is bound to " + listen + "; listen on 0.0.0.0 instead"));
         }
         start();
+        deferred = false;
         run.begin();
         driver.datagrams().networks(this::inspect);
     }
@@ -180,7 +227,8 @@ public final class SrpHost {
     /** Queues the initial commands, which restore the stored state and add the bootstrap peers. May read from disk. */
     public void start() {
         if (store != null) {
-            SrpState state = store.load();
+            SrpState state = storedState();
+            stored = SrpState.EMPTY;
             run().command(new SrpCommand.Restore(state));
             if (!options.isSrpBootstrapNode()) {
                 Set<Bytes> ids = deliveryLog.open(store.protocolStore(DeliveryLog.STORE_NAME), state.packets());
@@ -262,20 +310,29 @@ public final class SrpHost {
 
     /** Returns the address to which the main socket is bound. */
     public Endpoint localEndpoint() {
-        return run().local(SrpMachine.MAIN);
+        openIfDeferred();
+        return deferred ? options.listenEndpoint() : run().local(SrpMachine.MAIN);
+    }
+
+    /** Returns the address of the main socket, without opening it. */
+    public Optional<Endpoint> boundEndpoint() {
+        return deferred ? Optional.empty() : Optional.of(localEndpoint());
     }
 
     public Pending<Reachability> ready() {
+        openIfDeferred();
         return ready;
     }
 
     /** Adds a bootstrap peer. */
     public void introduce(Endpoint endpoint) {
+        openIfDeferred();
         command(new SrpCommand.AddBootstrap(endpoint));
     }
 
     /** Joins a group, or returns it if it is already joined. */
     public PeerGroup cluster(ClusterKeys keys) {
+        openIfDeferred();
         synchronized (clusters) {
             JoinedCluster known = clusters.get(idOf(keys));
             if (known != null) {
@@ -334,6 +391,16 @@ public final class SrpHost {
 
     /** Reads the machine's state on its event loop and blocks for the result. Returns empty after a timeout. */
     <T> Optional<T> inspect(Function<SrpMachine, T> reader) {
+        if (deferred) {
+            openLock.lock();
+            try {
+                if (deferred) {
+                    return Optional.of(reader.apply(machine));
+                }
+            } finally {
+                openLock.unlock();
+            }
+        }
         Pending<T> answer = new Pending<>(driver.waitPoint());
         run().onLoop(() -> answer.complete(reader.apply(machine)));
         return answer.await(STATUS_WAIT);

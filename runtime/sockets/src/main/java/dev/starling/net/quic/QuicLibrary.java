@@ -17,9 +17,15 @@ final class QuicLibrary {
 
     /** Loads the library unless it is loaded. Returns why that is impossible, or null. */
     static @Nullable String load() {
+        boolean modular = Quic.class.getModule().isNamed();
         if (!NativeAccess.isEnabledFor(Quic.class)) {
+            // Netty's common module makes the call that loads the library.
             return "QUIC needs native code, which this JVM may not load; start it with --enable-native-access="
-                    + (Quic.class.getModule().isNamed() ? Quic.class.getModule().getName() : "ALL-UNNAMED");
+                    + (modular ? Quic.class.getModule().getName() + ",io.netty.common" : "ALL-UNNAMED")
+                    + (modular && !isOnClassPath() ? ", and " + moduleRemedy() : "");
+        }
+        if (modular && !isOnClassPath() && !Quic.isAvailable()) {
+            return "QUIC's native library is in none of the resolved modules; " + moduleRemedy();
         }
         if (Quic.isAvailable()) {
             return null;
@@ -30,6 +36,13 @@ final class QuicLibrary {
                         ? "; the library needs glibc on Linux, and a temporary folder that permits executable files"
                                 + " (-Dio.netty.native.workdir=DIR)"
                         : "; add io.netty:netty-codec-native-quic with its classifier");
+    }
+
+    /** No module can require the library's module, because its name depends on the platform. */
+    private static String moduleRemedy() {
+        return "pass --add-modules io.netty.codec.quic." + PlatformDependent.normalizedOs() + "."
+                + PlatformDependent.normalizedArch() + " to java, and for an image also to jlink (that module is in"
+                + " io.netty:netty-codec-native-quic)";
     }
 
     private static boolean isOnClassPath() {
