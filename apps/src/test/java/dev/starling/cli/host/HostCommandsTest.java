@@ -272,7 +272,7 @@ class HostCommandsTest {
         String wrong = tcp.replaceAll("/p2p/.*", "") + "/p2p/12D3KooWBtg3aaRMjxwedh83aGiUkwSxDwUZkzuJcfaqUmo7R3pq";
         Running host = new Cli().start("host", "--bootstrap", wrong);
         host.until("the peer id in " + wrong + " does not match the peer at that address");
-        assertThat(host.stop().err()).doesNotContain("retrying periodically");
+        assertThat(host.stop().err()).doesNotContain("retrying periodically").containsOnlyOnce("does not match");
     }
 
     @Test
