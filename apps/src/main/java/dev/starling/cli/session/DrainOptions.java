@@ -60,9 +60,12 @@ public final class DrainOptions {
     private static CompletableFuture<DrainReport> start(List<Function<Duration, DrainReport>> parts, Duration limit) {
         CompletableFuture<DrainReport> all = CompletableFuture.completedFuture(DrainReport.CLEAN);
         for (Function<Duration, DrainReport> part : parts) {
-            all = all.thenCombine(
-                    CompletableFuture.supplyAsync(() -> part.apply(limit), Thread::startVirtualThread),
-                    DrainReport::plus);
+            CompletableFuture<DrainReport> report = new CompletableFuture<>();
+            Thread.ofVirtual()
+                    .name("drain")
+                    .uncaughtExceptionHandler((_, failure) -> report.completeExceptionally(failure))
+                    .start(() -> report.complete(part.apply(limit)));
+            all = all.thenCombine(report, DrainReport::plus);
         }
         return all;
     }

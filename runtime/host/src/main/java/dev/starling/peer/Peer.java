@@ -5,7 +5,6 @@ import dev.starling.core.Endpoint;
 import dev.starling.encoding.Multiaddr;
 import dev.starling.encoding.PeerId;
 import dev.starling.identity.Identity;
-import dev.starling.peer.serving.Drain;
 import dev.starling.srp.ClusterKeys;
 import dev.starling.srp.NatType;
 import java.time.Duration;
@@ -398,12 +397,14 @@ public interface Peer extends AutoCloseable {
      * @return what was cut off
      */
     default DrainReport drain(Duration timeout) {
-        return Drain.peers(List.of(this), timeout, this::close);
+        throw new PeerException(
+                PeerException.Code.UNSUPPORTED,
+                "this implementation of Peer does not support drain; use a peer that World.peer has opened");
     }
 
     /** Returns whether {@link #drain} has begun. A handler that serves many requests on one stream should then stop after the current one. */
     default boolean isDraining() {
-        return Drain.hasBegun(this);
+        return false;
     }
 
     /**

@@ -9,6 +9,7 @@ import dev.starling.peer.Addresses;
 import dev.starling.peer.Cluster;
 import dev.starling.peer.Connection;
 import dev.starling.peer.ConnectionEvent;
+import dev.starling.peer.DrainReport;
 import dev.starling.peer.Message;
 import dev.starling.peer.Peer;
 import dev.starling.peer.PeerException;
@@ -28,6 +29,7 @@ import dev.starling.peer.observe.PeerObservers;
 import dev.starling.peer.observe.driver.ObservedDriver;
 import dev.starling.peer.problems.ProblemLog;
 import dev.starling.peer.protocol.ProtocolHost;
+import dev.starling.peer.serving.Drain;
 import dev.starling.peer.serving.DrainableHandler;
 import dev.starling.peer.serving.InFlight;
 import dev.starling.peer.srp.SrpHost;
@@ -364,6 +366,16 @@ final class DefaultPeer implements Peer, ProtocolHost.Composable, PeerObservers.
             inFlight().ifPresent(work -> work.closed(0));
             withSrp().ifPresent(present -> present.closed(reason));
         }
+    }
+
+    @Override
+    public DrainReport drain(Duration timeout) {
+        return Drain.peers(List.of(this), timeout, this::close);
+    }
+
+    @Override
+    public boolean isDraining() {
+        return inFlight().filter(InFlight::isDraining).isPresent();
     }
 
     @Override

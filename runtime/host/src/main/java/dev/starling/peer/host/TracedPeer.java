@@ -11,6 +11,7 @@ import dev.starling.identity.Identity;
 import dev.starling.peer.Cluster;
 import dev.starling.peer.Connection;
 import dev.starling.peer.ConnectionEvent;
+import dev.starling.peer.DrainReport;
 import dev.starling.peer.Message;
 import dev.starling.peer.Peer;
 import dev.starling.peer.PeerStatus;
@@ -285,6 +286,16 @@ final class TracedPeer implements Peer, ProtocolHost.Composable, PeerObservers.S
     @Override
     public boolean awaitLinks(int count, Duration timeout) {
         return peer.awaitSrpLinks(count, timeout);
+    }
+
+    @Override
+    public DrainReport drain(Duration timeout) {
+        return peer.drain(timeout);
+    }
+
+    @Override
+    public boolean isDraining() {
+        return peer.isDraining();
     }
 
     @Override

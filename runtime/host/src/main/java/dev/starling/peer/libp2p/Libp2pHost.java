@@ -110,7 +110,7 @@ public final class Libp2pHost implements AutoCloseable {
         changed = driver.waitPoint();
         failures = new FailureReporter(driver, links.hostLoop()::nowNs);
         handlers = new StreamHandlerRunner(driver, this.driver.observers(), failures, this::count);
-        inFlight = new InFlight(driver.waitPoint(), links.hostLoop()::nowNs);
+        inFlight = new InFlight(() -> new Pending<>(waitPoint()), links.hostLoop()::nowNs);
         swarm = new SwarmDriver(this, links, options);
         protocols = new ProtocolRegistry(links, links.hostLoop()::execute, this::protocolFailed);
         protocolHost = new DefaultProtocolHost(this, options.identity(), links.hostLoop(), links, driver, swarm);

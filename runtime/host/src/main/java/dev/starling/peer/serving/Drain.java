@@ -3,7 +3,6 @@ package dev.starling.peer.serving;
 import dev.starling.peer.DrainReport;
 import dev.starling.peer.Peer;
 import dev.starling.peer.PeerException;
-import dev.starling.peer.host.Uninterrupted;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Collection;
@@ -39,11 +38,6 @@ public final class Drain {
         });
     }
 
-    /** Implements {@link Peer#isDraining}. */
-    public static boolean hasBegun(Peer peer) {
-        return inFlightOf(peer).filter(InFlight::isDraining).isPresent();
-    }
-
     private static Optional<InFlight> inFlightOf(Peer peer) {
         return peer instanceof InFlight.Source source ? source.inFlight() : Optional.empty();
     }
@@ -54,19 +48,15 @@ public final class Drain {
         List<InFlight> own = new ArrayList<>();
         List<InFlight> ofOtherDrains = new ArrayList<>();
         all.forEach(work -> (work.startDrain(timeout) ? own : ofOtherDrains).add(work));
-        awaitSettled(all);
-        // Closing writes files, and an interrupt would close their channels.
-        boolean interrupted = Thread.interrupted();
+        // Closing writes files, and an interrupt would close their channels, so the status stays cleared until the end.
+        boolean interrupted = isInterruptedIn(() -> awaitSettled(all));
         try {
             if (interrupted) {
                 all.forEach(work -> work.startDrain(Duration.ZERO));
             }
             own.forEach(InFlight::cutOff);
-            for (InFlight work : ofOtherDrains) {
-                Uninterrupted.get(() -> {
-                    work.awaitClosed(CLOSE_MARGIN);
-                    return true;
-                });
+            while (isInterruptedIn(() -> ofOtherDrains.forEach(work -> work.awaitClosed(CLOSE_MARGIN)))) {
+                interrupted = true;
             }
             close.run();
         } finally {
@@ -77,16 +67,22 @@ public final class Drain {
         return all.stream().map(InFlight::report).reduce(DrainReport.CLEAN, DrainReport::plus);
     }
 
-    /** Returns early if the thread is interrupted. One peer's work can begin while another is awaited, so this repeats. */
+    /** One peer's work can begin while another peer is awaited, so this repeats. */
     private static void awaitSettled(List<InFlight> all) {
+        while (!all.stream().allMatch(InFlight::isSettled)) {
+            all.forEach(InFlight::awaitSettled);
+        }
+    }
+
+    /** Runs a wait until it ends or the thread is interrupted, and returns and clears the interrupt status. */
+    private static boolean isInterruptedIn(Runnable wait) {
         try {
-            while (!all.stream().allMatch(InFlight::isSettled)) {
-                all.forEach(InFlight::awaitSettled);
-            }
+            wait.run();
         } catch (PeerException e) {
             if (e.code() != PeerException.Code.INTERRUPTED) {
                 throw e;
             }
         }
+        return Thread.interrupted();
     }
 }

@@ -2,9 +2,9 @@ package dev.starling.peer.serving;
 
 import dev.starling.peer.DrainReport;
 import dev.starling.peer.DrainReport.CutOff;
+import dev.starling.peer.Pending;
 import dev.starling.peer.Stream;
 import dev.starling.peer.flow.OutgoingMessage;
-import dev.starling.peer.host.WaitPoint;
 import dev.starling.peer.protocol.ProtocolHost;
 import dev.starling.ping.PingResponder;
 import java.time.Duration;
@@ -32,7 +32,7 @@ public final class InFlight {
 
     private static final Duration LONGEST = Duration.ofDays(3650);
 
-    private final WaitPoint changed;
+    private final Supplier<Pending<Boolean>> signals;
     private final LongSupplier clockNs;
     private final @Nullable InFlight parent;
     /** In order of arrival, so that a simulation aborts the work in the same order each time. */
@@ -40,24 +40,29 @@ public final class InFlight {
 
     private Set<String> sessions = Set.of(PingResponder.PROTOCOL);
     private DrainReport report = DrainReport.CLEAN;
+    private @Nullable Pending<Boolean> nextChange;
     private volatile long deadlineNs;
     private volatile boolean draining;
     private volatile boolean closed;
 
-    /** Creates the work of a peer. */
-    public InFlight(WaitPoint changed, LongSupplier clockNs) {
-        this(changed, clockNs, null);
+    /**
+     * Creates the work of a peer.
+     *
+     * @param signals creates results for which a thread can wait in the peer's world
+     */
+    public InFlight(Supplier<Pending<Boolean>> signals, LongSupplier clockNs) {
+        this(signals, clockNs, null);
     }
 
-    private InFlight(WaitPoint changed, LongSupplier clockNs, @Nullable InFlight parent) {
-        this.changed = changed;
+    private InFlight(Supplier<Pending<Boolean>> signals, LongSupplier clockNs, @Nullable InFlight parent) {
+        this.signals = signals;
         this.clockNs = clockNs;
         this.parent = parent;
     }
 
     /** Returns a new instance for a part of this peer, which counts as closed once the peer has closed. */
     public InFlight newPart() {
-        return new InFlight(changed, clockNs, this);
+        return new InFlight(signals, clockNs, this);
     }
 
     private boolean isClosed() {
@@ -99,7 +104,7 @@ public final class InFlight {
                 running.remove(this);
             }
             if (draining) {
-                changed.signal();
+                signal();
             }
         }
     }
@@ -170,7 +175,7 @@ public final class InFlight {
             report = new DrainReport(report.cutOff(), report.undeliveredBytes() + undeliveredBytes);
             closed = true;
         }
-        changed.signal();
+        signal();
     }
 
     // ---- for Drain
@@ -185,52 +190,69 @@ public final class InFlight {
             deadlineNs = first ? atNs : Math.min(deadlineNs, atNs);
             draining = true;
         }
-        changed.signal();
+        signal();
         return first;
     }
 
     /** Returns whether the calling thread has nothing more to wait for. */
-    boolean isSettled() {
-        return isSettled(Thread.currentThread());
-    }
-
-    private synchronized boolean isSettled(Thread caller) {
+    synchronized boolean isSettled() {
         return isClosed()
                 || clockNs.getAsLong() >= deadlineNs
-                || running.stream().noneMatch(work -> isAwaited(work, caller));
+                || running.stream().noneMatch(this::isAwaited);
     }
 
-    private boolean isAwaited(Work work, Thread caller) {
-        return !caller.equals(work.thread)
+    private boolean isAwaited(Work work) {
+        return !Thread.currentThread().equals(work.thread)
                 && (work.description == null
                         || !sessions.contains(work.description.get().protocol()))
                 && !work.idle.getAsBoolean();
     }
 
     void awaitSettled() {
-        // A simulation may evaluate the condition on another thread.
-        Thread caller = Thread.currentThread();
-        while (!isSettled(caller)) {
-            changed.await(() -> isSettled(caller), Duration.ofNanos(Math.min(POLL.toNanos(), remainingNs())));
-        }
-    }
-
-    private long remainingNs() {
-        return Math.max(0, deadlineNs - clockNs.getAsLong());
+        await(this::isSettled, Duration.ZERO);
     }
 
     /** Blocks until the owner has closed, or until {@code margin} after the deadline. */
     void awaitClosed(Duration margin) {
-        changed.await(this::isClosed, margin.plusNanos(remainingNs()));
+        await(this::isClosed, margin);
+    }
+
+    private void await(BooleanSupplier done, Duration margin) {
+        while (true) {
+            // Registering before the check means that no signal is lost.
+            Pending<Boolean> change = nextChange();
+            long leftNs = deadlineNs + margin.toNanos() - clockNs.getAsLong();
+            if (done.getAsBoolean() || leftNs <= 0) {
+                return;
+            }
+            change.await(Duration.ofNanos(Math.min(POLL.toNanos(), leftNs)));
+        }
+    }
+
+    private synchronized Pending<Boolean> nextChange() {
+        if (nextChange == null) {
+            nextChange = signals.get();
+        }
+        return nextChange;
+    }
+
+    private void signal() {
+        Pending<Boolean> awaited;
+        synchronized (this) {
+            awaited = nextChange;
+            nextChange = null;
+        }
+        if (awaited != null) {
+            awaited.complete(true);
+        }
     }
 
     /** Aborts the unfinished work and adds it to the report. */
     void cutOff() {
         List<Work> unfinished;
         synchronized (this) {
-            Thread caller = Thread.currentThread();
             unfinished = running.stream()
-                    .filter(work -> !isClosed() && isAwaited(work, caller))
+                    .filter(work -> !isClosed() && isAwaited(work))
                     .toList();
             List<CutOff> all = new ArrayList<>(report.cutOff());
             for (Work work : unfinished) {
