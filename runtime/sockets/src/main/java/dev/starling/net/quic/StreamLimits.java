@@ -10,7 +10,7 @@ import java.util.Map;
  * announces in notices how much of each stream it will take out of quiche. Confined to the connection's event loop.
  */
 final class StreamLimits {
-    /** The limit of a stream that was reset. Netty reports STOP_SENDING only to a write, which a sender at its limit does not make. */
+    /** The limit of a stream that was reset. Netty reports STOP_SENDING only to a write, which a sender does not make at its limit or while it computes a response. */
     static final long RESET = -1;
 
     private static final long INITIAL_LIMIT_ID = -3;
@@ -59,6 +59,9 @@ final class StreamLimits {
             remoteInitialLimit = limit;
         } else if (stream != null) {
             stream.out.updateSendLimit(limit);
+            if (limit == RESET) {
+                stream.stopped();
+            }
         }
     }
 
