@@ -450,12 +450,6 @@ public final class PeerOptions {
                 || mdns;
     }
 
-    /** Returns whether these options require SRP at startup. Otherwise a real peer starts it when the application first uses it. */
-    public boolean startsSrp() {
-        return withSrp
-                && (listensForDatagrams || indexed || !bootstrap.isEmpty() || !seeds.isEmpty() || !portLease.isZero());
-    }
-
     /** Returns the listen addresses that {@link #listenByDefault} implies, or an empty list if it does not apply. */
     public List<Multiaddr> defaultLibp2pListenAddresses() {
         return listensByDefault && libp2pListenAddresses().isEmpty()

@@ -78,8 +78,7 @@ public final class RealWorld implements World {
     private volatile MdnsOptions mdns = MdnsOptions.DEFAULT;
     private volatile WebTlsOptions tls = WebTlsOptions.NONE;
     private volatile Consumer<? super Peer> broken = any -> {};
-    private volatile BiConsumer<? super System.Logger.Level, ? super String> problems =
-            (level, message) -> System.getLogger("dev.starling.peer").log(level, message);
+    private volatile BiConsumer<? super System.Logger.Level, ? super String> problems = RealWorld::logProblem;
     private volatile boolean closed;
     /** The wait points of {@link #awaitClose}, which are released last. */
     private final WaitPoints ending = new WaitPoints(() -> false);
@@ -378,6 +377,10 @@ public final class RealWorld implements World {
         }
         ended = true;
         ending.close();
+    }
+
+    private static void logProblem(System.Logger.Level level, String message) {
+        System.getLogger("dev.starling.peer").log(level, message);
     }
 
     /** Returns the logger. It is looked up only when needed, because that adds 8 ms to the start. */

@@ -47,7 +47,7 @@ class LinksOfPeersTest {
 
         public static void main(String[] arguments) {
             try (RealWorld world = RealWorld.open()) {
-                world.peer(options -> options.listen("127.0.0.1:0")).close();
+                world.peer(options -> {}).srpEndpoint();
             }
             boolean threads = Thread.getAllStackTraces().keySet().stream()
                     .anyMatch(thread -> thread.getName().startsWith("starling-io"));

@@ -110,7 +110,8 @@ class RealWorldTest {
     void closing_the_world_closes_its_peers_and_ends_their_threads() {
         List<Peer> peers = new ArrayList<>();
         for (int i = 0; i < 20; i++) {
-            peers.add(world.peer(options -> options.label("closing-test").listen("127.0.0.1:0")));
+            peers.add(world.peer(options -> options.label("closing-test")));
+            peers.getLast().srpEndpoint();
         }
         assertThat(loops()).isEqualTo(20);
         world.close();

@@ -94,6 +94,17 @@ class TorrentDownloadTest {
     }
 
     @Test
+    void cancelling_the_future_stops_the_transfer() {
+        try (TorrentDownload download = TorrentDownload.start(world, link, folder)) {
+            world.sleep(ofSeconds(2));
+            download.whenComplete().toCompletableFuture().cancel(true);
+            world.sleep(ofMinutes(1));
+            assertThat(download.progress().fraction()).isStrictlyBetween(0.0, 1.0);
+        }
+        assertThat(folder.resolve("talk.bin")).doesNotExist();
+    }
+
+    @Test
     void another_file_with_the_same_name_fails_the_download_and_is_not_changed() throws IOException {
         Path existing = Files.writeString(Files.createDirectories(folder).resolve("talk.bin"), "notes");
         try (TorrentDownload download = TorrentDownload.start(world, link, folder)) {

@@ -205,6 +205,7 @@ public final class TorrentDownload implements AutoCloseable {
     }
 
     private TorrentDownload supervise() {
+        saved.onCancel(torrent::close);
         world.spawn("the download of a torrent", () -> {
             try {
                 saved.complete(download());
@@ -269,6 +270,7 @@ public final class TorrentDownload implements AutoCloseable {
      * Returns the path of the saved file or folder, once it is complete and synced to the disk. It fails with {@code STORAGE} if the files
      * cannot be written or other data has their name, with {@code PROTOCOL} or {@code UNSUPPORTED} if the metadata from peers cannot be
      * used, and with {@code CLOSED} if the download is closed first. A lack of peers never fails it.
+     * Cancelling it stops the transfer; {@link #close} still has to release the port.
      */
     public Pending<Path> whenComplete() {
         return saved;

@@ -4,6 +4,7 @@ import dev.starling.core.Bytes;
 import dev.starling.core.DatagramInput;
 import dev.starling.core.DatagramOutput;
 import dev.starling.core.Endpoint;
+import dev.starling.core.IpAddress;
 import dev.starling.core.Machine;
 import dev.starling.identity.Identity;
 import dev.starling.peer.DatagramTap;
@@ -131,12 +132,20 @@ public final class SrpHost {
      */
     public void openOnDemand() {
         SrpState state = storedState();
-        deferred = !options.startsSrp()
+        deferred = !optionsNeedSockets()
                 && state.peers().isEmpty()
                 && state.packets().isEmpty();
         if (!deferred) {
             open();
         }
+    }
+
+    private boolean optionsNeedSockets() {
+        return !options.listenEndpoint().equals(new Endpoint(IpAddress.LOOPBACK, 0))
+                || !options.bootstrapEndpoints().isEmpty()
+                || !options.bootstrapNames().isEmpty()
+                || options.isSrpBootstrapNode()
+                || !options.portLease().isZero();
     }
 
     private void openIfDeferred() {

@@ -76,15 +76,16 @@ final class SrpProblems implements Machine<DatagramInput<SrpCommand>, DatagramOu
 
     /** Returns whether a command has changed what is watched. */
     private boolean follow(SrpCommand command) {
-        return switch (command) {
-            case SrpCommand.AddBootstrap(Endpoint at) -> bootstrap.size() < NAMED_PEERS_MAX && bootstrap.add(at);
-            case SrpCommand.Join join -> groups.putIfAbsent(join.keys(), groupProblem(join.keys())) == null;
-            case SrpCommand.Leave leave ->
-                groups.keySet()
+        if (command instanceof SrpCommand.AddBootstrap(Endpoint at)) {
+            return bootstrap.size() < NAMED_PEERS_MAX && bootstrap.add(at);
+        }
+        if (command instanceof SrpCommand.Join(ClusterKeys keys)) {
+            return groups.putIfAbsent(keys, groupProblem(keys)) == null;
+        }
+        return command instanceof SrpCommand.Leave leave
+                && groups.keySet()
                         .removeIf(keys -> keys.clusterId().equals(leave.clusterId())
                                 && keys.subclusterId().equals(leave.subclusterId()));
-            default -> false;
-        };
     }
 
     private Problem groupProblem(ClusterKeys keys) {
