@@ -10,6 +10,8 @@ module dev.starling.libp2p {
     exports dev.starling.autonat to
             dev.starling.host,
             dev.starling.simulator;
+    exports dev.starling.datagramflow to
+            dev.starling.host;
     exports dev.starling.dcutr to
             dev.starling.host;
     exports dev.starling.discovery;

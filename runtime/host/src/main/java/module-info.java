@@ -10,6 +10,7 @@ module dev.starling.host {
     requires transitive dev.starling.srp;
     requires transitive dev.starling.libp2p;
 
+    exports dev.starling.datagram;
     exports dev.starling.dht;
     exports dev.starling.peer;
     exports dev.starling.peer.bootstrap to

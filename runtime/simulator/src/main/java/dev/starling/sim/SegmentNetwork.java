@@ -315,6 +315,7 @@ final class SegmentNetwork implements TcpNetwork {
             case ACK -> PacketType.SEGMENT;
             case DATA -> segment.fin ? PacketType.FIN : PacketType.SEGMENT;
             case RST -> PacketType.RESET;
+            case DATAGRAM -> PacketType.DATAGRAM;
         };
     }
 

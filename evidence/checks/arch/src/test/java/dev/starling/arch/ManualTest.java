@@ -68,6 +68,7 @@ class ManualTest {
             }
             """;
     private static final String IMPORTS = Stream.of(
+                    "datagram",
                     "document",
                     "documents",
                     "http",

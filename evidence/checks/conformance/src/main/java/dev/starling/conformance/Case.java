@@ -22,6 +22,7 @@ record Case(String name, String expected, Function<Network, String> program) {
         for (Transport transport : Transport.values()) {
             all.addAll(DialCases.of(transport));
             all.addAll(StreamCases.of(transport));
+            all.addAll(PeerDatagramCases.of(transport));
         }
         all.addAll(DatagramCases.all());
         all.addAll(DefaultsCases.all());

@@ -401,6 +401,12 @@ public final class CounterCatalog {
                             "Resumable streams that moved to another connection (succeeded), failed or were evicted, refused requests, and"
                                     + " failed searches for a peer"),
                     counter(
+                            "host.datagram-EVENT",
+                            "datagram.events",
+                            "events",
+                            "Datagrams of a PeerDatagramSocket that were sent, received or dropped (dropped-expired, -late, -overflow,"
+                                    + " -incomplete, -malformed, -refused, -closed), refused and failed flows, and failed dials"),
+                    counter(
                             "host.work-EVENT",
                             "compute.failures",
                             "events",

@@ -29,6 +29,8 @@ import org.jspecify.annotations.Nullable;
 final class ConnectionStreams {
     final StreamTable listeners = new StreamTable();
     final StreamResources resources;
+    /** The total of the data that the streams have received. Other threads read it. */
+    volatile long receivedBytes;
 
     private final HostedConnection connection;
     private final Consumer<ConnectionInput> later;
@@ -191,7 +193,9 @@ final class ConnectionStreams {
         }
     }
 
+    @SuppressWarnings("NonAtomicVolatileUpdate") // Only the event loop writes the count.
     void data(long stream, ByteBuffer data) {
+        receivedBytes += data.remaining();
         StreamListener user = listeners.get(stream);
         if (user == null) {
             later.accept(new ConnectionInput.Consumed(stream, data.remaining()));

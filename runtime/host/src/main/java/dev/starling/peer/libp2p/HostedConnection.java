@@ -10,10 +10,12 @@ import dev.starling.peer.PeerException;
 import dev.starling.peer.Pending;
 import dev.starling.peer.RelayLimit;
 import dev.starling.peer.Stream;
+import dev.starling.peer.flow.DatagramFrames;
 import dev.starling.peer.libp2p.PendingStreamOpens.OpenRequest;
 import dev.starling.peer.libp2p.buffer.AdmissionQueue;
 import dev.starling.peer.libp2p.buffer.LazyQueue;
 import dev.starling.peer.libp2p.resources.ConnectionResources;
+import dev.starling.peer.libp2p.stream.DatagramCarrier;
 import dev.starling.peer.link.Link;
 import dev.starling.peer.link.LinkHandler;
 import dev.starling.peer.link.LinkLoop;
@@ -46,7 +48,7 @@ import org.jspecify.annotations.Nullable;
  * methods of {@link Connection} may be called from any thread. It reports its lifecycle to the host through
  * {@link ConnectionLifecycleListener}, on the link's event loop.
  */
-final class HostedConnection implements HostConnection, LinkHandler {
+final class HostedConnection implements HostConnection, LinkHandler, DatagramCarrier {
     private final Libp2pHost host;
     private final long number;
     private final Link link;
@@ -111,6 +113,16 @@ final class HostedConnection implements HostConnection, LinkHandler {
     @Override
     public LinkLoop loop() {
         return link.loop();
+    }
+
+    @Override
+    public @Nullable DatagramFrames datagramFrames() {
+        return link instanceof DatagramFrames.Source source ? source.datagramFrames() : null;
+    }
+
+    @Override
+    public long streamBytes() {
+        return writer.writtenBytes + streams.receivedBytes;
     }
 
     Libp2pHost host() {

@@ -25,6 +25,9 @@ final class LinkWriter {
     /** The activity monitor for both directions. */
     final Traffic traffic;
 
+    /** The total of the data written to streams. Other threads read it. */
+    volatile long writtenBytes;
+
     private final Link link;
     /** The timer that aborts the link if the remote peer does not close in time. */
     private LinkLoop.@Nullable Timer closeTimer;
@@ -40,9 +43,11 @@ final class LinkWriter {
     }
 
     /** Records an input before the connection's machine receives it. */
+    @SuppressWarnings("NonAtomicVolatileUpdate") // Only the event loop writes the count.
     void beforeInput(ConnectionInput input) {
         if (input instanceof ConnectionInput.Write(long stream, ByteBuffer data, int headroomBytes)) {
             traffic.recordWrite(data.remaining());
+            writtenBytes += data.remaining();
         } else if (input instanceof ConnectionInput.Open) {
             traffic.recordWrite(0);
         }

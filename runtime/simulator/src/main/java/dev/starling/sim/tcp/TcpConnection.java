@@ -6,6 +6,7 @@ import dev.starling.core.Endpoint;
 import dev.starling.peer.flow.QuicSettings;
 import dev.starling.sim.time.SimEvent;
 import dev.starling.sim.time.VirtualTime;
+import java.nio.ByteBuffer;
 import java.util.Objects;
 import org.jspecify.annotations.Nullable;
 
@@ -169,6 +170,12 @@ public final class TcpConnection {
                     receiving.arrives(segment);
                 }
             }
+            case DATAGRAM -> {
+                // A link with a very small MTU delivers parts.
+                if (link != null && segment.length == segment.data.length) {
+                    link.datagram(ByteBuffer.wrap(segment.data));
+                }
+            }
             case RST -> fail(dialListener != null ? "refused" : "reset", "the other side has reset the connection");
         }
     }
@@ -235,7 +242,7 @@ public final class TcpConnection {
                                 Math.max(time().nowNs(), segment.sentNs + (SECOND << segment.attempts)),
                                 segment.lossDetected());
             case DATA -> sending.lost(segment, atNs);
-            case RST -> {}
+            case RST, DATAGRAM -> {}
         }
     }
 
@@ -254,7 +261,7 @@ public final class TcpConnection {
                 }
             }
             case DATA -> sending.onLossDetected(segment);
-            case RST -> {}
+            case RST, DATAGRAM -> {}
         }
     }
 
@@ -263,7 +270,7 @@ public final class TcpConnection {
         return switch (kind) {
             case SYN -> State.SYN_SENT;
             case SYN_ACK -> State.SYN_RECEIVED;
-            case ACK, DATA, RST -> State.ESTABLISHED;
+            case ACK, DATA, RST, DATAGRAM -> State.ESTABLISHED;
         };
     }
 

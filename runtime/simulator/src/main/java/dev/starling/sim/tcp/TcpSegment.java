@@ -16,7 +16,9 @@ public final class TcpSegment implements SimEvent {
         SYN_ACK,
         ACK,
         DATA,
-        RST
+        RST,
+        /** A DATAGRAM frame of the QUIC model, which is neither ordered nor retransmitted. */
+        DATAGRAM
     }
 
     /** The next event for a segment. */
@@ -110,6 +112,12 @@ public final class TcpSegment implements SimEvent {
         TcpStack at = owner.host;
         return new TcpSegment(
                 Kind.DATA, at.wire, at.host, owner, owner.local, owner.remote, seq, data, offset, length, fin);
+    }
+
+    public static TcpSegment datagram(TcpConnection owner, byte[] data) {
+        TcpStack at = owner.host;
+        return new TcpSegment(
+                Kind.DATAGRAM, at.wire, at.host, owner, owner.local, owner.remote, 0, data, 0, data.length, false);
     }
 
     /** Returns a range of this flight, for a part that has a different outcome from the rest. */

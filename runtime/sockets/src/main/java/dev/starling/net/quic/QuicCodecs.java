@@ -1,5 +1,6 @@
 package dev.starling.net.quic;
 
+import dev.starling.net.quic.datagram.QuicDatagrams;
 import io.netty.channel.ChannelHandler;
 import io.netty.handler.codec.quic.QuicClientCodecBuilder;
 import io.netty.handler.codec.quic.QuicCodecBuilder;
@@ -65,6 +66,7 @@ final class QuicCodecs {
                 .initialMaxStreamDataUnidirectional(FinNotices.WINDOW_BYTES)
                 .maxRecvUdpPayloadSize(RECEIVED_BYTES_MAX)
                 .maxSendUdpPayloadSize(PACKET_BYTES)
+                .datagram(QuicDatagrams.RECEIVE_QUEUE_FRAMES, QuicDatagrams.SEND_QUEUE_FRAMES)
                 .activeMigration(true);
     }
 }

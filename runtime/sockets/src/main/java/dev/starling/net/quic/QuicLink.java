@@ -2,8 +2,11 @@ package dev.starling.net.quic;
 
 import dev.starling.encoding.Multiaddr;
 import dev.starling.mux.YamuxMachine;
+import dev.starling.net.quic.datagram.ExtensionWatch;
+import dev.starling.net.quic.datagram.QuicDatagrams;
 import dev.starling.net.tcp.LinkCounters;
 import dev.starling.net.tcp.LinkFault;
+import dev.starling.peer.flow.DatagramFrames;
 import dev.starling.peer.flow.QuicSettings;
 import dev.starling.peer.link.LinkAcceptor;
 import dev.starling.peer.link.LinkHandler;
@@ -13,6 +16,7 @@ import dev.starling.secure.Secured;
 import dev.starling.swarm.ConnectionMachine;
 import dev.starling.swarm.ConnectionSetup;
 import dev.starling.swarm.ConnectionStack;
+import io.netty.buffer.ByteBuf;
 import io.netty.buffer.Unpooled;
 import io.netty.channel.ChannelFuture;
 import io.netty.channel.ChannelHandlerContext;
@@ -38,7 +42,7 @@ import org.jspecify.annotations.Nullable;
  * An established QUIC connection, and the only handler of its channel. {@link QuicStreams} carries the data. No bytes
  * pass through the link itself: {@link LinkHandler#received} only signals that there are events to poll.
  */
-final class QuicLink extends ChannelInboundHandlerAdapter implements SecuredLink {
+final class QuicLink extends ChannelInboundHandlerAdapter implements SecuredLink, DatagramFrames.Source {
     /** The value of {@code Connection.muxer}. libp2p has no protocol id for a transport's native multiplexing. */
     private static final String MUXER = QuicSettings.MUXER;
 
@@ -55,6 +59,7 @@ final class QuicLink extends ChannelInboundHandlerAdapter implements SecuredLink
     private final Secured remote;
     private final long localId;
     private final ActivePath path;
+    private final QuicDatagrams datagrams;
     /** The remote address of the handshake. */
     private final Multiaddr remoteAddress;
     /** The current remote address. */
@@ -81,6 +86,7 @@ final class QuicLink extends ChannelInboundHandlerAdapter implements SecuredLink
     QuicLink(QuicSocket socket, QuicChannel channel, Secured remote, InetSocketAddress remoteSocket, long localId) {
         this.localId = localId;
         path = new ActivePath(channel);
+        datagrams = new QuicDatagrams(channel, socket.sender::bytes, this::markBlocked);
         this.socket = socket;
         this.channel = channel;
         this.remote = remote;
@@ -123,6 +129,11 @@ final class QuicLink extends ChannelInboundHandlerAdapter implements SecuredLink
         QuicStreams made = new QuicStreams(this, channel, setup.yamux(), growth);
         streams = made;
         return new ConnectionMachine(setup, remote, MUXER, made);
+    }
+
+    @Override
+    public @Nullable DatagramFrames datagramFrames() {
+        return ExtensionWatch.isNegotiated(channel) ? datagrams : null;
     }
 
     @Override
@@ -212,6 +223,7 @@ final class QuicLink extends ChannelInboundHandlerAdapter implements SecuredLink
     void resumeSending() {
         QuicStreams present = streams;
         if (present != null && !inactive) {
+            datagrams.resume();
             present.push(socket.loop.nowNs());
         }
     }
@@ -277,6 +289,10 @@ final class QuicLink extends ChannelInboundHandlerAdapter implements SecuredLink
 
     @Override
     public void channelRead(ChannelHandlerContext context, Object message) {
+        if (message instanceof ByteBuf frame) {
+            datagrams.received(frame);
+            return;
+        }
         QuicStreams present = streams;
         if (present == null || !(message instanceof QuicStreamChannel stream)) {
             ReferenceCountUtil.release(message);

@@ -3,6 +3,7 @@ package dev.starling.net.quic;
 import dev.starling.encoding.Multiaddr;
 import dev.starling.net.loop.DriverLoop;
 import dev.starling.net.loop.EventLoops;
+import dev.starling.net.quic.datagram.ExtensionWatch;
 import dev.starling.net.tcp.LinkFault;
 import dev.starling.peer.link.LinkAcceptor;
 import dev.starling.secure.Secured;
@@ -198,6 +199,7 @@ final class QuicSocket {
     private void prepare(QuicChannel connection) {
         connection.config().setAllocator(EventLoops.buffers());
         connection.config().setOption(QuicChannelOption.SEGMENTED_DATAGRAM_PACKET_ALLOCATOR, segments);
+        connection.pipeline().addLast(new ExtensionWatch());
     }
 
     // ---- outbound connections

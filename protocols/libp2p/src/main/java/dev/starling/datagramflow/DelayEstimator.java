@@ -1,0 +1,39 @@
+package dev.starling.datagramflow;
+
+import static dev.starling.util.Nanos.MS;
+
+/**
+ * Estimates from a timestamp how long a record has waited in queues and for retransmissions. The two clocks have an unknown offset, so
+ * the estimate is the one-way delay beyond the shortest one so far, which is the base delay of LEDBAT (RFC 6817 §2.4.2).
+ */
+final class DelayEstimator {
+    /** The base rises by one part in this many, which covers two clocks that NTP slews in opposite directions. */
+    private static final long DRIFT_DIVISOR = 1000;
+
+    private boolean started;
+    private long remoteMs;
+    private long baseNs;
+    private long updatedNs;
+
+    /** Adds a sample and returns its delay beyond the base. */
+    long delayNs(int timestamp, long nowNs) {
+        // The timestamps wrap, so each is taken relative to the one before.
+        remoteMs += timestamp - (int) remoteMs;
+        long sampleNs = nowNs - remoteMs * MS;
+        baseNs = started ? Math.min(sampleNs, baseNs + (nowNs - updatedNs) / DRIFT_DIVISOR) : sampleNs;
+        started = true;
+        updatedNs = nowNs;
+        return sampleNs - baseNs;
+    }
+
+    /**
+     * Adds the sample of a response, which cannot have waited longer than its round trip. This corrects the base after the remote clock
+     * has stood still, as it does while a machine sleeps.
+     */
+    void onResponse(int timestamp, long roundTripNs, long nowNs) {
+        long delayNs = delayNs(timestamp, nowNs);
+        if (delayNs > roundTripNs) {
+            baseNs += delayNs;
+        }
+    }
+}

@@ -1,0 +1,180 @@
+package dev.starling.datagram;
+
+import dev.starling.datagramflow.DatagramDrop;
+import dev.starling.datagramflow.FlowCodec;
+import dev.starling.encoding.PeerId;
+import dev.starling.peer.Connection;
+import dev.starling.peer.PeerException;
+import dev.starling.peer.Pending;
+import dev.starling.peer.protocol.HostConnection;
+import dev.starling.peer.protocol.HostProtocol;
+import dev.starling.peer.protocol.ProtocolHost;
+import dev.starling.peer.protocol.StreamService;
+import dev.starling.peer.protocol.StreamUse;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.concurrent.atomic.AtomicLong;
+import java.util.function.Predicate;
+import org.jspecify.annotations.Nullable;
+
+/** Joins one socket to the host, and holds a {@link Route} for each of its peers. This class is thread-safe. */
+final class DatagramService implements HostProtocol {
+    private static final int PEERS_MAX = 1024;
+
+    final ProtocolHost host;
+    final String protocol;
+    final String streamProtocol;
+    final long maxDelayNs;
+    final ReceiveQueue received;
+
+    private final AtomicLong dropped = new AtomicLong();
+    private final AtomicLong flowIds = new AtomicLong();
+
+    /** Its lock is held while a route is given work, so that the route cannot be removed at the same time. */
+    private final Map<PeerId, Route> routes = new LinkedHashMap<>();
+
+    private volatile Predicate<? super PeerId> allowed = any -> true;
+    private volatile boolean closed;
+
+    DatagramService(ProtocolHost host, String protocol, long maxDelayNs) {
+        this.host = host;
+        this.protocol = protocol;
+        this.maxDelayNs = maxDelayNs;
+        streamProtocol = FlowCodec.streamProtocol(protocol);
+        received = new ReceiveQueue(host, this::countDrop);
+    }
+
+    @Override
+    public Map<String, StreamService> serves() {
+        return Map.of(streamProtocol, this::accept);
+    }
+
+    private StreamUse<?> accept(HostConnection connection) {
+        if (allows(connection.remote())) {
+            synchronized (routes) {
+                Route route = closed ? null : routeOrNull(connection.remote());
+                Flow flow = route == null ? null : route.addFlow(connection);
+                if (flow != null) {
+                    return flow.use();
+                }
+            }
+        }
+        host.incrementCounter("datagram-flow-refused");
+        return Flow.refusal();
+    }
+
+    @Override
+    public void opened(HostConnection connection) {
+        synchronized (routes) {
+            Route route = routes.get(connection.remote());
+            if (route != null) {
+                route.surveySoon();
+            }
+        }
+    }
+
+    @Override
+    public Optional<Pending<Boolean>> leave() {
+        close();
+        return Optional.empty();
+    }
+
+    @Override
+    public void end() {
+        close();
+    }
+
+    void send(PeerId to, byte[] payload) {
+        synchronized (routes) {
+            route(to).send(payload);
+        }
+    }
+
+    Pending<Connection> awaitFlow(PeerId to) {
+        synchronized (routes) {
+            return route(to).awaitFlow();
+        }
+    }
+
+    Optional<Connection> connection(PeerId to) {
+        synchronized (routes) {
+            return Optional.ofNullable(routes.get(to)).flatMap(Route::connection);
+        }
+    }
+
+    private Route route(PeerId to) {
+        requireOpen();
+        Route route = routeOrNull(to);
+        if (route == null) {
+            throw new PeerException(
+                    PeerException.Code.BUSY,
+                    "the datagram socket is in use with " + PEERS_MAX + " other peers; try again later");
+        }
+        return route;
+    }
+
+    private @Nullable Route routeOrNull(PeerId to) {
+        return routes.size() < PEERS_MAX ? routes.computeIfAbsent(to, first -> new Route(this, to)) : routes.get(to);
+    }
+
+    /** Removes a route that has no work, and returns whether it has done so. */
+    boolean removeIfUnused(Route route) {
+        synchronized (routes) {
+            return route.isUnused() && routes.remove(route.peer, route);
+        }
+    }
+
+    private List<Route> allRoutes() {
+        synchronized (routes) {
+            return List.copyOf(routes.values());
+        }
+    }
+
+    boolean allows(PeerId peer) {
+        return allowed.test(peer);
+    }
+
+    void allow(Predicate<? super PeerId> rule) {
+        allowed = rule;
+        allRoutes().forEach(Route::checkPermission);
+    }
+
+    long nextFlowId() {
+        return flowIds.incrementAndGet();
+    }
+
+    void countDrop(DatagramDrop reason) {
+        dropped.incrementAndGet();
+        host.incrementCounter(reason.counter());
+    }
+
+    long dropped() {
+        return dropped.get();
+    }
+
+    PeerException noSocketAt(PeerId remote) {
+        return new PeerException(
+                PeerException.Code.PROTOCOL,
+                remote + " has no datagram socket for " + protocol
+                        + "; check the protocol id, and that the other side has bound it");
+    }
+
+    void requireOpen() {
+        if (closed) {
+            throw ReceiveQueue.closedException();
+        }
+    }
+
+    void close() {
+        List<Route> last;
+        synchronized (routes) {
+            closed = true;
+            last = List.copyOf(routes.values());
+            routes.clear();
+        }
+        received.close();
+        last.forEach(Route::close);
+    }
+}
