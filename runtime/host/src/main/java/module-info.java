@@ -84,6 +84,7 @@ module dev.starling.host {
             dev.starling.net,
             dev.starling.node,
             dev.starling.programs,
+            dev.starling.seed,
             dev.starling.services,
             dev.starling.simulator,
             dev.starling.sockets,

@@ -78,7 +78,7 @@ public final class Seed implements AutoCloseable {
                 ? Optional.of(new RelayListeners(options, ports).install(peer))
                 : Optional.empty();
         peer.protocol(new StartupHook() {
-            private volatile Runnable stop = () -> {};
+            private volatile Supplier<Optional<Pending<Boolean>>> stop = Optional::empty;
 
             @Override
             public void started(Peer opened, DatagramDriver datagrams, Supplier<LinkDriver> links) {
@@ -94,8 +94,7 @@ public final class Seed implements AutoCloseable {
 
             @Override
             public Optional<Pending<Boolean>> leave() {
-                stop.run();
-                return Optional.empty();
+                return stop.get();
             }
         });
         options.peer.accept(peer);

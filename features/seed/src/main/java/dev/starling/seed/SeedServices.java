@@ -10,13 +10,16 @@ import dev.starling.identity.Hashes;
 import dev.starling.net.HostAddresses;
 import dev.starling.net.web.MailboxWebServer;
 import dev.starling.netcheck.AddressScope;
+import dev.starling.peer.DrainReport.CutOff;
 import dev.starling.peer.Peer;
 import dev.starling.peer.PeerException;
+import dev.starling.peer.Pending;
 import dev.starling.peer.bootstrap.ServiceDirectory;
 import dev.starling.peer.link.DatagramDriver;
 import dev.starling.peer.link.Listening;
 import dev.starling.peer.listen.VirtualHost;
 import dev.starling.peer.protocol.ProtocolHost;
+import dev.starling.peer.serving.InFlight;
 import dev.starling.reach.RelayService;
 import dev.starling.transfer.Mailboxes;
 import dev.starling.transfer.TransitRelay;
@@ -197,8 +200,23 @@ final class SeedServices {
     }
 
     /** Stops the servers whose clients the peer does not know. */
-    void stop() {
+    /** Stops the services. During a drain, the result completes when the lost TURN allocations have been reported. */
+    Optional<Pending<Boolean>> stop() {
         webServer.ifPresent(MailboxWebServer::close);
         transit.ifPresent(TransitRelay::close);
+        return stun.filter(server -> peer.isDraining()).map(this::reportAllocations);
+    }
+
+    /** An allocation lasts for as long as its client renews it, so a drain does not wait for it. */
+    private Pending<Boolean> reportAllocations(StunServer server) {
+        ProtocolHost host = ProtocolHost.of(peer);
+        Pending<Boolean> reported = host.pending();
+        server.readCounters(counters -> {
+            for (long i = 0; i < counters.getOrDefault("turn.allocations", 0L); i++) {
+                InFlight.of(host).report(new CutOff("TURN allocation", Optional.empty(), false));
+            }
+            reported.complete(true);
+        });
+        return reported;
     }
 }

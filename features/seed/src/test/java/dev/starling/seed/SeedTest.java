@@ -16,6 +16,7 @@ import dev.starling.peer.Peer;
 import dev.starling.peer.PeerException;
 import dev.starling.peer.PeerGroup;
 import dev.starling.peer.Pending;
+import dev.starling.peer.Stream;
 import dev.starling.peer.World;
 import dev.starling.peer.bootstrap.ServiceDirectory;
 import dev.starling.sim.Absent;
@@ -116,6 +117,29 @@ final class SeedTest {
     @Test
     void webrtc_crosses_two_symmetric_nats_through_turn() {
         assertTurnWorks(Seed.start(world));
+    }
+
+    @Test
+    void a_drain_reports_turn_allocations() {
+        Seed seed = Seed.start(world);
+        assertTurnWorks(seed);
+        assertThat(seed.peer().drain(TIMEOUT)).hasToString("cut off 2 unfinished operations: TURN allocation (2)");
+    }
+
+    @Test
+    void an_idle_world_with_relayed_connections_and_an_open_document_drains_cleanly() {
+        Seed seed = Seed.start(world);
+        List<Peer> peers = List.of(client(seed), client(seed));
+        peers.forEach(peer -> Documents.on(peer).open("notes", "a secret"));
+        peers.getFirst().handle("/hello/1", stream -> stream.write(new byte[1]));
+        world.run(Duration.ofMinutes(1));
+        try (Stream stream = peers.getLast().open(peers.getFirst().peerId(), "/hello/1")) {
+            stream.readAll(1);
+        }
+
+        Duration began = world.elapsed();
+        assertThat(world.drain(Duration.ofHours(1)).cutOff()).isEmpty();
+        assertThat(world.elapsed().minus(began)).isLessThan(Duration.ofSeconds(10));
     }
 
     private void assertTurnWorks(Seed seed) {

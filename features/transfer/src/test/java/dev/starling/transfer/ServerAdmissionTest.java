@@ -8,7 +8,9 @@ import dev.starling.admission.Refusal;
 import dev.starling.admission.ServicePolicy;
 import dev.starling.core.IpAddress;
 import dev.starling.encoding.Multiaddr;
+import dev.starling.peer.DrainReport;
 import dev.starling.peer.Peer;
+import dev.starling.peer.Pending;
 import dev.starling.peer.link.Link;
 import dev.starling.peer.link.LinkHandler;
 import dev.starling.peer.link.TextServer;
@@ -98,6 +100,24 @@ class ServerAdmissionTest {
                 new TransitRelay.Settings(connections, 1 << 20, policy));
         relay.onRefusal(refusal -> refusals.add(refusal.reason()));
         return relay;
+    }
+
+    @Test
+    void a_draining_transit_relay_refuses_new_clients_carries_its_pairs_and_reports_the_unfinished_one() {
+        TransitRelay relay = transit(10, ServicePolicy.OPEN);
+        List<TransitClient> finishing = List.of(new TransitClient(relay, "a"), new TransitClient(relay, "a"));
+        List<TransitClient> endless = List.of(new TransitClient(relay, "b"), new TransitClient(relay, "b"));
+        Pending<DrainReport> drain = world.pending();
+        world.spawn("drain", () -> drain.complete(server.drain(Duration.ofSeconds(10))));
+        assertThat(new TransitClient(relay, "c").closed).isTrue();
+
+        finishing.getFirst().send(new byte[1000]);
+        finishing.forEach(client -> client.link.loop().execute(client.link::finish));
+        assertThat(drain.await(Duration.ofMinutes(1)).orElseThrow())
+                .hasToString("cut off 1 unfinished operation: transit (1)");
+        assertThat(finishing.getLast().received).isGreaterThan(1000);
+        settle();
+        assertThat(endless).allMatch(client -> client.closed && !client.finished);
     }
 
     @Test

@@ -52,9 +52,10 @@ abstract class CircuitEnd implements StreamUse.Result<RelayMessage> {
         lastDataNs = connection.loop().nowNs();
     }
 
-    /** Returns whether this end has received no data lately. May be called from any thread. */
-    boolean isIdle() {
-        return connection.loop().nowNs() - lastDataNs >= IDLE_NS;
+    /** Returns whether neither this end nor the other has received data lately. May be called from any thread. */
+    boolean isIdleWith(@Nullable CircuitEnd otherEnd) {
+        long lastNs = otherEnd == null ? lastDataNs : Math.max(lastDataNs, otherEnd.lastDataNs);
+        return connection.loop().nowNs() - lastNs >= IDLE_NS;
     }
 
     /**

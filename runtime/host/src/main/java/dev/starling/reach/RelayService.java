@@ -525,12 +525,9 @@ public final class RelayService implements HostProtocol {
             from = hop.connection.remote();
             this.to = to;
             carried.add(this);
-            work = InFlight.of(host())
-                    .begin(new CutOff(RelayCodec.HOP.protocol(), Optional.of(from), false), hop::reset)
-                    .idleWhile(() -> hop.isIdle()
-                            && Optional.ofNullable(hop.stop)
-                                    .map(CircuitEnd::isIdle)
-                                    .orElse(true));
+            InFlight all = InFlight.of(host());
+            work = all.begin(new CutOff(RelayCodec.HOP.protocol(), Optional.of(from), false), hop::reset)
+                    .idleWhile(() -> all.drainsWith(from) || all.drainsWith(to) || hop.isIdleWith(hop.stop));
         }
 
         void connected(long nowNs) {

@@ -1,5 +1,6 @@
 package dev.starling.peer.serving;
 
+import dev.starling.encoding.PeerId;
 import dev.starling.peer.DrainReport;
 import dev.starling.peer.Peer;
 import dev.starling.peer.PeerException;
@@ -9,6 +10,8 @@ import java.util.Collection;
 import java.util.List;
 import java.util.Objects;
 import java.util.Optional;
+import java.util.Set;
+import java.util.stream.Collectors;
 
 /** The graceful shutdown of handlers, peers and worlds: stop admitting work, wait for the rest, abort what remains, and close. */
 public final class Drain {
@@ -23,7 +26,11 @@ public final class Drain {
      * @param close closes all of them
      */
     public static DrainReport peers(Collection<? extends Peer> peers, Duration timeout, Runnable close) {
-        return run(peers.stream().flatMap(peer -> inFlightOf(peer).stream()).toList(), timeout, close);
+        Set<PeerId> ids = peers.stream().map(Peer::peerId).collect(Collectors.toUnmodifiableSet());
+        List<InFlight> all =
+                peers.stream().flatMap(peer -> inFlightOf(peer).stream()).toList();
+        all.forEach(work -> work.drainWith(ids));
+        return run(all, timeout, close);
     }
 
     /**

@@ -1,5 +1,6 @@
 package dev.starling.peer.serving;
 
+import dev.starling.encoding.PeerId;
 import dev.starling.peer.DrainReport;
 import dev.starling.peer.DrainReport.CutOff;
 import dev.starling.peer.Pending;
@@ -41,6 +42,7 @@ public final class InFlight {
     private Set<String> sessions = Set.of(PingResponder.PROTOCOL);
     private DrainReport report = DrainReport.CLEAN;
     private @Nullable Pending<Boolean> nextChange;
+    private volatile Set<PeerId> drainedTogether = Set.of();
     private volatile long deadlineNs;
     private volatile boolean draining;
     private volatile boolean closed;
@@ -159,6 +161,11 @@ public final class InFlight {
         return draining;
     }
 
+    /** Returns whether another peer is part of the same drain, which then waits for that peer's own work. */
+    public boolean drainsWith(PeerId other) {
+        return drainedTogether.contains(other);
+    }
+
     /** Returns the time until the deadline of a drain, which may be negative, or empty if no drain has begun. */
     public Optional<Duration> remaining() {
         return draining ? Optional.of(Duration.ofNanos(deadlineNs - clockNs.getAsLong())) : Optional.empty();
@@ -179,6 +186,10 @@ public final class InFlight {
     }
 
     // ---- for Drain
+
+    void drainWith(Set<PeerId> peers) {
+        drainedTogether = peers;
+    }
 
     /** Stops admitting work. Returns false if another drain has begun, and then keeps the earlier of the two deadlines. */
     boolean startDrain(Duration timeout) {
