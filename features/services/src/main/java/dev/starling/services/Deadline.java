@@ -50,6 +50,7 @@ public final class Deadline {
      *
      * @throws PeerException with {@code TIMEOUT}, or with the codes of {@link Peer#open(Multiaddr, String...)}
      */
+    @SuppressWarnings("try") // The work only has to be closed.
     public Stream open(Peer peer, Multiaddr address, String protocol) {
         try (InFlight.Work unused = opening(peer, address, protocol)) {
             return connect(peer, address).open(remainingToOpen(address), protocol);
@@ -57,6 +58,7 @@ public final class Deadline {
     }
 
     /** Opens a stream like {@link #open}, and waits one round trip for the remote peer to confirm the protocol. */
+    @SuppressWarnings("try") // The work only has to be closed.
     public Stream openConfirmed(Peer peer, Multiaddr address, String protocol) {
         try (InFlight.Work unused = opening(peer, address, protocol)) {
             return openConfirmed(connect(peer, address), address, protocol);

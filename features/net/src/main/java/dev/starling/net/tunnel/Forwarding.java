@@ -79,6 +79,7 @@ public final class Forwarding implements AutoCloseable {
         }
     }
 
+    @SuppressWarnings("try") // The work only has to be closed.
     private void serve(SocketChannel socket) {
         PeerId remote = service.peerId();
         CutOff description = new CutOff(Tunnels.protocol(service.name()), Optional.of(remote), true);

@@ -67,6 +67,7 @@ final class Splices {
      *
      * @param permitted checked once the connection is in the set, so that a concurrent revocation cannot miss it
      */
+    @SuppressWarnings("try") // The work only has to be closed.
     void run(TunnelConnection splice, TunnelEvent opened, Predicate<TunnelConnection> permitted) {
         open.add(splice);
         TunnelEvent outcome;
