@@ -57,6 +57,7 @@ step 300 evidence/system/operations/run
 step 600 evidence/system/tunnels/run
 step 400 evidence/system/contacts/run
 step 400 evidence/system/tunnels/up
+step 400 evidence/system/tunnels/udp
 step 400 evidence/system/compute/run
 step 300 evidence/system/cluster/run
 step 300 evidence/system/endurance/run --connects 10000 --dials 2000

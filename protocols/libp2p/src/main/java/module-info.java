@@ -11,7 +11,8 @@ module dev.starling.libp2p {
             dev.starling.host,
             dev.starling.simulator;
     exports dev.starling.datagramflow to
-            dev.starling.host;
+            dev.starling.host,
+            dev.starling.net;
     exports dev.starling.dcutr to
             dev.starling.host;
     exports dev.starling.discovery;

@@ -38,13 +38,14 @@ import picocli.CommandLine.Parameters;
         footer = {
             "  starling expose 127.0.0.1:22 --name ssh --allow laptop",
             "  starling expose 8080 --name web --public",
+            "  starling expose 53/udp --name dns --allow laptop",
             "  starling expose unix:/run/app.sock --name app --allow ann --allow bob"
         })
 public final class ExposeCommand extends CliCommand {
     @Parameters(
             arity = "0..1",
             paramLabel = "TARGET",
-            description = "The server to offer: HOST:PORT, a port on 127.0.0.1 or ::1, or unix:PATH.")
+            description = "The server to offer: HOST:PORT, a port on 127.0.0.1 or ::1, or unix:PATH. For UDP, add /udp to the port.")
     private @Nullable String target;
 
     @Option(

@@ -83,7 +83,8 @@ final class ExposeRun implements ProfileSession.Listener, AutoCloseable {
                                 .map(tunnel -> TunnelLines.exposed(tunnel, console.paint()))
                                 .collect(Collectors.joining("\n"))
                         + "\non the other machine, with a contact's name or with this ticket:\n  starling forward "
-                        + ticket + " " + TerminalText.word(tunnels.getFirst().name()) + " --local 127.0.0.1:0\n"
+                        + ticket + " " + TerminalText.word(tunnels.getFirst().name()) + " --local 127.0.0.1:0"
+                        + (tunnels.getFirst().target().isUdp() ? "/udp\n" : "\n")
                         + console.paint().faint("(press Ctrl-C to stop)"));
         TunnelLines.isolation(network.bootstrap(), addresses).ifPresent(console::note);
     }

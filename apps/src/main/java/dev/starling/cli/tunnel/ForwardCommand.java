@@ -37,6 +37,7 @@ import picocli.CommandLine.TypeConversionException;
         footer = {
             "  starling forward desktop web --local 127.0.0.1:8080",
             "  starling forward desktop ssh --stdio",
+            "  starling forward desktop dns --local 5300/udp",
             "  starling forward desktop app --local unix:./app.sock"
         })
 public final class ForwardCommand extends CliCommand {
@@ -60,7 +61,7 @@ public final class ForwardCommand extends CliCommand {
             paramLabel = "HOST:PORT",
             order = 1,
             description = "Address at which local programs connect: HOST:PORT, a port on 127.0.0.1, or unix:PATH."
-                    + " Port 0 picks a free port.")
+                    + " Port 0 picks a free port. For a UDP service, add /udp to the port.")
     private @Nullable String local;
 
     @Option(

@@ -19,11 +19,11 @@ final class AccessClient {
     private AccessClient() {}
 
     /**
-     * Returns true if access is granted, and false if the other peer does not know the protocol.
+     * Returns the response if access is granted, and empty if the other peer does not know the protocol.
      *
      * @throws PeerException with {@code NOT_FOUND} if it has no such service, or {@code RESET} if it refuses
      */
-    static boolean request(
+    static Optional<AccessResponse> request(
             Peer peer, Connection connection, String name, Optional<Identity> principal, Duration timeout) {
         ProtocolHost host = ProtocolHost.of(peer);
         List<Multiaddr> own = LocalPath.candidates(host.boundAddresses(), connection);
@@ -33,7 +33,7 @@ final class AccessClient {
                 own);
         AccessResponse response = exchange(connection, request, timeout).orElse(null);
         if (response == null) {
-            return false;
+            return Optional.empty();
         }
         if (response.status() == AccessResponse.UNKNOWN_SERVICE) {
             throw unknownService(name);
@@ -51,7 +51,7 @@ final class AccessClient {
         if (!nearby.isEmpty()) {
             host.spawn("local path", () -> dial(peer, nearby));
         }
-        return true;
+        return Optional.of(response);
     }
 
     private static Optional<AccessResponse> exchange(Connection connection, AccessRequest request, Duration timeout) {

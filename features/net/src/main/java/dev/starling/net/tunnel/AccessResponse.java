@@ -11,8 +11,9 @@ import java.util.List;
  *
  * @param status one of this class's constants; a caller treats other values as {@link #DENIED}
  * @param nearby the server's addresses that may be in the caller's local network
+ * @param udp whether the service is a UDP port
  */
-record AccessResponse(long status, List<Multiaddr> nearby) {
+record AccessResponse(long status, List<Multiaddr> nearby, boolean udp) {
     static final long GRANTED = 1;
     static final long DENIED = 2;
     static final long UNKNOWN_SERVICE = 3;
@@ -20,7 +21,7 @@ record AccessResponse(long status, List<Multiaddr> nearby) {
     byte[] encode() {
         ProtoWriter out = new ProtoWriter().varint(1, status);
         nearby.forEach(address -> out.bytes(2, address.bytes()));
-        return out.toArray();
+        return (udp ? out.varint(3, 1) : out).toArray();
     }
 
     /** Decodes a response, or throws {@link IllegalArgumentException}. */
@@ -28,13 +29,15 @@ record AccessResponse(long status, List<Multiaddr> nearby) {
         ProtoReader in = ProtoReader.of(encoded);
         long status = DENIED;
         List<Multiaddr> nearby = new ArrayList<>();
+        boolean udp = false;
         while (in.next()) {
             switch (in.field()) {
                 case 1 -> status = in.varint();
                 case 2 -> nearby.add(Multiaddr.of(in.bytes(Multiaddr.BYTES_MAX)));
+                case 3 -> udp = in.varint() != 0;
                 default -> in.skip();
             }
         }
-        return new AccessResponse(status, List.copyOf(nearby));
+        return new AccessResponse(status, List.copyOf(nearby), udp);
     }
 }

@@ -56,6 +56,11 @@ final class AccessServer implements HostProtocol {
         return principals.getOrDefault(caller, caller);
     }
 
+    /** Returns whether a connected caller has been granted access to some service. */
+    boolean hasAdmitted(PeerId caller) {
+        return principals.containsKey(caller);
+    }
+
     private void answer(Stream stream) {
         stream.timeout(REQUEST_TIMEOUT);
         AccessRequest request;
@@ -73,7 +78,9 @@ final class AccessServer implements HostProtocol {
                         LocalPath.candidates(ProtocolHost.of(peer).boundAddresses(), stream.connection()),
                         request.local())
                 : List.of();
-        stream.write(new AccessResponse(status, nearby).encode());
+        Exposure service = services.get(request.name());
+        boolean udp = status == AccessResponse.GRANTED && service != null && service.isUdp();
+        stream.write(new AccessResponse(status, nearby, udp).encode());
     }
 
     private long decide(AccessRequest request, Stream stream) {

@@ -39,6 +39,7 @@ public final class Exposure implements AutoCloseable {
 
     private volatile Predicate<? super PeerId> allowed;
     private volatile @Nullable Subscription handler;
+    private volatile @Nullable UdpTarget udp;
 
     Exposure(Peer peer, String name, Predicate<? super PeerId> allowed, AccessServer access, TunnelContext context) {
         this.name = name;
@@ -57,6 +58,23 @@ public final class Exposure implements AutoCloseable {
 
     void start(Peer peer, StreamHandler target) {
         register(peer, (caller, stream) -> run(new HandledConnection(name, caller, stream, target)));
+    }
+
+    void start(UdpTunnels tunnels, TunnelAddress target) {
+        try {
+            UdpTarget started = new UdpTarget(name, target, tunnels, context, caller -> allowed.test(caller));
+            udp = started;
+            handler = started;
+            access.add(name, this);
+            started.start();
+        } catch (RuntimeException e) {
+            close();
+            throw e;
+        }
+    }
+
+    boolean isUdp() {
+        return udp != null;
     }
 
     private void register(Peer peer, BiConsumer<PeerId, Stream> target) {
@@ -152,16 +170,18 @@ public final class Exposure implements AutoCloseable {
         Objects.requireNonNull(rule, "rule");
         allowed = rule;
         splices.abortIf(splice -> !rule.test(splice.peer()), "the peer is no longer allowed");
+        Optional.ofNullable(udp).ifPresent(UdpTarget::checkCallers);
     }
 
     /**
      * Returns the peer behind a TCP connection that the target has accepted from this machine, or empty if it is not an
      * open connection of this tunnel. The result is available once the target has received the connection's first byte.
      *
-     * @param client the remote address of the accepted socket
+     * @param client the remote address of the accepted socket, or the source of a UDP datagram
      */
     public Optional<PeerId> callerAt(SocketAddress client) {
-        return Optional.ofNullable(callers.get(client));
+        UdpTarget target = udp;
+        return target == null ? Optional.ofNullable(callers.get(client)) : target.callerAt(client);
     }
 
     /**
@@ -180,7 +200,8 @@ public final class Exposure implements AutoCloseable {
 
     /** Returns the number of open connections. */
     public int connections() {
-        return splices.size();
+        UdpTarget target = udp;
+        return target == null ? splices.size() : target.connections();
     }
 
     /**

@@ -1,151 +1,39 @@
 package dev.starling.net.tunnel;
 
-import dev.starling.encoding.PeerId;
 import dev.starling.peer.DrainReport;
-import dev.starling.peer.DrainReport.CutOff;
-import dev.starling.peer.Peer;
-import dev.starling.peer.PeerException;
-import dev.starling.peer.Stream;
-import dev.starling.peer.protocol.ProtocolHost;
-import dev.starling.peer.serving.Drain;
-import dev.starling.peer.serving.InFlight;
-import java.io.IOException;
-import java.nio.channels.ServerSocketChannel;
-import java.nio.channels.SocketChannel;
-import java.nio.file.Files;
-import java.nio.file.Path;
 import java.time.Duration;
-import java.util.Optional;
-import java.util.function.Consumer;
 
 /** A local port that leads to another peer's service, from {@link Tunnels#forward}. This class is thread-safe. */
 public final class Forwarding implements AutoCloseable {
-    /** The pause after a failed accept, which usually means that the process has no file descriptor left. */
-    private static final Duration ACCEPT_PAUSE = Duration.ofSeconds(1);
+    private final Forwarder forwarder;
 
-    private final RemoteService service;
-    private final ServerSocketChannel server;
-    private final TunnelAddress localAddress;
-    private final Consumer<TunnelEvent> events;
-    private final ProtocolHost host;
-    private final Splices splices;
-    private final ConnectionSlots slots;
-    private final InFlight inFlight;
-
-    Forwarding(
-            Peer peer,
-            RemoteService service,
-            TunnelAddress local,
-            ConnectionSlots slots,
-            Consumer<TunnelEvent> events) {
-        this.slots = slots;
-        this.service = service;
-        this.events = events;
-        host = ProtocolHost.of(peer);
-        inFlight = InFlight.of(host).newPart();
-        server = LocalSockets.listen(local);
-        try {
-            localAddress = TunnelAddress.of(server.getLocalAddress());
-            splices = new Splices(peer, events, this::close);
-        } catch (IOException | PeerException e) {
-            LocalSockets.close(server);
-            throw new PeerException(PeerException.Code.CLOSED, "cannot forward " + local + ": " + e.getMessage(), e);
-        }
-    }
-
-    void start() {
-        host.spawn("forward " + service.name(), this::accept);
-    }
-
-    private void accept() {
-        while (server.isOpen()) {
-            try {
-                SocketChannel socket = server.accept();
-                host.spawn("forward " + service.name(), () -> serve(socket));
-            } catch (IOException e) {
-                if (server.isOpen()) {
-                    fail("cannot accept a connection at " + localAddress + ": " + e.getMessage());
-                    pause();
-                }
-            }
-        }
-    }
-
-    private void pause() {
-        try {
-            Thread.sleep(ACCEPT_PAUSE);
-        } catch (InterruptedException e) {
-            close();
-        }
-    }
-
-    @SuppressWarnings("try") // The work only has to be closed.
-    private void serve(SocketChannel socket) {
-        PeerId remote = service.peerId();
-        CutOff description = new CutOff(Tunnels.protocol(service.name()), Optional.of(remote), true);
-        // Closing this forwarding aborts the connection.
-        try (InFlight.Work work = inFlight.admit(description, () -> {});
-                socket) {
-            LocalSockets.prepare(socket);
-            if (work == null || InFlight.of(host).isDraining()) {
-                host.incrementCounter("drain-refused");
-                fail("the tunnel is shutting down");
-                return;
-            }
-            slots.acquire(remote);
-            try (InFlight.Work unused = InFlight.of(host).hold()) {
-                Stream stream = service.open();
-                splices.watch(service.dialer());
-                splices.run(
-                        new Splice(service.name(), service.peerId(), socket, stream),
-                        new TunnelEvent(TunnelEvent.Kind.OPENED, service.name(), service.peerId(), ""),
-                        any -> true);
-            } finally {
-                slots.release(remote);
-            }
-        } catch (IOException | PeerException e) {
-            fail(String.valueOf(e.getMessage()));
-        }
-    }
-
-    private void fail(String reason) {
-        events.accept(new TunnelEvent(TunnelEvent.Kind.FAILED, service.name(), service.peerId(), reason));
+    Forwarding(Forwarder forwarder) {
+        this.forwarder = forwarder;
     }
 
     /** Returns the bound address, which has the actual port if port 0 was requested. */
     public TunnelAddress localAddress() {
-        return localAddress;
+        return forwarder.localAddress();
     }
 
-    /** Returns the number of open connections. */
+    /** Returns the number of open connections. A UDP port counts as one while it is in use. */
     public int connections() {
-        return splices.size();
+        return forwarder.connections();
     }
 
     /**
      * Resets new connections, blocks until the open ones have ended or the timeout has elapsed, and then {@linkplain #close closes}
-     * this forwarding. Draining the peer includes it.
+     * this forwarding. Draining the peer includes it. A UDP port closes at once.
      *
      * @return the connections that were cut off
      */
     public DrainReport drain(Duration timeout) {
-        return Drain.part(inFlight, timeout, this::close);
+        return forwarder.drain(timeout);
     }
 
     /** Stops listening and resets the open connections, without blocking. Closing the peer does the same. */
     @Override
     public void close() {
-        LocalSockets.close(server);
-        if (splices.close()) {
-            localAddress.path().ifPresent(Forwarding::remove);
-        }
-    }
-
-    private static void remove(Path socketFile) {
-        try {
-            Files.deleteIfExists(socketFile);
-        } catch (IOException e) {
-            // The next listener at this path replaces the abandoned socket.
-        }
+        forwarder.close();
     }
 }

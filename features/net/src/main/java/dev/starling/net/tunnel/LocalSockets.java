@@ -3,6 +3,7 @@ package dev.starling.net.tunnel;
 import dev.starling.net.disk.StagedFile;
 import dev.starling.net.socket.BindErrors;
 import dev.starling.peer.PeerException;
+import java.io.Closeable;
 import java.io.IOException;
 import java.net.ConnectException;
 import java.net.InetSocketAddress;
@@ -11,7 +12,7 @@ import java.net.StandardProtocolFamily;
 import java.net.StandardSocketOptions;
 import java.net.UnixDomainSocketAddress;
 import java.net.UnknownHostException;
-import java.nio.channels.Channel;
+import java.nio.channels.DatagramChannel;
 import java.nio.channels.ServerSocketChannel;
 import java.nio.channels.SocketChannel;
 import java.nio.file.Files;
@@ -27,6 +28,9 @@ final class LocalSockets {
     private static final int CONNECT_TIMEOUT_MS = 10_000;
     /** The kernel lowers this to its own maximum. */
     private static final int BACKLOG = 4096;
+
+    /** A receive buffer that outlasts a pause of the reading thread. The kernel lowers it to its own maximum. */
+    private static final int UDP_BUFFER_BYTES = 2 << 20;
 
     private static final int FILE_TYPE_MASK = 0xf000;
     private static final int SOCKET_FILE_TYPE = 0xc000;
@@ -92,7 +96,7 @@ final class LocalSockets {
         close(channel);
     }
 
-    static void close(Channel channel) {
+    static void close(Closeable channel) {
         try {
             channel.close();
         } catch (IOException e) {
@@ -124,13 +128,57 @@ final class LocalSockets {
                 throw e;
             }
         } catch (IOException e) {
-            throw new PeerException(
+            throw cannotBind(local, e);
+        }
+    }
+
+    private static PeerException cannotBind(TunnelAddress local, IOException e) {
+        return new PeerException(
                     PeerException.Code.CANNOT_BIND,
                     "cannot listen on " + local + ": " + BindErrors.reason(e)
-                            + (path == null
+                            + (local.path().isEmpty()
                                     ? "; choose another address, or port 0 for any free port"
                                     : "; choose another path"),
                     e);
+    }
+
+    /**
+     * Binds a blocking UDP socket.
+     *
+     * @throws PeerException with {@code CANNOT_BIND}
+     */
+    static DatagramChannel bindUdp(TunnelAddress local) {
+        try {
+            SocketAddress address = resolve(local).getFirst();
+            return openUdp(address, channel -> channel.bind(address));
+        } catch (IOException e) {
+            throw cannotBind(local, e);
+        }
+    }
+
+    /** Returns a non-blocking UDP socket that receives only from the target. */
+    static DatagramChannel connectUdp(SocketAddress target) throws IOException {
+        return openUdp(target, channel -> channel.connect(target).configureBlocking(false));
+    }
+
+    private interface UdpSetup {
+        void apply(DatagramChannel channel) throws IOException;
+    }
+
+    private static DatagramChannel openUdp(SocketAddress address, UdpSetup setup) throws IOException {
+        DatagramChannel channel;
+        try {
+            channel = DatagramChannel.open(family(address));
+        } catch (UnsupportedOperationException e) {
+            throw new IOException("this machine has no IPv6", e);
+        }
+        try {
+            channel.setOption(StandardSocketOptions.SO_RCVBUF, UDP_BUFFER_BYTES);
+            setup.apply(channel);
+            return channel;
+        } catch (IOException e) {
+            close(channel);
+            throw e;
         }
     }
 

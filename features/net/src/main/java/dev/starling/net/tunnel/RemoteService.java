@@ -50,7 +50,10 @@ public final class RemoteService {
     private final HostMutex mutex;
 
     private volatile Peer dialer;
-    private @Nullable Connection checked;
+    private volatile @Nullable Connection checked;
+    /** The connection of the last granted access request, if the service is a UDP port. */
+    private volatile @Nullable Connection udpGrant;
+
     private long verifiedNs;
     private final AtomicLong attempts = new AtomicLong();
     private long failedAttempt;
@@ -133,6 +136,23 @@ public final class RemoteService {
         });
     }
 
+    /** Connects like {@link #connect}, and fails with {@code PROTOCOL} unless the service is a UDP port. */
+    void connectForUdp() {
+        connect();
+        if (udpGrant == null) {
+            throw new PeerException(
+                    PeerException.Code.PROTOCOL,
+                    "the service " + name + " is not a UDP port; remove /udp from the local address, or add it to the target");
+        }
+    }
+
+    /** Returns whether the other side takes datagrams now, which is already so while {@link #connect} waits for a direct path. */
+    boolean acceptsUdp() {
+        Connection granted = udpGrant;
+        Connection current = checked;
+        return granted != null && (granted.isOpen() || (current != null && current.isOpen()));
+    }
+
     private Connection connectOrRememberFailure() {
         long beganNs = nowNs();
         long attempt = attempts.incrementAndGet();
@@ -146,6 +166,7 @@ public final class RemoteService {
             return connection;
         } catch (PeerException e) {
             checked = null;
+            udpGrant = null;
             failure = e;
             failedAttempt = attempt;
             throw e;
@@ -196,7 +217,9 @@ public final class RemoteService {
         long requestedNs = nowNs();
         boolean starling;
         try {
-            starling = AccessClient.request(dialer, first, name, principal, timeout);
+            Optional<AccessResponse> granted = AccessClient.request(dialer, first, name, principal, timeout);
+            starling = granted.isPresent();
+            udpGrant = granted.filter(AccessResponse::udp).isPresent() ? first : null;
         } catch (PeerException e) {
             // A connection that fell silent is replaced. One that the peer closed at once would only be closed again.
             long nowNs = nowNs();
@@ -268,6 +291,11 @@ public final class RemoteService {
     public Stream open() {
         for (int attempt = 1; ; attempt++) {
             Connection connection = connect();
+            if (udpGrant != null) {
+                throw new PeerException(
+                        PeerException.Code.PROTOCOL,
+                        "the service " + name + " is a UDP port; forward it to a local address such as 127.0.0.1:5300/udp");
+            }
             try {
                 Stream stream = ResumableStreams.on(dialer)
                         .open(connection, Tunnels.protocol(name), context.resumeTimeout(), timeout);

@@ -21,13 +21,13 @@ import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import org.jspecify.annotations.Nullable;
 
-/** The local end of a tunnel: a TCP host and port, or the path of a Unix socket. Instances are immutable and thread-safe. */
+/** The local end of a tunnel: a TCP or UDP host and port, or the path of a Unix socket. Instances are immutable and thread-safe. */
 public final class TunnelAddress {
     private static final String LOOPBACK = "127.0.0.1";
     private static final int PORT_MAX = 65_535;
 
     /** A port with the slash of a browser's address bar, or with Docker's suffix. */
-    private static final Pattern PORT_WITH_SUFFIX = Pattern.compile("(?i)((?!unix:)(?:[^/]*:)?[0-9]+)/(?:tcp)?");
+    private static final Pattern PORT_WITH_SUFFIX = Pattern.compile("(?i)((?!unix:)(?:[^/]*:)?[0-9]+)/(tcp|udp)?");
 
     /** A text that has a slash, but begins with a port, a host or a protocol instead of a folder. */
     private static final Pattern NETWORK_ADDRESS = Pattern.compile(
@@ -38,8 +38,10 @@ public final class TunnelAddress {
     private final int port;
     private final @Nullable Path path;
     private final boolean portOnly;
+    private final boolean udp;
 
-    private TunnelAddress(String host, int port, @Nullable Path path, boolean portOnly) {
+    private TunnelAddress(String host, int port, @Nullable Path path, boolean portOnly, boolean udp) {
+        this.udp = udp;
         this.host = host;
         this.port = port;
         this.path = path;
@@ -59,26 +61,44 @@ public final class TunnelAddress {
         if (port < 0 || port > PORT_MAX) {
             throw invalid(host + ":" + port, "the port must be from 0 to " + PORT_MAX);
         }
-        return new TunnelAddress(host, port, null, portOnly);
+        return new TunnelAddress(host, port, null, portOnly, /* udp= */ false);
+    }
+
+    /**
+     * Returns a UDP address. As a target, a host name is resolved again every few seconds while it is in use.
+     *
+     * @throws PeerException with {@code BAD_ADDRESS} if the port is not from 0 to 65535
+     */
+    public static TunnelAddress udp(String host, int port) {
+        return tcp(host, port).asUdp();
+    }
+
+    TunnelAddress asUdp() {
+        return new TunnelAddress(host, port, null, portOnly, /* udp= */ true);
     }
 
     /** Returns the address of a Unix socket. */
     public static TunnelAddress unix(Path path) {
-        return new TunnelAddress("", 0, path.toAbsolutePath(), /* portOnly= */ false);
+        return new TunnelAddress("", 0, path.toAbsolutePath(), /* portOnly= */ false, /* udp= */ false);
     }
 
     /**
-     * Parses {@code HOST:PORT}, a {@linkplain #isPortOnly port alone}, a TCP multiaddr, {@code unix:PATH}, or a path with a slash. A port
-     * may be followed by {@code /} or {@code /tcp}, and a path may begin with {@code ~}. This method does not resolve names.
+     * Parses {@code HOST:PORT}, a {@linkplain #isPortOnly port alone}, a TCP or UDP multiaddr, {@code unix:PATH}, or a path with a slash. A port
+     * may be followed by {@code /}, {@code /tcp} or {@code /udp}, and a path may begin with {@code ~}. This method does not resolve names.
      *
      * @throws PeerException with {@code BAD_ADDRESS} for any other form
      */
     public static TunnelAddress parse(String text) {
         String bare = Texts.stripped(text);
         Matcher suffixed = PORT_WITH_SUFFIX.matcher(bare);
-        if (suffixed.matches()) {
-            bare = suffixed.group(1);
+        if (!suffixed.matches()) {
+            return parseWithoutSuffix(bare);
         }
+        TunnelAddress address = parseWithoutSuffix(suffixed.group(1));
+        return "udp".equalsIgnoreCase(suffixed.group(2)) ? address.asUdp() : address;
+    }
+
+    private static TunnelAddress parseWithoutSuffix(String bare) {
         if (bare.matches(":?[0-9]{1,9}")) {
             return tcp(LOOPBACK, Integer.parseInt(bare.replace(":", "")), /* portOnly= */ true);
         }
@@ -91,10 +111,13 @@ public final class TunnelAddress {
                 throw invalid(
                         bare,
                         bare.matches("(?i)(.*/)?udp(/.*)?")
-                                ? "a tunnel carries TCP, not UDP"
+                                ? "write a UDP address as HOST:PORT/udp"
                                 : "give only the host and the port, or write unix: before the path of a socket");
             }
             return parsePath(bare.replaceFirst("^unix:(//)?|^/unix(?=/)", ""), bare);
+        }
+        if (multiaddr && bare.matches("/[^/]+/[^/]+/udp/[0-9]+")) {
+            return parseWithoutSuffix(bare.replace("/udp/", "/tcp/")).asUdp();
         }
         List<Multiaddr.Component> parts;
         try {
@@ -103,7 +126,7 @@ public final class TunnelAddress {
             throw invalid(bare, bare.contains(":") || multiaddr ? "the host or the port is invalid" : "it has no port");
         }
         if (parts.size() != 2 || parts.getLast().protocol() != MultiaddrProtocol.TCP) {
-            throw invalid(bare, "it is not a plain TCP address");
+            throw invalid(bare, "it is not a plain TCP address or UDP address");
         }
         return tcp(parts.getFirst().text(), Integer.parseInt(parts.getLast().text()));
     }
@@ -126,7 +149,7 @@ public final class TunnelAddress {
         return new PeerException(
                 PeerException.Code.BAD_ADDRESS,
                 "cannot use the address \"" + text + "\": " + reason
-                        + "; expected e.g. 127.0.0.1:8080, 8080 or unix:/run/app.sock");
+                        + "; expected e.g. 127.0.0.1:8080, 8080, 53/udp or unix:/run/app.sock");
     }
 
     static TunnelAddress of(SocketAddress address) {
@@ -140,9 +163,14 @@ public final class TunnelAddress {
         return host;
     }
 
-    /** Returns the TCP port, or 0 for a Unix socket. */
+    /** Returns the TCP or UDP port, or 0 for a Unix socket. */
     public int port() {
         return port;
+    }
+
+    /** Returns whether this is a UDP port. */
+    public boolean isUdp() {
+        return udp;
     }
 
     /**
@@ -153,7 +181,7 @@ public final class TunnelAddress {
         return portOnly;
     }
 
-    /** Returns the absolute path of a Unix socket, or empty for a TCP address. */
+    /** Returns the absolute path of a Unix socket, or empty for a port. */
     public Optional<Path> path() {
         return Optional.ofNullable(path);
     }
@@ -167,6 +195,11 @@ public final class TunnelAddress {
         } catch (IllegalArgumentException name) {
             return false;
         }
+    }
+
+    /** Returns whether the host is an IP address, which needs no lookup. */
+    boolean isLiteral() {
+        return host.contains(":") || host.matches("[0-9]+(\\.[0-9]+){3}");
     }
 
     /** Returns all socket addresses, because a server may listen on only one address of a name. May block. */
@@ -193,12 +226,12 @@ public final class TunnelAddress {
         return toString().hashCode();
     }
 
-    /** Returns {@code HOST:PORT} or {@code unix:PATH}, which {@link #parse} reads. */
+    /** Returns {@code HOST:PORT}, {@code HOST:PORT/udp} or {@code unix:PATH}, which {@link #parse} reads. */
     @Override
     public String toString() {
         if (path != null) {
             return "unix:" + path;
         }
-        return (host.contains(":") ? "[" + host + "]" : host) + ":" + port;
+        return (host.contains(":") ? "[" + host + "]" : host) + ":" + port + (udp ? "/udp" : "");
     }
 }

@@ -25,7 +25,7 @@ final class TunnelStreams {
 
     record Key(String name, PeerId peer, boolean exposed) {}
 
-    private record Entry(Key key, Stream stream, StreamUsage.Source source) {}
+    private record Entry(Key key, StreamUsage.Source source) {}
 
     private final ProtocolHost host;
     private final Consumer<TunnelEvent> events;
@@ -52,15 +52,20 @@ final class TunnelStreams {
             resumable.onStateChange(state -> onStateChange(key, resumable, state, onResumed));
         }
         if (stream instanceof StreamUsage.Source source) {
-            lock.lock();
-            try {
-                open.add(new Entry(key, stream, source));
-                if (open.size() >= sweepAt) {
-                    sweep();
-                }
-            } finally {
-                lock.unlock();
+            add(key, source);
+        }
+    }
+
+    /** Counts a connection and its traffic until it ends. */
+    void add(Key key, StreamUsage.Source source) {
+        lock.lock();
+        try {
+            open.add(new Entry(key, source));
+            if (open.size() >= sweepAt) {
+                sweep();
             }
+        } finally {
+            lock.unlock();
         }
     }
 
@@ -118,7 +123,7 @@ final class TunnelStreams {
             Map<Key, TunnelUsage> all = new LinkedHashMap<>(ended);
             for (Entry entry : open) {
                 StreamUsage usage = entry.source().usage();
-                boolean waiting = entry.stream() instanceof ResumableStream resumable
+                boolean waiting = entry.source() instanceof ResumableStream resumable
                         && resumable.state() == ResumableStream.State.WAITING;
                 all.merge(
                         entry.key(),

@@ -28,6 +28,9 @@ import java.util.regex.Pattern;
  * reset. Between Starling peers, connections are {@linkplain ResumableStreams resumable}; see {@link #resumeTimeout}. This class is
  * thread-safe.
  *
+ * <p>A {@linkplain TunnelAddress#udp UDP address} at both ends gives a tunnel for datagrams, with the same names and access control. Its
+ * events and usage show all datagrams between one caller and the service as one connection, which closes after two idle minutes.
+ *
  * <p>Each event is counted in the peer's status, as {@code host.tunnel-opened}, {@code -closed}, {@code -failed},
  * {@code -refused}, {@code -relayed}, {@code -waiting} or {@code -resumed}.
  */
@@ -54,12 +57,14 @@ public final class Tunnels {
     private final ConnectionSlots slots = new ConnectionSlots(ConnectionSlots.PER_PEER);
     private final List<Consumer<? super TunnelEvent>> listeners = new CopyOnWriteArrayList<>();
     private final TunnelStreams streams;
+    private final UdpTunnels udp;
     private volatile Duration resumeTimeout = RESUME_TIMEOUT;
 
     private Tunnels(Peer peer, ProtocolHost host) {
         this.peer = peer;
         this.host = host;
         access = new AccessServer(peer);
+        udp = new UdpTunnels(peer, access);
         streams = new TunnelStreams(host, this::report);
         // From now on, the peer remembers the relays through which it connects.
         ResumableStreams.on(peer);
@@ -146,7 +151,11 @@ public final class Tunnels {
      */
     public Exposure expose(String name, TunnelAddress target, Predicate<? super PeerId> allowed) {
         Exposure exposure = newExposure(name, allowed);
-        exposure.start(peer, target);
+        if (target.isUdp()) {
+            exposure.start(udp, target);
+        } else {
+            exposure.start(peer, target);
+        }
         return exposure;
     }
 
@@ -202,9 +211,11 @@ public final class Tunnels {
      * @throws PeerException with {@code CANNOT_BIND} if the address cannot be bound
      */
     public Forwarding forward(RemoteService service, TunnelAddress local) {
-        Forwarding forwarding = new Forwarding(peer, service, local, slots, this::report);
-        forwarding.start();
-        return forwarding;
+        Forwarder forwarder = local.isUdp()
+                ? new UdpForwarder(peer, service, local, udp, context(this::report))
+                : new TcpForwarder(peer, service, local, slots, this::report);
+        forwarder.start();
+        return new Forwarding(forwarder);
     }
 
     /** Adds a listener for the events of all tunnels of this peer. It is called concurrently, on the connections' threads. */

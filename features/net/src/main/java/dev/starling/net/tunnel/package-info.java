@@ -1,5 +1,5 @@
 /**
- * Port forwarding between peers, for TCP ports and Unix sockets.
+ * Port forwarding between peers, for TCP ports, UDP ports and Unix sockets.
  *
  * <p>{@link dev.starling.net.tunnel.Tunnels} makes a local server available to other peers under a name, and makes such
  * a service available at a local port. Programs that know nothing of Starling can then talk through NATs.

@@ -32,6 +32,9 @@ class TunnelAddressTest {
         "/ip4/127.0.0.1/tcp/22, 127.0.0.1:22, true",
         "unix:/run/app.sock, unix:/run/app.sock, true",
         "unix:///run/app.sock, unix:/run/app.sock, true",
+        "53/udp, 127.0.0.1:53/udp, true",
+        "[::1]:53/UDP, [::1]:53/udp, true",
+        "/dns/nas/udp/53, nas:53/udp, false",
         "/unix/run/app.sock, unix:/run/app.sock, true",
         "/run/app.sock, unix:/run/app.sock, true"
     })
@@ -48,7 +51,7 @@ class TunnelAddressTest {
         "host:70000, the host or the port is invalid",
         "http://localhost:80, only the host and the port",
         "unix:, it has no path",
-        "53/udp, not UDP",
+        "udp/53, as HOST:PORT/udp",
         "localhost:3000/admin, only the host and the port",
         "//localhost:3000, only the host and the port",
         "example.org/app, only the host and the port",

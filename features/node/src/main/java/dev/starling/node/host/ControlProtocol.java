@@ -99,7 +99,7 @@ final class ControlProtocol {
     static String text(TunnelAddress address) {
         return address.path()
                 .map(path -> "unix:" + path.toAbsolutePath())
-                .orElseGet(() -> address.isPortOnly() ? String.valueOf(address.port()) : address.toString());
+                .orElseGet(() -> address.isPortOnly() ? address.port() + (address.isUdp() ? "/udp" : "") : address.toString());
     }
 
     private static String text(Optional<Duration> duration) {

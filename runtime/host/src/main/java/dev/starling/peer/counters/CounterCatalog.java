@@ -393,7 +393,7 @@ public final class CounterCatalog {
                             "host.tunnel-EVENT",
                             "tunnel.events",
                             "events",
-                            "Tunnel connections that opened, closed, failed, were refused, began to wait or resumed, and paths that stayed relayed"),
+                            "Tunnel connections that opened, closed, failed, were refused, began to wait or resumed, paths that stayed relayed, dropped UDP datagrams (udp-dropped-REASON) and evicted UDP sessions"),
                     counter(
                             "host.resume-EVENT",
                             "resume.events",

@@ -1,0 +1,211 @@
+package dev.starling.net.tunnel;
+
+import dev.starling.datagramflow.DatagramDrop;
+import dev.starling.datagramflow.DatagramQueue;
+import dev.starling.encoding.PeerId;
+import dev.starling.peer.DrainReport;
+import dev.starling.peer.Peer;
+import dev.starling.peer.PeerException;
+import java.io.IOException;
+import java.net.DatagramPacket;
+import java.net.SocketAddress;
+import java.net.SocketTimeoutException;
+import java.nio.ByteBuffer;
+import java.nio.channels.DatagramChannel;
+import java.time.Duration;
+import java.util.Arrays;
+import java.util.concurrent.atomic.AtomicBoolean;
+import org.jspecify.annotations.Nullable;
+
+/** The forwarding end of a UDP tunnel. One thread reads the local socket, and each address that sends to it has a session. */
+final class UdpForwarder implements Forwarder {
+    /** The interval at which the service's connection is checked while datagrams are sent. */
+    private static final long CHECK_INTERVAL_NS = 1_000_000_000L;
+
+    private static final int HELD_BYTES_MAX = 256 << 10;
+    private static final int HELD_POLL_MS = 5;
+
+    private final RemoteService service;
+    private final UdpTunnels tunnels;
+    private final TunnelContext context;
+    private final DatagramChannel channel;
+    private final TunnelAddress localAddress;
+    private final Splices lifetime;
+    private final UdpClients clients;
+    private final AtomicBoolean checking = new AtomicBoolean();
+    private volatile @Nullable UdpConnection connection;
+    private volatile long usedNs;
+
+    // Only the reading thread uses the remaining fields.
+    /** The datagrams that wait until the other side has granted access. */
+    private final DatagramQueue<UdpPacket> held;
+
+    private long checkNs = Long.MIN_VALUE;
+
+    UdpForwarder(Peer peer, RemoteService service, TunnelAddress local, UdpTunnels tunnels, TunnelContext context) {
+        this.service = service;
+        this.tunnels = tunnels;
+        this.context = context;
+        clients = new UdpClients(tunnels);
+        held = new DatagramQueue<>(HELD_BYTES_MAX, DatagramDrop.EXPIRED, reason -> tunnels.countDrop("not-connected"));
+        channel = LocalSockets.bindUdp(local);
+        try {
+            localAddress = TunnelAddress.of(channel.getLocalAddress()).asUdp();
+            lifetime = new Splices(peer, context.events(), this::close);
+        } catch (IOException | PeerException e) {
+            LocalSockets.close(channel);
+            throw new PeerException(PeerException.Code.CLOSED, "cannot forward " + local + ": " + e.getMessage(), e);
+        }
+    }
+
+    @Override
+    public void start() {
+        tunnels.add(this);
+        tunnels.host.spawn("forward " + service.name(), this::readRequests);
+    }
+
+    boolean leadsTo(PeerId remote) {
+        return service.peerId().equals(remote);
+    }
+
+    private void readRequests() {
+        DatagramPacket packet = new DatagramPacket(new byte[UdpTunnels.BUFFER_BYTES], UdpTunnels.BUFFER_BYTES);
+        try {
+            while (true) {
+                if (receive(packet)) {
+                    usedNs = tunnels.nowNs();
+                    ByteBuffer payload = ByteBuffer.wrap(Arrays.copyOf(packet.getData(), packet.getLength()));
+                    int session = clients.sessionOf(packet.getSocketAddress());
+                    held.add(
+                            new UdpPacket(UdpPacket.Type.REQUEST, session, service.name(), payload),
+                            packet.getLength(),
+                            usedNs + UdpTunnels.MAX_DELAY.toNanos());
+                    checkService();
+                }
+                sendHeld();
+                if (idleMs() >= UdpTunnels.SESSION_TIMEOUT.toMillis()) {
+                    endConnection();
+                }
+            }
+        } catch (IOException e) {
+            if (channel.isOpen()) {
+                fail("cannot receive at " + localAddress + ": " + e.getMessage());
+            }
+        } finally {
+            held.clear();
+            endConnection();
+            close();
+        }
+    }
+
+    private long idleMs() {
+        return (tunnels.nowNs() - usedNs) / 1_000_000;
+    }
+
+    private boolean receive(DatagramPacket into) throws IOException {
+        int untilIdleMs = connection == null ? 0 : (int) Math.max(1, UdpTunnels.SESSION_TIMEOUT.toMillis() - idleMs());
+        channel.socket().setSoTimeout(held.isEmpty() ? untilIdleMs : HELD_POLL_MS);
+        try {
+            into.setLength(UdpTunnels.BUFFER_BYTES);
+            channel.socket().receive(into);
+            return true;
+        } catch (SocketTimeoutException e) {
+            return false;
+        }
+    }
+
+    /** The other side forgets a caller's access with its last connection, so a new connection needs a new access request. */
+    private void checkService() {
+        if (usedNs >= checkNs && checking.compareAndSet(false, true)) {
+            checkNs = usedNs + CHECK_INTERVAL_NS;
+            tunnels.host.spawn("forward " + service.name(), () -> {
+                try {
+                    service.connectForUdp();
+                } catch (PeerException e) {
+                    if (channel.isOpen()) {
+                        fail(String.valueOf(e.getMessage()));
+                    }
+                } finally {
+                    checking.set(false);
+                }
+            });
+        }
+    }
+
+    private void sendHeld() {
+        if (!service.acceptsUdp()) {
+            held.expire(tunnels.nowNs());
+            return;
+        }
+        for (UdpPacket next = held.poll(tunnels.nowNs()); next != null; next = held.poll(tunnels.nowNs())) {
+            UdpConnection current = connection;
+            if (current == null) {
+                current = new UdpConnection(new TunnelStreams.Key(service.name(), service.peerId(), false), context);
+                connection = current;
+                current.open();
+            }
+            if (tunnels.send(service.peerId(), next.encode())) {
+                current.countSent(next.payload().remaining());
+            }
+        }
+    }
+
+    private void endConnection() {
+        UdpConnection last = connection;
+        connection = null;
+        if (last != null) {
+            last.close("");
+        }
+    }
+
+    /** Handles a packet from the service's peer, or returns false if its session is not one of this tunnel. */
+    boolean onResponse(UdpPacket packet) {
+        SocketAddress client = clients.addressOf(packet.session());
+        UdpConnection current = connection;
+        if (client == null || current == null) {
+            return false;
+        }
+        usedNs = tunnels.nowNs();
+        switch (packet.type()) {
+            case REQUEST, RESPONSE -> {
+                try {
+                    current.countReceived(channel.send(packet.payload(), client));
+                } catch (IOException e) {
+                    tunnels.countDrop("unsent");
+                }
+            }
+            case REFUSED ->
+                current.report("the peer has withdrawn the service, or no longer allows access to it", usedNs);
+            case UNREACHABLE -> current.report("the peer cannot reach its target; check that the server runs there", usedNs);
+        }
+        return true;
+    }
+
+    private void fail(String reason) {
+        context.events().accept(new TunnelEvent(TunnelEvent.Kind.FAILED, service.name(), service.peerId(), reason));
+    }
+
+    @Override
+    public TunnelAddress localAddress() {
+        return localAddress;
+    }
+
+    @Override
+    public int connections() {
+        return connection == null ? 0 : 1;
+    }
+
+    /** A UDP session has no end to wait for. */
+    @Override
+    public DrainReport drain(Duration timeout) {
+        close();
+        return DrainReport.CLEAN;
+    }
+
+    @Override
+    public void close() {
+        tunnels.remove(this);
+        LocalSockets.close(channel);
+        lifetime.close();
+    }
+}

@@ -1,0 +1,311 @@
+package dev.starling.net.tunnel;
+
+import dev.starling.encoding.PeerId;
+import dev.starling.peer.PeerException;
+import dev.starling.peer.Subscription;
+import java.io.IOException;
+import java.net.PortUnreachableException;
+import java.net.SocketAddress;
+import java.nio.ByteBuffer;
+import java.nio.channels.ClosedSelectorException;
+import java.nio.channels.DatagramChannel;
+import java.nio.channels.SelectionKey;
+import java.nio.channels.Selector;
+import java.util.ArrayList;
+import java.util.Comparator;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.SequencedMap;
+import java.util.concurrent.locks.ReentrantLock;
+import java.util.function.Predicate;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * The exposing end of a UDP tunnel. Like a NAT, it has one socket to the target for each session of each caller. One thread reads the
+ * responses of all of them. This class is thread-safe.
+ */
+final class UdpTarget implements Subscription {
+    private static final int SESSIONS_MAX = 2048;
+    private static final long SWEEP_INTERVAL_NS = 10_000_000_000L;
+
+    /** The number of responses that one session passes on before the others have their turn. */
+    private static final int TURN_DATAGRAMS = 16;
+
+    /** A remote peer, with its sessions in the order of their last use. */
+    private record Caller(PeerId remote, UdpConnection connection, SequencedMap<Integer, Session> sessions) {}
+
+    private static final class Session {
+        final Caller caller;
+        final int id;
+        final DatagramChannel channel;
+        final SocketAddress target;
+        long usedNs;
+
+        Session(Caller caller, int id, DatagramChannel channel, SocketAddress target) {
+            this.caller = caller;
+            this.id = id;
+            this.channel = channel;
+            this.target = target;
+        }
+    }
+
+    private final String name;
+    private final TargetAddresses addresses;
+    private final UdpTunnels tunnels;
+    private final TunnelContext context;
+    private final Predicate<PeerId> allowed;
+    private final Selector selector;
+
+    private final ReentrantLock lock = new ReentrantLock();
+    private final Map<PeerId, Caller> callers = new LinkedHashMap<>();
+    /** The events that wait until the lock is released, because their listeners may call back. */
+    private final List<Runnable> reports = new ArrayList<>();
+
+    private int sessionCount;
+
+    UdpTarget(String name, TunnelAddress target, UdpTunnels tunnels, TunnelContext context, Predicate<PeerId> allowed) {
+        this.name = name;
+        this.tunnels = tunnels;
+        this.context = context;
+        this.allowed = allowed;
+        addresses = new TargetAddresses(target, tunnels.host);
+        try {
+            selector = Selector.open();
+        } catch (IOException e) {
+            throw new PeerException(PeerException.Code.BUSY, "cannot expose " + target + ": " + e.getMessage(), e);
+        }
+    }
+
+    void start() {
+        tunnels.add(name, this);
+        // A selector would occupy the carrier of a virtual thread.
+        Thread.ofPlatform().daemon().name("expose " + name).start(this::readResponses);
+    }
+
+    private void locked(Runnable action) {
+        List<Runnable> due;
+        lock.lock();
+        try {
+            action.run();
+            due = List.copyOf(reports);
+            reports.clear();
+        } finally {
+            lock.unlock();
+        }
+        due.forEach(Runnable::run);
+    }
+
+    /** Passes a request to the target, or returns false if the caller is not allowed. */
+    boolean onRequest(PeerId remote, PeerId principal, UdpPacket request) {
+        if (!allowed.test(principal)) {
+            return false;
+        }
+        locked(() -> {
+            if (selector.isOpen()) {
+                write(caller(remote, principal), request);
+            }
+        });
+        return true;
+    }
+
+    private Caller caller(PeerId remote, PeerId principal) {
+        Caller caller = callers.get(remote);
+        if (caller != null && caller.connection().peer.equals(principal)) {
+            return caller;
+        }
+        if (caller != null) {
+            remove(caller, "");
+        }
+        UdpConnection connection = new UdpConnection(new TunnelStreams.Key(name, principal, true), context);
+        caller = new Caller(remote, connection, new LinkedHashMap<>());
+        callers.put(remote, caller);
+        reports.add(connection::open);
+        // The reading thread now needs a timeout.
+        selector.wakeup();
+        return caller;
+    }
+
+    private void write(Caller caller, UdpPacket request) {
+        Session session = caller.sessions().get(request.session());
+        int bytes = request.payload().remaining();
+        try {
+            if (session == null) {
+                session = open(caller, request.session());
+            }
+            touch(session);
+            if (bytes == 0) {
+                // The JDK sends no empty datagram on a connected socket.
+                session.channel.disconnect();
+            }
+            if (session.channel.send(request.payload(), session.target) == bytes) {
+                caller.connection().countReceived(bytes);
+            } else {
+                tunnels.countDrop("unsent");
+            }
+        } catch (IOException e) {
+            fail(caller, request.session(), session, e);
+        }
+    }
+
+    private Session open(Caller caller, int id) throws IOException {
+        if (caller.sessions().size() >= UdpTunnels.SESSIONS_PER_CALLER) {
+            evictFrom(caller);
+        } else if (sessionCount >= SESSIONS_MAX) {
+            callers.values().stream()
+                    .max(Comparator.comparing(one -> one.sessions().size()))
+                    .ifPresent(this::evictFrom);
+        }
+        SocketAddress target = addresses.current();
+        DatagramChannel channel;
+        try {
+            channel = LocalSockets.connectUdp(target);
+        } catch (IOException e) {
+            addresses.failed(target);
+            throw e;
+        }
+        Session session = new Session(caller, id, channel, target);
+        channel.register(selector, SelectionKey.OP_READ, session);
+        selector.wakeup();
+        sessionCount++;
+        return session;
+    }
+
+    private void touch(Session session) {
+        session.usedNs = tunnels.nowNs();
+        session.caller.sessions().putLast(session.id, session);
+    }
+
+    private void evictFrom(Caller caller) {
+        tunnels.host.incrementCounter("tunnel-udp-session-evicted");
+        remove(caller.sessions().firstEntry().getValue());
+    }
+
+    /** The next datagram of the session gets a new socket, and after a closed port also the target's next address. */
+    private void fail(Caller caller, int id, @Nullable Session session, IOException cause) {
+        if (session != null) {
+            remove(session);
+            addresses.failed(session.target);
+        }
+        tunnels.countDrop("unreachable");
+        tunnels.send(caller.remote(), UdpPacket.error(UdpPacket.Type.UNREACHABLE, id).encode());
+        String reason = cause instanceof PortUnreachableException ? "its port is closed" : cause.getMessage();
+        reports.add(() -> caller.connection()
+                .report("cannot reach the target " + addresses + ": " + reason + "; check that its server runs", tunnels.nowNs()));
+    }
+
+    private void remove(Session session) {
+        if (session.caller.sessions().remove(session.id, session)) {
+            sessionCount--;
+            LocalSockets.close(session.channel);
+            // The descriptor is released at the next selection.
+            selector.wakeup();
+        }
+    }
+
+    private void remove(Caller caller, String failure) {
+        List.copyOf(caller.sessions().values()).forEach(this::remove);
+        callers.remove(caller.remote());
+        reports.add(() -> caller.connection().close(failure));
+    }
+
+    private void readResponses() {
+        ByteBuffer buffer = ByteBuffer.allocateDirect(UdpTunnels.BUFFER_BYTES);
+        long sweepNs = tunnels.nowNs();
+        try {
+            while (true) {
+                selector.select(connections() == 0 ? 0 : SWEEP_INTERVAL_NS / 1_000_000);
+                for (SelectionKey key : List.copyOf(selector.selectedKeys())) {
+                    locked(() -> read((Session) key.attachment(), buffer));
+                }
+                selector.selectedKeys().clear();
+                if (tunnels.nowNs() >= sweepNs) {
+                    sweepNs = tunnels.nowNs() + SWEEP_INTERVAL_NS;
+                    locked(this::sweep);
+                }
+            }
+        } catch (ClosedSelectorException closed) {
+            // The service has been withdrawn.
+        } catch (IOException e) {
+            close("the sockets to the target cannot be polled: " + e.getMessage());
+        }
+    }
+
+    private void read(Session session, ByteBuffer buffer) {
+        try {
+            for (int turn = 0; turn < TURN_DATAGRAMS && session.channel.isOpen(); turn++) {
+                if (!session.target.equals(session.channel.receive(buffer.clear()))) {
+                    return;
+                }
+                touch(session);
+                UdpPacket response = new UdpPacket(UdpPacket.Type.RESPONSE, session.id, "", buffer.flip());
+                if (tunnels.send(session.caller.remote(), response.encode())) {
+                    session.caller.connection().countSent(buffer.remaining());
+                }
+            }
+        } catch (IOException e) {
+            fail(session.caller, session.id, session, e);
+        }
+    }
+
+    private void sweep() {
+        long oldestNs = tunnels.nowNs() - UdpTunnels.SESSION_TIMEOUT.toNanos();
+        for (Caller caller : List.copyOf(callers.values())) {
+            List.copyOf(caller.sessions().values()).stream()
+                    .filter(session -> session.usedNs < oldestNs)
+                    .forEach(this::remove);
+            if (caller.sessions().isEmpty()) {
+                remove(caller, "");
+            }
+        }
+    }
+
+    /** Ends the sessions of the peers that are no longer allowed. */
+    void checkCallers() {
+        locked(() -> List.copyOf(callers.values()).stream()
+                .filter(caller -> !allowed.test(caller.connection().peer))
+                .forEach(caller -> remove(caller, "the peer is no longer allowed")));
+    }
+
+    int connections() {
+        lock.lock();
+        try {
+            return callers.size();
+        } finally {
+            lock.unlock();
+        }
+    }
+
+    /** Returns the peer whose session has this local address. */
+    Optional<PeerId> callerAt(SocketAddress client) {
+        lock.lock();
+        try {
+            return callers.values().stream()
+                    .filter(caller -> caller.sessions().values().stream()
+                            .anyMatch(session -> client.equals(session.channel.socket().getLocalSocketAddress())))
+                    .map(caller -> caller.connection().peer)
+                    .findFirst();
+        } finally {
+            lock.unlock();
+        }
+    }
+
+    @Override
+    public long dropped() {
+        return 0;
+    }
+
+    @Override
+    public void close() {
+        close("");
+    }
+
+    private void close(String failure) {
+        tunnels.remove(name, this);
+        locked(() -> {
+            List.copyOf(callers.values()).forEach(caller -> remove(caller, failure));
+            LocalSockets.close(selector);
+        });
+    }
+}

@@ -1,0 +1,135 @@
+package dev.starling.net.tunnel;
+
+import dev.starling.datagram.Datagram;
+import dev.starling.datagram.PeerDatagramSocket;
+import dev.starling.encoding.PeerId;
+import dev.starling.peer.Peer;
+import dev.starling.peer.PeerException;
+import dev.starling.peer.protocol.ProtocolHost;
+import java.time.Duration;
+import java.util.List;
+import java.util.Map;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.CopyOnWriteArrayList;
+import java.util.concurrent.atomic.AtomicInteger;
+import org.jspecify.annotations.Nullable;
+
+/** The datagram socket that all UDP tunnels of one peer share. It is bound when the first one starts. This class is thread-safe. */
+final class UdpTunnels {
+    static final String PROTOCOL = "/starling/tunnel-udp/1.0.0";
+
+    /** Programs that use UDP have timeouts of their own, and a DNS client would rather have a slow response than none. */
+    static final Duration MAX_DELAY = Duration.ofSeconds(2);
+
+    /** The lifetime of an unused session, which is the minimum for a NAT's mapping (RFC 4787 §4.3). */
+    static final Duration SESSION_TIMEOUT = Duration.ofMinutes(2);
+
+    /** The sessions of one caller with one service. A further one replaces the least recently used. */
+    static final int SESSIONS_PER_CALLER = 512;
+
+    /** The size of a buffer that holds any UDP payload. */
+    static final int BUFFER_BYTES = 1 << 16;
+
+    final ProtocolHost host;
+
+    private final Peer peer;
+    private final AccessServer access;
+    private final Map<String, UdpTarget> targets = new ConcurrentHashMap<>();
+    private final List<UdpForwarder> forwarders = new CopyOnWriteArrayList<>();
+    private final AtomicInteger sessionIds = new AtomicInteger();
+    private volatile @Nullable PeerDatagramSocket socket;
+
+    UdpTunnels(Peer peer, AccessServer access) {
+        this.peer = peer;
+        this.access = access;
+        host = ProtocolHost.of(peer);
+    }
+
+    void add(String name, UdpTarget target) {
+        bind();
+        targets.put(name, target);
+    }
+
+    void remove(String name, UdpTarget target) {
+        targets.remove(name, target);
+    }
+
+    void add(UdpForwarder forwarder) {
+        bind();
+        forwarders.add(forwarder);
+    }
+
+    void remove(UdpForwarder forwarder) {
+        forwarders.remove(forwarder);
+    }
+
+    private synchronized void bind() {
+        if (socket == null) {
+            PeerDatagramSocket bound = PeerDatagramSocket.bind(peer, PROTOCOL, MAX_DELAY).allow(this::isKnown);
+            // A caller that restarts under the same identity must not receive the responses for its earlier sessions.
+            sessionIds.set((int) host.eventLoop().epochMs() << 10);
+            socket = bound;
+            host.spawn("udp tunnels", () -> receive(bound));
+        }
+    }
+
+    private boolean isKnown(PeerId remote) {
+        return access.hasAdmitted(remote) || forwarders.stream().anyMatch(forwarder -> forwarder.leadsTo(remote));
+    }
+
+    int nextSession() {
+        return sessionIds.incrementAndGet();
+    }
+
+    long nowNs() {
+        return host.eventLoop().nowNs();
+    }
+
+    void countDrop(String reason) {
+        host.incrementCounter("tunnel-udp-dropped-" + reason);
+    }
+
+    /** Sends a packet without blocking, and returns false if it was dropped. */
+    boolean send(PeerId to, byte[] packet) {
+        PeerDatagramSocket bound = socket;
+        try {
+            if (bound != null) {
+                bound.send(to, packet);
+                return true;
+            }
+        } catch (PeerException e) {
+            countDrop(e.code() == PeerException.Code.TOO_LARGE ? "too-large" : "unsent");
+        }
+        return false;
+    }
+
+    private void receive(PeerDatagramSocket from) {
+        while (true) {
+            Datagram datagram;
+            try {
+                datagram = from.receive();
+            } catch (PeerException peerClosed) {
+                return;
+            }
+            UdpPacket.decode(datagram.payload())
+                    .ifPresentOrElse(packet -> dispatch(datagram.sender(), packet), () -> countDrop("malformed"));
+        }
+    }
+
+    private void dispatch(PeerId sender, UdpPacket packet) {
+        if (packet.type() == UdpPacket.Type.REQUEST) {
+            UdpTarget target = targets.get(packet.service());
+            if (target == null || !target.onRequest(sender, access.principalOf(sender), packet)) {
+                countDrop("refused");
+                send(sender, UdpPacket.error(UdpPacket.Type.REFUSED, packet.session()).encode());
+            }
+            return;
+        }
+        for (UdpForwarder forwarder : forwarders) {
+            if (forwarder.leadsTo(sender) && forwarder.onResponse(packet)) {
+                return;
+            }
+        }
+        countDrop("no-session");
+    }
+}
