@@ -59,6 +59,7 @@ final class SrpContext {
     final CongestionControllers congestion;
     final SendQueue queue;
     final PendingStreamSends pendingStreams = new PendingStreamSends();
+    private final SendQueue.Sink transmitter = new Transmitter();
     final AmplificationLimiter budget;
     final ReceiveRateLimiter rates;
     private final ReferencePeerQuota referenceQuota;
@@ -190,17 +191,29 @@ final class SrpContext {
         env().out(output);
     }
 
-    private void sendNow(int socket, Endpoint to, byte[] data) {
-        out(new DatagramOutput.Send<>(socket, to, data));
-        Long ended = pendingStreams.onSent(data);
-        if (ended != null) {
-            emit(new SrpEvent.Sent(ended));
+    private final class Transmitter implements SendQueue.Sink {
+        @Override
+        public void send(int socket, Endpoint to, byte[] data) {
+            out(new DatagramOutput.Send<>(socket, to, data));
+            Long ended = pendingStreams.onDequeued(data);
+            if (ended != null) {
+                emit(new SrpEvent.Sent(ended));
+            }
+        }
+
+        @Override
+        public void expired(byte[] data) {
+            reject(SrpRejection.STALE, "stream");
+            Long ended = pendingStreams.onDequeued(data);
+            if (ended != null) {
+                emit(new SrpEvent.Failed(ended, "the message was dropped because it had waited too long for the path"));
+            }
         }
     }
 
     /** Sends the queued datagrams that may be sent now. */
     void drain() {
-        queue.drain(now(), this::sendNow);
+        queue.drain(now(), transmitter);
     }
 
     /** Removes expired state. */
@@ -237,7 +250,7 @@ final class SrpContext {
 
     /** Flushes the send queue before shutdown, and counts the messages that exceed the last burst. */
     void flush() {
-        for (int left = queue.flush(LAST_BURST, this::sendNow); left > 0; left--) {
+        for (int left = queue.flush(LAST_BURST, transmitter); left > 0; left--) {
             reject(SrpRejection.QUEUE_FULL);
         }
         failDropped();
@@ -339,12 +352,17 @@ final class SrpContext {
 
     /** Sends an encoded packet to a known peer, so that one encoding can serve several peers. */
     boolean send(KnownPeer to, SrpType type, byte[] data, SendClass priority) {
+        return send(to, type, data, priority, Env.NEVER);
+    }
+
+    /** Sends an encoded packet to a known peer, unless it is still queued after {@code expiryNs}. */
+    boolean send(KnownPeer to, SrpType type, byte[] data, SendClass priority, long expiryNs) {
         to.sentNs = now();
         Endpoint elsewhere = to.newEndpoint;
         if (elsewhere != null && type != SrpType.PING) {
-            send(elsewhere, to.socket, type, data, priority);
+            send(elsewhere, to.socket, type, data, priority, expiryNs);
         }
-        return send(to.endpoint, to.socket, type, data, priority);
+        return send(to.endpoint, to.socket, type, data, priority, expiryNs);
     }
 
     /**
@@ -367,6 +385,10 @@ final class SrpContext {
 
     /** Sends an encoded packet like {@link #send(Endpoint, int, SrpPacket, SendClass)}. */
     boolean send(Endpoint to, int socket, SrpType type, byte[] data, SendClass priority) {
+        return send(to, socket, type, data, priority, Env.NEVER);
+    }
+
+    private boolean send(Endpoint to, int socket, SrpType type, byte[] data, SendClass priority, long expiryNs) {
         if (!answerable(to)) {
             return false;
         }
@@ -374,7 +396,7 @@ final class SrpContext {
             reject(SrpRejection.AMPLIFICATION, to.toString());
             return false;
         }
-        return enqueue(to, socket, type, data, priority);
+        return enqueue(to, socket, type, data, priority, expiryNs);
     }
 
     private boolean answerable(Endpoint to) {
@@ -401,12 +423,12 @@ final class SrpContext {
             reject(SrpRejection.AMPLIFICATION, to.toString());
             return false;
         }
-        return enqueue(to, socket, packet.type(), data, SendClass.CONTROL);
+        return enqueue(to, socket, packet.type(), data, SendClass.CONTROL, Env.NEVER);
     }
 
-    private boolean enqueue(Endpoint to, int socket, SrpType type, byte[] data, SendClass priority) {
+    private boolean enqueue(Endpoint to, int socket, SrpType type, byte[] data, SendClass priority, long expiryNs) {
         counters.sent(type, data.length);
-        return queued(queue.send(to, socket, data, priority, now(), this::sendNow));
+        return queued(queue.send(to, socket, data, priority, now(), expiryNs, transmitter));
     }
 
     /** Queues one datagram of a NAT traversal, which is paced and limited by the traversal's budget. */

@@ -34,7 +34,7 @@ public enum SrpRejection {
     UNKNOWN_PEER,
     /** The packet is an unsolicited introduction or response. */
     UNSOLICITED,
-    /** The packet's timestamp is too old. */
+    /** The packet's timestamp is too old, or a message to one peer has waited too long in the send queue. */
     STALE,
     /** The packet has reached the hop limit. */
     HOPS,

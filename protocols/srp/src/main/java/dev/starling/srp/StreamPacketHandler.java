@@ -2,6 +2,7 @@ package dev.starling.srp;
 
 import dev.starling.core.Bytes;
 import dev.starling.core.Endpoint;
+import dev.starling.core.Env;
 import dev.starling.identity.Hashes;
 import dev.starling.srp.group.EventSignature;
 import dev.starling.srp.group.GroupCipher;
@@ -22,6 +23,9 @@ final class StreamPacketHandler {
      * the same message.
      */
     private static final int SEALS_MAX = 16;
+
+    /** The time for which a single-packet message may wait in a send queue. */
+    private static final long QUEUE_NS_MAX = 500_000_000L;
 
     private final SrpContext context;
     private final FragmentReassembler reassembler;
@@ -82,7 +86,12 @@ final class StreamPacketHandler {
         if (awaited) {
             context.pendingStreams.expect(last, command.token(), hop);
         }
-        context.send(hop, SrpType.STREAM, last, SendClass.STREAM);
+        context.send(hop, SrpType.STREAM, last, SendClass.STREAM, expiryNs(packets.getLast()));
+    }
+
+    /** A fragmented message is bulk data, which may take as long as its path needs. */
+    private long expiryNs(SrpPacket packet) {
+        return packet.index() < 0 ? context.now() + QUEUE_NS_MAX : Env.NEVER;
     }
 
     /** Returns the peer itself if it is directly connected, otherwise its directly connected proxy, otherwise null. */
@@ -226,6 +235,7 @@ final class StreamPacketHandler {
             return;
         }
         context.counters.relayed();
-        context.send(destination, packet.with().hops(packet.hops() + 1).build(), SendClass.STREAM);
+        byte[] forwarded = SrpCodec.encode(packet.with().hops(packet.hops() + 1).build());
+        context.send(destination, SrpType.STREAM, forwarded, SendClass.STREAM, expiryNs(packet));
     }
 }

@@ -234,13 +234,13 @@ class CongestionTest {
     @Tag("slow")
     void messages_that_were_taken_are_not_pushed_out_by_pings() {
         new Line(receiver.main, 1000, 1000);
-        for (int token = 0; token < 2500; token++) {
-            stream(token, receiver, 10);
+        for (int token = 0; token < 1250; token++) {
+            stream(token, receiver, 1500);
         }
         int refused = failedTokens().size();
         lan.run(20 * SECOND);
         assertThat(refused).isPositive();
-        assertThat(sentTokens()).hasSize(2500 - refused);
+        assertThat(sentTokens()).hasSize(1250 - refused);
     }
 
     @Test

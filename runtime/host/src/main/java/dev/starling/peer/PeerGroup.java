@@ -124,12 +124,13 @@ public interface PeerGroup {
     /**
      * Sends an unreliable unicast message to one known peer, directly or through its proxy.
      * Nothing is retransmitted, and the loss of any packet of about 1 kB loses the
-     * whole message, so publish large messages instead.
+     * whole message, so publish large messages instead. A message of one packet is dropped and counted as {@code rejected.stale} once it
+     * has waited 500 ms for the path.
      *
      * @param peerId the recipient's 32-byte SRP id, as returned by {@link Peer#srpId()}
      * @param event the event name
      * @return a result that becomes true when all packets have been sent at the pace of the path. It becomes false if
-     *     the peer is unknown, disconnects in the meantime, or already has 2 MB queued
+     *     the message has waited too long, or the peer is unknown, disconnects in the meantime, or already has 2 MB queued
      */
     Pending<Boolean> sendUnicast(Bytes peerId, String event, byte[] message);
 

@@ -35,6 +35,9 @@ public final class CongestionController {
     private static final long QUEUE_MAX_NS = 100 * MS;
 
     private static final long QUEUE_BEGINS_NS = 40 * MS;
+    /** The multiple of the jitter by which a typical round trip exceeds the shortest one. */
+    private static final int JITTER_FACTOR = 4;
+
     /** The period of the minimum RTT filter. A minimum is valid for one to two periods, because routes change. */
     private static final long SHORTEST_NS = 15_000 * MS;
 
@@ -74,6 +77,7 @@ public final class CongestionController {
     private double window = WINDOW_FIRST;
     private boolean slowStart = true;
 
+    private final JitterEstimator jitter = new JitterEstimator();
     private long roundTripNs;
     private long latestRoundTripNs;
     private long shortestNs;
@@ -200,7 +204,7 @@ public final class CongestionController {
 
     /**
      * Adds an RTT sample and returns the queuing delay. It uses the shorter of the last two samples, so a single late
-     * pong does not count as a queue.
+     * pong does not count as a queue. With jitter, the minimum is a lucky sample that most others exceed, so that part is subtracted.
      */
     private long queueNs(long sampleNs, long nowNs) {
         if (nowNs - shortestSinceNs >= SHORTEST_NS) {
@@ -210,6 +214,8 @@ public final class CongestionController {
         }
         shortestNs = Math.min(shortestNs, sampleNs);
         long queueNs = Math.min(sampleNs, latestRoundTripNs) - Math.min(shortestNs, shortestBeforeNs);
+        jitter.add(sampleNs);
+        queueNs -= JITTER_FACTOR * jitter.jitterNs();
         latestRoundTripNs = sampleNs;
         roundTripNs = Math.max(1, (roundTripNs + sampleNs) / 2);
         return queueNs;

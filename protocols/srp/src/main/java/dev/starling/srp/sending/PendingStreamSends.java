@@ -20,8 +20,8 @@ public final class PendingStreamSends {
         waiting.put(last, new PendingSend(token, hop));
     }
 
-    /** Handles a sent datagram. Returns the token of the message that it completes, or null. */
-    public @Nullable Long onSent(byte[] data) {
+    /** Handles a datagram that has left the queue. Returns the token of the message whose last one it is, or null. */
+    public @Nullable Long onDequeued(byte[] data) {
         PendingSend ended = waiting.isEmpty() ? null : waiting.remove(data);
         return ended == null ? null : ended.token();
     }

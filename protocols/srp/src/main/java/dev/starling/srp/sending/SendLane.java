@@ -56,12 +56,16 @@ final class SendLane {
         final int socket;
         final Endpoint to;
         final byte[] data;
+        /** The time after which it is dropped instead of sent. */
+        final long expiryNs;
+
         private @Nullable Flow flow;
 
         private @Nullable Item older;
         private @Nullable Item younger;
 
-        Item(int socket, Endpoint to, byte[] data) {
+        Item(int socket, Endpoint to, byte[] data, long expiryNs) {
+            this.expiryNs = expiryNs;
             this.socket = socket;
             this.to = to;
             this.data = data;
@@ -133,6 +137,11 @@ final class SendLane {
     /** Returns the next destination in round-robin order. */
     Destination first() {
         return rotation.getFirst().destination;
+    }
+
+    /** Returns the datagram that {@link #takeFirst} would remove. */
+    Item peekFirst() {
+        return rotation.getFirst().items.element();
     }
 
     /** Removes the next datagram of the next destination, and moves that destination to the end of the rotation. */

@@ -62,6 +62,9 @@ public final class SendQueue {
          * @param data the bytes, whose ownership passes to the sink
          */
         void send(int socket, Endpoint to, byte[] data);
+
+        /** Receives a datagram that has expired in the queue. */
+        default void expired(byte[] data) {}
     }
 
     /**
@@ -118,6 +121,12 @@ public final class SendQueue {
      */
     @Nullable
     public Loss send(Endpoint to, int socket, byte[] data, SendClass sendClass, long nowNs, Sink sink) {
+        return send(to, socket, data, sendClass, nowNs, Env.NEVER, sink);
+    }
+
+    /** Sends a datagram like the method above, but drops it if it is still queued after {@code expiryNs}. */
+    @Nullable
+    public Loss send(Endpoint to, int socket, byte[] data, SendClass sendClass, long nowNs, long expiryNs, Sink sink) {
         if (sendClass != SendClass.OPENER
                 && nothingBefore(to, nowNs)
                 && total.has(1, nowNs)
@@ -126,7 +135,7 @@ public final class SendQueue {
             sink.send(socket, to, data);
             return null;
         }
-        return enqueue(to, socket, data, sendClass);
+        return enqueue(new Item(socket, to, data, expiryNs), sendClass);
     }
 
     private boolean tryAcquire(Endpoint to, SendClass sendClass, long nowNs) {
@@ -185,8 +194,12 @@ public final class SendQueue {
      */
     @Nullable
     public Loss enqueue(Endpoint to, int socket, byte[] data, SendClass sendClass) {
+        return enqueue(new Item(socket, to, data, Env.NEVER), sendClass);
+    }
+
+    private @Nullable Loss enqueue(Item item, SendClass sendClass) {
         // Port openers go to hundreds of ports of one address, which count as one destination.
-        Endpoint key = sendClass == SendClass.OPENER ? new Endpoint(to.ip(), 0) : to;
+        Endpoint key = sendClass == SendClass.OPENER ? new Endpoint(item.to.ip(), 0) : item.to;
         Destination destination = destinations.get(key);
         boolean destinationFull = destination != null && destination.waiting >= destinationMax;
         Loss loss = null;
@@ -201,7 +214,7 @@ public final class SendQueue {
             dropped[loser.ordinal()]++;
             onDequeued(lanes[loser.ordinal()].dropOldest(within));
         }
-        add(key, new Item(socket, to, data), sendClass);
+        add(key, item, sendClass);
         return loss;
     }
 
@@ -245,7 +258,11 @@ public final class SendQueue {
                 return;
             }
             Destination destination = lane.first();
-            if (tryAcquire(destination.key, lane.of(), nowNs)) {
+            if (lane.peekFirst().expiryNs < nowNs) {
+                Item item = lane.takeFirst();
+                onDequeued(destination);
+                sink.expired(item.data);
+            } else if (tryAcquire(destination.key, lane.of(), nowNs)) {
                 total.take(1, nowNs);
                 if (lane.of() == SendClass.OPENER) {
                     openers.take(1, nowNs);
