@@ -145,8 +145,12 @@ final class TurnOptions {
             return listen.ip();
         }
         CommandEnvironment worlds = command.shell().worlds();
-        List<IpAddress> outer = worlds.ownAddresses().stream()
-                .filter(ip -> ip.v4() == listen.ip().v4() && !ip.isLoopback())
+        List<IpAddress> all =
+                worlds.ownAddresses().stream().filter(ip -> !ip.isLoopback()).toList();
+        // A wildcard address serves both families, so a machine with only IPv6 uses that.
+        boolean hasFamily = all.stream().anyMatch(ip -> ip.v4() == listen.ip().v4());
+        List<IpAddress> outer = all.stream()
+                .filter(ip -> !hasFamily || ip.v4() == listen.ip().v4())
                 .toList();
         if (outer.size() != 1) {
             throw command.usage("--turn needs exactly one address, but this machine has " + outer.size()
