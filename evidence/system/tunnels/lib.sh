@@ -34,11 +34,11 @@ two_homes() {
     || abort 'the profiles cannot be created' setup
 }
 
-# start_sshd: starts OpenSSH on the desktop's loopback, for the key in the file user-key.
+# start_sshd HOST: starts OpenSSH on the host's loopback, for the key in the file user-key.
 start_sshd() {
   ssh-keygen -q -t ed25519 -N '' -f host-key && ssh-keygen -q -t ed25519 -N '' -f user-key || abort 'ssh-keygen failed'
   mkdir -p /run/sshd
-  start sshd ip netns exec desktop "$(type -P sshd)" -D -e -f /dev/null -h "$WORK/host-key" -o ListenAddress=127.0.0.1:22 \
+  start sshd ip netns exec "$1" "$(type -P sshd)" -D -e -f /dev/null -h "$WORK/host-key" -o ListenAddress=127.0.0.1:22 \
     -o "AuthorizedKeysFile=$WORK/user-key.pub" -o StrictModes=no -o PidFile=none
   await_log sshd 'Server listening'
 }
