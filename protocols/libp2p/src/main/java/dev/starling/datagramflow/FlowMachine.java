@@ -55,7 +55,6 @@ public final class FlowMachine implements Machine<FlowMachine.Input, FlowMachine
         record Frame(ByteBuffer data) implements Input {}
 
         /** Takes the next datagram. It is allowed only if {@link FlowMachine#acceptsDatagram} is true. */
-        @SuppressWarnings("ArrayRecordComponent") // Ownership of the array passes with the record.
         record Send(byte[] payload, long submittedNs) implements Input {}
 
         /** The connection can take one DATAGRAM frame. */
@@ -76,7 +75,6 @@ public final class FlowMachine implements Machine<FlowMachine.Input, FlowMachine
         record Sent() implements Output {}
 
         /** @param expiryNs the time after which the application must not receive it */
-        @SuppressWarnings("ArrayRecordComponent") // Ownership of the array passes with the record.
         record Received(byte[] payload, long expiryNs) implements Output {}
 
         record Dropped(DatagramDrop reason) implements Output {}

@@ -24,6 +24,5 @@ public sealed interface FlowRecord {
      * @param timestamp the time at which the application sent the datagram
      * @param id the datagram's number, modulo 2^16
      */
-    @SuppressWarnings("ArrayRecordComponent") // Ownership of the array passes with the record.
     record Fragment(int timestamp, int id, int index, int count, byte[] data) implements FlowRecord {}
 }

@@ -18,8 +18,8 @@ import java.util.function.Predicate;
  * Exchanges the datagrams of one protocol with any number of peers, like a UDP socket whose addresses are peer ids. A datagram is encrypted
  * and authenticated. It arrives at most once and unchanged, but it may be lost or overtaken.
  *
- * <p>The socket connects when it needs to, and uses the best path: QUIC's DATAGRAM frames, then any other direct connection, then a relay.
- * It moves to a better path when one appears. On paths other than QUIC, a lost packet delays the datagrams behind it.
+ * <p>The socket connects when it needs to, and uses the best path: QUIC or WebRTC, then any other direct connection, then a relay.
+ * It moves to a better path when one appears. On TCP and on a relay, a lost packet delays the datagrams behind it.
  *
  * <p>A datagram is dropped and counted once it has waited for the socket's <i>maximum delay</i>. That includes all queues from
  * {@link #send} to {@link #receive}, but not the path's shortest travel time.

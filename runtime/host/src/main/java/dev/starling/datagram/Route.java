@@ -6,6 +6,7 @@ import dev.starling.datagramflow.DatagramQueue;
 import dev.starling.datagramflow.FlowMachine;
 import dev.starling.datagramflow.FlowMachine.Input.Send;
 import dev.starling.datagramflow.RouteMachine;
+import dev.starling.encoding.MultiaddrProtocol;
 import dev.starling.encoding.PeerId;
 import dev.starling.peer.Connection;
 import dev.starling.peer.PeerException;
@@ -245,9 +246,11 @@ final class Route {
         return connections.stream().filter(one -> one.number() == number).findFirst();
     }
 
-    /** QUIC dials from its listening port, so the NATs take the new connection for the old one. */
+    /** QUIC dials from its listening port, so the NATs take the new connection for the old one. WebRTC would need new signalling. */
     private void duplicate(HostConnection busy) {
-        ((CarrierHost) host).redial(peer, List.of(busy.remoteAddress().withPeerId(peer)), DIAL_TIMEOUT.toNanos());
+        if (busy.remoteAddress().has(MultiaddrProtocol.QUIC_V1)) {
+            ((CarrierHost) host).redial(peer, List.of(busy.remoteAddress().withPeerId(peer)), DIAL_TIMEOUT.toNanos());
+        }
     }
 
     private void dial(boolean replacement) {

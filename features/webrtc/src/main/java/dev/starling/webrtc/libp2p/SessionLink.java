@@ -6,6 +6,7 @@ import dev.starling.dtls.Fingerprint;
 import dev.starling.encoding.Multiaddr;
 import dev.starling.identity.PublicKey;
 import dev.starling.mux.YamuxMachine;
+import dev.starling.peer.flow.DatagramFrames;
 import dev.starling.peer.link.Dialing;
 import dev.starling.peer.link.LinkAcceptor;
 import dev.starling.peer.link.LinkHandler;
@@ -23,7 +24,7 @@ import java.util.Optional;
 import org.jspecify.annotations.Nullable;
 
 /** A WebRTC session as a link of the libp2p host. No bytes pass through the link; they only signal a poll. */
-final class SessionLink implements SecuredLink, SessionRunner.Handler {
+final class SessionLink implements SecuredLink, DatagramFrames.Source, SessionRunner.Handler {
     private static final String MUXER = "/webrtc";
     private static final ByteBuffer POLL_SIGNAL = ByteBuffer.allocate(1).asReadOnlyBuffer();
 
@@ -37,6 +38,7 @@ final class SessionLink implements SecuredLink, SessionRunner.Handler {
     }
 
     private final SessionRunner runner;
+    private final ChannelDatagrams datagrams;
     private final Authentication authentication;
     private final LinkAcceptor acceptor;
     private final Dialing.Failure failure;
@@ -55,6 +57,7 @@ final class SessionLink implements SecuredLink, SessionRunner.Handler {
     /** @param failure called on the session's loop if it ends before the acceptor has been called */
     SessionLink(SessionRunner runner, Authentication authentication, LinkAcceptor acceptor, Dialing.Failure failure) {
         this.runner = runner;
+        datagrams = new ChannelDatagrams(runner);
         this.authentication = authentication;
         this.acceptor = acceptor;
         this.failure = failure;
@@ -111,7 +114,9 @@ final class SessionLink implements SecuredLink, SessionRunner.Handler {
 
     @Override
     public void opened(Channel channel) {
-        if (streams != null && !carriesOffer(channel)) {
+        if (ChannelDatagrams.owns(channel)) {
+            datagrams.opened(channel);
+        } else if (streams != null && !carriesOffer(channel)) {
             streams.accepted(channel);
         }
     }
@@ -120,6 +125,8 @@ final class SessionLink implements SecuredLink, SessionRunner.Handler {
     public void received(Channel channel, byte[] message, boolean text) {
         if (noise != null && noise.owns(channel)) {
             noise.received(message);
+        } else if (ChannelDatagrams.owns(channel)) {
+            datagrams.dispatch(ByteBuffer.wrap(message));
         } else if (forwarder != null && carriesOffer(channel)) {
             forwarder.received(channel, message);
         } else if (streams != null) {
@@ -129,6 +136,7 @@ final class SessionLink implements SecuredLink, SessionRunner.Handler {
 
     @Override
     public void dequeued(Channel channel, int bytes) {
+        datagrams.dequeued(channel, bytes);
         if (streams != null) {
             streams.dequeued(channel);
         }
@@ -136,6 +144,7 @@ final class SessionLink implements SecuredLink, SessionRunner.Handler {
 
     @Override
     public void closed(Channel channel) {
+        datagrams.closed(channel);
         if (streams != null) {
             streams.channelClosed(channel);
         }
@@ -179,6 +188,11 @@ final class SessionLink implements SecuredLink, SessionRunner.Handler {
     }
 
     // ---- Link
+
+    @Override
+    public DatagramFrames datagramFrames() {
+        return datagrams;
+    }
 
     @Override
     public LinkLoop loop() {
