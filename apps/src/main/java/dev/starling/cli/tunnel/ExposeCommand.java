@@ -45,7 +45,8 @@ public final class ExposeCommand extends CliCommand {
     @Parameters(
             arity = "0..1",
             paramLabel = "TARGET",
-            description = "The server to offer: HOST:PORT, a port on 127.0.0.1 or ::1, or unix:PATH. For UDP, add /udp to the port.")
+            description =
+                    "The server to offer: HOST:PORT, a port on 127.0.0.1 or ::1, or unix:PATH. For UDP, add /udp to the port.")
     private @Nullable String target;
 
     @Option(

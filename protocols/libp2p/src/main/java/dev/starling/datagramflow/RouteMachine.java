@@ -108,7 +108,7 @@ public final class RouteMachine implements Machine<RouteMachine.Survey, RouteMac
         detectBulk(survey.paths(), nowNs);
         Optional<Flow> ready = survey.flows().stream()
                 .filter(flow -> flow.state() == State.READY)
-                .min(Comparator.comparing(Flow::path, bestFirst).thenComparing(Flow::id));
+                .min(Comparator.comparing(Flow::path, bestFirst).thenComparingLong(Flow::id));
         // A silent flow is better than none.
         Optional<Long> next = ready.map(Flow::id)
                 .or(() -> selected.filter(id -> survey.flows().stream().anyMatch(flow -> flow.id() == id)));

@@ -26,13 +26,15 @@ class UnicastLatencyTest {
         Peer host = world.nextNat(NatKind.PRC).peer(options -> options.bootstrap(address));
         Peer guest = world.nextNat(NatKind.PRC).peer(options -> options.bootstrap(address));
         PeerGroup echo = host.joinGroup("game");
-        echo.onUnicast(message -> echo.sendUnicast(message.from(), "pong", message.payload().toArray()));
+        echo.onUnicast(message ->
+                echo.sendUnicast(message.from(), "pong", message.payload().toArray()));
         PeerGroup game = guest.joinGroup("game");
         game.onUnicast(message -> roundTripsMs.add(world.elapsed().toMillis()
                 - ByteBuffer.wrap(message.payload().toArray()).getLong()));
         world.run(ofSeconds(5));
         for (int i = 0; i < MESSAGES; i++) {
-            byte[] message = ByteBuffer.allocate(64).putLong(world.elapsed().toMillis()).array();
+            byte[] message =
+                    ByteBuffer.allocate(64).putLong(world.elapsed().toMillis()).array();
             results.add(game.sendUnicast(host.srpId(), "ping", message));
             world.run(ofSeconds(1).dividedBy(60));
         }
@@ -51,8 +53,12 @@ class UnicastLatencyTest {
             play(world);
         }
         assertThat(roundTripsMs).hasSize(MESSAGES);
-        assertThat(roundTripsMs.get(MESSAGES / 2)).as("the path's own median is 160 ms").isLessThan(170);
-        assertThat(roundTripsMs.get(MESSAGES * 99 / 100)).as("the path's own maximum is 260 ms").isLessThan(300);
+        assertThat(roundTripsMs.get(MESSAGES / 2))
+                .as("the path's own median is 160 ms")
+                .isLessThan(170);
+        assertThat(roundTripsMs.get(MESSAGES * 99 / 100))
+                .as("the path's own maximum is 260 ms")
+                .isLessThan(300);
     }
 
     @Test
@@ -65,7 +71,9 @@ class UnicastLatencyTest {
             assertThat(failed).isGreaterThan(MESSAGES / 4);
             assertThat(guest.status().counters()).containsEntry("srp.rejected.stale", failed);
             assertThat(roundTripsMs).hasSizeGreaterThan(MESSAGES / 5);
-            assertThat(roundTripsMs.getLast()).as("two send queues and two link queues").isLessThan(1750);
+            assertThat(roundTripsMs.getLast())
+                    .as("two send queues and two link queues")
+                    .isLessThan(1750);
         }
     }
 }

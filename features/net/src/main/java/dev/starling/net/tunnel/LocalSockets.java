@@ -134,12 +134,12 @@ final class LocalSockets {
 
     private static PeerException cannotBind(TunnelAddress local, IOException e) {
         return new PeerException(
-                    PeerException.Code.CANNOT_BIND,
-                    "cannot listen on " + local + ": " + BindErrors.reason(e)
-                            + (local.path().isEmpty()
-                                    ? "; choose another address, or port 0 for any free port"
-                                    : "; choose another path"),
-                    e);
+                PeerException.Code.CANNOT_BIND,
+                "cannot listen on " + local + ": " + BindErrors.reason(e)
+                        + (local.path().isEmpty()
+                                ? "; choose another address, or port 0 for any free port"
+                                : "; choose another path"),
+                e);
     }
 
     /**

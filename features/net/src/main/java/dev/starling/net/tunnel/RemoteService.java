@@ -142,7 +142,8 @@ public final class RemoteService {
         if (udpGrant == null) {
             throw new PeerException(
                     PeerException.Code.PROTOCOL,
-                    "the service " + name + " is not a UDP port; remove /udp from the local address, or add it to the target");
+                    "the service " + name
+                            + " is not a UDP port; remove /udp from the local address, or add it to the target");
         }
     }
 
@@ -294,7 +295,8 @@ public final class RemoteService {
             if (udpGrant != null) {
                 throw new PeerException(
                         PeerException.Code.PROTOCOL,
-                        "the service " + name + " is a UDP port; forward it to a local address such as 127.0.0.1:5300/udp");
+                        "the service " + name
+                                + " is a UDP port; forward it to a local address such as 127.0.0.1:5300/udp");
             }
             try {
                 Stream stream = ResumableStreams.on(dialer)

@@ -53,7 +53,8 @@ final class UdpConnection implements StreamUsage.Source {
     void close(String failure) {
         if (ended.compareAndSet(false, true)) {
             TunnelEvent.Kind kind = failure.isEmpty() ? TunnelEvent.Kind.CLOSED : TunnelEvent.Kind.FAILED;
-            context.events().accept(new TunnelEvent(kind, key.name(), peer, failure, sentBytes.get(), receivedBytes.get()));
+            context.events()
+                    .accept(new TunnelEvent(kind, key.name(), peer, failure, sentBytes.get(), receivedBytes.get()));
         }
     }
 

@@ -176,7 +176,8 @@ final class UdpForwarder implements Forwarder {
             }
             case REFUSED ->
                 current.report("the peer has withdrawn the service, or no longer allows access to it", usedNs);
-            case UNREACHABLE -> current.report("the peer cannot reach its target; check that the server runs there", usedNs);
+            case UNREACHABLE ->
+                current.report("the peer cannot reach its target; check that the server runs there", usedNs);
         }
         return true;
     }

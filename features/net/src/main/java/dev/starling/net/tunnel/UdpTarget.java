@@ -154,7 +154,7 @@ final class UdpTarget implements Subscription {
             evictFrom(caller);
         } else if (sessionCount >= SESSIONS_MAX) {
             callers.values().stream()
-                    .max(Comparator.comparing(one -> one.sessions().size()))
+                    .max(Comparator.comparingInt(one -> one.sessions().size()))
                     .ifPresent(this::evictFrom);
         }
         SocketAddress target = addresses.current();
@@ -189,10 +189,13 @@ final class UdpTarget implements Subscription {
             addresses.failed(session.target);
         }
         tunnels.countDrop("unreachable");
-        tunnels.send(caller.remote(), UdpPacket.error(UdpPacket.Type.UNREACHABLE, id).encode());
+        tunnels.send(
+                caller.remote(), UdpPacket.error(UdpPacket.Type.UNREACHABLE, id).encode());
         String reason = cause instanceof PortUnreachableException ? "its port is closed" : cause.getMessage();
         reports.add(() -> caller.connection()
-                .report("cannot reach the target " + addresses + ": " + reason + "; check that its server runs", tunnels.nowNs()));
+                .report(
+                        "cannot reach the target " + addresses + ": " + reason + "; check that its server runs",
+                        tunnels.nowNs()));
     }
 
     private void remove(Session session) {
@@ -283,7 +286,8 @@ final class UdpTarget implements Subscription {
         try {
             return callers.values().stream()
                     .filter(caller -> caller.sessions().values().stream()
-                            .anyMatch(session -> client.equals(session.channel.socket().getLocalSocketAddress())))
+                            .anyMatch(session ->
+                                    client.equals(session.channel.socket().getLocalSocketAddress())))
                     .map(caller -> caller.connection().peer)
                     .findFirst();
         } finally {

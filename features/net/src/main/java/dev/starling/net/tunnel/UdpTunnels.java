@@ -65,7 +65,8 @@ final class UdpTunnels {
 
     private synchronized void bind() {
         if (socket == null) {
-            PeerDatagramSocket bound = PeerDatagramSocket.bind(peer, PROTOCOL, MAX_DELAY).allow(this::isKnown);
+            PeerDatagramSocket bound =
+                    PeerDatagramSocket.bind(peer, PROTOCOL, MAX_DELAY).allow(this::isKnown);
             // A caller that restarts under the same identity must not receive the responses for its earlier sessions.
             sessionIds.set((int) host.eventLoop().epochMs() << 10);
             socket = bound;
@@ -121,7 +122,10 @@ final class UdpTunnels {
             UdpTarget target = targets.get(packet.service());
             if (target == null || !target.onRequest(sender, access.principalOf(sender), packet)) {
                 countDrop("refused");
-                send(sender, UdpPacket.error(UdpPacket.Type.REFUSED, packet.session()).encode());
+                send(
+                        sender,
+                        UdpPacket.error(UdpPacket.Type.REFUSED, packet.session())
+                                .encode());
             }
             return;
         }

@@ -101,7 +101,8 @@ class UdpTunnelsTest {
     }
 
     private static void awaitEvent(List<TunnelEvent> events, String reason) {
-        Eventually.holds(SOON, () -> events.stream().anyMatch(event -> event.reason().contains(reason)));
+        Eventually.holds(
+                SOON, () -> events.stream().anyMatch(event -> event.reason().contains(reason)));
     }
 
     @Test
@@ -143,7 +144,8 @@ class UdpTunnelsTest {
         assertThat(exposure.connections()).isZero();
 
         Identity principal = client.identity();
-        awaitOpen(tunnels.forward(tunnels.service(Ticket.of(server), "dns").onBehalfOf(principal, () -> client), ANY_PORT));
+        awaitOpen(tunnels.forward(
+                tunnels.service(Ticket.of(server), "dns").onBehalfOf(principal, () -> client), ANY_PORT));
         assertThat(exposure.connections()).isEqualTo(1);
     }
 
@@ -192,6 +194,7 @@ class UdpTunnelsTest {
         assertThat(client.drain(SOON).cutOff()).isEmpty();
         assertThat(server.drain(SOON).cutOff()).isEmpty();
         Eventually.holds(SOON, () -> forwarding.connections() + exposure.connections() == 0);
-        sockets.add(new DatagramSocket(new InetSocketAddress("127.0.0.1", forwarding.localAddress().port())));
+        sockets.add(new DatagramSocket(
+                new InetSocketAddress("127.0.0.1", forwarding.localAddress().port())));
     }
 }

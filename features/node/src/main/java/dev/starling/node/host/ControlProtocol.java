@@ -99,7 +99,8 @@ final class ControlProtocol {
     static String text(TunnelAddress address) {
         return address.path()
                 .map(path -> "unix:" + path.toAbsolutePath())
-                .orElseGet(() -> address.isPortOnly() ? address.port() + (address.isUdp() ? "/udp" : "") : address.toString());
+                .orElseGet(() ->
+                        address.isPortOnly() ? address.port() + (address.isUdp() ? "/udp" : "") : address.toString());
     }
 
     private static String text(Optional<Duration> duration) {

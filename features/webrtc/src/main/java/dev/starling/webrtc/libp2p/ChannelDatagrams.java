@@ -43,7 +43,12 @@ final class ChannelDatagrams extends DatagramFrames {
         byte[] message = new byte[frame.remaining()];
         frame.get(message);
         if (outbound != null
-                && runner.session().send(outbound, message, /* text= */ false, runner.loop().nowNs())) {
+                && runner.session()
+                        .send(
+                                outbound,
+                                message,
+                                /* text= */ false,
+                                runner.loop().nowNs())) {
             queuedBytes += message.length;
         }
         runner.wake();

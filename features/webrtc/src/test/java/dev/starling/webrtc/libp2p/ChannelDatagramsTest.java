@@ -17,7 +17,8 @@ import org.junit.jupiter.api.Test;
 class ChannelDatagramsTest {
     @Test
     void over_webrtc_a_lost_datagram_is_not_retransmitted_and_delays_no_other() {
-        try (SimulatedWorld world = SimulatedWorld.seeded(3).latency(ofMillis(20), ofMillis(20)).loss(0.05)) {
+        try (SimulatedWorld world =
+                SimulatedWorld.seeded(3).latency(ofMillis(20), ofMillis(20)).loss(0.05)) {
             Peer server = world.peer(options -> options.srp(false)
                     .protocol(WebRtc.transports(defaults -> {}))
                     .listen("/ip4/0.0.0.0/udp/4001/webrtc-direct"));
@@ -30,7 +31,8 @@ class ChannelDatagramsTest {
             int inTime = 0;
             int delayed = 0;
             for (int number = 0; number < 500; number++) {
-                sender.send(server.peerId(), ByteBuffer.allocate(64).putInt(number).array());
+                sender.send(
+                        server.peerId(), ByteBuffer.allocate(64).putInt(number).array());
                 world.run(ofMillis(25));
                 for (Optional<Datagram> next = receiver.receive(Duration.ZERO);
                         next.isPresent();
