@@ -48,7 +48,7 @@ public final class TorrentDownload implements AutoCloseable {
             return totalBytes == 0 ? 0 : Math.min(1, (double) verifiedBytes / totalBytes);
         }
 
-        /** Returns a line for humans, such as {@code 42 % of 1.2 GB, 7 peers}. */
+        /** Returns a line for humans, such as {@code 42 % of 1.24 GiB, 7 peers}. */
         @Override
         public String toString() {
             String done = totalBytes == 0
