@@ -397,9 +397,9 @@ class TunnelsTest {
     @Test
     void a_connection_above_the_limit_is_reset_with_the_reason() throws IOException {
         RemoteService service = Tunnels.on(client).service(Ticket.of(server), "app");
-        try (Forwarding limited =
-                new Forwarding(client, service, ANY_PORT, new ConnectionSlots(1), clientEvents::add)) {
-            limited.start();
+        Forwarder forwarder = new TcpForwarder(client, service, ANY_PORT, new ConnectionSlots(1), clientEvents::add);
+        try (Forwarding limited = new Forwarding(forwarder)) {
+            forwarder.start();
             Socket near = dial(limited);
             Socket far = accept();
 
