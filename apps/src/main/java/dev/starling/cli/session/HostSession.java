@@ -67,7 +67,8 @@ public final class HostSession implements AutoCloseable {
         world = openWorld(shell, console, files, serves, stop, closing);
         try {
             peer = world.peer(
-                    identity(shell, settings, state, share, world), configure(console, settings, state, share, more));
+                    identity(shell, settings, state, share, world),
+                    configure(shell, console, settings, state, share, more));
             if (share != null) {
                 share.start(peer);
             }
@@ -103,6 +104,7 @@ public final class HostSession implements AutoCloseable {
     }
 
     private static Consumer<PeerOptions> configure(
+            Shell shell,
             Console console,
             HostSettings settings,
             CommandEnvironment.@Nullable State state,
@@ -120,7 +122,7 @@ public final class HostSession implements AutoCloseable {
                 share.configure(options);
             }
             more.accept(options);
-            WebRtcSupport.enableIfAddressed(options, settings.dialed());
+            WebRtcSupport.enableIfAddressed(shell.worlds(), options, settings.dialed());
         };
     }
 
@@ -159,7 +161,7 @@ public final class HostSession implements AutoCloseable {
 
     /** Opens a further peer in this session's world, without the state folder. */
     public Peer addPeer(Identity identity, Consumer<PeerOptions> more) {
-        return world.peer(identity, configure(console, settings, null, null, more));
+        return world.peer(identity, configure(shell, console, settings, null, null, more));
     }
 
     /** Returns this process's share in the profile's identity, if its peer has that identity. */

@@ -7,7 +7,6 @@ import dev.starling.cli.frame.CommandEnvironment;
 import dev.starling.core.Endpoint;
 import dev.starling.encoding.Multiaddr;
 import dev.starling.encoding.MultiaddrProtocol;
-import dev.starling.net.HostAddresses;
 import dev.starling.peer.Peer;
 import dev.starling.peer.PeerOptions;
 import dev.starling.peer.listen.DualStack;
@@ -43,7 +42,7 @@ public final class WebRtcSupport {
     /** Resolves the URLs of STUN and TURN servers, and returns what adds them to the options. */
     private static Consumer<WebRtcOptions> servers(CliCommand command, String option, List<String> urls) {
         CommandEnvironment worlds = command.shell().worlds();
-        Consumer<WebRtcOptions> all = WebRtcSupport::bindBothFamilies;
+        Consumer<WebRtcOptions> all = options -> bindBothFamilies(worlds, options);
         for (String url : urls) {
             try {
                 if (url.startsWith(STUN)) {
@@ -65,8 +64,8 @@ public final class WebRtcSupport {
         return all;
     }
 
-    private static void bindBothFamilies(WebRtcOptions options) {
-        if (DualStack.hasIpv6Network(HostAddresses.localAddresses())) {
+    private static void bindBothFamilies(CommandEnvironment worlds, WebRtcOptions options) {
+        if (DualStack.hasIpv6Network(worlds.ownAddresses())) {
             options.bind(DualStack.ANY_IPV6.toString());
         }
     }
@@ -77,12 +76,12 @@ public final class WebRtcSupport {
     }
 
     /** Adds the transports if the peer listens on, or is about to dial, a WebRTC address and does not have them yet. */
-    static void enableIfAddressed(PeerOptions options, List<Multiaddr> dialed) {
+    static void enableIfAddressed(CommandEnvironment worlds, PeerOptions options, List<Multiaddr> dialed) {
         for (List<Multiaddr> addresses : List.of(options.libp2pListenAddresses(), options.libp2pBootstrap(), dialed)) {
             for (Multiaddr address : addresses) {
                 if ((address.has(MultiaddrProtocol.WEBRTC_DIRECT) || address.has(MultiaddrProtocol.WEBRTC))
                         && !isEnabled(options)) {
-                    enable(options, WebRtcSupport::bindBothFamilies);
+                    enable(options, settings -> bindBothFamilies(worlds, settings));
                 }
             }
         }

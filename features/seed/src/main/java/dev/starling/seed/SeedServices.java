@@ -199,7 +199,6 @@ final class SeedServices {
                 password.orElse(""));
     }
 
-    /** Stops the servers whose clients the peer does not know. */
     /** Stops the services. During a drain, the result completes when the lost TURN allocations have been reported. */
     Optional<Pending<Boolean>> stop() {
         webServer.ifPresent(MailboxWebServer::close);
