@@ -168,6 +168,12 @@ class InboxTest {
     }
 
     @Test
+    void unicode_spaces_cannot_preserve_a_leading_dot() throws IOException {
+        send(1, file(".\u2003.zshenv" + "\u2003".repeat(100) + "x", 1));
+        assertThat(namesIn(folder)).containsExactly("zshenv");
+    }
+
+    @Test
     void empty_files_and_folders_count_towards_the_limit() {
         assertThatThrownBy(() -> send(1, folderOf(IntStream.range(0, 3000).mapToObj(n -> n + (n % 2 == 0 ? "/" : "")))))
                 .hasMessageContaining("limit of 10.00 MiB");

@@ -19,7 +19,8 @@ final class SafeNames {
     /** A drive, a server or a parent folder. Any other backslash is an ordinary character, as in {@code AC\DC.mp3}. */
     private static final Pattern WINDOWS_PATH = Pattern.compile("(?:[A-Za-z]:|\\\\|\\.\\.?)\\\\");
 
-    private static final Pattern HIDING = Pattern.compile("^[.\\s]+");
+    /** It covers all that {@link String#strip} removes, because shortening a name strips it again. */
+    private static final Pattern HIDING = Pattern.compile("^[.\\p{javaWhitespace}]+");
 
     private SafeNames() {}
 
