@@ -92,6 +92,16 @@ class OrderAndRotationTest {
     }
 
     @Test
+    void a_drain_reports_the_messages_that_wait_for_a_predecessor() {
+        Subscription subscription =
+                bob.cluster(KEYS).subscribeInOrder(Duration.ofHours(1), message -> read.add(message.text()));
+        say(ann, "orphan", PublishOptions.DEFAULT.after(Bytes.fromHex("ab".repeat(32))));
+        world.run(MOMENT);
+        assertThat(subscription.drain(MOMENT).cutOff()).hasSize(1);
+        assertThat(read).isEmpty();
+    }
+
+    @Test
     void a_message_is_fetched_by_its_id_from_the_own_cache_or_from_neighbours() {
         Bytes small = say(ann, "small", PublishOptions.DEFAULT);
         Bytes large = say(ann, "large ".repeat(600), PublishOptions.DEFAULT);

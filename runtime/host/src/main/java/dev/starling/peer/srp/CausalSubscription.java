@@ -10,11 +10,13 @@ import dev.starling.peer.host.WaitPoint;
 import dev.starling.peer.host.WorldDriver;
 import java.time.Duration;
 import java.util.ArrayDeque;
+import java.util.Collections;
 import java.util.Deque;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
+import java.util.Optional;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.Consumer;
 
@@ -36,6 +38,7 @@ final class CausalSubscription implements Subscription {
 
     private record Waiting(Bytes packetId, long untilTick) {}
 
+    private final String name;
     private final CausalOrder order;
     private final Mailbox<Task> tasks;
     private final WaitPoint changed;
@@ -47,6 +50,7 @@ final class CausalSubscription implements Subscription {
 
     private final AtomicLong droppedAtTick = new AtomicLong(-1);
     private long waitingBytes;
+    private volatile int bufferedCount;
     private volatile boolean hasWaiting;
     private volatile boolean closed;
 
@@ -56,6 +60,7 @@ final class CausalSubscription implements Subscription {
             Duration timeout,
             Consumer<Message> handler,
             Consumer<CausalSubscription> onClose) {
+        this.name = name;
         order = CausalOrder.of(
                 message -> {
                     waitingBytes -= Objects.requireNonNullElse(sizes.remove(message.packetId()), 0);
@@ -64,12 +69,20 @@ final class CausalSubscription implements Subscription {
                 WAITING_MAX,
                 REMEMBERED_MAX);
         changed = driver.waitPoint();
-        tasks = new Mailbox<>(driver, name, task -> task.body().run(), Task::bytes, ended -> {
+        tasks = new Mailbox<>(driver, name, this::run, Task::bytes, ended -> {
             closed = true;
             changed.signal();
             onClose.accept(this);
         });
         driver.spawn(name + " clock", () -> runClock(timeout.dividedBy(TICKS_PER_TIMEOUT)));
+    }
+
+    private void run(Task task) {
+        try {
+            task.body().run();
+        } finally {
+            bufferedCount = order.bufferedCount();
+        }
     }
 
     private void runClock(Duration tickInterval) {
@@ -134,9 +147,12 @@ final class CausalSubscription implements Subscription {
         return tasks.dropped();
     }
 
+    /** A predecessor can no longer arrive, so the messages that wait for one are cut off. */
     @Override
     public DrainReport drain(Duration timeout) {
-        return tasks.drain(timeout);
+        DrainReport queued = tasks.drain(timeout);
+        DrainReport.CutOff message = new DrainReport.CutOff(name, Optional.empty(), false);
+        return queued.plus(new DrainReport(Collections.nCopies(bufferedCount, message), 0));
     }
 
     @Override
