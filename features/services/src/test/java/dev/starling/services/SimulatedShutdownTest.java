@@ -195,6 +195,21 @@ class SimulatedShutdownTest {
         assertThat(run()).isEqualTo(run());
     }
 
+    @Test
+    void a_drain_reports_the_data_of_a_connection_that_ends_while_it_waits() {
+        try (SimulatedWorld world = SimulatedWorld.seeded(8)) {
+            Peer server = world.peer(options -> options.srp(false).listen(TCP));
+            Peer client = world.peer(options -> options.srp(false));
+            server.handle("/large/1", stream -> stream.write(new byte[8 << 20]));
+            client.open(server.addresses().getFirst(), "/large/1").read();
+            world.spawn("disconnect", () -> {
+                world.sleep(ofSeconds(2));
+                server.ban(client.peerId(), ofSeconds(60));
+            });
+            assertThat(server.drain(ofSeconds(60)).undeliveredBytes()).isPositive();
+        }
+    }
+
     private static String run() {
         try (SimulatedWorld world = SimulatedWorld.seeded(7)) {
             Peer server = world.peer(options -> options.srp(false).listen(TCP));

@@ -363,7 +363,7 @@ final class DefaultPeer implements Peer, ProtocolHost.Composable, PeerObservers.
             problems.close();
             observers().closed(reason);
             operations.closed(reason);
-            inFlight().ifPresent(work -> work.closed(0));
+            inFlight().ifPresent(InFlight::closed);
             withSrp().ifPresent(present -> present.closed(reason));
         }
     }

@@ -430,7 +430,7 @@ public final class Libp2pHost implements AutoCloseable {
                         && equals(stream.connection().host()));
         swarm.closed();
         long lost = undelivered.get() - before;
-        inFlight.closed(lost);
+        inFlight.closed();
         if (lost > 0) {
             driver.warn(
                     lost + " bytes were not delivered before this peer closed",
@@ -545,6 +545,7 @@ public final class Libp2pHost implements AutoCloseable {
     /** Counts bytes that were written to a connection but not delivered before it ended. */
     void undelivered(long bytes) {
         undelivered.addAndGet(bytes);
+        inFlight.undelivered(bytes);
     }
 
     void identified(HostedConnection connection, Connection.Identified identified, boolean pushed) {

@@ -41,7 +41,7 @@ public final class Drain {
     public static DrainReport part(InFlight work, Duration timeout, Runnable close) {
         return run(List.of(work), timeout, () -> {
             close.run();
-            work.closed(0);
+            work.closed();
         });
     }
 

@@ -176,12 +176,16 @@ public final class InFlight {
         report = report.plus(new DrainReport(List.of(loss), 0));
     }
 
-    /** Records that the owner has closed, which ends all waits. */
-    public void closed(long undeliveredBytes) {
-        synchronized (this) {
-            report = new DrainReport(report.cutOff(), report.undeliveredBytes() + undeliveredBytes);
-            closed = true;
+    /** Records written data that has been lost. It belongs to the report only if a drain has begun. */
+    public synchronized void undelivered(long bytes) {
+        if (draining) {
+            report = new DrainReport(report.cutOff(), report.undeliveredBytes() + bytes);
         }
+    }
+
+    /** Records that the owner has closed, which ends all waits. */
+    public void closed() {
+        closed = true;
         signal();
     }
 
