@@ -6,8 +6,11 @@ import dev.starling.peer.Connection;
 import dev.starling.peer.Peer;
 import dev.starling.peer.PeerException;
 import dev.starling.peer.flow.TcpAlternative;
+import dev.starling.peer.link.LinkLoop;
+import dev.starling.peer.protocol.ProtocolHost;
 import java.time.Duration;
 import java.util.List;
+import java.util.Optional;
 
 /**
  * Moves a tunnel to Kubo from QUIC to TCP. Kubo resets a stream right after it has closed it. Over QUIC, that cancels
@@ -16,13 +19,42 @@ import java.util.List;
 final class TcpPreference {
     private static final Duration TIMEOUT = Duration.ofSeconds(3);
 
+    /** Other tunnels to the same peer may still be checking their access on the QUIC connection. */
+    private static final Duration CLOSE_DELAY = Duration.ofSeconds(2);
+
     private TcpPreference() {}
 
-    /** Returns a TCP connection to the same peer and IP address, or else the given connection. */
+    /** Returns a TCP connection to the same peer, or else the given connection. */
     static Connection apply(Peer peer, Connection connection) {
         if (connection.relayed() || !connection.remoteAddress().has(MultiaddrProtocol.QUIC_V1)) {
             return connection;
         }
+        Connection tcp = existingTcp(peer, connection).orElseGet(() -> dialTcp(peer, connection));
+        if (tcp.number() != connection.number()) {
+            closeLater(peer, connection, tcp);
+        }
+        return tcp;
+    }
+
+    private static Optional<Connection> existingTcp(Peer peer, Connection quic) {
+        return peer.connections().reversed().stream()
+                .filter(one -> one.remote().equals(quic.remote()) && one.isOpen() && !one.relayed())
+                .filter(one -> one.remoteAddress().has(MultiaddrProtocol.TCP))
+                .findFirst();
+    }
+
+    /** Kubo admits only eight connections from one IPv4 address, which all processes of a home share. */
+    private static void closeLater(Peer peer, Connection quic, Connection tcp) {
+        LinkLoop loop = ProtocolHost.of(peer).eventLoop();
+        loop.execute(() -> loop.timer(() -> {
+                    if (tcp.isOpen()) {
+                        quic.close();
+                    }
+                })
+                .at(loop.nowNs() + CLOSE_DELAY.toNanos()));
+    }
+
+    private static Connection dialTcp(Peer peer, Connection connection) {
         try {
             List<Multiaddr> tcp = connection.identified().await(TIMEOUT).stream()
                     .flatMap(identified ->
