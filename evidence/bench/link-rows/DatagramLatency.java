@@ -33,7 +33,9 @@ final class DatagramLatency {
     private static final int UDP_PORT = 4002;
     private static final int MESSAGE_BYTES = 64;
     private static final int PER_SECOND = 60;
-    private static final int WARM_UP_SECONDS = 5;
+    /** It covers slow start, and the move of the datagrams to a second connection. */
+    private static final int WARM_UP_SECONDS = 10;
+
     private static final Duration TIMEOUT = Duration.ofSeconds(30);
 
     public static void main(String[] arguments) throws IOException, InterruptedException {
