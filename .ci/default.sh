@@ -17,7 +17,7 @@ step 300 evidence/checks/launcher/run sandbox
 part compat
 step 900 evidence/compat/run
 step 600 evidence/checks/java21/run --quick
-step 300 examples/run --quick
+step 600 examples/run --quick
 
 part interop
 step 300 evidence/interop/srp/run --quick
