@@ -294,6 +294,8 @@ public final class FlowMachine implements Machine<FlowMachine.Input, FlowMachine
         if (payload != null) {
             env.out(new Output.Received(payload, expiryNs));
         }
+        // One input can have thousands of fragments.
+        dropIncomplete(nowNs, env);
     }
 
     private void dropIncomplete(long nowNs, Env<? super Output> env) {

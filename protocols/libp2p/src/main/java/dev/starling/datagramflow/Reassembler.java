@@ -4,30 +4,42 @@ import static dev.starling.datagramflow.FlowCodec.FRAGMENT_BYTES;
 
 import dev.starling.core.Env;
 import dev.starling.datagramflow.FlowRecord.Fragment;
-import java.util.Arrays;
+import java.nio.ByteBuffer;
 import java.util.LinkedHashMap;
 import java.util.SequencedMap;
 import org.jspecify.annotations.Nullable;
 
 /** Joins the fragments of one flow's datagrams, which may arrive in any order. */
 final class Reassembler {
-    /** The limit on the buffers of incomplete datagrams. It holds four of the largest size. */
+    /** The limit on the sizes of incomplete datagrams. It holds four of the largest size. */
     private static final int BYTES_MAX = 4 * (FlowCodec.PAYLOAD_BYTES_MAX + FRAGMENT_BYTES);
 
     private record Key(int timestamp, int id, int count) {}
 
+    /** It holds only the fragments that have arrived, so that a short record cannot cause a large allocation. */
     private static final class Partial {
-        final byte[] buffer;
+        final byte[][] fragments;
         final long expiryNs;
         /** One bit for each fragment that has not arrived. A datagram has at most 58. */
         long missing;
 
-        int length;
-
         Partial(int count, long expiryNs) {
-            buffer = new byte[count * FRAGMENT_BYTES];
+            fragments = new byte[count][];
             missing = (1L << count) - 1;
             this.expiryNs = expiryNs;
+        }
+
+        int reservedBytes() {
+            return fragments.length * FRAGMENT_BYTES;
+        }
+
+        byte[] join() {
+            int last = fragments.length - 1;
+            ByteBuffer whole = ByteBuffer.allocate(last * FRAGMENT_BYTES + fragments[last].length);
+            for (byte[] fragment : fragments) {
+                whole.put(fragment);
+            }
+            return whole.array();
         }
     }
 
@@ -44,25 +56,23 @@ final class Reassembler {
         if (partial == null) {
             partial = new Partial(fragment.count(), expiryNs);
             partials.put(key, partial);
-            bytes += partial.buffer.length;
+            bytes += partial.reservedBytes();
         }
-        int offset = fragment.index() * FRAGMENT_BYTES;
-        System.arraycopy(fragment.data(), 0, partial.buffer, offset, fragment.data().length);
-        partial.length = Math.max(partial.length, offset + fragment.data().length);
+        partial.fragments[fragment.index()] = fragment.data();
         partial.missing &= ~(1L << fragment.index());
         if (partial.missing != 0) {
             return null;
         }
         partials.remove(key);
-        bytes -= partial.buffer.length;
-        return Arrays.copyOf(partial.buffer, partial.length);
+        bytes -= partial.reservedBytes();
+        return partial.join();
     }
 
     /** Discards the oldest incomplete datagrams while they have expired or exceed the limit, and returns their number. */
     int evict(long nowNs) {
         int evicted = 0;
         while (!partials.isEmpty() && (bytes > BYTES_MAX || deadlineNs() <= nowNs)) {
-            bytes -= partials.pollFirstEntry().getValue().buffer.length;
+            bytes -= partials.pollFirstEntry().getValue().reservedBytes();
             evicted++;
         }
         return evicted;

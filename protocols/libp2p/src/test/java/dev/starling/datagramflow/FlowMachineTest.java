@@ -8,6 +8,7 @@ import dev.starling.datagramflow.FlowMachine.Input;
 import dev.starling.datagramflow.FlowMachine.Output;
 import dev.starling.datagramflow.FlowMachine.State;
 import dev.starling.datagramflow.FlowRecord.Fragment;
+import dev.starling.testing.Allocated;
 import dev.starling.testing.TestEnv;
 import java.nio.ByteBuffer;
 import java.util.ArrayList;
@@ -96,6 +97,18 @@ class FlowMachineTest {
         outputs.addAll(feed(new Input.Tick()));
         assertThat(nowNs).isEqualTo(500 * MS);
         assertThat(outputs).hasSize(10).containsOnly(new Output.Dropped(DatagramDrop.INCOMPLETE));
+    }
+
+    @Test
+    void many_fragments_in_one_input_do_not_exceed_the_limit() {
+        establish();
+        ByteBuffer records = ByteBuffer.allocate(64 << 10);
+        for (int id = 0; id < 5000; id++) {
+            records.put(FlowCodec.encode(new Fragment(0, id, 57, 58, new byte[0])));
+        }
+        long before = Allocated.bytes();
+        feed(new Input.StreamData(records.flip()));
+        assertThat(Allocated.bytes() - before).isLessThan(16 << 20);
     }
 
     @Test
