@@ -126,19 +126,12 @@ final class DatagramService implements HostProtocol {
         }
     }
 
-    private List<Route> allRoutes() {
-        synchronized (routes) {
-            return List.copyOf(routes.values());
-        }
-    }
-
     boolean allows(PeerId peer) {
         return allowed.test(peer);
     }
 
     void allow(Predicate<? super PeerId> rule) {
         allowed = rule;
-        allRoutes().forEach(Route::checkPermission);
     }
 
     long nextFlowId() {

@@ -50,7 +50,6 @@ final class Flow implements StreamUse.Result<Boolean>, DatagramFrames.Receiver {
     private long timerNs = Env.NEVER;
     private @Nullable OpenedStream stream;
     private int frameId = FlowCodec.NO_FRAMES;
-    private boolean admitted;
     private boolean everReady;
 
     Flow(DatagramService service, Route route, HostConnection connection) {
@@ -101,10 +100,6 @@ final class Flow implements StreamUse.Result<Boolean>, DatagramFrames.Receiver {
                 pump();
             });
         }
-    }
-
-    void checkPermission() {
-        loop.execute(() -> admitted = service.allows(route.peer));
     }
 
     /** Sends what can be sent at once, and finishes the stream. */
@@ -183,7 +178,7 @@ final class Flow implements StreamUse.Result<Boolean>, DatagramFrames.Receiver {
             case Output.Frame(ByteBuffer data) -> Objects.requireNonNull(frames).send(data);
             case Output.Sent() -> service.host.incrementCounter("datagram-sent");
             case Output.Received(byte[] payload, long expiryNs) -> {
-                if (admitted) {
+                if (service.allows(route.peer)) {
                     service.received.add(new Datagram(route.peer, payload), expiryNs);
                 } else {
                     service.countDrop(DatagramDrop.REFUSED);
@@ -217,7 +212,6 @@ final class Flow implements StreamUse.Result<Boolean>, DatagramFrames.Receiver {
     @Override
     public void opened(OpenedStream open) {
         stream = open;
-        admitted = service.allows(route.peer);
         feed(new Input.Begin());
     }
 

@@ -165,7 +165,7 @@ public final class PeerDatagramSocket implements AutoCloseable {
     /**
      * Receives only from the peers that a rule accepts. By default, every peer may send.
      *
-     * @param rule called on an event loop, for each current peer and whenever a peer uses another connection. It must not block
+     * @param rule called on an event loop, for each datagram and whenever a peer uses another connection. It must not block
      */
     public PeerDatagramSocket allow(Predicate<? super PeerId> rule) {
         service.allow(Objects.requireNonNull(rule, "rule"));

@@ -123,10 +123,6 @@ final class Route {
         surveySoon();
     }
 
-    void checkPermission() {
-        flows.forEach(Flow::checkPermission);
-    }
-
     boolean isUnused() {
         return flows.isEmpty() && waiters.isEmpty() && !demand.get();
     }

@@ -75,12 +75,18 @@ class UdpTunnelsTest {
 
     /** Sends until a datagram arrives, because on a busy machine the first ones can expire while the tunnel connects. */
     private void awaitOpen(Forwarding through) throws IOException {
-        DatagramSocket from = socket();
-        target.setSoTimeout(5000);
+        sendUntilReceived(
+                socket(),
+                new InetSocketAddress("127.0.0.1", through.localAddress().port()),
+                target);
+    }
+
+    private static void sendUntilReceived(DatagramSocket from, SocketAddress to, DatagramSocket at) throws IOException {
+        at.setSoTimeout(5000);
         for (int attempt = 1; ; attempt++) {
-            send(from, through, new byte[1]);
+            from.send(new DatagramPacket(new byte[1], 1, to));
             try {
-                receive(target);
+                receive(at);
                 return;
             } catch (SocketTimeoutException e) {
                 assertThat(attempt).as("the attempts").isLessThan(10);
@@ -176,6 +182,20 @@ class UdpTunnelsTest {
         server.ban(client.peerId(), Duration.ZERO);
         awaitOpen(forwarding);
         echo(socket(), 100);
+    }
+
+    @Test
+    void the_tunnel_recovers_if_the_exposing_side_opens_the_next_flow() throws IOException {
+        awaitOpen(forwarding);
+        DatagramSocket player = socket();
+        SocketAddress session = echo(player, 1);
+        server.ban(client.peerId(), SOON);
+        Eventually.holds(SOON, () -> client.connections().isEmpty());
+        server.ban(client.peerId(), Duration.ZERO);
+        // The target's datagrams make its peer open a flow before the caller has requested access again.
+        Ticket.of(server).connect(client, SOON);
+        sendUntilReceived(target, session, player);
+        awaitOpen(forwarding);
     }
 
     @Test
