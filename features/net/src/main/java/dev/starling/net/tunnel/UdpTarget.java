@@ -27,6 +27,7 @@ import org.jspecify.annotations.Nullable;
  * responses of all of them. This class is thread-safe.
  */
 final class UdpTarget implements Subscription {
+    private static final String NO_LONGER_ALLOWED = "the peer is no longer allowed";
     private static final int SESSIONS_MAX = 2048;
     private static final long SWEEP_INTERVAL_NS = 10_000_000_000L;
 
@@ -241,6 +242,11 @@ final class UdpTarget implements Subscription {
                 if (!session.target.equals(session.channel.receive(buffer.clear()))) {
                     return;
                 }
+                if (!allowed.test(session.caller.connection().peer)) {
+                    tunnels.countDrop("refused");
+                    remove(session.caller, NO_LONGER_ALLOWED);
+                    return;
+                }
                 touch(session);
                 UdpPacket response = new UdpPacket(UdpPacket.Type.RESPONSE, session.id, "", buffer.flip());
                 if (tunnels.send(session.caller.remote(), response.encode())) {
@@ -268,7 +274,7 @@ final class UdpTarget implements Subscription {
     void checkCallers() {
         locked(() -> List.copyOf(callers.values()).stream()
                 .filter(caller -> !allowed.test(caller.connection().peer))
-                .forEach(caller -> remove(caller, "the peer is no longer allowed")));
+                .forEach(caller -> remove(caller, NO_LONGER_ALLOWED)));
     }
 
     int connections() {

@@ -21,6 +21,7 @@ import java.util.Arrays;
 import java.util.List;
 import java.util.Random;
 import java.util.concurrent.CopyOnWriteArrayList;
+import java.util.concurrent.atomic.AtomicBoolean;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
@@ -196,6 +197,18 @@ class UdpTunnelsTest {
         Ticket.of(server).connect(client, SOON);
         sendUntilReceived(target, session, player);
         awaitOpen(forwarding);
+    }
+
+    @Test
+    void the_target_cannot_send_to_a_peer_that_has_lost_its_permission() throws IOException {
+        AtomicBoolean allowed = new AtomicBoolean(true);
+        exposure.allow(any -> allowed.get());
+        awaitOpen(forwarding);
+        SocketAddress session = echo(socket(), 1);
+        allowed.set(false);
+        target.send(new DatagramPacket(new byte[1], 1, session));
+        awaitEvent(serverEvents, "no longer allowed");
+        assertThat(exposure.connections()).isZero();
     }
 
     @Test
