@@ -221,12 +221,12 @@ final class UdpTarget implements Subscription {
             while (true) {
                 selector.select(connections() == 0 ? 0 : SWEEP_INTERVAL_NS / 1_000_000);
                 for (SelectionKey key : List.copyOf(selector.selectedKeys())) {
-                    locked(() -> read((Session) key.attachment(), buffer));
+                    tunnels.runGuarded(() -> locked(() -> read((Session) key.attachment(), buffer)));
                 }
                 selector.selectedKeys().clear();
                 if (tunnels.nowNs() >= sweepNs) {
                     sweepNs = tunnels.nowNs() + SWEEP_INTERVAL_NS;
-                    locked(this::sweep);
+                    tunnels.runGuarded(() -> locked(this::sweep));
                 }
             }
         } catch (ClosedSelectorException closed) {

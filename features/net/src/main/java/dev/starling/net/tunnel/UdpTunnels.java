@@ -6,6 +6,7 @@ import dev.starling.encoding.PeerId;
 import dev.starling.peer.Peer;
 import dev.starling.peer.PeerException;
 import dev.starling.peer.protocol.ProtocolHost;
+import dev.starling.peer.serving.HandlerFailures;
 import java.time.Duration;
 import java.util.List;
 import java.util.Map;
@@ -112,8 +113,17 @@ final class UdpTunnels {
             } catch (PeerException peerClosed) {
                 return;
             }
-            UdpPacket.decode(datagram.payload())
-                    .ifPresentOrElse(packet -> dispatch(datagram.sender(), packet), () -> countDrop("malformed"));
+            runGuarded(() -> UdpPacket.decode(datagram.payload())
+                    .ifPresentOrElse(packet -> dispatch(datagram.sender(), packet), () -> countDrop("malformed")));
+        }
+    }
+
+    /** Runs a step that calls the application's listeners or rules, whose exceptions must not end a thread that serves all callers. */
+    void runGuarded(Runnable step) {
+        try {
+            step.run();
+        } catch (RuntimeException e) {
+            ((HandlerFailures) host).handlerFailed("a listener or access rule of a UDP tunnel", e);
         }
     }
 

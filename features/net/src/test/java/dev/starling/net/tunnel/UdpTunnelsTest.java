@@ -212,6 +212,17 @@ class UdpTunnelsTest {
     }
 
     @Test
+    void a_listener_that_throws_does_not_stop_the_tunnel() throws IOException {
+        Tunnels.on(server).onEvent(event -> {
+            if (event.kind() == TunnelEvent.Kind.OPENED) {
+                throw new IllegalStateException("a bug in the listener");
+            }
+        });
+        awaitOpen(forwarding);
+        echo(socket(), 100);
+    }
+
+    @Test
     void mixing_up_tcp_and_udp_is_explained() throws IOException {
         assertThatExceptionOfType(PeerException.class)
                 .isThrownBy(Tunnels.on(client).service(Ticket.of(server), "dns")::open)
