@@ -42,6 +42,9 @@ final class UdpTarget implements Subscription {
         final int id;
         final DatagramChannel channel;
         final SocketAddress target;
+        /** The source that the target sees. The socket reports a wildcard address after an empty datagram. */
+        final SocketAddress source;
+
         long usedNs;
 
         Session(Caller caller, int id, DatagramChannel channel, SocketAddress target) {
@@ -49,6 +52,7 @@ final class UdpTarget implements Subscription {
             this.id = id;
             this.channel = channel;
             this.target = target;
+            source = channel.socket().getLocalSocketAddress();
         }
     }
 
@@ -291,9 +295,8 @@ final class UdpTarget implements Subscription {
         lock.lock();
         try {
             return callers.values().stream()
-                    .filter(caller -> caller.sessions().values().stream()
-                            .anyMatch(session ->
-                                    client.equals(session.channel.socket().getLocalSocketAddress())))
+                    .filter(caller ->
+                            caller.sessions().values().stream().anyMatch(session -> client.equals(session.source)))
                     .map(caller -> caller.connection().peer)
                     .findFirst();
         } finally {

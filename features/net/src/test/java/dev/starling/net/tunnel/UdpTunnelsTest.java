@@ -119,8 +119,8 @@ class UdpTunnelsTest {
         SocketAddress session = echo(first, 1);
         assertThat(echo(socket(), 4096)).isNotEqualTo(session);
         assertThat(echo(first, 65_507)).isEqualTo(session);
-        assertThat(exposure.callerAt(session)).contains(client.peerId());
         assertThat(echo(first, 0)).isEqualTo(session);
+        assertThat(exposure.callerAt(session)).contains(client.peerId());
         assertThat(serverEvents).map(TunnelEvent::kind).containsExactly(TunnelEvent.Kind.OPENED);
         assertThat(Tunnels.on(client).usage()).singleElement().satisfies(usage -> {
             assertThat(usage.connections()).isEqualTo(1);
