@@ -57,7 +57,7 @@ public final class Tunnels {
     private final ConnectionSlots slots = new ConnectionSlots(ConnectionSlots.PER_PEER);
     private final List<Consumer<? super TunnelEvent>> listeners = new CopyOnWriteArrayList<>();
     private final TunnelStreams streams;
-    private final UdpTunnels udp;
+    final UdpTunnels udp;
     private volatile Duration resumeTimeout = RESUME_TIMEOUT;
 
     private Tunnels(Peer peer, ProtocolHost host) {

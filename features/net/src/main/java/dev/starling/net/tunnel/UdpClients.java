@@ -3,15 +3,26 @@ package dev.starling.net.tunnel;
 import java.net.SocketAddress;
 import java.util.HashMap;
 import java.util.LinkedHashMap;
+import java.util.List;
 import java.util.Map;
 import java.util.SequencedMap;
 import org.jspecify.annotations.Nullable;
 
 /** The sessions of the local addresses that send to one forwarded UDP port. The least recently used one is replaced. Thread-safe. */
 final class UdpClients {
+    private static final class Client {
+        final SocketAddress address;
+        /** The time of the last request or keep-alive. */
+        long refreshedNs;
+
+        Client(SocketAddress address) {
+            this.address = address;
+        }
+    }
+
     private final UdpTunnels tunnels;
     private final SequencedMap<SocketAddress, Integer> sessions = new LinkedHashMap<>();
-    private final Map<Integer, SocketAddress> addresses = new HashMap<>();
+    private final Map<Integer, Client> clients = new HashMap<>();
 
     UdpClients(UdpTunnels tunnels) {
         this.tunnels = tunnels;
@@ -21,20 +32,43 @@ final class UdpClients {
         Integer session = sessions.get(client);
         if (session == null) {
             if (sessions.size() == UdpTunnels.SESSIONS_PER_CALLER) {
-                addresses.remove(sessions.pollFirstEntry().getValue());
+                clients.remove(sessions.pollFirstEntry().getValue());
             }
             session = tunnels.nextSession();
-            addresses.put(session, client);
         }
+        clients.computeIfAbsent(session, first -> new Client(client)).refreshedNs = tunnels.nowNs();
         sessions.putLast(client, session);
         return session;
     }
 
     synchronized @Nullable SocketAddress addressOf(int session) {
-        SocketAddress client = addresses.get(session);
-        if (client != null) {
-            sessions.putLast(client, session);
+        Client client = clients.get(session);
+        if (client == null) {
+            return null;
         }
-        return client;
+        sessions.putLast(client.address, session);
+        return client.address;
+    }
+
+    /** Returns whether the session needs a keep-alive, which the caller must then send. */
+    synchronized boolean takeKeepAlive(int session) {
+        Client client = clients.get(session);
+        if (client == null || tunnels.nowNs() - client.refreshedNs < tunnels.refreshIntervalNs()) {
+            return false;
+        }
+        client.refreshedNs = tunnels.nowNs();
+        return true;
+    }
+
+    /** Forgets all sessions, and returns those that may still exist at the other side. */
+    synchronized List<Integer> removeAll() {
+        long oldestNs = tunnels.nowNs() - tunnels.sessionTimeoutNs();
+        List<Integer> recent = clients.entrySet().stream()
+                .filter(entry -> entry.getValue().refreshedNs >= oldestNs)
+                .map(Map.Entry::getKey)
+                .toList();
+        sessions.clear();
+        clients.clear();
+        return recent;
     }
 }

@@ -35,12 +35,10 @@ final class UdpForwarder implements Forwarder {
     private final AtomicBoolean checking = new AtomicBoolean();
     private volatile @Nullable UdpConnection connection;
     private volatile long usedNs;
+    private volatile long checkNs = Long.MIN_VALUE;
 
-    // Only the reading thread uses the remaining fields.
-    /** The datagrams that wait until the other side has granted access. */
+    /** The datagrams that wait until the other side has granted access. Only the reading thread uses them. */
     private final DatagramQueue<UdpPacket> held;
-
-    private long checkNs = Long.MIN_VALUE;
 
     UdpForwarder(Peer peer, RemoteService service, TunnelAddress local, UdpTunnels tunnels, TunnelContext context) {
         this.service = service;
@@ -83,7 +81,7 @@ final class UdpForwarder implements Forwarder {
                     checkService();
                 }
                 sendHeld();
-                if (idleMs() >= UdpTunnels.SESSION_TIMEOUT.toMillis()) {
+                if (untilIdleMs() <= 0) {
                     endConnection();
                 }
             }
@@ -98,13 +96,13 @@ final class UdpForwarder implements Forwarder {
         }
     }
 
-    private long idleMs() {
-        return (tunnels.nowNs() - usedNs) / 1_000_000;
+    private long untilIdleMs() {
+        return (usedNs + tunnels.sessionTimeoutNs() - tunnels.nowNs()) / 1_000_000;
     }
 
     private boolean receive(DatagramPacket into) throws IOException {
-        int untilIdleMs = connection == null ? 0 : (int) Math.max(1, UdpTunnels.SESSION_TIMEOUT.toMillis() - idleMs());
-        channel.socket().setSoTimeout(held.isEmpty() ? untilIdleMs : HELD_POLL_MS);
+        int timeoutMs = connection == null ? 0 : (int) Math.max(1, untilIdleMs());
+        channel.socket().setSoTimeout(held.isEmpty() ? timeoutMs : HELD_POLL_MS);
         try {
             into.setLength(UdpTunnels.BUFFER_BYTES);
             channel.socket().receive(into);
@@ -167,7 +165,11 @@ final class UdpForwarder implements Forwarder {
         }
         usedNs = tunnels.nowNs();
         switch (packet.type()) {
-            case REQUEST, RESPONSE -> {
+            case RESPONSE -> {
+                if (clients.takeKeepAlive(packet.session())) {
+                    checkService();
+                    tunnels.signal(service.peerId(), UdpPacket.Type.KEEP_ALIVE, packet.session());
+                }
                 try {
                     current.countReceived(channel.send(packet.payload(), client));
                 } catch (IOException e) {
@@ -178,6 +180,7 @@ final class UdpForwarder implements Forwarder {
                 current.report("the peer has withdrawn the service, or no longer allows access to it", usedNs);
             case UNREACHABLE ->
                 current.report("the peer cannot reach its target; check that the server runs there", usedNs);
+            case REQUEST, KEEP_ALIVE, CLOSE -> throw new IllegalArgumentException("not a response: " + packet.type());
         }
         return true;
     }
@@ -206,6 +209,11 @@ final class UdpForwarder implements Forwarder {
     @Override
     public void close() {
         tunnels.remove(this);
+        for (int session : clients.removeAll()) {
+            if (service.acceptsUdp()) {
+                tunnels.signal(service.peerId(), UdpPacket.Type.CLOSE, session);
+            }
+        }
         LocalSockets.close(channel);
         lifetime.close();
     }

@@ -21,10 +21,14 @@ record UdpPacket(Type type, int session, String service, ByteBuffer payload) {
         /** The caller is not allowed, or the service does not exist. */
         REFUSED,
         /** The target's port is closed, or the target cannot be reached. */
-        UNREACHABLE
+        UNREACHABLE,
+        /** The caller still receives the responses of the session. */
+        KEEP_ALIVE,
+        /** The caller no longer has the session. */
+        CLOSE
     }
 
-    static UdpPacket error(Type type, int session) {
+    static UdpPacket empty(Type type, int session) {
         return new UdpPacket(type, session, "", ByteBuffer.allocate(0));
     }
 

@@ -29,7 +29,6 @@ import org.jspecify.annotations.Nullable;
 final class UdpTarget implements Subscription {
     private static final String NO_LONGER_ALLOWED = "the peer is no longer allowed";
     private static final int SESSIONS_MAX = 2048;
-    private static final long SWEEP_INTERVAL_NS = 10_000_000_000L;
 
     /** The number of responses that one session passes on before the others have their turn. */
     private static final int TURN_DATAGRAMS = 16;
@@ -115,6 +114,24 @@ final class UdpTarget implements Subscription {
         return true;
     }
 
+    void onKeepAlive(PeerId remote, int id) {
+        locked(() -> find(remote, id).ifPresent(this::touch));
+    }
+
+    void onClose(PeerId remote, int id) {
+        locked(() -> find(remote, id).ifPresent(session -> {
+            remove(session);
+            if (session.caller.sessions().isEmpty()) {
+                remove(session.caller, "");
+            }
+        }));
+    }
+
+    private Optional<Session> find(PeerId remote, int id) {
+        return Optional.ofNullable(callers.get(remote))
+                .map(caller -> caller.sessions().get(id));
+    }
+
     private Caller caller(PeerId remote, PeerId principal) {
         Caller caller = callers.get(remote);
         if (caller != null && caller.connection().peer.equals(principal)) {
@@ -177,6 +194,7 @@ final class UdpTarget implements Subscription {
         return session;
     }
 
+    /** Only the caller refreshes a session. Otherwise a target that keeps sending would outlast it (RFC 4787 §4.3 and §13). */
     private void touch(Session session) {
         session.usedNs = tunnels.nowNs();
         session.caller.sessions().putLast(session.id, session);
@@ -194,8 +212,7 @@ final class UdpTarget implements Subscription {
             addresses.failed(session.target);
         }
         tunnels.countDrop("unreachable");
-        tunnels.send(
-                caller.remote(), UdpPacket.error(UdpPacket.Type.UNREACHABLE, id).encode());
+        tunnels.signal(caller.remote(), UdpPacket.Type.UNREACHABLE, id);
         String reason = cause instanceof PortUnreachableException ? "its port is closed" : cause.getMessage();
         reports.add(() -> caller.connection()
                 .report(
@@ -220,16 +237,16 @@ final class UdpTarget implements Subscription {
 
     private void readResponses() {
         ByteBuffer buffer = ByteBuffer.allocateDirect(UdpTunnels.BUFFER_BYTES);
-        long sweepNs = tunnels.nowNs();
+        long sweptNs = tunnels.nowNs();
         try {
             while (true) {
-                selector.select(connections() == 0 ? 0 : SWEEP_INTERVAL_NS / 1_000_000);
+                selector.select(connections() == 0 ? 0 : tunnels.refreshIntervalNs() / 1_000_000);
                 for (SelectionKey key : List.copyOf(selector.selectedKeys())) {
                     tunnels.runGuarded(() -> locked(() -> read((Session) key.attachment(), buffer)));
                 }
                 selector.selectedKeys().clear();
-                if (tunnels.nowNs() >= sweepNs) {
-                    sweepNs = tunnels.nowNs() + SWEEP_INTERVAL_NS;
+                if (tunnels.nowNs() - sweptNs >= tunnels.refreshIntervalNs()) {
+                    sweptNs = tunnels.nowNs();
                     tunnels.runGuarded(() -> locked(this::sweep));
                 }
             }
@@ -251,7 +268,6 @@ final class UdpTarget implements Subscription {
                     remove(session.caller, NO_LONGER_ALLOWED);
                     return;
                 }
-                touch(session);
                 UdpPacket response = new UdpPacket(UdpPacket.Type.RESPONSE, session.id, "", buffer.flip());
                 if (tunnels.send(session.caller.remote(), response.encode())) {
                     session.caller.connection().countSent(buffer.remaining());
@@ -263,7 +279,7 @@ final class UdpTarget implements Subscription {
     }
 
     private void sweep() {
-        long oldestNs = tunnels.nowNs() - UdpTunnels.SESSION_TIMEOUT.toNanos();
+        long oldestNs = tunnels.nowNs() - tunnels.sessionTimeoutNs();
         for (Caller caller : List.copyOf(callers.values())) {
             List.copyOf(caller.sessions().values()).stream()
                     .filter(session -> session.usedNs < oldestNs)

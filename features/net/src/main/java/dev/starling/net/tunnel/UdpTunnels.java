@@ -23,7 +23,9 @@ final class UdpTunnels {
     static final Duration MAX_DELAY = Duration.ofSeconds(2);
 
     /** The lifetime of an unused session, which is the minimum for a NAT's mapping (RFC 4787 §4.3). */
-    static final Duration SESSION_TIMEOUT = Duration.ofMinutes(2);
+    private static final Duration SESSION_TIMEOUT = Duration.ofMinutes(2);
+
+    private static final int REFRESHES_PER_TIMEOUT = 12;
 
     /** The sessions of one caller with one service. A further one replaces the least recently used. */
     static final int SESSIONS_PER_CALLER = 512;
@@ -39,6 +41,7 @@ final class UdpTunnels {
     private final List<UdpForwarder> forwarders = new CopyOnWriteArrayList<>();
     private final AtomicInteger sessionIds = new AtomicInteger();
     private volatile @Nullable PeerDatagramSocket socket;
+    private volatile long sessionTimeoutNs = SESSION_TIMEOUT.toNanos();
 
     UdpTunnels(Peer peer, AccessServer access) {
         this.peer = peer;
@@ -87,6 +90,20 @@ final class UdpTunnels {
         return host.eventLoop().nowNs();
     }
 
+    long sessionTimeoutNs() {
+        return sessionTimeoutNs;
+    }
+
+    /** Lets a test shorten the lifetime of unused sessions. */
+    void setSessionTimeout(Duration timeout) {
+        sessionTimeoutNs = timeout.toNanos();
+    }
+
+    /** Returns the interval between the keep-alives of a session, and between the searches for expired sessions. */
+    long refreshIntervalNs() {
+        return sessionTimeoutNs / REFRESHES_PER_TIMEOUT;
+    }
+
     void countDrop(String reason) {
         host.incrementCounter("tunnel-udp-dropped-" + reason);
     }
@@ -103,6 +120,11 @@ final class UdpTunnels {
             countDrop(e.code() == PeerException.Code.TOO_LARGE ? "too-large" : "unsent");
         }
         return false;
+    }
+
+    /** Sends a packet without a payload. */
+    void signal(PeerId to, UdpPacket.Type type, int session) {
+        send(to, UdpPacket.empty(type, session).encode());
     }
 
     private void receive(PeerDatagramSocket from) {
@@ -128,22 +150,29 @@ final class UdpTunnels {
     }
 
     private void dispatch(PeerId sender, UdpPacket packet) {
-        if (packet.type() == UdpPacket.Type.REQUEST) {
-            UdpTarget target = targets.get(packet.service());
-            if (target == null || !target.onRequest(sender, access.principalOf(sender), packet)) {
-                countDrop("refused");
-                send(
-                        sender,
-                        UdpPacket.error(UdpPacket.Type.REFUSED, packet.session())
-                                .encode());
-            }
-            return;
+        switch (packet.type()) {
+            case REQUEST -> onRequest(sender, packet);
+            case KEEP_ALIVE -> targets.values().forEach(target -> target.onKeepAlive(sender, packet.session()));
+            case CLOSE -> targets.values().forEach(target -> target.onClose(sender, packet.session()));
+            case RESPONSE, REFUSED, UNREACHABLE -> onResponse(sender, packet);
         }
+    }
+
+    private void onRequest(PeerId sender, UdpPacket packet) {
+        UdpTarget target = targets.get(packet.service());
+        if (target == null || !target.onRequest(sender, access.principalOf(sender), packet)) {
+            countDrop("refused");
+            signal(sender, UdpPacket.Type.REFUSED, packet.session());
+        }
+    }
+
+    private void onResponse(PeerId sender, UdpPacket packet) {
         for (UdpForwarder forwarder : forwarders) {
             if (forwarder.leadsTo(sender) && forwarder.onResponse(packet)) {
                 return;
             }
         }
         countDrop("no-session");
+        signal(sender, UdpPacket.Type.CLOSE, packet.session());
     }
 }

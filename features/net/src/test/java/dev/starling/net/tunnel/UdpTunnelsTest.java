@@ -212,6 +212,38 @@ class UdpTunnelsTest {
     }
 
     @Test
+    void closing_a_tunnel_ends_its_sessions_at_the_other_side() throws IOException {
+        awaitOpen(forwarding);
+        echo(socket(), 1);
+        forwarding.close();
+        Eventually.holds(SOON, () -> exposure.connections() == 0);
+    }
+
+    @Test
+    void a_one_way_stream_lasts_as_long_as_its_caller() throws IOException, InterruptedException {
+        Duration timeout = Duration.ofSeconds(3);
+        Tunnels.on(server).udp.setSessionTimeout(timeout);
+        Tunnels.on(client).udp.setSessionTimeout(timeout);
+        awaitOpen(forwarding);
+        DatagramSocket viewer = socket();
+        DatagramPacket video = new DatagramPacket(new byte[1], 1, echo(viewer, 1));
+        long endNs = System.nanoTime() + timeout.plusSeconds(1).toNanos();
+        while (System.nanoTime() < endNs) {
+            target.send(video);
+            receive(viewer);
+            Thread.sleep(20);
+        }
+
+        // The ban keeps the caller from saying that the session is closed.
+        server.ban(client.peerId(), Duration.ofMinutes(5));
+        for (int sent = 0; exposure.connections() > 0; sent++) {
+            assertThat(sent).as("the datagrams for a caller that is gone").isLessThan(1000);
+            target.send(video);
+            Thread.sleep(20);
+        }
+    }
+
+    @Test
     void a_listener_that_throws_does_not_stop_the_tunnel() throws IOException {
         Tunnels.on(server).onEvent(event -> {
             if (event.kind() == TunnelEvent.Kind.OPENED) {
