@@ -11,6 +11,10 @@ public enum DatagramDrop {
     /** Only some of its fragments arrived in time. */
     INCOMPLETE("incomplete"),
     MALFORMED("malformed"),
+    /** The connection did not take one of its frames. */
+    UNSENT("unsent"),
+    /** A frame had the id of no open flow. Each such frame counts. */
+    UNKNOWN_FLOW("unknown-flow"),
     /** Its sender is not allowed. */
     REFUSED("refused"),
     /** Its socket or flow closed while it waited. */

@@ -60,6 +60,9 @@ public final class FlowMachine implements Machine<FlowMachine.Input, FlowMachine
         /** The connection can take one DATAGRAM frame. */
         record FrameCredit() implements Input {}
 
+        /** The connection has not taken the last {@link Output.Frame}, so the rest of its datagram is useless. */
+        record FrameRefused() implements Input {}
+
         /** The stream has ended or is being closed. */
         record End() implements Input {}
 
@@ -69,9 +72,10 @@ public final class FlowMachine implements Machine<FlowMachine.Input, FlowMachine
     public sealed interface Output {
         record StreamData(ByteBuffer data) implements Output {}
 
-        record Frame(ByteBuffer data) implements Output {}
+        /** @param last whether it completes a datagram */
+        record Frame(ByteBuffer data, boolean last) implements Output {}
 
-        /** All fragments of a datagram have been passed on. */
+        /** All fragments of a datagram have been written to the stream. */
         record Sent() implements Output {}
 
         /** @param expiryNs the time after which the application must not receive it */
@@ -149,7 +153,7 @@ public final class FlowMachine implements Machine<FlowMachine.Input, FlowMachine
         if (state == State.CLOSED) {
             return;
         }
-        if (sending != null && env.nowNs() > sendExpiryNs(sending)) {
+        if (sending != null && env.nowNs() > sendExpiryNs(sending) && !(input instanceof Input.FrameRefused)) {
             sending = null;
             env.out(new Output.Dropped(DatagramDrop.EXPIRED));
         }
@@ -163,8 +167,13 @@ public final class FlowMachine implements Machine<FlowMachine.Input, FlowMachine
             case Input.Send send -> onSend(send, env);
             case Input.FrameCredit() -> {
                 if (sending != null && remote != null) {
-                    env.out(new Output.Frame(FlowCodec.encodeFrame(remote.flowId(), nextFragment(sending, env))));
+                    ByteBuffer frame = FlowCodec.encodeFrame(remote.flowId(), nextFragment(sending));
+                    env.out(new Output.Frame(frame, /* last= */ sending == null));
                 }
+            }
+            case Input.FrameRefused() -> {
+                sending = null;
+                env.out(new Output.Dropped(DatagramDrop.UNSENT));
             }
             case Input.End() -> close(env);
             case Input.Tick() -> onTick(env);
@@ -197,7 +206,7 @@ public final class FlowMachine implements Machine<FlowMachine.Input, FlowMachine
         probeWanted = true;
     }
 
-    private Fragment nextFragment(Input.Send send, Env<? super Output> env) {
+    private Fragment nextFragment(Input.Send send) {
         byte[] payload = send.payload();
         int count = Math.max(1, Math.ceilDiv(payload.length, FRAGMENT_BYTES));
         int index = nextIndex++;
@@ -205,16 +214,18 @@ public final class FlowMachine implements Machine<FlowMachine.Input, FlowMachine
         byte[] data = Arrays.copyOfRange(payload, from, Math.min(payload.length, from + FRAGMENT_BYTES));
         if (nextIndex == count) {
             sending = null;
-            env.out(new Output.Sent());
         }
         return new Fragment(timestamp(send.submittedNs()), nextId, index, count, data);
     }
 
     private void writeFragments(Env<? super Output> env) {
         while (sending != null && !usesFrames() && window.isOpen()) {
-            ByteBuffer record = FlowCodec.encode(nextFragment(sending, env));
+            ByteBuffer record = FlowCodec.encode(nextFragment(sending));
             window.onWrite(record.remaining());
             env.out(new Output.StreamData(record));
+            if (sending == null) {
+                env.out(new Output.Sent());
+            }
             if (window.needsConfirmation(lastProbe.offset())) {
                 probe(env);
             }

@@ -86,6 +86,16 @@ class FlowMachineTest {
     }
 
     @Test
+    void a_datagram_is_dropped_once_the_connection_refuses_one_of_its_frames() {
+        establish();
+        feed(new Input.Send(new byte[3 * FlowCodec.FRAGMENT_BYTES], 0));
+        assertThat(((Output.Frame) feed(new Input.FrameCredit()).getLast()).last())
+                .isFalse();
+        assertThat(feed(new Input.FrameRefused())).containsExactly(new Output.Dropped(DatagramDrop.UNSENT));
+        assertThat(machine.acceptsDatagram()).isTrue();
+    }
+
+    @Test
     void incomplete_datagrams_are_limited_and_expire() {
         establish();
         List<Output> outputs = new ArrayList<>();

@@ -175,8 +175,14 @@ final class Flow implements StreamUse.Result<Boolean>, DatagramFrames.Receiver {
         switch (output) {
             case Output.StreamData(ByteBuffer data) ->
                 Objects.requireNonNull(stream).write(data);
-            case Output.Frame(ByteBuffer data) -> Objects.requireNonNull(frames).send(data);
-            case Output.Sent() -> service.host.incrementCounter("datagram-sent");
+            case Output.Frame(ByteBuffer data, boolean last) -> {
+                if (!Objects.requireNonNull(frames).send(data)) {
+                    feed(new Input.FrameRefused());
+                } else if (last) {
+                    countSent();
+                }
+            }
+            case Output.Sent() -> countSent();
             case Output.Received(byte[] payload, long expiryNs) -> {
                 if (service.allows(route.peer)) {
                     service.received.add(new Datagram(route.peer, payload), expiryNs);
@@ -192,6 +198,10 @@ final class Flow implements StreamUse.Result<Boolean>, DatagramFrames.Receiver {
                 Objects.requireNonNull(stream).reset();
             }
         }
+    }
+
+    private void countSent() {
+        service.host.incrementCounter("datagram-sent");
     }
 
     private void end(@Nullable PeerException refusal) {

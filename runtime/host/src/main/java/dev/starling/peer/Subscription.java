@@ -8,8 +8,8 @@ import java.time.Duration;
  */
 public interface Subscription extends AutoCloseable {
     /**
-     * Returns the number of messages that were dropped because the handler's queue was full. This is always 0 for
-     * registrations without a queue.
+     * Returns the number of messages that were dropped because the handler's queue was full or draining. This is always 0
+     * for registrations without a queue.
      */
     long dropped();
 

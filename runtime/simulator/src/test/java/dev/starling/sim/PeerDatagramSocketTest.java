@@ -111,6 +111,17 @@ class PeerDatagramSocketTest {
     }
 
     @Test
+    void a_frame_that_arrives_after_its_flow_has_closed_is_counted() {
+        Peer server = publicPeer(QUIC);
+        PeerDatagramSocket receiver = PeerDatagramSocket.bind(server, PROTOCOL);
+        PeerDatagramSocket socket = connected(publicPeer(QUIC), server);
+        send(socket, server, 1, 64, ofMillis(LATENCY_MS / 2));
+        receiver.close();
+        world.run(ofSeconds(1));
+        assertThat(count(server, "dropped-unknown-flow")).isEqualTo(1);
+    }
+
+    @Test
     void datagrams_begin_on_the_relay_and_move_to_the_direct_path_without_a_loss() {
         Peer relay = relay();
         Peer server = measuring(behind(NatKind.PRC, relay));

@@ -36,22 +36,24 @@ final class ChannelDatagrams extends DatagramFrames {
     }
 
     @Override
-    public void send(ByteBuffer frame) {
+    public boolean send(ByteBuffer frame) {
         if (outbound == null) {
             outbound = runner.session().open("", PROTOCOL, new Delivery(false, 0, Delivery.UNLIMITED));
         }
         byte[] message = new byte[frame.remaining()];
         frame.get(message);
-        if (outbound != null
+        boolean queued = outbound != null
                 && runner.session()
                         .send(
                                 outbound,
                                 message,
                                 /* text= */ false,
-                                runner.loop().nowNs())) {
+                                runner.loop().nowNs());
+        if (queued) {
             queuedBytes += message.length;
         }
         runner.wake();
+        return queued;
     }
 
     /** Accepts the remote peer's channel, which replaces its earlier one. */

@@ -46,6 +46,7 @@ class ChannelDatagramsTest {
             }
             assertThat(inTime).isBetween(450, 490);
             assertThat(delayed).isZero();
+            assertThat(client.status().counters()).containsEntry("host.datagram-sent", 500L);
         }
     }
 }

@@ -405,7 +405,8 @@ public final class CounterCatalog {
                             "datagram.events",
                             "events",
                             "Datagrams of a PeerDatagramSocket that were sent, received or dropped (dropped-expired, -late, -overflow,"
-                                    + " -incomplete, -malformed, -refused, -closed), refused and failed flows, and failed dials"),
+                                    + " -incomplete, -malformed, -unsent, -unknown-flow, -refused, -closed), refused and failed flows,"
+                                    + " and failed dials"),
                     counter(
                             "host.work-EVENT",
                             "compute.failures",

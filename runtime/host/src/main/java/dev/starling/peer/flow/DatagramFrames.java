@@ -1,10 +1,12 @@
 package dev.starling.peer.flow;
 
+import dev.starling.datagramflow.DatagramDrop;
 import dev.starling.datagramflow.FlowCodec;
 import java.nio.ByteBuffer;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -15,10 +17,9 @@ public abstract class DatagramFrames {
     /** The size of the frames that a transport must be able to carry. */
     public static final int BYTES_MAX = FlowCodec.FRAME_BYTES_MAX;
 
-    /** A link or connection that may have unreliable frames. */
+    /** A link that has unreliable frames. */
     public interface Source {
-        /** Returns null unless both sides support them. May be called from any thread. */
-        @Nullable
+        /** May be called from any thread. */
         DatagramFrames datagramFrames();
     }
 
@@ -34,12 +35,30 @@ public abstract class DatagramFrames {
     private final Map<Integer, Receiver> receivers = new LinkedHashMap<>(2);
     private int lastId = FlowCodec.NO_FRAMES;
     private int turn;
+    private Consumer<String> counters = name -> {};
+
+    /** Returns the frames of a link, or null unless both sides support them. May be called from any thread. */
+    public static @Nullable DatagramFrames of(Object link) {
+        return link instanceof Source source && source.datagramFrames().isNegotiated() ? source.datagramFrames() : null;
+    }
+
+    /** Makes a link count the frames that reach no flow, which a remote peer can send even if this side may not. */
+    public static void countDrops(Object link, Consumer<String> counters) {
+        if (link instanceof Source source) {
+            source.datagramFrames().counters = counters;
+        }
+    }
+
+    /** Returns whether the remote peer accepts frames of {@link #BYTES_MAX}. May be called from any thread. */
+    protected boolean isNegotiated() {
+        return true;
+    }
 
     /** Returns whether a frame would be sent without waiting behind another one. */
     public abstract boolean isWritable();
 
-    /** Sends a frame, which the network may lose. */
-    public abstract void send(ByteBuffer frame);
+    /** Sends a frame, which the network may lose. Returns false if the transport has not taken it. */
+    public abstract boolean send(ByteBuffer frame);
 
     /** Adds a receiver and returns its flow id. */
     public final int register(Receiver receiver) {
@@ -53,10 +72,16 @@ public abstract class DatagramFrames {
         receivers.remove(flowId);
     }
 
-    /** Passes a received frame to its flow. Like a packet for a closed port, a frame for an unknown flow is ignored. */
+    /** Passes a received frame to its flow. Like a packet for a closed port, a frame for an unknown flow is only counted. */
     public final void dispatch(ByteBuffer frame) {
-        Receiver receiver = frame.remaining() < Integer.BYTES ? null : receivers.get(frame.getInt());
-        if (receiver != null) {
+        if (frame.remaining() < Integer.BYTES) {
+            counters.accept(DatagramDrop.MALFORMED.counter());
+            return;
+        }
+        Receiver receiver = receivers.get(frame.getInt());
+        if (receiver == null) {
+            counters.accept(DatagramDrop.UNKNOWN_FLOW.counter());
+        } else {
             receiver.onFrame(frame);
         }
     }

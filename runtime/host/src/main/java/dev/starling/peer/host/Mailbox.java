@@ -14,7 +14,7 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * A bounded queue with a dedicated thread that calls a handler with one message at a time, so the handler may block. If
- * the queue is full, new messages are dropped and counted. If the handler throws, the world reports the exception, and
+ * the queue is full or draining, new messages are dropped and counted. If the handler throws, the world reports the exception, and
  * the handler continues with the next message. This class is thread-safe.
  */
 public final class Mailbox<T> implements Inbox<T> {
@@ -71,7 +71,7 @@ public final class Mailbox<T> implements Inbox<T> {
     @Override
     public void put(T message) {
         synchronized (queue) {
-            if (closed || draining) {
+            if (refuses()) {
                 return;
             }
             int bytes = bytesOf.applyAsInt(message);
@@ -87,12 +87,12 @@ public final class Mailbox<T> implements Inbox<T> {
     }
 
     /**
-     * Queues a message that is never dropped and does not count towards the limit on the number of messages. The caller
-     * must bound the number of such messages.
+     * Queues a message that a full queue does not drop, and that does not count towards the limit on the number of messages.
+     * The caller must bound the number of such messages.
      */
     public void putWithoutLimit(T message) {
         synchronized (queue) {
-            if (closed || draining) {
+            if (refuses()) {
                 return;
             }
             extraCapacity++;
@@ -100,6 +100,14 @@ public final class Mailbox<T> implements Inbox<T> {
             queue.add(message);
         }
         waitPoint.signal();
+    }
+
+    /** Returns whether the queue takes no more messages, and counts the message if the reason is a drain. */
+    private boolean refuses() {
+        if (draining && !closed) {
+            dropped++;
+        }
+        return draining || closed;
     }
 
     private void run() {

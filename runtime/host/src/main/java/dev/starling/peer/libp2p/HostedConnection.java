@@ -94,6 +94,7 @@ final class HostedConnection implements HostConnection, LinkHandler, DatagramCar
         outbound = setup.dialer();
         relayed = link.remoteAddress().has(MultiaddrProtocol.P2P_CIRCUIT);
         writer = new LinkWriter(link);
+        DatagramFrames.countDrops(link, host::count);
         ConnectionSetup own = new ConnectionSetup(
                 setup.dialer(), setup.security(), setup.supported(), setup.yamux(), setup.upgradeNs());
         streams = new ConnectionStreams(this, later::add, () -> lifecycle.usageChanged(this));
@@ -117,7 +118,7 @@ final class HostedConnection implements HostConnection, LinkHandler, DatagramCar
 
     @Override
     public @Nullable DatagramFrames datagramFrames() {
-        return link instanceof DatagramFrames.Source source ? source.datagramFrames() : null;
+        return DatagramFrames.of(link);
     }
 
     @Override

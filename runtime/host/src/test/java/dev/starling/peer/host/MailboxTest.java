@@ -1,6 +1,7 @@
 package dev.starling.peer.host;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import java.time.Duration;
 import java.util.ArrayList;
@@ -82,6 +83,18 @@ class MailboxTest {
         mailbox.put(7);
         driver.run();
         assertThat(handled).hasSize(4097).endsWith(7);
+    }
+
+    @Test
+    void messages_that_arrive_during_a_drain_are_counted() {
+        Mailbox<Integer> mailbox = new Mailbox<>(driver, "slow", handled::add, closed -> {});
+        mailbox.put(1);
+        assertThatThrownBy(() -> mailbox.drain(Duration.ofSeconds(1))).isInstanceOf(Driver.Waits.class);
+        mailbox.put(2);
+        mailbox.putWithoutLimit(3);
+        driver.run();
+        assertThat(handled).containsExactly(1);
+        assertThat(mailbox.dropped()).isEqualTo(2);
     }
 
     @Test

@@ -24,7 +24,7 @@ public final class ModelDatagrams extends DatagramFrames {
     }
 
     @Override
-    public void send(ByteBuffer frame) {
+    public boolean send(ByteBuffer frame) {
         byte[] data = new byte[frame.remaining()];
         frame.get(data);
         long leavesNs = connection.wire().send(TcpSegment.datagram(connection, data));
@@ -32,6 +32,7 @@ public final class ModelDatagrams extends DatagramFrames {
             busy = true;
             connection.time().schedule(leavesNs, (SimEvent) () -> loop.execute(this::resume));
         }
+        return true;
     }
 
     private void resume() {

@@ -2,7 +2,6 @@ package dev.starling.net.quic;
 
 import dev.starling.encoding.Multiaddr;
 import dev.starling.mux.YamuxMachine;
-import dev.starling.net.quic.datagram.ExtensionWatch;
 import dev.starling.net.quic.datagram.QuicDatagrams;
 import dev.starling.net.tcp.LinkCounters;
 import dev.starling.net.tcp.LinkFault;
@@ -132,8 +131,8 @@ final class QuicLink extends ChannelInboundHandlerAdapter implements SecuredLink
     }
 
     @Override
-    public @Nullable DatagramFrames datagramFrames() {
-        return ExtensionWatch.isNegotiated(channel) ? datagrams : null;
+    public DatagramFrames datagramFrames() {
+        return datagrams;
     }
 
     @Override

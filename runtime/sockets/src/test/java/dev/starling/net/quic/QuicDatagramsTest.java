@@ -5,10 +5,16 @@ import static org.assertj.core.api.Assertions.assertThat;
 import dev.starling.datagram.Datagram;
 import dev.starling.datagram.PeerDatagramSocket;
 import dev.starling.peer.Peer;
+import dev.starling.peer.flow.DatagramFrames;
+import dev.starling.peer.libp2p.stream.DatagramCarrier;
+import dev.starling.peer.protocol.HostConnection;
+import dev.starling.testing.Eventually;
 import java.nio.ByteBuffer;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Objects;
+import java.util.concurrent.CompletableFuture;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Tag;
@@ -60,6 +66,21 @@ class QuicDatagramsTest {
             }
             assertThat(count).as("a stream would deliver all up to the newest").isLessThan(newest);
         }
+    }
+
+    @Test
+    void a_frame_above_the_limit_of_quiche_is_refused_and_one_for_no_flow_is_counted() {
+        HostConnection connection = (HostConnection) client.connect(server.addresses(), SOON);
+        sender.connect(server.peerId(), SOON);
+        DatagramFrames frames = Objects.requireNonNull(((DatagramCarrier) connection).datagramFrames());
+        List<Boolean> taken = CompletableFuture.supplyAsync(
+                        () -> List.of(
+                                frames.send(ByteBuffer.allocate(QuicCodecs.PACKET_BYTES)),
+                                frames.send(ByteBuffer.allocate(DatagramFrames.BYTES_MAX))),
+                        connection.loop()::execute)
+                .join();
+        assertThat(taken).containsExactly(false, true);
+        Eventually.holds(SOON, () -> server.status().counters().containsKey("host.datagram-dropped-unknown-flow"));
     }
 
     @Test

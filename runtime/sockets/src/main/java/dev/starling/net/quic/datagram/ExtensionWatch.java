@@ -12,7 +12,7 @@ public final class ExtensionWatch extends ChannelInboundHandlerAdapter {
     private static final AttributeKey<Boolean> NEGOTIATED = AttributeKey.valueOf(ExtensionWatch.class, "negotiated");
 
     /** Returns whether a watched connection can carry the frames of datagram flows. May be called from any thread. */
-    public static boolean isNegotiated(QuicChannel channel) {
+    static boolean isNegotiated(QuicChannel channel) {
         return channel.hasAttr(NEGOTIATED);
     }
 

@@ -2,6 +2,7 @@ package dev.starling.net.quic.datagram;
 
 import dev.starling.peer.flow.DatagramFrames;
 import io.netty.buffer.ByteBuf;
+import io.netty.channel.ChannelFuture;
 import io.netty.handler.codec.quic.QuicChannel;
 import io.netty.handler.codec.quic.QuicConnectionStats;
 import java.nio.ByteBuffer;
@@ -40,18 +41,27 @@ public final class QuicDatagrams extends DatagramFrames {
     }
 
     @Override
+    protected boolean isNegotiated() {
+        return ExtensionWatch.isNegotiated(channel);
+    }
+
+    @Override
     public boolean isWritable() {
         return !blocked && channel.isActive();
     }
 
     @Override
-    public void send(ByteBuffer frame) {
+    public boolean send(ByteBuffer frame) {
         int bytes = frame.remaining();
         boolean first = isQueueEmpty();
         long before = socketBytes.getAsLong();
-        channel.writeAndFlush(channel.alloc().directBuffer(bytes).writeBytes(frame));
+        ChannelFuture written =
+                channel.writeAndFlush(channel.alloc().directBuffer(bytes).writeBytes(frame));
+        if (written.cause() != null) {
+            return false;
+        }
         if (first && socketBytes.getAsLong() - before >= bytes) {
-            return;
+            return true;
         }
         emptyAt = (first ? sentBytes() : emptyAt) + bytes;
         queuedFrames++;
@@ -59,6 +69,7 @@ public final class QuicDatagrams extends DatagramFrames {
         if (blocked) {
             awaitPacket.run();
         }
+        return true;
     }
 
     /**
