@@ -14,11 +14,13 @@ public final class DatagramQueue<T> {
 
     private final Deque<Entry<T>> entries = new ArrayDeque<>(2);
     private final int bytesMax;
+    private final MemoryShare memory;
     private final DatagramDrop expiryReason;
     private final Consumer<DatagramDrop> dropped;
     private int bytes;
 
-    public DatagramQueue(int bytesMax, DatagramDrop expiryReason, Consumer<DatagramDrop> dropped) {
+    public DatagramQueue(int bytesMax, MemoryShare memory, DatagramDrop expiryReason, Consumer<DatagramDrop> dropped) {
+        this.memory = memory;
         this.bytesMax = bytesMax;
         this.expiryReason = expiryReason;
         this.dropped = dropped;
@@ -28,7 +30,7 @@ public final class DatagramQueue<T> {
         Entry<T> entry = new Entry<>(item, payloadBytes + OVERHEAD_BYTES, expiryNs);
         entries.add(entry);
         bytes += entry.bytes();
-        while (bytes > bytesMax) {
+        while (bytes > bytesMax || !memory.resize(bytes)) {
             dropFirst(DatagramDrop.OVERFLOW);
         }
     }
@@ -64,6 +66,7 @@ public final class DatagramQueue<T> {
     private T removeFirst() {
         Entry<T> first = entries.remove();
         bytes -= first.bytes();
+        memory.resize(bytes);
         return first.item();
     }
 }

@@ -96,7 +96,7 @@ public final class FlowMachine implements Machine<FlowMachine.Input, FlowMachine
     private final long epochNs;
     private final FlowCodec codec = new FlowCodec();
     private final DelayEstimator delay = new DelayEstimator();
-    private final Reassembler reassembler = new Reassembler();
+    private final Reassembler reassembler;
     private final SendWindow window = new SendWindow();
     private final Deque<Probe> unanswered = new ArrayDeque<>(4);
 
@@ -115,8 +115,12 @@ public final class FlowMachine implements Machine<FlowMachine.Input, FlowMachine
     private long roundTripNs = FIRST_ROUND_TRIP_NS;
     private long usedNs;
 
-    /** @param flowId the prefix with which the connection passes DATAGRAM frames to this flow, or {@link FlowCodec#NO_FRAMES} */
-    public FlowMachine(int flowId, long maxDelayNs, long nowNs) {
+    /**
+     * @param flowId the prefix with which the connection passes DATAGRAM frames to this flow, or {@link FlowCodec#NO_FRAMES}
+     * @param memory the memory for incomplete datagrams
+     */
+    public FlowMachine(int flowId, long maxDelayNs, MemoryShare memory, long nowNs) {
+        reassembler = new Reassembler(memory);
         this.flowId = flowId;
         this.maxDelayNs = maxDelayNs;
         epochNs = nowNs;

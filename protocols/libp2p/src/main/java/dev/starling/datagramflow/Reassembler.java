@@ -44,7 +44,12 @@ final class Reassembler {
     }
 
     private final SequencedMap<Key, Partial> partials = new LinkedHashMap<>(2);
+    private final MemoryShare memory;
     private int bytes;
+
+    Reassembler(MemoryShare memory) {
+        this.memory = memory;
+    }
 
     /** Adds a fragment, and returns the datagram if it is now complete. */
     byte @Nullable [] add(Fragment fragment, long expiryNs) {
@@ -68,10 +73,10 @@ final class Reassembler {
         return partial.join();
     }
 
-    /** Discards the oldest incomplete datagrams while they have expired or exceed the limit, and returns their number. */
+    /** Discards the oldest incomplete datagrams while they have expired or exceed a limit, and returns their number. */
     int evict(long nowNs) {
         int evicted = 0;
-        while (!partials.isEmpty() && (bytes > BYTES_MAX || deadlineNs() <= nowNs)) {
+        while (bytes > BYTES_MAX || (!partials.isEmpty() && deadlineNs() <= nowNs) || !memory.resize(bytes)) {
             bytes -= partials.pollFirstEntry().getValue().reservedBytes();
             evicted++;
         }

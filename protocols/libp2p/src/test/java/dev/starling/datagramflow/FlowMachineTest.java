@@ -25,7 +25,7 @@ class FlowMachineTest {
     private static final String HELLO = "010008" + "00000009" + "000001f4";
     private static final String PONG = "030008" + "00000000" + "00000000";
 
-    private final FlowMachine machine = new FlowMachine(7, 500 * MS, 0);
+    private final FlowMachine machine = new FlowMachine(7, 500 * MS, MemoryShare.UNLIMITED, 0);
     private long nowNs;
 
     private List<Output> feed(Input input) {

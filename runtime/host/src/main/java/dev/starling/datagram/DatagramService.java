@@ -6,6 +6,7 @@ import dev.starling.encoding.PeerId;
 import dev.starling.peer.Connection;
 import dev.starling.peer.PeerException;
 import dev.starling.peer.Pending;
+import dev.starling.peer.flow.HeapBudgets;
 import dev.starling.peer.protocol.HostConnection;
 import dev.starling.peer.protocol.HostProtocol;
 import dev.starling.peer.protocol.ProtocolHost;
@@ -27,6 +28,7 @@ final class DatagramService implements HostProtocol {
     final String protocol;
     final String streamProtocol;
     final long maxDelayNs;
+    final SocketMemory memory;
     final ReceiveQueue received;
 
     private final AtomicLong dropped = new AtomicLong();
@@ -43,7 +45,8 @@ final class DatagramService implements HostProtocol {
         this.protocol = protocol;
         this.maxDelayNs = maxDelayNs;
         streamProtocol = FlowCodec.streamProtocol(protocol);
-        received = new ReceiveQueue(host, this::countDrop);
+        memory = new SocketMemory(HeapBudgets.of(host).get(HeapBudgets.Use.DATAGRAMS));
+        received = new ReceiveQueue(host, memory, this::countDrop);
     }
 
     @Override
@@ -169,5 +172,6 @@ final class DatagramService implements HostProtocol {
         }
         received.close();
         last.forEach(Route::close);
+        memory.close();
     }
 }

@@ -115,7 +115,7 @@ final class Flow implements StreamUse.Result<Boolean>, DatagramFrames.Receiver {
     private FlowMachine machine() {
         if (machine == null) {
             frameId = frames == null ? FlowCodec.NO_FRAMES : frames.register(this);
-            machine = new FlowMachine(frameId, service.maxDelayNs, loop.nowNs());
+            machine = new FlowMachine(frameId, service.maxDelayNs, service.memory.newShare(0), loop.nowNs());
             timer = loop.timer(this::onTimer);
         }
         return machine;

@@ -16,17 +16,20 @@ import org.jspecify.annotations.Nullable;
 final class ReceiveQueue {
     private static final int BYTES_MAX = 4 << 20;
 
+    /** The size that the queue may always have. */
+    private static final int BYTES_MIN = 256 << 10;
+
     private final ProtocolHost host;
     private final WaitPoint waitPoint;
     private final Consumer<DatagramDrop> dropped;
     private final DatagramQueue<Datagram> queue;
     private boolean closed;
 
-    ReceiveQueue(ProtocolHost host, Consumer<DatagramDrop> dropped) {
+    ReceiveQueue(ProtocolHost host, SocketMemory memory, Consumer<DatagramDrop> dropped) {
         this.host = host;
         this.dropped = dropped;
         waitPoint = ((CarrierHost) host).waitPoint();
-        queue = new DatagramQueue<>(BYTES_MAX, DatagramDrop.LATE, dropped);
+        queue = new DatagramQueue<>(BYTES_MAX, memory.newShare(BYTES_MIN), DatagramDrop.LATE, dropped);
     }
 
     static PeerException closedException() {

@@ -31,6 +31,10 @@ import org.jspecify.annotations.Nullable;
  */
 final class Route {
     private static final int QUEUE_BYTES_MAX = 1 << 20;
+
+    /** The size that the queue may always have, so that other peers' backlogs cannot stop small datagrams. */
+    private static final int QUEUE_BYTES_MIN = 4 << 10;
+
     private static final int FLOWS_MAX = 16;
     private static final Duration DIAL_TIMEOUT = Duration.ofSeconds(10);
 
@@ -64,7 +68,8 @@ final class Route {
         host = service.host;
         loop = host.eventLoop();
         env = new LoopEnv<>(loop, this::perform);
-        queue = new DatagramQueue<>(QUEUE_BYTES_MAX, DatagramDrop.EXPIRED, service::countDrop);
+        queue = new DatagramQueue<>(
+                QUEUE_BYTES_MAX, service.memory.newShare(QUEUE_BYTES_MIN), DatagramDrop.EXPIRED, service::countDrop);
     }
 
     void send(byte[] payload) {
@@ -183,6 +188,7 @@ final class Route {
         schedule(machine.deadlineNs());
         if (!active && service.removeIfUnused(this)) {
             closed = true;
+            clearQueue();
         }
     }
 

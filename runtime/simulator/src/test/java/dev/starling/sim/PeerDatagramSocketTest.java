@@ -15,6 +15,9 @@ import dev.starling.peer.Peer;
 import dev.starling.peer.PeerException;
 import dev.starling.peer.PeerException.Code;
 import dev.starling.peer.Stream;
+import dev.starling.peer.flow.ByteBudget;
+import dev.starling.peer.flow.HeapBudgets;
+import dev.starling.peer.protocol.ProtocolHost;
 import dev.starling.reach.RelayService;
 import dev.starling.relay.CircuitLimit;
 import dev.starling.relay.RelayLimits;
@@ -119,6 +122,43 @@ class PeerDatagramSocketTest {
         receiver.close();
         world.run(ofSeconds(1));
         assertThat(count(server, "dropped-unknown-flow")).isEqualTo(1);
+    }
+
+    private static ByteBudget budget(Peer peer) {
+        return HeapBudgets.of(ProtocolHost.of(peer)).get(HeapBudgets.Use.DATAGRAMS);
+    }
+
+    @ParameterizedTest
+    @ValueSource(strings = {"incomplete", "overflow"})
+    void without_memory_large_datagrams_are_dropped_and_small_ones_still_pass(String reason) {
+        Peer server = measuring(publicPeer(QUIC));
+        Peer client = publicPeer(QUIC);
+        PeerDatagramSocket socket = connected(client, server);
+        Peer exhausted = reason.equals("incomplete") ? server : client;
+        try (ByteBudget.Lease others = budget(exhausted).lease()) {
+            assertThat(others.resize(budget(exhausted).limitBytes())).isTrue();
+            send(socket, server, 1, 20_000, ofSeconds(1));
+            assertThat(count(exhausted, "dropped-" + reason)).isPositive();
+            assertThat(delays).isEmpty();
+            send(socket, server, 1, 1000, ofSeconds(1));
+            assertThat(delays).hasSize(1);
+        }
+        send(socket, server, 1, 20_000, ofSeconds(1));
+        assertThat(delays).hasSize(2);
+        assertThat(budget(exhausted).usedBytes()).isZero();
+    }
+
+    @Test
+    void closing_a_socket_returns_its_memory() {
+        Peer server = measuring(publicPeer(QUIC));
+        Peer client = publicPeer(QUIC);
+        PeerDatagramSocket socket = connected(client, server);
+        socket.send(server.peerId(), new byte[60_000]);
+        assertThat(budget(client).usedBytes()).isPositive();
+        socket.close();
+        assertThat(budget(client).usedBytes()).isZero();
+        world.run(ofSeconds(1));
+        assertThat(budget(client).usedBytes()).isZero();
     }
 
     @Test

@@ -2,6 +2,7 @@ package dev.starling.net.tunnel;
 
 import dev.starling.datagramflow.DatagramDrop;
 import dev.starling.datagramflow.DatagramQueue;
+import dev.starling.datagramflow.MemoryShare;
 import dev.starling.encoding.PeerId;
 import dev.starling.peer.DrainReport;
 import dev.starling.peer.Peer;
@@ -45,7 +46,11 @@ final class UdpForwarder implements Forwarder {
         this.tunnels = tunnels;
         this.context = context;
         clients = new UdpClients(tunnels);
-        held = new DatagramQueue<>(HELD_BYTES_MAX, DatagramDrop.EXPIRED, reason -> tunnels.countDrop("not-connected"));
+        held = new DatagramQueue<>(
+                HELD_BYTES_MAX,
+                MemoryShare.UNLIMITED,
+                DatagramDrop.EXPIRED,
+                reason -> tunnels.countDrop("not-connected"));
         channel = LocalSockets.bindUdp(local);
         try {
             localAddress = TunnelAddress.of(channel.getLocalAddress()).asUdp();

@@ -26,6 +26,8 @@ public final class HeapBudgets {
         READ_AHEAD(2),
         /** Messages that are held as a whole. */
         MESSAGES(4),
+        /** The queues and the incomplete datagrams of datagram sockets. */
+        DATAGRAMS(1),
         // Each of the following belongs to one feature, which does its own accounting.
         ROOM_QUEUES(3),
         MAILBOX_QUEUES(1),
