@@ -6,6 +6,7 @@ import dev.starling.encoding.MultiaddrProtocol;
 import dev.starling.encoding.PeerId;
 import dev.starling.peer.Connection.Identified;
 import dev.starling.peer.PeerException;
+import dev.starling.peer.bootstrap.BootstrapStatus;
 import dev.starling.peer.link.Dialing;
 import dev.starling.peer.link.LinkAcceptor;
 import dev.starling.peer.link.LinkLoop;
@@ -177,7 +178,11 @@ public final class RelayClient implements HostProtocol, Transport {
         candidates.remove(peer);
         RelayReservation lost = reservationsByRelay.get(peer);
         if (lost != null) {
+            boolean granted = !lost.addresses().isEmpty();
             lost.lost();
+            if (granted && host().isBootstrapPeer(peer) && host() instanceof BootstrapStatus bootstrap) {
+                bootstrap.onBootstrapRelayLost();
+            }
         }
     }
 

@@ -9,6 +9,9 @@ public interface BootstrapStatus {
     /** Returns the cause and a remedy if the host has bootstrap addresses but no connection at all. */
     Optional<String> bootstrapProblem();
 
+    /** Reports that a bootstrap peer with a reservation has disconnected. Call this on the host's event loop. */
+    void onBootstrapRelayLost();
+
     /** Returns the {@link #bootstrapProblem} of a host. */
     static Optional<String> problemOf(ProtocolHost host) {
         return host instanceof BootstrapStatus status ? status.bootstrapProblem() : Optional.empty();

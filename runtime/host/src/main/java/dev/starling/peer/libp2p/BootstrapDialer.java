@@ -77,6 +77,9 @@ final class BootstrapDialer {
     private boolean begun;
     private boolean waiting;
     private boolean paused;
+    /** Whether the host needs a bootstrap peer as its relay, which no other connection can replace. */
+    private boolean relayMissing;
+
     private int open;
     private long rounds;
     private long reached;
@@ -170,6 +173,12 @@ final class BootstrapDialer {
         return open > 0 || (begun && connections.getAsInt() == 0 && wrongPeerWarnings.size() < addresses.size());
     }
 
+    /** Dials like a host without connections, until a bootstrap peer is connected. */
+    void onRelayLost() {
+        relayMissing = minConnections > 0;
+        reschedule();
+    }
+
     /** Shortens the backoff of a host without connections, because a caller is waiting for the network. */
     void hurry() {
         if (waiting && connections.getAsInt() == 0 && nextRoundNs - home.nowNs() > INITIAL_BACKOFF_NS) {
@@ -206,10 +215,13 @@ final class BootstrapDialer {
             return;
         }
         int count = connections.getAsInt();
-        boolean alone = count == 0;
+        relayMissing = relayMissing
+                && reachedAt.stream()
+                        .noneMatch(address -> address.peerId().filter(connected).isPresent());
+        boolean alone = count == 0 || relayMissing;
         boolean lostAll = alone && connectionsBefore > 0;
-        connectionsBefore = count;
-        if (count >= minConnections) {
+        connectionsBefore = alone ? 0 : count;
+        if (count >= minConnections && !relayMissing) {
             backOffNs = INITIAL_BACKOFF_NS;
             waiting = false;
             timer.at(Env.NEVER);
@@ -226,7 +238,7 @@ final class BootstrapDialer {
 
     private void due() {
         waiting = false;
-        if (connections.getAsInt() < minConnections) {
+        if (connections.getAsInt() < minConnections || relayMissing) {
             round();
         } else {
             reschedule();

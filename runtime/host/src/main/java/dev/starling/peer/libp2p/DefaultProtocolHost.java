@@ -196,6 +196,11 @@ record DefaultProtocolHost(
     }
 
     @Override
+    public void onBootstrapRelayLost() {
+        swarm.bootstrap().onRelayLost();
+    }
+
+    @Override
     public List<Multiaddr> bootstrap() {
         return host.bootstrap();
     }
