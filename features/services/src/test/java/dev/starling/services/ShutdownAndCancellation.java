@@ -268,6 +268,19 @@ abstract class ShutdownAndCancellation {
     }
 
     @Test
+    void a_drain_reports_each_aborted_operation_once() {
+        serve();
+        ECHO.callAsync(client, address, "quick", LONG).await(LONG);
+        beginSlowCall();
+        Pending<Boolean> operation = client.supplyAsync(() -> get(release), unused -> {});
+        assertThat(client.drain(ofMillis(100)).cutOff())
+                .map(DrainReport.CutOff::protocol)
+                .containsExactlyInAnyOrder("/echo/1", "asynchronous operation");
+        assertFails(Code.CLOSED, () -> get(operation));
+        release.complete(true);
+    }
+
+    @Test
     void an_interrupt_ends_the_wait_and_remains_set() {
         serve();
         beginSlowCall();

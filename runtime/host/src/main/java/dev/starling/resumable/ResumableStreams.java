@@ -121,7 +121,7 @@ public final class ResumableStreams {
         Optional<ResumingStream> stream = await(opened, protocol, openTimeout);
         if (stream.isPresent()) {
             InFlight.of(host).opened(stream.get());
-            return stream.get();
+            return InFlight.of(host).claim(stream.get());
         }
         return connection.open(openTimeout.minusNanos(host.eventLoop().nowNs() - beganNs), protocol);
     }

@@ -36,7 +36,7 @@ final class AsyncOperations {
         }
         Operation<T> operation = new Operation<>(body, discard, result);
         result.onCancel(operation::cancel);
-        InFlight.Work work = inFlight == null ? null : inFlight.hold();
+        InFlight.Work work = inFlight == null ? null : inFlight.operation(result);
         driver.spawn("asynchronous operation", () -> {
             try (work) {
                 if (work != null) {

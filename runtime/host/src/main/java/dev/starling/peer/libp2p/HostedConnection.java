@@ -543,7 +543,7 @@ final class HostedConnection implements HostConnection, LinkHandler, DatagramCar
         }
         HostedStream stream = PendingStreamOpens.await(() -> requestStream(list), loop(), list, timeout);
         host.observers().streamOpened(this, stream.number());
-        return stream;
+        return host.inFlight().claim(stream);
     }
 
     private Pending<HostedStream> requestStream(List<String> list) {

@@ -10,9 +10,11 @@ import dev.starling.peer.protocol.ProtocolHost;
 import dev.starling.ping.PingResponder;
 import java.time.Duration;
 import java.util.ArrayList;
+import java.util.HashMap;
 import java.util.HashSet;
 import java.util.LinkedHashSet;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.function.BooleanSupplier;
@@ -33,11 +35,15 @@ public final class InFlight {
 
     private static final Duration LONGEST = Duration.ofDays(3650);
 
+    private static final CutOff OPERATION = new CutOff("asynchronous operation", Optional.empty(), true);
+
     private final Supplier<Pending<Boolean>> signals;
     private final LongSupplier clockNs;
     private final @Nullable InFlight parent;
     /** In order of arrival, so that a simulation aborts the work in the same order each time. */
     private final Set<Work> running = new LinkedHashSet<>();
+    /** The asynchronous operations whose threads have started. */
+    private final Map<Thread, Work> operations = new HashMap<>();
 
     private Set<String> sessions = Set.of(PingResponder.PROTOCOL);
     private DrainReport report = DrainReport.CLEAN;
@@ -82,6 +88,10 @@ public final class InFlight {
         private final Runnable abort;
         private volatile BooleanSupplier idle = () -> false;
         private volatile @Nullable Thread thread;
+        /** The result of an asynchronous operation, or null for other work. */
+        private @Nullable Pending<?> result;
+        /** The stream that this work is, or that an operation has opened last. */
+        private @Nullable Stream stream;
 
         private Work(@Nullable Supplier<CutOff> description, Runnable abort) {
             this.description = description;
@@ -97,6 +107,11 @@ public final class InFlight {
         /** Marks the calling thread as the one that does this work, so that a drain on that thread does not wait for it. */
         public Work onThisThread() {
             thread = Thread.currentThread();
+            synchronized (InFlight.this) {
+                if (result != null) {
+                    operations.put(Thread.currentThread(), this);
+                }
+            }
             return this;
         }
 
@@ -104,6 +119,7 @@ public final class InFlight {
         public void close() {
             synchronized (InFlight.this) {
                 running.remove(this);
+                operations.remove(thread, this);
             }
             if (draining) {
                 signal();
@@ -130,6 +146,22 @@ public final class InFlight {
         return add(new Work(null, () -> {}));
     }
 
+    /** Begins an asynchronous operation. A drain reports it unless its result is done, or a reported stream stands for it. */
+    public synchronized Work operation(Pending<?> result) {
+        Work work = begin(OPERATION, () -> {});
+        work.result = result;
+        return work;
+    }
+
+    /** Records that a stream stands for the calling thread's operation, if there is one, and returns the stream. */
+    public synchronized Stream claim(Stream stream) {
+        Work operation = operations.get(Thread.currentThread());
+        if (operation != null) {
+            operation.stream = stream;
+        }
+        return stream;
+    }
+
     private Work add(Work work) {
         running.add(work);
         return work;
@@ -141,6 +173,7 @@ public final class InFlight {
         Work work;
         synchronized (this) {
             work = add(new Work(() -> describe(stream, message.protocolOr(stream.protocol()), true), stream::reset));
+            work.stream = stream;
         }
         message.onStreamEnd(work::close);
         return work;
@@ -270,9 +303,14 @@ public final class InFlight {
                     .filter(work -> !isClosed() && isAwaited(work))
                     .toList();
             List<CutOff> all = new ArrayList<>(report.cutOff());
+            Set<@Nullable Stream> streams = new HashSet<>();
+            unfinished.stream()
+                    .filter(work -> work.result == null && work.stream != null)
+                    .forEach(work -> streams.add(work.stream));
             for (Work work : unfinished) {
                 running.remove(work);
-                if (work.description != null) {
+                boolean redundant = work.result != null && (work.result.isDone() || streams.contains(work.stream));
+                if (work.description != null && !redundant) {
                     all.add(work.description.get());
                 }
             }
