@@ -1,7 +1,6 @@
 package dev.starling.net.torrent.store;
 
 import dev.starling.bittorrent.Metainfo;
-import dev.starling.core.Endpoint;
 import dev.starling.core.IpAddress;
 import dev.starling.net.FileProblems;
 import dev.starling.peer.PeerException;
@@ -74,7 +73,9 @@ public final class TorrentFiles {
         String name = UrlText.redact(url.toString());
         try (LinkDriver links = world.newLinkDriver()) {
             String host = String.valueOf(url.getAuthority()).replaceAll("^.*@|:[0-9]*$|[\\[\\]]", "");
-            boolean publicOnly = !allowPrivate && !isKnownToBePrivate(world, links, host);
+            boolean publicOnly = !allowPrivate
+                    && HostLookup.start(world, links, host, 0).await(HostLookup.TIMEOUT).orElse(List.of()).stream()
+                            .anyMatch(server -> isPublic(server.ip()));
             return Metainfo.read(
                     links.fetch(new WebQuestion(url, ip -> !publicOnly || isPublic(ip), BYTES_MAX, Optional.empty())));
         } catch (PeerException e) {
@@ -85,14 +86,6 @@ public final class TorrentFiles {
                     "cannot use " + name + ": " + e.getMessage() + "; specify the URL of a valid .torrent file",
                     e);
         }
-    }
-
-    /** A host whose lookup fails counts as public, because the request's own lookup may succeed. */
-    private static boolean isKnownToBePrivate(World world, LinkDriver links, String host) {
-        List<Endpoint> servers = HostLookup.start(world, links, host, 0)
-                .await(HostLookup.TIMEOUT)
-                .orElse(List.of());
-        return !servers.isEmpty() && servers.stream().noneMatch(server -> isPublic(server.ip()));
     }
 
     private static boolean isPublic(IpAddress address) {
