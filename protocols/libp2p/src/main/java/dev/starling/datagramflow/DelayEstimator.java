@@ -26,9 +26,14 @@ final class DelayEstimator {
         return sampleNs - baseNs;
     }
 
+    /** Accounts for time that has passed while the local clock stood still. */
+    void onSuspension(long sleptNs) {
+        baseNs -= sleptNs;
+    }
+
     /**
      * Adds the sample of a response, which cannot have waited longer than its round trip. This corrects the base after the remote clock
-     * has stood still, as it does while a machine sleeps.
+     * has stood still, as it does while a machine sleeps, and after a suspension that was only a change of the wall clock.
      */
     void onResponse(int timestamp, long roundTripNs, long nowNs) {
         long delayNs = delayNs(timestamp, nowNs);

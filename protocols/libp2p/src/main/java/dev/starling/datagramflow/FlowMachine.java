@@ -96,6 +96,7 @@ public final class FlowMachine implements Machine<FlowMachine.Input, FlowMachine
     private final long epochNs;
     private final FlowCodec codec = new FlowCodec();
     private final DelayEstimator delay = new DelayEstimator();
+    private final SuspensionDetector suspension = new SuspensionDetector();
     private final Reassembler reassembler;
     private final SendWindow window = new SendWindow();
     private final Deque<Probe> unanswered = new ArrayDeque<>(4);
@@ -112,6 +113,9 @@ public final class FlowMachine implements Machine<FlowMachine.Input, FlowMachine
 
     private Probe lastProbe;
     private boolean probeWanted;
+    /** The number of unanswered probes that were sent before a suspension, so that their round trips are unknown. */
+    private int probesBeforeSuspension;
+
     private long roundTripNs = FIRST_ROUND_TRIP_NS;
     private long usedNs;
 
@@ -157,6 +161,7 @@ public final class FlowMachine implements Machine<FlowMachine.Input, FlowMachine
         if (state == State.CLOSED) {
             return;
         }
+        detectSuspension(env);
         if (sending != null && env.nowNs() > sendExpiryNs(sending) && !(input instanceof Input.FrameRefused)) {
             sending = null;
             env.out(new Output.Dropped(DatagramDrop.EXPIRED));
@@ -188,6 +193,16 @@ public final class FlowMachine implements Machine<FlowMachine.Input, FlowMachine
                 probe(env);
             }
             dropIncomplete(env.nowNs(), env);
+        }
+    }
+
+    private void detectSuspension(Env<?> env) {
+        long sleptNs = suspension.sleptNs(env.nowNs(), env.epochMs());
+        if (sleptNs > 0) {
+            delay.onSuspension(sleptNs);
+            probesBeforeSuspension = unanswered.size();
+            // The response shows whether the wall clock has merely been set.
+            probeWanted = true;
         }
     }
 
@@ -333,7 +348,11 @@ public final class FlowMachine implements Machine<FlowMachine.Input, FlowMachine
         long sampleNs = nowNs - probe.sentNs();
         // A sample may include an outage, after which the flow must still notice the next one quickly.
         roundTripNs = established ? Math.min(sampleNs, 2 * roundTripNs + MS) : sampleNs;
-        delay.onResponse(pong.timestamp(), sampleNs, nowNs);
+        if (probesBeforeSuspension > 0) {
+            probesBeforeSuspension--;
+        } else {
+            delay.onResponse(pong.timestamp(), sampleNs, nowNs);
+        }
         window.onConfirmation(probe.offset(), pong.delayMs() * MS > maxDelayNs / 4);
         established = true;
         state = nowNs < silenceNs() ? State.READY : state;

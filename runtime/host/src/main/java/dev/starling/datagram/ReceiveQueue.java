@@ -2,6 +2,7 @@ package dev.starling.datagram;
 
 import dev.starling.datagramflow.DatagramDrop;
 import dev.starling.datagramflow.DatagramQueue;
+import dev.starling.datagramflow.SuspensionDetector;
 import dev.starling.peer.PeerException;
 import dev.starling.peer.host.WaitPoint;
 import dev.starling.peer.libp2p.stream.CarrierHost;
@@ -23,6 +24,7 @@ final class ReceiveQueue {
     private final WaitPoint waitPoint;
     private final Consumer<DatagramDrop> dropped;
     private final DatagramQueue<Datagram> queue;
+    private final SuspensionDetector suspension = new SuspensionDetector();
     private boolean closed;
 
     ReceiveQueue(ProtocolHost host, SocketMemory memory, Consumer<DatagramDrop> dropped) {
@@ -42,10 +44,15 @@ final class ReceiveQueue {
                 dropped.accept(DatagramDrop.CLOSED);
                 return;
             }
-            queue.expire(host.eventLoop().nowNs());
+            expire();
             queue.add(datagram, datagram.payload().length, expiryNs);
         }
         waitPoint.signal();
+    }
+
+    private void expire() {
+        long nowNs = host.eventLoop().nowNs();
+        queue.expire(nowNs + suspension.sleptNs(nowNs, host.eventLoop().epochMs()));
     }
 
     Optional<Datagram> take(Duration timeout) {
@@ -66,6 +73,7 @@ final class ReceiveQueue {
             if (closed) {
                 throw closedException();
             }
+            expire();
             Datagram next = queue.poll(host.eventLoop().nowNs());
             if (next != null) {
                 host.incrementCounter("datagram-received");

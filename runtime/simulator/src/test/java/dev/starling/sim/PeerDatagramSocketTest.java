@@ -322,6 +322,39 @@ class PeerDatagramSocketTest {
         assertThat(failureOf(next::receive)).isEqualTo(Code.CLOSED);
     }
 
+    @ParameterizedTest
+    @ValueSource(strings = {TCP, QUIC})
+    void datagrams_that_wait_while_the_receiver_sleeps_are_dropped(String address) {
+        Peer server = measuring(publicPeer(address));
+        PeerDatagramSocket socket = connected(publicPeer(address), server);
+        send(socket, server, 10, 8, ofMillis(100));
+        world.host(server).suspend(ofSeconds(8));
+        send(socket, server, 150, 8, ofMillis(100));
+        assertThat(delays).hasSizeGreaterThan(40).allMatch(delay -> delay <= 600 + LATENCY_MS);
+    }
+
+    @Test
+    void datagrams_in_the_receive_queue_expire_while_the_receiver_sleeps() {
+        Peer server = publicPeer(QUIC);
+        PeerDatagramSocket receiver = PeerDatagramSocket.bind(server, PROTOCOL);
+        send(connected(publicPeer(QUIC), server), server, 1, 8, ofMillis(100));
+        world.host(server).suspend(ofSeconds(5));
+        world.run(ofMillis(5100));
+        assertThat(receiver.receive(Duration.ZERO)).isEmpty();
+        assertThat(receiver.dropped()).isEqualTo(1);
+    }
+
+    @ParameterizedTest
+    @ValueSource(ints = {400, -400})
+    void a_change_of_the_wall_clock_costs_only_a_moment_of_datagrams(int days) {
+        Peer server = measuring(publicPeer(QUIC));
+        PeerDatagramSocket socket = connected(publicPeer(QUIC), server);
+        send(socket, server, 10, 8, ofMillis(100));
+        world.host(server).shiftClock(Duration.ofDays(days));
+        send(socket, server, 20, 8, ofMillis(100));
+        assertThat(delays).hasSizeGreaterThanOrEqualTo(27);
+    }
+
     @Test
     void mistakes_have_their_own_errors() {
         Peer peer = publicPeer(TCP);

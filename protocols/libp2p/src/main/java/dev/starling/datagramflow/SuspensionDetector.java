@@ -1,0 +1,26 @@
+package dev.starling.datagramflow;
+
+import static dev.starling.util.Nanos.MS;
+
+import java.util.concurrent.TimeUnit;
+
+/**
+ * Detects that this machine has slept, which stops the monotonic clock but not the wall clock. Setting the wall clock forward looks the
+ * same, so a caller must be able to recover from a false result.
+ */
+public final class SuspensionDetector {
+    /** A smaller difference can be a pause between the readings of the two clocks. */
+    private static final long JUMP_MIN_MS = 1000;
+
+    private boolean started;
+    private long offsetMs;
+
+    /** Returns the time for which the machine has slept since the last call, or 0. */
+    public long sleptNs(long nowNs, long epochMs) {
+        long nextOffsetMs = epochMs - nowNs / MS;
+        long jumpMs = started ? nextOffsetMs - offsetMs : 0;
+        started = true;
+        offsetMs = nextOffsetMs;
+        return jumpMs < JUMP_MIN_MS ? 0 : TimeUnit.MILLISECONDS.toNanos(jumpMs);
+    }
+}
