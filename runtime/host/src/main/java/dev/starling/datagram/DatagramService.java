@@ -12,11 +12,13 @@ import dev.starling.peer.protocol.HostProtocol;
 import dev.starling.peer.protocol.ProtocolHost;
 import dev.starling.peer.protocol.StreamService;
 import dev.starling.peer.protocol.StreamUse;
+import dev.starling.peer.serving.HandlerFailures;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.atomic.AtomicLong;
+import java.util.function.Consumer;
 import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 
@@ -38,6 +40,7 @@ final class DatagramService implements HostProtocol {
     private final Map<PeerId, Route> routes = new LinkedHashMap<>();
 
     private volatile Predicate<? super PeerId> allowed = any -> true;
+    private volatile Consumer<? super PeerId> lateListener = peer -> {};
     private volatile boolean closed;
 
     DatagramService(ProtocolHost host, String protocol, long maxDelayNs) {
@@ -144,6 +147,22 @@ final class DatagramService implements HostProtocol {
     void countDrop(DatagramDrop reason) {
         dropped.incrementAndGet();
         host.incrementCounter(reason.counter());
+    }
+
+    /** Counts a datagram that was on its way to or from a peer. */
+    void countDrop(DatagramDrop reason, PeerId peer) {
+        countDrop(reason);
+        if (reason == DatagramDrop.LATE || reason == DatagramDrop.EXPIRED) {
+            try {
+                lateListener.accept(peer);
+            } catch (RuntimeException e) {
+                ((HandlerFailures) host).handlerFailed("the listener for late datagrams of " + protocol, e);
+            }
+        }
+    }
+
+    void onLate(Consumer<? super PeerId> listener) {
+        lateListener = listener;
     }
 
     long dropped() {

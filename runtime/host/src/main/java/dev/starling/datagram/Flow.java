@@ -190,7 +190,7 @@ final class Flow implements StreamUse.Result<Boolean>, DatagramFrames.Receiver {
                     service.countDrop(DatagramDrop.REFUSED);
                 }
             }
-            case Output.Dropped(DatagramDrop reason) -> service.countDrop(reason);
+            case Output.Dropped(DatagramDrop reason) -> service.countDrop(reason, route.peer);
             case Output.Idle() -> finished();
             case Output.Failed failed -> {
                 service.host.incrementCounter("datagram-flow-failed");

@@ -12,6 +12,7 @@ import dev.starling.retry.Timeouts;
 import java.time.Duration;
 import java.util.Objects;
 import java.util.Optional;
+import java.util.function.Consumer;
 import java.util.function.Predicate;
 
 /**
@@ -169,6 +170,17 @@ public final class PeerDatagramSocket implements AutoCloseable {
      */
     public PeerDatagramSocket allow(Predicate<? super PeerId> rule) {
         service.allow(Objects.requireNonNull(rule, "rule"));
+        return this;
+    }
+
+    /**
+     * Sets a listener for each datagram that is dropped because it could not be sent in time or has arrived late. That is a sign of an
+     * overloaded or interrupted path.
+     *
+     * @param listener receives the remote peer's id, on an event loop. It must not block or call this socket
+     */
+    public PeerDatagramSocket onLate(Consumer<? super PeerId> listener) {
+        service.onLate(Objects.requireNonNull(listener, "listener"));
         return this;
     }
 

@@ -69,7 +69,10 @@ final class Route {
         loop = host.eventLoop();
         env = new LoopEnv<>(loop, this::perform);
         queue = new DatagramQueue<>(
-                QUEUE_BYTES_MAX, service.memory.newShare(QUEUE_BYTES_MIN), DatagramDrop.EXPIRED, service::countDrop);
+                QUEUE_BYTES_MAX,
+                service.memory.newShare(QUEUE_BYTES_MIN),
+                DatagramDrop.EXPIRED,
+                reason -> service.countDrop(reason, peer));
     }
 
     void send(byte[] payload) {

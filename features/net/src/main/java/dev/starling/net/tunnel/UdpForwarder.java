@@ -190,6 +190,14 @@ final class UdpForwarder implements Forwarder {
         return true;
     }
 
+    /** Reports a problem of the connection, if there is one. */
+    void report(String problem) {
+        UdpConnection current = connection;
+        if (current != null) {
+            current.report(problem, tunnels.nowNs());
+        }
+    }
+
     private void fail(String reason) {
         context.events().accept(new TunnelEvent(TunnelEvent.Kind.FAILED, service.name(), service.peerId(), reason));
     }

@@ -127,6 +127,16 @@ final class UdpTarget implements Subscription {
         }));
     }
 
+    /** Reports a problem of a caller's connection, if it has one. */
+    void report(PeerId remote, String problem) {
+        locked(() -> {
+            Caller caller = callers.get(remote);
+            if (caller != null) {
+                reports.add(() -> caller.connection().report(problem, tunnels.nowNs()));
+            }
+        });
+    }
+
     private Optional<Session> find(PeerId remote, int id) {
         return Optional.ofNullable(callers.get(remote))
                 .map(caller -> caller.sessions().get(id));

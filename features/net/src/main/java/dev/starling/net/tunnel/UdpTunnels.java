@@ -10,6 +10,8 @@ import dev.starling.peer.serving.HandlerFailures;
 import java.time.Duration;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.atomic.AtomicInteger;
@@ -33,12 +35,21 @@ final class UdpTunnels {
     /** The size of a buffer that holds any UDP payload. */
     static final int BUFFER_BYTES = 1 << 16;
 
+    /** The longest wait before late datagrams are reported, if no further datagram arrives. */
+    private static final Duration LATE_CHECK_INTERVAL = Duration.ofSeconds(1);
+
+    private static final String LATE = "datagrams were dropped because they were late; the path is down or overloaded,"
+            + " for example by a download through the same relay";
+
     final ProtocolHost host;
 
     private final Peer peer;
     private final AccessServer access;
     private final Map<String, UdpTarget> targets = new ConcurrentHashMap<>();
     private final List<UdpForwarder> forwarders = new CopyOnWriteArrayList<>();
+    /** The peers with late datagrams. The receiving thread reports them, because listeners must not run on an event loop. */
+    private final Set<PeerId> latePeers = ConcurrentHashMap.newKeySet();
+
     private final AtomicInteger sessionIds = new AtomicInteger();
     private volatile @Nullable PeerDatagramSocket socket;
     private volatile long sessionTimeoutNs = SESSION_TIMEOUT.toNanos();
@@ -69,8 +80,9 @@ final class UdpTunnels {
 
     private synchronized void bind() {
         if (socket == null) {
-            PeerDatagramSocket bound =
-                    PeerDatagramSocket.bind(peer, PROTOCOL, MAX_DELAY).allow(this::isKnown);
+            PeerDatagramSocket bound = PeerDatagramSocket.bind(peer, PROTOCOL, MAX_DELAY)
+                    .allow(this::isKnown)
+                    .onLate(latePeers::add);
             // A caller that restarts under the same identity must not receive the responses for its earlier sessions.
             sessionIds.set((int) host.eventLoop().epochMs() << 10);
             socket = bound;
@@ -129,15 +141,25 @@ final class UdpTunnels {
 
     private void receive(PeerDatagramSocket from) {
         while (true) {
-            Datagram datagram;
+            Optional<Datagram> next;
             try {
-                datagram = from.receive();
+                next = from.receive(LATE_CHECK_INTERVAL);
             } catch (PeerException peerClosed) {
                 return;
             }
-            runGuarded(() -> UdpPacket.decode(datagram.payload())
-                    .ifPresentOrElse(packet -> dispatch(datagram.sender(), packet), () -> countDrop("malformed")));
+            next.ifPresent(datagram -> runGuarded(() -> UdpPacket.decode(datagram.payload())
+                    .ifPresentOrElse(packet -> dispatch(datagram.sender(), packet), () -> countDrop("malformed"))));
+            for (PeerId remote : latePeers) {
+                latePeers.remove(remote);
+                runGuarded(() -> reportLate(remote));
+            }
         }
+    }
+
+    /** All tunnels with one peer share a flow, so each of them is told. */
+    private void reportLate(PeerId remote) {
+        targets.values().forEach(target -> target.report(remote, LATE));
+        forwarders.stream().filter(forwarder -> forwarder.leadsTo(remote)).forEach(forwarder -> forwarder.report(LATE));
     }
 
     /** Runs a step that calls the application's listeners or rules, whose exceptions must not end a thread that serves all callers. */

@@ -7,6 +7,7 @@ import dev.starling.identity.Identity;
 import dev.starling.net.RealWorld;
 import dev.starling.peer.Peer;
 import dev.starling.peer.PeerException;
+import dev.starling.peer.protocol.ProtocolHost;
 import dev.starling.reach.Ticket;
 import dev.starling.testing.Eventually;
 import java.io.IOException;
@@ -20,8 +21,11 @@ import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
 import java.util.Random;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CopyOnWriteArrayList;
+import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicBoolean;
+import java.util.stream.Stream;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
@@ -126,6 +130,35 @@ class UdpTunnelsTest {
             assertThat(usage.connections()).isEqualTo(1);
             assertThat(usage.sentBytes()).isGreaterThan(65_507);
         });
+    }
+
+    private long lateReports() {
+        return Stream.concat(serverEvents.stream(), clientEvents.stream())
+                .filter(event -> event.reason().contains("because they were late"))
+                .count();
+    }
+
+    @Test
+    void late_datagrams_are_reported_once() throws IOException {
+        awaitOpen(forwarding);
+        DatagramSocket from = socket();
+        echo(from, 1);
+        CompletableFuture<Boolean> stall = new CompletableFuture<>();
+        AtomicBoolean stalled = new AtomicBoolean();
+        ProtocolHost.of(server)
+                .connections()
+                .forEach(connection -> connection.loop().execute(() -> {
+                    stalled.set(true);
+                    stall.join();
+                }));
+        Eventually.holds(SOON, stalled::get);
+        for (int i = 0; i < 5; i++) {
+            send(from, forwarding, new byte[1]);
+        }
+        stall.completeOnTimeout(true, UdpTunnels.MAX_DELAY.toMillis() + 500, TimeUnit.MILLISECONDS)
+                .join();
+        Eventually.holds(SOON, () -> lateReports() > 0);
+        assertThat(lateReports()).as("at most one report on each side").isLessThanOrEqualTo(2);
     }
 
     @Test
