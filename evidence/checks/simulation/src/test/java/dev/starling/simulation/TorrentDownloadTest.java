@@ -94,6 +94,19 @@ class TorrentDownloadTest {
     }
 
     @Test
+    void a_skipped_private_peer_is_reported_with_the_option_that_allows_it() {
+        List<String> notices = new ArrayList<>();
+        try (TorrentDownload download = TorrentDownload.start(
+                world, link + "&x.pe=127.0.0.1:6881", folder, options -> options.onNotice(notices::add))) {
+            assertThat(download.await()).hasBinaryContent(content);
+        }
+        assertThat(notices)
+                .singleElement()
+                .asString()
+                .contains("127.0.0.1:6881", "privateAddresses(true)", "--private");
+    }
+
+    @Test
     void cancelling_the_future_stops_the_transfer() {
         try (TorrentDownload download = TorrentDownload.start(world, link, folder)) {
             world.sleep(ofSeconds(2));

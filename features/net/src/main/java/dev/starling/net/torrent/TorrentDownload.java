@@ -169,6 +169,10 @@ public final class TorrentDownload implements AutoCloseable {
 
     /** Resolves the host names among a magnet link's peers. The link's author named them, so the filter for private addresses applies. */
     private void resolvePeers(List<String> peers) {
+        warnIfPrivate(peers.stream()
+                .filter(TorrentDownload::isEndpoint)
+                .map(Endpoint::parse)
+                .toList());
         List<String> named = peers.stream().filter(peer -> !isEndpoint(peer)).toList();
         if (named.size() > NAMED_PEERS_MAX) {
             monitor.post("skipping " + (named.size() - NAMED_PEERS_MAX) + " peers of the magnet link: only the first "
@@ -177,6 +181,19 @@ public final class TorrentDownload implements AutoCloseable {
         named.stream()
                 .limit(NAMED_PEERS_MAX)
                 .forEach(peer -> world.spawn("resolves a peer of a magnet link", () -> resolvePeer(peer)));
+    }
+
+    private void warnIfPrivate(List<Endpoint> peers) {
+        List<Endpoint> skipped = peers.stream()
+                .filter(peer -> peer.ip().unwrapIpv4().isPrivate()
+                        || peer.ip().unwrapIpv4().isLoopback())
+                .filter(peer -> !options.peers.contains(peer))
+                .toList();
+        if (!options.allowsPrivateAddresses() && !skipped.isEmpty()) {
+            monitor.post("skipping the magnet link's peer at the private address " + skipped.getFirst()
+                    + (skipped.size() > 1 ? ", and " + (skipped.size() - 1) + " more" : "")
+                    + "; allow private addresses with --private, or with privateAddresses(true) in a program");
+        }
     }
 
     private static boolean isEndpoint(String text) {
@@ -198,6 +215,7 @@ public final class TorrentDownload implements AutoCloseable {
             if (found.isEmpty()) {
                 monitor.post(skipping + "cannot resolve the host name \"" + name.host() + "\"");
             }
+            warnIfPrivate(found);
             torrent.addPeers(found, false);
         } catch (IllegalArgumentException | PeerException e) {
             monitor.post(skipping + e.getMessage());
