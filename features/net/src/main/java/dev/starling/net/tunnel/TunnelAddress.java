@@ -90,6 +90,9 @@ public final class TunnelAddress {
      */
     public static TunnelAddress parse(String text) {
         String bare = Texts.stripped(text);
+        if (bare.matches("(?i)([^/]*:)?/(tcp|udp)") && !bare.startsWith("unix:")) {
+            throw invalid(bare, "it has no port");
+        }
         Matcher suffixed = PORT_WITH_SUFFIX.matcher(bare);
         if (!suffixed.matches()) {
             return parseWithoutSuffix(bare);

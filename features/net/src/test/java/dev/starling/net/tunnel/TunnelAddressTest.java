@@ -57,6 +57,9 @@ class TunnelAddressTest {
         "example.org/app, only the host and the port",
         "192.0.2.7/22, only the host and the port",
         "tcp/3000, only the host and the port",
+        "/udp, it has no port",
+        "/tcp, it has no port",
+        "127.0.0.1:/udp, it has no port",
         "nas/, it has no port",
         "/ip4/127.0.0.1/tcp/80/ws, not a plain TCP address"
     })
