@@ -14,6 +14,7 @@ import dev.starling.net.tunnel.TunnelAddress;
 import dev.starling.net.tunnel.Tunnels;
 import dev.starling.node.host.ServiceRequest;
 import dev.starling.node.host.TunnelHost;
+import dev.starling.node.host.TunnelNotice;
 import dev.starling.node.profile.RunningCommand;
 import dev.starling.peer.PeerException;
 import java.time.Duration;
@@ -24,6 +25,7 @@ import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicReference;
+import java.util.function.Consumer;
 import java.util.function.Supplier;
 
 /** One run of {@code forward}, through {@code starling up} or on a host of its own. */
@@ -135,7 +137,9 @@ final class ForwardRun implements ProfileSession.Listener {
         session.listen(this);
         session.connect();
         List<TunnelAddress> bound = new ArrayList<>();
-        routes.forEach(route -> bound.add(bind(route)));
+        for (int index = 0; index < routes.size(); index++) {
+            bound.add(bind(routes.get(index), noticesOf(index)));
+        }
         for (int index = 0; index < routes.size(); index++) {
             print(routes.get(index), bound.get(index));
         }
@@ -146,13 +150,13 @@ final class ForwardRun implements ProfileSession.Listener {
     }
 
     /** A later host binds the port that the first one has got. */
-    private TunnelAddress bind(Route route) {
+    private TunnelAddress bind(Route route, Consumer<TunnelNotice> notices) {
         AtomicReference<TunnelAddress> address =
                 new AtomicReference<>(route.local().orElseThrow());
         try {
             session.offer(host -> {
                 TunnelHost.OpenForward open =
-                        host.forward(request(route), Objects.requireNonNull(address.get()), session.log());
+                        host.forward(request(route), Objects.requireNonNull(address.get()), notices);
                 address.set(open.localAddress());
                 return open;
             });
@@ -162,6 +166,12 @@ final class ForwardRun implements ProfileSession.Listener {
                     + delegate.map(up -> " (" + up.command() + " already runs the [forward.NAME] tables)")
                             .orElse(""));
         }
+    }
+
+    /** A host passes a service's notices to every route to that service, so only the first one prints them. */
+    private Consumer<TunnelNotice> noticesOf(int index) {
+        boolean repeated = routes.subList(0, index).stream().anyMatch(routes.get(index)::hasSameService);
+        return repeated ? notice -> {} : session.log();
     }
 
     @Override

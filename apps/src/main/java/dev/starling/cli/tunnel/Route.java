@@ -9,4 +9,10 @@ import java.util.Optional;
  *
  * @param local the address to listen on, or empty for stdin and stdout
  */
-record Route(NamedPeer peer, String name, Optional<TunnelAddress> local) {}
+record Route(NamedPeer peer, String name, Optional<TunnelAddress> local) {
+    boolean hasSameService(Route other) {
+        return name.equals(other.name)
+                && peer.address().peerId().isPresent()
+                && peer.address().peerId().equals(other.peer.address().peerId());
+    }
+}

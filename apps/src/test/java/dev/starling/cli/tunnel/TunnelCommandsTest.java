@@ -193,6 +193,20 @@ class TunnelCommandsTest {
 
     @Test
     @Tag("system")
+    void two_forwards_to_one_service_print_each_connection_once() throws IOException {
+        append("desktop", "[expose.a]\ntarget = " + targetPort + "\nallow = [\"laptop\"]\n");
+        for (String table : List.of("one", "two")) {
+            append("laptop", "[forward." + table + "]\npeer = \"desktop\"\nname = \"a\"\nlocal = \"127.0.0.1:0\"\n");
+        }
+        start("desktop", "expose").until("can now reach");
+        Cli.Running forward = start("laptop", "forward", "--json");
+        connect(forward.until("\"name\":\"a\"}\n").lines().findFirst().orElseThrow())
+                .close();
+        assertThat(forward.until("\"state\":\"closed\"")).containsOnlyOnce("\"state\":\"opened\"");
+    }
+
+    @Test
+    @Tag("system")
     void send_and_get_need_no_flags_and_their_code_does_not_yield_a_ticket() throws InterruptedException {
         Cli.Running send = as("desktop").start("send", "--text", "hello", "--transit-helper", "none", "--json");
         String code = String.valueOf(field(send.firstLine(), "code"));
