@@ -163,8 +163,12 @@ public final class ContactsCommand extends ActionsCommand {
                         && setting.values().stream()
                                 .anyMatch(value -> Contacts.isName(value)
                                         && Contacts.checkedName(value).equals(stored))) {
+                    boolean exposeTable = setting.table().size() == 2
+                            && setting.table().getFirst().equals("expose");
                     console.note(setting.origin() + " still names " + stored
-                            + "; remove it there, or that command will not start");
+                            + (exposeTable
+                                    ? "; that entry now admits no peer, and causes a warning until you remove it"
+                                    : "; remove it there, or that command will not start"));
                 }
             }
             return ExitCode.DONE;

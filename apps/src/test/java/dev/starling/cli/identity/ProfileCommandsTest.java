@@ -146,7 +146,9 @@ class ProfileCommandsTest {
     void removing_a_contact_that_the_configuration_names_is_pointed_out() throws IOException {
         run("contacts", "add", "ann", ANN);
         configure("[expose.ssh]\ntarget = 22\nallow = [\"Ann\"]\n");
-        assertThat(run("contacts", "remove", "ann").err()).contains("config.toml, line 3 still names ann");
+        assertThat(run("contacts", "remove", "ann").err())
+                .contains("config.toml, line 3 still names ann", "admits no peer")
+                .doesNotContain("will not start");
     }
 
     @Test
