@@ -29,6 +29,9 @@ public final class RouteMachine implements Machine<RouteMachine.Survey, RouteMac
     private static final long DIAL_BACKOFF_MIN_NS = 500 * MS;
     private static final long DIAL_BACKOFF_MAX_NS = 8 * SECOND;
 
+    /** The interval of short attempts at the last address. They overlap the dial, because TCP and QUIC back off within each attempt. */
+    private static final long REDIAL_INTERVAL_NS = 2 * SECOND;
+
     /** The wait before a silent connection gets a second one, because most silences end by themselves. */
     private static final long REPLACEMENT_WAIT_NS = 2 * SECOND;
 
@@ -79,6 +82,9 @@ public final class RouteMachine implements Machine<RouteMachine.Survey, RouteMac
         /** @param replacement whether a new connection is needed although there are some */
         record Dial(boolean replacement) implements Output {}
 
+        /** Dials only the address at which the peer last responded, if there is one. */
+        record Redial(long timeoutNs) implements Output {}
+
         /** Dials the remote address of this connection again, to get a congestion window that no bulk transfer fills. */
         record Duplicate(long connection) implements Output {}
     }
@@ -96,6 +102,7 @@ public final class RouteMachine implements Machine<RouteMachine.Survey, RouteMac
     private long surveyNs = Env.NEVER;
     private long responsiveNs = Long.MIN_VALUE;
     private long dialNs = Long.MIN_VALUE;
+    private long redialNs = Long.MIN_VALUE;
     private long dialBackoffNs = DIAL_BACKOFF_MIN_NS;
     private long duplicateNs = Env.NEVER;
 
@@ -187,13 +194,17 @@ public final class RouteMachine implements Machine<RouteMachine.Survey, RouteMac
             return;
         }
         boolean replacement = !survey.paths().isEmpty();
-        if (!survey.dialing()
-                && nowNs >= dialNs
-                && survey.paths().size() < CONNECTIONS_MAX
-                && (!replacement || nowNs >= responsiveNs + REPLACEMENT_WAIT_NS)) {
+        if (survey.paths().size() >= CONNECTIONS_MAX || (replacement && nowNs < responsiveNs + REPLACEMENT_WAIT_NS)) {
+            return;
+        }
+        if (!survey.dialing() && nowNs >= dialNs) {
             dialNs = nowNs + dialBackoffNs;
             dialBackoffNs = Math.min(DIAL_BACKOFF_MAX_NS, 2 * dialBackoffNs);
+            redialNs = Math.max(redialNs, nowNs + DIAL_BACKOFF_MIN_NS);
             env.out(new Output.Dial(replacement));
+        } else if (nowNs >= redialNs) {
+            redialNs = nowNs + REDIAL_INTERVAL_NS;
+            env.out(new Output.Redial(REDIAL_INTERVAL_NS));
         }
     }
 

@@ -6,6 +6,7 @@ import dev.starling.datagramflow.DatagramQueue;
 import dev.starling.datagramflow.FlowMachine;
 import dev.starling.datagramflow.FlowMachine.Input.Send;
 import dev.starling.datagramflow.RouteMachine;
+import dev.starling.encoding.Multiaddr;
 import dev.starling.encoding.MultiaddrProtocol;
 import dev.starling.encoding.PeerId;
 import dev.starling.peer.Connection;
@@ -59,6 +60,7 @@ final class Route {
     private final LoopEnv<RouteMachine.Output> env;
     private LinkLoop.@Nullable Timer timer;
     private List<HostConnection> connections = List.of();
+    private @Nullable Multiaddr lastAddress;
     private boolean dialing;
     private boolean protectedFromTrimming;
 
@@ -237,13 +239,26 @@ final class Route {
                         .orElse(null);
                 selected = flow;
                 if (flow != null) {
+                    remember(flow.connection);
                     flow.wake();
+                }
+            }
+            case RouteMachine.Output.Redial(long timeoutNs) -> {
+                if (lastAddress != null) {
+                    ((CarrierHost) host).redial(peer, List.of(lastAddress), timeoutNs);
                 }
             }
             case RouteMachine.Output.Open(long number) ->
                 surveyed(number).map(this::addFlow).ifPresent(Flow::open);
             case RouteMachine.Output.Dial(boolean replacement) -> dial(replacement);
             case RouteMachine.Output.Duplicate(long number) -> surveyed(number).ifPresent(this::duplicate);
+        }
+    }
+
+    /** A limited relay is a public service, which must not be dialed at short intervals. */
+    private void remember(HostConnection connection) {
+        if (connection.outbound() && connection.relayLimit().isEmpty()) {
+            lastAddress = connection.remoteAddress().withPeerId(peer);
         }
     }
 

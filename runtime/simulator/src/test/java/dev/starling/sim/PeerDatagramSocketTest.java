@@ -356,6 +356,26 @@ class PeerDatagramSocketTest {
     }
 
     @Test
+    void datagrams_resume_soon_after_an_outage_that_outlasts_the_connection() {
+        try (SimulatedWorld network = SimulatedWorld.seeded(7).strict()) {
+            Peer server = network.peer(options -> options.srp(false).listen(QUIC));
+            Peer client = network.peer(options -> options.srp(false).listen(QUIC));
+            client.connect(server.addresses(), SOON);
+            PeerDatagramSocket receiver = PeerDatagramSocket.bind(server, PROTOCOL);
+            PeerDatagramSocket socket = PeerDatagramSocket.bind(client, PROTOCOL);
+            // The outage lasts from 6 s to 34 s, and the last datagram is sent 3 s later.
+            for (int tenths = 0; tenths < 370; tenths++) {
+                if (tenths == 60) {
+                    network.host(server).disconnect(ofSeconds(28));
+                }
+                socket.send(server.peerId(), new byte[1]);
+                network.run(ofMillis(100));
+            }
+            assertThat(receiver.receive(Duration.ZERO)).isPresent();
+        }
+    }
+
+    @Test
     void mistakes_have_their_own_errors() {
         Peer peer = publicPeer(TCP);
         PeerDatagramSocket socket = PeerDatagramSocket.bind(peer, PROTOCOL);
