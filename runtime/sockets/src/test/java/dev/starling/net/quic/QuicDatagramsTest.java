@@ -6,14 +6,13 @@ import dev.starling.datagram.Datagram;
 import dev.starling.datagram.PeerDatagramSocket;
 import dev.starling.peer.Peer;
 import dev.starling.peer.flow.DatagramFrames;
-import dev.starling.peer.libp2p.stream.DatagramCarrier;
 import dev.starling.peer.protocol.HostConnection;
 import dev.starling.testing.Eventually;
+import java.lang.reflect.Method;
 import java.nio.ByteBuffer;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.Objects;
 import java.util.concurrent.CompletableFuture;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.AfterEach;
@@ -69,10 +68,14 @@ class QuicDatagramsTest {
     }
 
     @Test
-    void a_frame_above_the_limit_of_quiche_is_refused_and_one_for_no_flow_is_counted() {
+    void a_frame_above_the_limit_of_quiche_is_refused_and_one_for_no_flow_is_counted()
+            throws ReflectiveOperationException {
         HostConnection connection = (HostConnection) client.connect(server.addresses(), SOON);
         sender.connect(server.peerId(), SOON);
-        DatagramFrames frames = Objects.requireNonNull(((DatagramCarrier) connection).datagramFrames());
+        // The host's module does not export the interface that has this method.
+        Method accessor = connection.getClass().getMethod("datagramFrames");
+        accessor.setAccessible(true);
+        DatagramFrames frames = (DatagramFrames) accessor.invoke(connection);
         List<Boolean> taken = CompletableFuture.supplyAsync(
                         () -> List.of(
                                 frames.send(ByteBuffer.allocate(QuicCodecs.PACKET_BYTES)),
