@@ -226,7 +226,7 @@ class ProfileCommandsTest {
                 mailbox-allow = ["192.0.2.0/24"]
                 [expose.web]
                 public = true
-                target = "53/udp"
+                target = "53/sctp"
                 """);
         environment.put("STARLING_PERF_RUNS", "many");
         Cli.Result result = run("config", "--json");
