@@ -2,8 +2,6 @@ package dev.starling.datagramflow;
 
 import static dev.starling.util.Nanos.MS;
 
-import java.util.concurrent.TimeUnit;
-
 /**
  * Detects that this machine has slept, which stops the monotonic clock but not the wall clock. Setting the wall clock forward looks the
  * same, so a caller must be able to recover from a false result.
@@ -21,6 +19,6 @@ public final class SuspensionDetector {
         long jumpMs = started ? nextOffsetMs - offsetMs : 0;
         started = true;
         offsetMs = nextOffsetMs;
-        return jumpMs < JUMP_MIN_MS ? 0 : TimeUnit.MILLISECONDS.toNanos(jumpMs);
+        return jumpMs < JUMP_MIN_MS ? 0 : Math.min(jumpMs, Long.MAX_VALUE / MS) * MS;
     }
 }
