@@ -39,6 +39,8 @@ final class ResumingStream
     private static final int WAKE_WRITER_BYTES = 128 << 10;
     /** The lock is released after a copy of this size, so that the event loop does not wait. */
     private static final int COPY_BYTES_MAX = 64 << 10;
+    /** A write copies more at once, because each of its steps wakes the event loop. */
+    private static final int APPEND_BYTES_MAX = 256 << 10;
     /** The time for which a closed stream waits for the other side's FIN, as in yamux. */
     private static final long LINGER_NS = 60 * SECOND;
 
@@ -374,7 +376,7 @@ final class ResumingStream
         }
         synchronized (driver) {
             checkWritable();
-            int bytes = out.append(from, offset, Math.min(Math.min(length, COPY_BYTES_MAX), driver.sendRoom()));
+            int bytes = out.append(from, offset, Math.min(Math.min(length, APPEND_BYTES_MAX), driver.sendRoom()));
             updateBacklog();
             driver.handle(new ResumeInput.Written(bytes));
             return bytes;
