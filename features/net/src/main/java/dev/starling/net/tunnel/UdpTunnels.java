@@ -149,7 +149,7 @@ final class UdpTunnels {
             }
             next.ifPresent(datagram -> runGuarded(() -> UdpPacket.decode(datagram.payload())
                     .ifPresentOrElse(packet -> dispatch(datagram.sender(), packet), () -> countDrop("malformed"))));
-            for (PeerId remote : latePeers) {
+            for (PeerId remote : List.copyOf(latePeers)) {
                 latePeers.remove(remote);
                 runGuarded(() -> reportLate(remote));
             }
