@@ -82,7 +82,10 @@ class TunnelSimulationTest {
     private void expose(Simulation simulation, Node node) {
         Path file = node.folder().resolve("contacts.toml");
         WatchedContacts watched = new WatchedContacts(Optional.of(file), () -> Contacts.readFile(file), node::log);
-        Exposure service = Tunnels.on(node.openPeer()).serve("echo", this::echo, caller -> false);
+        Tunnels tunnels = Tunnels.on(node.openPeer());
+        // The connections of a crashed caller stay open for this long.
+        tunnels.resumeTimeout(ofSeconds(20));
+        Exposure service = tunnels.serve("echo", this::echo, caller -> false);
         exposure = service;
         while (true) {
             Contacts contacts = watched.current();
