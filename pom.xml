@@ -859,6 +859,13 @@ version=${project.version}
       </build>
     </profile>
     <profile>
+      <!-- The programs behind evidence/test. -->
+      <id>runner</id>
+      <modules>
+        <module>evidence/runner</module>
+      </modules>
+    </profile>
+    <profile>
       <!-- Measurements: `evidence/bench/run`. Not part of the default build. -->
       <id>bench</id>
       <modules>

@@ -14,6 +14,12 @@
 #   WORK       a temporary folder, which is removed when the script ends
 #   STARLING   the launcher under test; the environment may name another one than ROOT/starling
 #
+# It reads these:
+#
+#   EVIDENCE_CACHE    the folder for foreign programs and built releases, which all checkouts share
+#   EVIDENCE_BUILT    if not empty, the program and the tests are up to date, and no script builds them
+#   EVIDENCE_STRICT   if not empty, a skipped check fails the script
+#
 # Each file in lib/ documents its functions. The library owns the traps for EXIT, HUP, INT and TERM.
 
 ROOT=$(CDPATH='' cd -P -- "$(dirname -- "${BASH_SOURCE[0]}")/.." && pwd) || exit 2
@@ -22,6 +28,7 @@ SCRIPT=$HERE/${0##*/}
 SCRIPT_ARGUMENTS=("$@")
 SCRIPT_DIRECTORY=$PWD
 export STARLING=${STARLING:-$ROOT/starling}
+export EVIDENCE_CACHE=${EVIDENCE_CACHE:-${XDG_CACHE_HOME:-$HOME/.cache}/starling-evidence}
 export PATH=$PATH:/usr/sbin:/sbin
 # Python scripts import lib/harness.py.
 export PYTHONPATH=$ROOT/evidence/lib${PYTHONPATH:+:$PYTHONPATH} PYTHONDONTWRITEBYTECODE=1
@@ -39,6 +46,12 @@ export STARLING_HOME=$WORK/no-profile
 # Prints the comment at the top of the script and exits with code 2.
 usage() {
   sed -n '2,/^[^#]/s/^# \{0,1\}//p' "$SCRIPT" >&2
+  exit 2
+}
+
+# refuse MESSAGE: reports a wrong argument and exits with code 2.
+refuse() {
+  echo "${SCRIPT#"$ROOT"/}: $1" >&2
   exit 2
 }
 

@@ -28,8 +28,14 @@ ensure_build() {
   isolated && return
   local mode=(STARLING_NO_TRAINING=1)
   [[ ${1:-} != --train ]] || mode=(-u STARLING_NO_TRAINING STARLING_RECORD=1)
-  env "${mode[@]}" "$STARLING" --version >/dev/null || abort 'the build failed'
+  [[ -n ${EVIDENCE_BUILT:-} ]] || env "${mode[@]}" "$STARLING" --version >/dev/null || abort 'the build failed'
   export STARLING_NO_BUILD=1 STARLING_NO_TRAINING=1
+}
+
+# Makes the zip and the Debian package in dist/target, and the jars of all modules.
+build_packages() {
+  find_jdk
+  isolated || [[ -n ${EVIDENCE_BUILT:-} ]] || maven -P main-only,dist package || abort 'the packages cannot be built'
 }
 
 # outdated STAMP PATH…: succeeds if the stamp file is missing, or if anything at or below the paths is newer.
@@ -41,9 +47,13 @@ outdated() {
 # Compiles a module of test programs with javac against the built jars, unless it is up to date, and exports
 # DRIVER_CLASSPATH. javac also compiles the classes that the module uses from SOURCE_FOLDER. Paths are relative to ROOT.
 build_driver() {
+  ensure_build
+  locked "$ROOT/$1/target/driver.lock" compile_driver "$@"
+}
+
+compile_driver() {
   local sources=$ROOT/$1/src/main/java classes=$ROOT/$1/target/driver fresh=$WORK/driver
   local more=$ROOT/${2:-$1/src/main/java}
-  ensure_build
   export DRIVER_CLASSPATH="$classes:$STARLING_JARS/*"
   outdated "$classes/compiled" "$sources" "$more" "$STARLING_JARS" || return 0
   mkdir -p "$fresh" "${classes%/*}" && : >"$fresh/compiled"

@@ -50,10 +50,11 @@ prints() {
   return 1
 }
 
-# Prints the totals and exits. The exit code is 1 if a check failed or if there was none.
+# Prints the totals and exits. The exit code is 1 if a check failed or if there was none, and with EVIDENCE_STRICT if one was skipped.
 finish() {
   ((checks_passed + checks_failed + checks_skipped > 0)) || fail 'no check ran'
   echo "$checks_passed passed, $checks_failed failed, $checks_skipped skipped"
+  [[ -z ${EVIDENCE_STRICT:-} ]] || ((checks_skipped == 0)) || exit 1
   exit $((checks_failed > 0))
 }
 

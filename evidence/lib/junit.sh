@@ -1,30 +1,105 @@
 # shellcheck shell=bash
-# Runs JUnit tests through Maven and adds their results to the script's totals.
+# Runs JUnit tests without Maven, on a copy of Maven's classes, and adds their results to the script's totals (ADR 66).
 
-# junit MODULE TESTS [MAVEN_ARGUMENT…]
-# TESTS is a Surefire pattern and may name tests of any tier. It is a failure if Maven fails or if no test matches.
-junit() {
-  local module=$1 tests=$2 began=$SECONDS status=0 total failed skipped
-  shift 2
-  : >"$WORK/junit.began"
-  maven -Pall-tests -pl "$module" -am test "-Dtest=$tests" -Dsurefire.failIfNoSpecifiedTests=false "$@" || status=$?
-  read -r total failed skipped < <(junit_totals "$ROOT/$module/target/surefire-reports" "$WORK/junit.began")
-  checks_passed=$((checks_passed + total - failed - skipped))
-  checks_failed=$((checks_failed + failed))
-  checks_skipped=$((checks_skipped + skipped))
-  if ((failed > 0)); then
-    echo "FAIL  $tests: $failed of $total tests failed"
-  elif ((status != 0 || total == 0)); then
-    fail "$tests: Maven exited with code $status after $total tests"
-  else
-    echo "pass  $tests: $total tests, $skipped of them skipped ($((SECONDS - began)) s)"
-  fi
+TEST_BUILD=$ROOT/target/tests
+# The options of the optimizing compiler for tests: it compiles only the hottest methods, such as the ciphers.
+TEST_JVM=(-XX:+UseSerialGC -XX:Tier4InvocationThreshold=50000 -XX:Tier4MinInvocationThreshold=6000 -XX:Tier4CompileThreshold=150000
+  -XX:Tier4BackEdgeThreshold=400000)
+
+# Prints the modules of the default build that have tests.
+test_modules() {
+  local module
+  for module in $(sed -n '/<\/modules>/q; s|.*<module>\(.*\)</module>|\1|p' "$ROOT/pom.xml") evidence/runner; do
+    [[ ! -d $ROOT/$module/src/test ]] || echo "$module"
+  done
 }
 
-# junit_totals FOLDER STAMP: prints how many tests ran, failed and were skipped in the reports that are newer than the stamp.
-junit_totals() {
-  find "$1" -name 'TEST-*.xml' -newer "$2" -exec cat {} + 2>/dev/null | awk '
-    function count(name) { return match($0, " " name "=\"[0-9]+\"") ? substr($0, RSTART + length(name) + 3) + 0 : 0 }
-    /<testsuite / { total += count("tests"); failed += count("errors") + count("failures"); skipped += count("skipped") }
-    END { print total + 0, failed + 0, skipped + 0 }'
+# build_tests MODULE…
+# Compiles what has changed for the tests of these modules. Call it before `isolate`, because Maven runs the first time and after a
+# change that only Maven can apply. The browser driver and the fuzzer are large downloads, so only their modules ask for them.
+build_tests() {
+  find_jdk
+  isolated || [[ -n ${EVIDENCE_BUILT:-} ]] || locked "$TEST_BUILD.lock" update_test_build "$@" || abort 'the tests do not compile'
+}
+
+update_test_build() {
+  local profiles=runner
+  [[ $* != *evidence/system/browser* && $* != *evidence/checks/fuzz* ]] || profiles+=,browser,fuzz
+  if ! grep -qs "^$profiles" "$TEST_BUILD/profiles" || needs_maven; then
+    copy_maven_build "$profiles" || return
+  fi
+  incremental_build "$@"
+}
+
+needs_maven() {
+  local module inputs=("$ROOT"/{pom.xml,evidence/runner/src/main,apps/src/main/resources})
+  while read -r module; do
+    inputs+=("$ROOT/$module"/{pom.xml,src/build,src/main/java/module-info.java})
+  done <"$TEST_BUILD/modules"
+  # The class paths are absolute, so they do not survive a move of the checkout.
+  [[ $(<"$TEST_BUILD/started") != "$ROOT" ]] || outdated "$TEST_BUILD/started" "${inputs[@]}" 2>/dev/null
+}
+
+copy_maven_build() { # copy_maven_build PROFILES
+  local list module folder
+  echo 'Maven compiles all tests; this happens on first use, and after a POM or a module descriptor has changed.' >&2
+  rm -rf "$TEST_BUILD" && mkdir -p "$TEST_BUILD" && echo "$ROOT" >"$TEST_BUILD/started" || return
+  maven -P "$1" test-compile org.apache.maven.plugins:maven-dependency-plugin:3.8.1:build-classpath \
+    -Dmdep.outputFile=target/test.classpath -Dmdep.regenerateFile=true || return
+  for list in "$ROOT"/{*,*/*,*/*/*}/target/test.classpath; do
+    [[ $list -nt $TEST_BUILD/started ]] || continue
+    module=${list#"$ROOT"/} module=${module%/target/*}
+    echo "$module" >>"$TEST_BUILD/modules"
+    for folder in classes test-classes; do
+      mkdir -p "$TEST_BUILD/$module/$folder" || return
+      [[ ! -d $ROOT/$module/target/$folder ]] || cp -R "$ROOT/$module/target/$folder" "$TEST_BUILD/$module/" || return
+    done
+    copied_class_path "$module" <"$list" >"$TEST_BUILD/$module/classpath"
+  done
+  incremental_build --index && echo "$1" >"$TEST_BUILD/profiles"
+}
+
+# Reads Maven's class path of a module, and replaces the output of each other module with its copy.
+copied_class_path() { # copied_class_path MODULE
+  local entries entry module
+  IFS=: read -r -a entries
+  printf %s "$TEST_BUILD/$1/test-classes:$TEST_BUILD/$1/classes"
+  for entry in "${entries[@]}"; do
+    module=${entry#"$ROOT"/} module=${module%/target/*}
+    case $entry in
+      "$ROOT"/*/target/test-classes | "$ROOT"/*/target/*-tests.jar) entry=$TEST_BUILD/$module/test-classes ;;
+      "$ROOT"/*/target/*) entry=$TEST_BUILD/$module/classes ;;
+    esac
+    printf :%s "$entry"
+  done
+}
+
+incremental_build() {
+  "$JAVA" -XX:TieredStopAtLevel=1 -XX:+UseSerialGC -cp "$TEST_BUILD/evidence/runner/classes" \
+    dev.starling.runner.IncrementalBuild "$ROOT" "$TEST_BUILD" "$@"
+}
+
+# test_class_path MODULE: prints the class path of the module's tests, after `build_tests`.
+test_class_path() { cat "$TEST_BUILD/$1/classpath"; }
+
+# junit MODULE TESTS [JVM_OPTION…]
+# Runs tests after `build_tests`, with all their seeds. TESTS has the form that evidence/test describes, and a pattern that matches no
+# test is a failure. TEST_TAGS may hold a JUnit tag expression, and TEST_JDK another JDK.
+junit() {
+  local module=$1 tests=$2 folder options launcher passed failed skipped status=0
+  folder=$(mktemp -d "$WORK/junit.XXXXXX") || abort "$WORK cannot be written"
+  read -r -a options < <(sed -n 's|.*<surefire.args>\(.*\)</surefire.args>|\1|p' "$ROOT/$module/pom.xml" "$ROOT/pom.xml")
+  launcher=$(test_class_path evidence/runner | tr : '\n' | grep -F /junit-platform-launcher/)
+  (
+    cd "$ROOT/$module" && mkdir -p target || exit
+    XDG_RUNTIME_DIR=$folder/runtime "${WITH_FILE_PERMISSIONS[@]}" "${TEST_JDK:-$JAVA_HOME}/bin/java" -ea "${TEST_JVM[@]}" "${options[@]}" "${@:3}" \
+      -cp "$(test_class_path "$module"):$launcher:$TEST_BUILD/evidence/runner/classes" \
+      dev.starling.runner.TestRun "$TEST_BUILD/$module/test-classes" "$tests" "${TEST_TAGS:-}" "$folder/counts" </dev/null
+  ) || status=$?
+  if [[ -s $folder/counts ]]; then
+    read -r passed failed skipped <"$folder/counts"
+    checks_passed=$((checks_passed + passed)) checks_failed=$((checks_failed + failed)) checks_skipped=$((checks_skipped + skipped))
+  else
+    fail "the JVM of $module exited with code $status before its tests had finished"
+  fi
 }

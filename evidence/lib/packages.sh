@@ -1,10 +1,13 @@
 # shellcheck shell=bash
 # Provides the foreign programs that a script needs. An installation that fails aborts the script with its error.
+# Scripts run side by side, so each installation holds a lock.
 
 # need_debian PACKAGE[:PROGRAM]…
 # A package is present if its program (by default, the package's name) is on the PATH or if dpkg has installed it.
 # Missing packages are installed when root runs the script with CI=true. Otherwise the script is skipped.
-need_debian() {
+need_debian() { locked "$EVIDENCE_CACHE/debian.lock" provide_debian "$@"; }
+
+provide_debian() {
   local wanted missing=()
   for wanted in "$@"; do
     type -P "${wanted#*:}" >/dev/null && continue
@@ -39,7 +42,9 @@ apt_install() (
 need_node() { need_debian nodejs:node; }
 
 # need_npm FOLDER: installs the packages of FOLDER/package.json, unless they were installed from the same manifest and lock file.
-need_npm() {
+need_npm() { isolated || locked "$EVIDENCE_CACHE/npm.lock" provide_npm "$1"; }
+
+provide_npm() {
   local stamp=$1/node_modules/.installed manifests
   need_node
   manifests=$(cat "$1"/package*.json | cksum)
@@ -47,7 +52,7 @@ need_npm() {
   need_debian npm
   echo "Installing the npm packages of ${1#"$ROOT"/}." >&2
   # Some versions of `npm ci` reject a lock file that lacks the optional packages of other platforms.
-  (cd "$1" && npm install --no-save --ignore-scripts --no-audit --no-fund --loglevel=error) >"$WORK/npm.log" 2>&1 \
+  (cd "$1" && npm install --prefer-offline --no-save --ignore-scripts --no-audit --no-fund --loglevel=error) >"$WORK/npm.log" 2>&1 \
     || abort "npm cannot install the packages of ${1#"$ROOT"/}" "$WORK/npm.log"
   echo "$manifests" >"$stamp"
 }
@@ -55,14 +60,29 @@ need_npm() {
 # find_conda PACKAGE[=VERSION] PROGRAM
 # Puts the program on the PATH, from conda-forge if necessary. Returns 1 if neither the program nor micromamba is installed.
 find_conda() {
-  local prefix=$ROOT/evidence/target/conda/${1%%=*}
-  PATH=$PATH:$prefix/bin
   type -P "$2" >/dev/null && return
+  locked "$EVIDENCE_CACHE/conda.lock" provide_conda "$1" && PATH=$PATH:$conda_prefix/bin
+}
+
+# Sets `conda_prefix` to the folder of the installed package.
+provide_conda() {
+  conda_prefix=$EVIDENCE_CACHE/conda/${1/=/-}
+  [[ ! -e $conda_prefix/.installed ]] || return 0
   type -P micromamba >/dev/null || return 1
   echo "Installing $1 from conda-forge."
-  rm -rf "$prefix"
-  micromamba create -y -q -p "$prefix" -c conda-forge "$1" >"$WORK/conda.log" 2>&1 \
+  rm -rf "$conda_prefix"
+  micromamba create -y -q -p "$conda_prefix" -c conda-forge "$1" >"$WORK/conda.log" 2>&1 \
     || abort "micromamba cannot install $1" "$WORK/conda.log"
+  : >"$conda_prefix/.installed"
+}
+
+# Exports JDK21_HOME, unless the environment already names a JDK 21.
+need_jdk21() {
+  if [[ -z ${JDK21_HOME:-} ]]; then
+    locked "$EVIDENCE_CACHE/conda.lock" provide_conda openjdk=21 || skip_all 'JDK 21 is missing; set JDK21_HOME, or install micromamba'
+    export JDK21_HOME=$conda_prefix/lib/jvm
+  fi
+  grep -qs '^JAVA_VERSION="21[."]' "$JDK21_HOME/release" || abort "$JDK21_HOME is not a JDK 21; set JDK21_HOME to one"
 }
 
 # Exports CHROMIUM, unless the environment already names a browser.

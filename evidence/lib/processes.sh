@@ -10,6 +10,16 @@ start() {
   "$@" >>"$log" 2>&1 </dev/null &
 }
 
+# locked FILE COMMAND…: runs the command in this shell while no other script holds the lock. Without flock, it takes no lock.
+locked() {
+  mkdir -p "${1%/*}" || return
+  { { ! type -P flock >/dev/null || flock 7; } && "${@:2}" 7>&-; } 7>"$1"
+}
+
+# A prefix for a command that must obey file permissions even as root, so that tests of unreadable files are not skipped.
+WITH_FILE_PERMISSIONS=(setpriv '--bounding-set=-dac_override,-dac_read_search' '--inh-caps=-dac_override,-dac_read_search')
+((EUID == 0)) && [[ -O $ROOT ]] && "${WITH_FILE_PERMISSIONS[@]}" test -w "$ROOT" 2>/dev/null || WITH_FILE_PERMISSIONS=(env)
+
 no_jobs_running() { [[ -z $(jobs -pr) ]]; }
 
 # Ends the background jobs of this shell with SIGTERM, and with SIGKILL if they are still running after ten seconds.
@@ -24,6 +34,8 @@ stop_jobs() {
 if [[ $$ == 1 && -n ${EVIDENCE_ISOLATED_WORK:-} ]]; then
   # `isolate` started this process. The kernel ends its children, and the script outside removes the folder.
   WORK=$EVIDENCE_ISOLATED_WORK
+  # Only the children that a process has waited for count towards its CPU time.
+  trap '{ kill -KILL $(jobs -pr) && wait $(jobs -p); } 2>/dev/null || true' EXIT
 else
   WORK=$(mktemp -d "${TMPDIR:-/tmp}/starling.XXXXXX") || exit 2
   trap 'stop_jobs; rm -rf "$WORK"' EXIT

@@ -20,6 +20,7 @@ final class House {
     private static boolean isMain(Location location) {
         return !location.contains("/dev/starling/arch/")
                 && !location.contains("/dev/starling/archfixture/")
+                && !location.contains("/dev/starling/runner/")
                 && !location.contains("/test-classes/")
                 && !location.contains("-tests.jar");
     }

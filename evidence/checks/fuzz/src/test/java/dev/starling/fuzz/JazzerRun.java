@@ -53,6 +53,9 @@ final class JazzerRun {
         List<String> command = new ArrayList<>(List.of(
                 Path.of(System.getProperty("java.home"), "bin", "java").toString(),
                 "-Xmx600m",
+                "-XX:+UseSerialGC",
+                // A short run ends before the optimizing compiler pays off.
+                "-XX:TieredStopAtLevel=" + (SECONDS < 30 ? 1 : 4),
                 "-XX:+EnableDynamicAgentLoading",
                 "--enable-native-access=ALL-UNNAMED",
                 "-cp",

@@ -1,0 +1,67 @@
+package dev.starling.runner;
+
+import java.io.IOException;
+import java.io.PrintStream;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.List;
+import org.junit.platform.engine.FilterResult;
+import org.junit.platform.engine.discovery.ClassSelector;
+import org.junit.platform.engine.discovery.DiscoverySelectors;
+import org.junit.platform.engine.support.descriptor.MethodSource;
+import org.junit.platform.launcher.PostDiscoveryFilter;
+import org.junit.platform.launcher.TagFilter;
+import org.junit.platform.launcher.core.LauncherDiscoveryRequestBuilder;
+import org.junit.platform.launcher.core.LauncherFactory;
+
+/** Runs the selected tests of one module in this JVM. */
+public final class TestRun {
+    private TestRun() {}
+
+    /**
+     * Takes the folder of the test classes, a {@link TestSelection}, a JUnit tag expression or an empty string, and a file for the counts.
+     * The file is written last, so it is missing if a test has ended the JVM.
+     */
+    public static void main(String[] arguments) throws IOException {
+        TestReport report = run(Path.of(arguments[0]), new TestSelection(arguments[1]), arguments[2], System.out);
+        Files.writeString(Path.of(arguments[3]), report.counts() + "\n");
+        // A thread that a test has left behind must not keep the JVM running.
+        System.exit(0);
+    }
+
+    static TestReport run(Path classes, TestSelection selection, String tags, PrintStream out) throws IOException {
+        List<TestSelection.Test> discovered = new ArrayList<>();
+        PostDiscoveryFilter byTag = TagFilter.includeTags(tags.isEmpty() ? "any() | none()" : tags);
+        PostDiscoveryFilter filter = descriptor -> {
+            if (!(descriptor.getSource().orElse(null) instanceof MethodSource method)) {
+                return FilterResult.includedIf(true);
+            }
+            TestSelection.Test test = new TestSelection.Test(method.getClassName(), method.getMethodName());
+            discovered.add(test);
+            return FilterResult.includedIf(selection.includes(test) && byTag.apply(descriptor).included());
+        };
+        TestReport report = new TestReport(out);
+        LauncherFactory.create()
+                .execute(
+                        LauncherDiscoveryRequestBuilder.request()
+                                .selectors(topLevelClasses(classes, selection))
+                                .filters(filter)
+                                // As in the root POM, a timeout also ends a test that ignores interrupts.
+                                .configurationParameter("junit.jupiter.execution.timeout.thread.mode.default", "SEPARATE_THREAD")
+                                .build(),
+                        report);
+        selection.unmatched(discovered).forEach(pattern -> report.fail("No test matches " + pattern));
+        return report;
+    }
+
+    private static List<ClassSelector> topLevelClasses(Path classes, TestSelection selection) throws IOException {
+        return SourceSet.filesBelow(classes).stream()
+                .map(file -> classes.relativize(file).toString())
+                .filter(name -> name.matches("[^$-]*\\.class"))
+                .map(name -> name.substring(0, name.lastIndexOf('.')).replace('/', '.'))
+                .filter(selection::mayInclude)
+                .map(DiscoverySelectors::selectClass)
+                .toList();
+    }
+}
