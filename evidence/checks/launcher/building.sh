@@ -77,14 +77,15 @@ failing_build() {
   expect 'but STARLING_NO_BUILD still runs it' is "$status" 0
   ready_box
   mkdir -p "$tree/apps/target"
-  if [[ $(id -u) != 0 ]]; then
-    chmod a-w "$tree/apps/target"
+  local bounded=("${WITH_FILE_PERMISSIONS[@]}" "${bounded[@]}")
+  chmod a-w "$tree/apps/target"
+  if "${WITH_FILE_PERMISSIONS[@]}" test ! -w "$tree/apps/target"; then
     in_box "$tree/starling" x
     expect 'a folder that cannot be written is named' err_has "cannot write to $tree/apps/target"
-    chmod u+w "$tree/apps/target"
   else
     skip 'a folder that cannot be written is named' 'root can write everywhere'
   fi
+  chmod u+w "$tree/apps/target"
 }
 
 start_long_build() { # start_long_build flock|perl
