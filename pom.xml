@@ -55,6 +55,7 @@
     <module>evidence/checks/conformance</module>
     <module>evidence/checks/fuzz</module>
     <module>evidence/checks/simulation</module>
+    <module>evidence/maven/summary</module>
   </modules>
 
   <properties>
@@ -109,10 +110,9 @@
     <surefire.forks>1</surefire.forks>
     <!-- For the last modules of the build, which would leave a core idle in the fast tier but have socket tests in the others. -->
     <surefire.forks.late>2</surefire.forks.late>
-    <!-- The test tier (CONTRIBUTING.md). The profiles system-tests and all-tests change these. -->
+    <!-- The test tier (CONTRIBUTING.md). The profile all-tests changes these. -->
     <starling.test.tier>fast</starling.test.tier>
-    <groups/>
-    <excludedGroups>system,slow</excludedGroups>
+    <excludedGroups>large,system,slow</excludedGroups>
     <starling.build.directory>${project.basedir}/target</starling.build.directory>
   </properties>
 
@@ -549,6 +549,9 @@
       <activation>
         <jdk>(,25)</jdk>
       </activation>
+      <modules>
+        <module>evidence/maven/javac</module>
+      </modules>
       <build>
         <plugins>
           <plugin>
@@ -570,14 +573,44 @@
       </build>
     </profile>
     <profile>
-      <!-- The tests that use real sockets, processes or the wall clock, and that `mvn verify` leaves out. -->
-      <id>system-tests</id>
+      <!-- On an older Java, one process compiles all modules (ADR 7), except the module that implements this. -->
+      <id>shared-javac</id>
+      <activation>
+        <jdk>(,25)</jdk>
+        <file>
+          <missing>src/main/java/dev/starling/javac</missing>
+        </file>
+      </activation>
+      <build>
+        <plugins>
+          <plugin>
+            <groupId>org.apache.maven.plugins</groupId>
+            <artifactId>maven-compiler-plugin</artifactId>
+            <configuration>
+              <compilerId>java</compilerId>
+            </configuration>
+            <dependencies>
+              <dependency>
+                <groupId>dev.starling</groupId>
+                <artifactId>starling-javac</artifactId>
+                <version>${project.version}</version>
+              </dependency>
+            </dependencies>
+          </plugin>
+        </plugins>
+      </build>
+    </profile>
+    <profile>
+      <!-- Unless tests are selected by name, their output goes to target/surefire-reports, and only counts and failures are printed. -->
+      <id>quiet-tests</id>
+      <activation>
+        <property>
+          <name>!test</name>
+        </property>
+      </activation>
       <properties>
-        <surefire.tuning/>
-        <surefire.tuning.long/>
-        <surefire.forks.late>1</surefire.forks.late>
-        <groups>system</groups>
-        <excludedGroups>slow</excludedGroups>
+        <maven.test.redirectTestOutputToFile>true</maven.test.redirectTestOutputToFile>
+        <surefire.printSummary>false</surefire.printSummary>
       </properties>
     </profile>
     <profile>
@@ -662,6 +695,9 @@
       <properties>
         <starling.build.directory>${project.basedir}/target/lint</starling.build.directory>
       </properties>
+      <modules>
+        <module>evidence/maven/javac</module>
+      </modules>
       <build>
         <plugins>
           <plugin>

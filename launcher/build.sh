@@ -70,7 +70,9 @@ abort_build() { # abort_build EXIT_CODE
 run_maven() {
   local collector=-XX:+UseSerialGC
   [[ "${MAVEN_OPTS:-} ${JAVA_TOOL_OPTIONS:-} ${JDK_JAVA_OPTIONS:-}" == *-XX:+Use*GC* ]] && collector=
-  JAVA_HOME=$jdk MAVEN_OPTS="$collector ${MAVEN_OPTS:-}" \
+  # .mvn/jvm.config turns off the lines that name each module, which `show_progress` reads.
+  local progress=-Dorg.slf4j.simpleLogger.log.org.apache.maven.cli.event.ExecutionEventLogger=info
+  JAVA_HOME=$jdk MAVEN_OPTS="$collector $progress ${MAVEN_OPTS:-}" \
     exec "$maven" -B -f "$root/pom.xml" -pl apps -am -Dstarling.testCompile.skip=true package
 }
 

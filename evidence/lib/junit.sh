@@ -24,7 +24,8 @@ build_tests() {
 
 update_test_build() {
   local profiles=runner
-  [[ $* != *evidence/system/browser* && $* != *evidence/checks/fuzz* ]] || profiles+=,browser,fuzz
+  [[ $* != *evidence/checks/fuzz* ]] || profiles=runner,fuzz
+  [[ $* != *evidence/system/browser* ]] || profiles=runner,fuzz,browser
   if ! grep -qs "^$profiles" "$TEST_BUILD/profiles" || needs_maven; then
     copy_maven_build "$profiles" || return
   fi

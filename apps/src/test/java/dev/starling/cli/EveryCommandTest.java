@@ -13,6 +13,7 @@ import java.util.List;
 import java.util.Objects;
 import java.util.regex.Pattern;
 import java.util.stream.Stream;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.FieldSource;
@@ -236,6 +237,7 @@ class EveryCommandTest {
 
     @ParameterizedTest
     @MethodSource("optionsWithValue")
+    @Tag("large")
     void an_option_without_its_value_is_named(OptionOf option) {
         Result result = Cli.run(option.command(), option.name());
         refused(result);
@@ -251,6 +253,7 @@ class EveryCommandTest {
 
     @ParameterizedTest
     @FieldSource("COMMANDS")
+    @Tag("large")
     void colours_are_for_terminals_alone(String command) {
         String[] help = {command, "--help"};
         assertThat(Cli.run(help).out()).doesNotContain(ESCAPE);

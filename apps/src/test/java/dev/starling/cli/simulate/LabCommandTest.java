@@ -7,6 +7,7 @@ import dev.starling.cli.Cli.Result;
 import dev.starling.cli.Json;
 import dev.starling.testbed.lab.Catalogue;
 import java.util.Map;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 class LabCommandTest {
@@ -29,6 +30,7 @@ class LabCommandTest {
     }
 
     @Test
+    @Tag("large")
     void one_that_does_not_is_explained() {
         assertThat(Cli.run("lab", "run", "demers-table-1").out())
                 .contains("demers-table-1: not reproducible", "The paper does not state");

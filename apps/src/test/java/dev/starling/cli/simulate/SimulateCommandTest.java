@@ -13,6 +13,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.stream.Stream;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
@@ -49,6 +50,7 @@ class SimulateCommandTest {
 
     @ParameterizedTest
     @FieldSource("NAMES")
+    @Tag("large")
     void the_help_of_one_is_a_screen_with_an_example(String name) {
         Result help = run("simulate " + name + " --help");
         assertThat(help.exitCode()).isZero();

@@ -160,6 +160,7 @@ class BrowserRoomsTest {
     }
 
     @Test
+    @Tag("large")
     void who_closes_the_page_is_gone_at_once_and_who_loses_his_peer_within_seconds() {
         Peer first = open();
         Peer second = open(first);

@@ -21,9 +21,11 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** A provider with 4 MiB for waiting responses, and peers that request blocks and never read them. */
+@Tag("large")
 class BitswapFairnessTest extends SimulatedPeers {
     private static final BitswapVersion VERSION = BitswapVersion.V1_2;
     private static final int READERS = 12;

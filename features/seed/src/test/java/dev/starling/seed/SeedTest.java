@@ -127,6 +127,7 @@ final class SeedTest {
     }
 
     @Test
+    @Tag("large")
     void an_idle_world_with_relayed_connections_and_an_open_document_drains_cleanly() {
         Seed seed = Seed.start(world);
         List<Peer> peers = List.of(client(seed), client(seed));

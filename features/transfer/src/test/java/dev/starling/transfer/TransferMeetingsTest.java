@@ -120,6 +120,7 @@ class TransferMeetingsTest {
     }
 
     @Test
+    @Tag("large")
     void two_who_are_early_are_told_so_once_and_both_get_it() {
         Code code = new Code("7000-a-b");
         List<String> notes = new ArrayList<>();
@@ -156,6 +157,7 @@ class TransferMeetingsTest {
 
     @ParameterizedTest
     @ValueSource(booleans = {true, false})
+    @Tag("large")
     void a_running_receiver_finds_a_restarted_sender(boolean killed) {
         world.bandwidth(20_000_000, 1 << 20);
         Code code = new Code("7000-a-b");

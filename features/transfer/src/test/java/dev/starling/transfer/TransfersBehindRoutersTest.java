@@ -28,6 +28,7 @@ import org.junit.jupiter.params.provider.EnumSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /** As the commands do it: each peer sends or gets as soon as it is open, before it has a place at the relay. */
+@Tag("large")
 class TransfersBehindRoutersTest {
     private static final URI SERVER = URI.create("ws://mailbox.example:4000/v1");
 

@@ -22,6 +22,7 @@ import org.bouncycastle.crypto.params.ECPrivateKeyParameters;
 import org.bouncycastle.crypto.signers.ECDSASigner;
 import org.bouncycastle.crypto.signers.HMacDSAKCalculator;
 import org.bouncycastle.crypto.signers.StandardDSAEncoding;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
@@ -30,6 +31,7 @@ class KeyVerificationTest {
     private static final byte[] MESSAGE = "a message".getBytes(UTF_8);
 
     @Test
+    @Tag("large")
     void an_rsa_signature_of_the_jdk_verifies() throws GeneralSecurityException {
         KeyPair pair = generate("RSA", 2048);
         PublicKey key = new PublicKey(KeyType.RSA, Bytes.of(pair.getPublic().getEncoded()));

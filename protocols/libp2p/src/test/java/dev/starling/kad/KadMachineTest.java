@@ -67,6 +67,7 @@ final class KadMachineTest {
     }
 
     @Test
+    @Tag("large")
     void a_peer_that_is_not_there_is_not_found() {
         town.run(60);
         Town.Citizen one = town.citizen(3);
@@ -90,6 +91,7 @@ final class KadMachineTest {
     }
 
     @Test
+    @Tag("large")
     void who_has_some_content_is_known_to_the_closest_and_found_by_all() {
         town.run(60);
         Town.Citizen provider = town.citizen(1);
@@ -146,6 +148,7 @@ final class KadMachineTest {
     }
 
     @Test
+    @Tag("large")
     void the_better_value_wins_and_those_who_had_the_other_get_it() {
         town.run(60);
         Bytes key = Bytes.utf8("/free/x");
@@ -176,6 +179,7 @@ final class KadMachineTest {
     }
 
     @Test
+    @Tag("large")
     void what_may_not_stand_under_a_key_is_neither_put_nor_kept() {
         town.run(60);
         Town.Citizen one = town.citizen(1);
@@ -195,6 +199,7 @@ final class KadMachineTest {
     }
 
     @Test
+    @Tag("large")
     void a_name_stands_for_what_its_key_has_signed_last() {
         town.run(60);
         Identity site = Identity.generate(new SplittableRandom(3));

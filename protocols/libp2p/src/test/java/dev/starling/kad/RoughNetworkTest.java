@@ -42,6 +42,7 @@ final class RoughNetworkTest {
     }
 
     @Test
+    @Tag("large")
     void a_member_that_comes_back_at_another_address_is_found_there() {
         Town large = new Town(2, KadConfig.DEFAULT).settle(80).run(60);
         large.citizen(0).dead = true;

@@ -344,6 +344,7 @@ final class PeerBookTest {
     }
 
     @Test
+    @Tag("large")
     void a_flood_of_valid_records_stays_within_the_limits() {
         PeerBook small = new PeerBook(PeerBookConfig.DEFAULT.peers(100, 50).bytesMax(40_000));
         for (int i = 0; i < 1000; i++) {

@@ -8,6 +8,7 @@ import java.util.Optional;
 import java.util.SplittableRandom;
 import javax.net.ssl.SSLEngineResult.HandshakeStatus;
 import javax.net.ssl.SSLException;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
@@ -88,6 +89,7 @@ class TlsJsseTest {
     }
 
     @Test
+    @Tag("large")
     void certificates_of_every_accepted_kind_sign_the_handshake() throws SSLException {
         ForgedCertificate[] kinds = {
             new ForgedCertificate()

@@ -133,6 +133,7 @@ final class AmplificationTest {
     }
 
     @Test
+    @Tag("large")
     void one_datagram_of_any_kind_is_answered_with_at_most_three_times_its_bytes() {
         kinds().forEach((name, kind) -> repeated(name, kind, 1, n -> Endpoint.parse("5.6.7.8:4000")));
     }
@@ -170,6 +171,7 @@ final class AmplificationTest {
     }
 
     @Test
+    @Tag("large")
     void a_victim_that_is_named_under_many_peer_ids_gets_three_tries_and_a_probe_a_second() {
         Lan lan = network(6);
         Attacker attacker = new Attacker(lan, lan.nodes.get(2), "5.6.7.8:4000").prove();

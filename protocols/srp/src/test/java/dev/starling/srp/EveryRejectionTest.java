@@ -10,6 +10,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.function.Consumer;
 import org.assertj.core.api.SoftAssertions;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** Each reason of a drop has an input that brings it about; a reason without one fails here. */
@@ -174,6 +175,7 @@ final class EveryRejectionTest {
     }
 
     @Test
+    @Tag("large")
     void every_reason_has_an_input_that_brings_it_about() {
         assertThat(CAUSES.keySet()).isEqualTo(EnumSet.allOf(SrpRejection.class));
         SoftAssertions all = new SoftAssertions();

@@ -7,9 +7,11 @@ import dev.starling.core.Endpoint;
 import dev.starling.srp.sketch.SyncNote;
 import java.util.List;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** Among Starling peers each chooses three who pass packets on to it (§9). */
+@Tag("large")
 class FeedsTest {
     private static final long SECOND = 1000 * Lan.MS;
 

@@ -106,6 +106,7 @@ final class FloodTest {
     }
 
     @Test
+    @Tag("large")
     void joins_in_many_names_are_relayed_at_the_rate_of_one_peer() {
         Lan lan = network(3, SrpConfig.DEFAULT);
         Lan.Node victim = lan.nodes.get(2);
@@ -249,6 +250,7 @@ final class FloodTest {
 
     @ParameterizedTest
     @ValueSource(longs = {6, 7, 13, 20})
+    @Tag("large")
     void a_restart_with_nine_hostile_addresses_of_ten_finds_the_honest_ones(long seed) {
         Lan lan = network(seed, SrpConfig.DEFAULT);
         List<SrpState.KnownPeer> book = new ArrayList<>();

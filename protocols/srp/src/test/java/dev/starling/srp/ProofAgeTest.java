@@ -3,6 +3,7 @@ package dev.starling.srp;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.starling.core.Bytes;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** A proof of address ages: forged datagrams from it do not keep it young, a busy peer renews it by itself. */
@@ -52,6 +53,7 @@ final class ProofAgeTest {
     }
 
     @Test
+    @Tag("large")
     void a_link_that_is_never_silent_stays_proven() {
         Lan lan = Lan.of(3, 3, SrpConfig.DEFAULT);
         lan.run(6 * SECOND);

@@ -93,6 +93,7 @@ class ScoutsTest {
     }
 
     @Test
+    @Tag("large")
     void looking_connects_to_nobody_while_caches_are_equal() {
         Lan lan = withoutSeeds(1, 28);
         cutOff(lan, at -> at.ip().ipv4() % 2 == 0);

@@ -9,6 +9,7 @@ import dev.starling.srp.summary.CacheSummary;
 import java.util.List;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** Starling peers compare caches by sketches (§18). */
@@ -83,6 +84,7 @@ class SketchReconcilerTest {
     }
 
     @Test
+    @Tag("large")
     void caches_with_nothing_in_common_become_equal_by_summaries() {
         meet(0, 6000, 6000);
         lan.run(60 * SECOND);

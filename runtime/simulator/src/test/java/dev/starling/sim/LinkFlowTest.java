@@ -8,6 +8,7 @@ import java.time.Duration;
 import java.util.Arrays;
 import java.util.SplittableRandom;
 import org.assertj.core.data.Percentage;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** How bytes flow: bandwidth, windows, loss that is delay, readers that do not read. */
@@ -69,6 +70,7 @@ class LinkFlowTest {
     }
 
     @Test
+    @Tag("large")
     void an_open_window_carries_its_size_in_each_round_trip() {
         simulator.tcp(TcpModel.LINUX.window(176 * 1460));
         Pair pair = pair();
@@ -78,6 +80,7 @@ class LinkFlowTest {
     }
 
     @Test
+    @Tag("large")
     void without_limits_four_mebibytes_are_under_way() {
         Pair pair = pair();
         pair.listener.counting();

@@ -11,6 +11,7 @@ import java.nio.ByteBuffer;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** A game sends 60 unicast messages per second to another member of its group, which echoes them. */
@@ -48,6 +49,7 @@ class UnicastLatencyTest {
     }
 
     @Test
+    @Tag("large")
     void jitter_is_not_taken_for_congestion() {
         try (SimulatedWorld world = world().jitter(ofMillis(100))) {
             play(world);

@@ -12,9 +12,11 @@ import dev.starling.testbed.scenario.ScenarioLibrary;
 import dev.starling.testbed.scenario.ScenarioRun;
 import java.time.Duration;
 import java.util.List;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** The SRP testbed links peers that are behind NATs with each other. */
+@Tag("large")
 class LinksBehindNatsTest {
     @Test
     void most_links_of_nat_mix_join_two_peers_behind_nats_and_symmetric_nats_have_links_too() {

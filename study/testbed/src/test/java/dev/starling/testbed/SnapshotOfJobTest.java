@@ -21,6 +21,7 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
 
 /** Snapshots of the main job, whose banks go on paying each other meanwhile. */
+@Tag("large")
 class SnapshotOfJobTest {
     private static SnapshotResult taken(MainJob job, int initiator) {
         SnapshotResult result = job.snapshot(initiator).orElseThrow();

@@ -25,6 +25,7 @@ import java.util.stream.Collectors;
 import javax.lang.model.element.Modifier;
 import javax.tools.JavaFileObject;
 import javax.tools.ToolProvider;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
@@ -97,6 +98,7 @@ class ApiTiersTest {
     }
 
     @Test
+    @Tag("large")
     void every_public_type_and_member_of_the_application_api_has_a_comment() throws IOException {
         List<JavaFileObject> sources = applicationPackages().stream()
                 .flatMap(name -> Sources.java(folder(name)).stream()

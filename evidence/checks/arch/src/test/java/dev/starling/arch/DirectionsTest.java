@@ -2,6 +2,7 @@ package dev.starling.arch;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
@@ -34,6 +35,7 @@ final class DirectionsTest {
     }
 
     @Test
+    @Tag("large")
     void packages_do_not_depend_on_each_other_in_circles() {
         Rules.noCycles(House.ROOT).check(House.MAIN);
         Rules.noCirclesOfPackages(House.ROOT).check(House.MAIN);

@@ -167,6 +167,7 @@ class ManualTest {
     }
 
     @TestFactory
+    @Tag("large")
     Stream<DynamicTest> the_readme_and_the_simulated_examples_run() {
         return tests(example -> !needsSystemTier(example));
     }

@@ -9,6 +9,7 @@ import java.nio.charset.StandardCharsets;
 import java.util.List;
 import java.util.SplittableRandom;
 import java.util.random.RandomGenerator;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** Damaged inputs; {@code -Dstarling.seeds=10000} damages more of them. */
@@ -16,6 +17,7 @@ final class MutationTest {
     private static final int INPUTS_A_SEED = Tier.count(40, 100);
 
     @Seeds(10)
+    @Tag("large")
     void damaged_inputs_keep_their_promises(RandomGenerator random) {
         for (FuzzTarget target : FuzzTargets.ALL) {
             Mutator mutator = new Mutator(random, Corpus.of(target), target.dictionary());

@@ -13,6 +13,7 @@ import java.util.List;
 import java.util.SplittableRandom;
 import java.util.TreeSet;
 import org.jspecify.annotations.Nullable;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 final class SummaryTrieTest {
@@ -37,6 +38,7 @@ final class SummaryTrieTest {
     }
 
     @Test
+    @Tag("large")
     void adding_and_removing_agree_with_a_naive_summary_over_sorted_ids() {
         for (int seed = 0; seed < Tier.seeds(40); seed++) {
             agreesWithNaive(seed);

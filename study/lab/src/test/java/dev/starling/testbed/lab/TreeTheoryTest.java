@@ -21,6 +21,7 @@ class TreeTheoryTest {
     }
 
     @Test
+    @Tag("large")
     void a_whole_tree_brings_an_item_to_all_with_a_copy_each() {
         for (Protocol protocol : Protocol.values()) {
             Summary summary = runs(protocol, 300, 0, 3);

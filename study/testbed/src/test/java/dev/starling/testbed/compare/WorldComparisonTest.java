@@ -31,6 +31,7 @@ class WorldComparisonTest {
 
     @ParameterizedTest
     @EnumSource(names = {"UDP", "TCP"})
+    @Tag("large")
     void peers_that_hold_back_what_comes_have_the_delays_of_a_simulated_network(Transport transport) {
         WorldComparison comparison = comparison(transport, Duration.ZERO);
         assertThat(comparison.real().deliveries()).isEqualTo(60 * 7);

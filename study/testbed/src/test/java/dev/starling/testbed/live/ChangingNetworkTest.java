@@ -15,11 +15,13 @@ import java.time.Duration;
 import java.util.SplittableRandom;
 import java.util.concurrent.CompletableFuture;
 import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
 /** Topologies that follow each other, and peers that come and go while something is under way. */
+@Tag("large")
 class ChangingNetworkTest {
     private static final int PEERS = 10;
 

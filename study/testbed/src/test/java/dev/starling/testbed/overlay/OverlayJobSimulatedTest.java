@@ -18,6 +18,7 @@ import org.junit.jupiter.params.provider.EnumSource;
 
 /** What each overlay loses with whom, in virtual time. */
 @Timeout(60)
+@Tag("large")
 class OverlayJobSimulatedTest {
     private static final int PEERS = 10;
 

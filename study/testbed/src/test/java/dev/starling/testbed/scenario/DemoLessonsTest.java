@@ -10,11 +10,13 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.stream.LongStream;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.MethodSource;
 
 /** The lessons on NAT traversal, Kademlia and offline delivery show what their captions say. */
+@Tag("large")
 class DemoLessonsTest {
     static LongStream seeds() {
         return LongStream.rangeClosed(1, Tier.count(1, 10));

@@ -23,6 +23,7 @@ class ScenarioLibraryTest {
 
     @ParameterizedTest
     @MethodSource("names")
+    @Tag("large")
     void a_scenario_of_the_library_holds(String name) {
         Scenario scenario = ScenarioFile.parse(ScenarioLibrary.text(name).orElseThrow());
         assertThat(scenario.name()).isEqualTo(name);
