@@ -37,8 +37,8 @@ isolate() {
 
 prepare_namespaces() {
   local address folder
-  # These folders get private contents: the names of `ip netns`, and shared memory.
-  for folder in /run /dev/shm; do
+  # These folders get private contents: the names of `ip netns`, shared memory, and the JVMs' files that are named after process ids.
+  for folder in /run /dev/shm /tmp/hsperfdata_root; do
     mkdir -p "$folder" && mount -t tmpfs -o mode=755 tmpfs "$folder" || return
   done
   ip link set lo up || return
