@@ -688,7 +688,7 @@
     </profile>
     <profile>
       <!--
-        Compiler warnings, Error Prone, NullAway, the formatter and the wording check: `.ci/run lint`. Maven must run on a JDK 25. The profile has its own
+        Compiler warnings, Error Prone, NullAway, the formatter and the wording check: `evidence/checks/lint/run`. Maven must run on a JDK 25. The profile has its own
         output folder, so classes from an ordinary build never count as checked.
       -->
       <id>lint</id>
