@@ -1,26 +1,70 @@
 # shellcheck shell=bash
-# Locates releases and builds, and runs Java tools against them. A TREE is a built source tree: ROOT, or a release in target/.
+# Locates releases and builds, and runs Java tools against them. A TREE is a built source tree: ROOT, or a release in CACHE.
 
 COMPAT=$ROOT/evidence/compat
-TOOLS=$COMPAT/target/tools
+CACHE=${EVIDENCE_CACHE:-${XDG_CACHE_HOME:-$HOME/.cache}/starling-evidence}/compat
+. "$COMPAT/lib/libraries.sh"
 
-releases() { (cd "$COMPAT/releases" && printf '%s\n' */ | tr -d /); }
+# The published modules that have classes, but that the command line does not ship.
+UNSHIPPED_MODULES=(features/junit runtime/micrometer)
 
-# jars TREE [GLOB [SEPARATOR]]: prints the class path of the tree.
+# Prints the releases, oldest first.
+releases() { cat "$COMPAT/releases/order.txt"; }
+
+# release_named oldest|newest|COMMIT
+release_named() {
+  case $1 in
+    oldest) releases | sed -n 1p ;;
+    newest) releases | tail -n 1 ;;
+    *) echo "$1" ;;
+  esac
+}
+
+# jars TREE [GLOB [SEPARATOR]]: prints the class path of the tree's command line.
 # shellcheck disable=SC2086 # the glob is expanded here
 jars() { printf '%s\n' "$1"/apps/target/starling/lib/${2:-*}.jar | paste -sd "${3:-:}" -; }
 
 compile() { "$JAVA_HOME/bin/javac" -J-XX:TieredStopAtLevel=1 -J-XX:+UseSerialGC -proc:none -Xlint:all -Werror "$@"; }
+
+# compiled CLASS_PATH SOURCE…: compiles the files and folders once in each run, and prints the folder of their classes.
+compiled() {
+  local classes sources
+  classes=$TOOLS/$(cksum <<<"$*" | tr ' ' -)
+  if [[ ! -d $classes ]]; then
+    mapfile -t sources < <(find "${@:2}" -name '*.java' ! -name module-info.java)
+    "$JAVA_HOME/bin/javac" -J-XX:TieredStopAtLevel=1 -J-XX:+UseSerialGC -proc:none -nowarn -cp "$1" -d "$classes.new" "${sources[@]}" >&2 &&
+      mv "$classes.new" "$classes" || return
+  fi
+  echo "$classes"
+}
+
+# published_jars TREE: prints the class path of all published modules. One that has no current jar is compiled.
+published_jars() {
+  local base path module jar
+  base=$(jars "$1"):$(library "$JUNIT"):$(library "$MICROMETER")
+  path=$base
+  for module in "${UNSHIPPED_MODULES[@]}"; do
+    [[ -d $1/$module ]] || continue
+    jar=$(jars "$1" 'starling-apps-*')
+    jar=$1/$module/target/starling-${module##*/}-${jar##*/starling-apps-}
+    ! outdated "$jar" "$1/$module/src/main" || jar=$(compiled "$base" "$1/$module/src/main/java") || return
+    path+=:$jar
+  done
+  echo "$path"
+}
 
 run_java() {
   timeout --foreground -k 5 300 "$JAVA" -XX:TieredStopAtLevel=1 -XX:+UseSerialGC \
     --enable-native-access=ALL-UNNAMED --sun-misc-unsafe-memory-access=allow "$@"
 }
 
-# api ACTION TREE [LISTING]: see src/api/Api.java.
+# run_tool FOLDER CLASS ARGUMENT…: runs a tool in src/ that does not depend on Starling's classes.
+run_tool() { run_java -cp "$(compiled "$TOOLS" "$COMPAT/src/$1")" "${@:2}"; }
+
+# api ACTION TREE [ARGUMENT…]: see src/api/Api.java.
 api() {
-  local declarations
+  local declarations class_path
   declarations=$(find "$2" -mindepth 1 \( -name target -o -name node_modules -o -name .git \) -prune \
     -o -path '*/src/main/java/module-info.java' -print | paste -sd : -)
-  run_java -cp "$TOOLS" Api "$1" "$(jars "$2")" "$declarations" "${@:3}"
+  class_path=$(published_jars "$2") && run_tool api Api "$1" "$class_path" "$declarations" "${@:3}"
 }

@@ -6,10 +6,15 @@
 
 . "$(dirname -- "${BASH_SOURCE[0]}")/probe.sh"
 
+LISTING_SUFFIX=-stored
+
 # Packets, records and addresses expire. The programs that write them run on 2026-01-01, and those that read them ten minutes later.
 FIXTURE_DATE_S=1767225600
 
-use_fixture_clock() { STARLING_JAVA_OPTS+=" -javaagent:$TOOLS/clock.jar=$(((fixture_clock_s - $(date +%s)) * 1000))"; }
+use_fixture_clock() {
+  [[ -e $TOOLS/clock.so ]] || cc -Wall -Werror -shared -fPIC -o "$TOOLS/clock.so" "$COMPAT/src/clock.c" -ldl
+  export CLOCK_SHIFT_S=$((fixture_clock_s - $(date +%s))) LD_PRELOAD=$TOOLS/clock.so
+}
 
 # write_or_read write|read FOLDER
 write_or_read() {
@@ -31,7 +36,7 @@ write_or_read() {
 
 # Lock files name the process and the machine that held them. Git keeps no empty folders.
 save_fixture() {
-  find fixture -name lock -delete
+  find fixture \( -name lock -o -name '*.lock' -o -type s \) -delete
   find fixture -type d -empty -delete
   find fixture -type f -size +64k -exec gzip -9n {} +
   cp -R fixture "$1"

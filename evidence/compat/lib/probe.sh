@@ -1,6 +1,7 @@
 # shellcheck shell=bash
 # The start of every script in interface/, stored/ and live/. Such a script runs the launcher STARLING, in a temporary folder,
 # and fails at its first failing command. What it observes of the program's interface is appended to the listings in OBSERVED.
+# LISTING_SUFFIX gives each part of `run` listings of its own.
 
 . "$(dirname -- "${BASH_SOURCE[0]}")/../../lib.sh"
 . "$ROOT/evidence/compat/lib/builds.sh"
@@ -10,7 +11,7 @@ trap 'echo "${BASH_SOURCE[0]##*/}, line $LINENO, failed: $BASH_COMMAND" >&2' ERR
 trap 'status=$?; set +e; trap - ERR; ((status == 0)) || tail -n 4 "$WORK"/*.{out,err} >&2 2>/dev/null; stop_jobs; rm -rf "$WORK"' EXIT
 cd "$WORK" || exit
 
-export STARLING_NO_BUILD=1 STARLING_JAVA_OPTS=-XX:TieredStopAtLevel=1
+export STARLING_NO_BUILD=1 STARLING_NO_TRAINING=1 STARLING_JAVA_OPTS=-XX:TieredStopAtLevel=1
 LOOPBACK=/ip4/127.0.0.1/tcp
 declare -A server_pids
 
@@ -19,10 +20,14 @@ starling() { timeout --foreground -k 5 300 "$STARLING" "$@"; }
 
 # run_program NAME ARGUMENT…: runs a program of src/programs on the jars of STARLING.
 # shellcheck disable=SC2086 # several options in one variable
-run_program() { run_java $STARLING_JAVA_OPTS -cp "$(jars "${STARLING%/*}")" "$COMPAT/src/programs/$1.java" "${@:2}"; }
+run_program() {
+  local path
+  path=$(jars "${STARLING%/*}")
+  run_java $STARLING_JAVA_OPTS -cp "$path:$(compiled "$path" "$COMPAT/src/programs/$1.java")" "$@"
+}
 
-# supports COMMAND [OPTION]: whether the program has it. Older releases skip the probes for later features.
-supports() { grep -q "^starling $*: " "$OBSERVED/options.txt"; }
+# supports COMMAND [OPTION]: whether the release that is being recorded has it. Today's program must have everything.
+supports() { [[ -z ${RELEASE_OPTIONS:-} ]] || grep -q "^starling $*: " "$RELEASE_OPTIONS"; }
 
 # expect ACTUAL EXPECTED
 expect() {
@@ -48,36 +53,55 @@ json_facts() {
 observe() {
   local lines
   lines=$(cat)
-  json_facts "$1" <<<"$lines" >>"$OBSERVED/${JSON_LISTING:-json.txt}"
+  json_facts "$1" <<<"$lines" >>"$OBSERVED/json${LISTING_SUFFIX:-}.txt"
   printf '%s\n' "$lines"
 }
 
 # json SUBJECT ARGUMENT…: runs a command with --json, prints its output, and notes its fields.
 json() { starling "${@:2}" --json | observe "$1"; }
 
+# note_exit SUBJECT COMMAND…: notes the exit code of the command.
+note_exit() {
+  local status=0
+  "${@:2}" || status=$?
+  ((status != 124)) # The command has timed out.
+  echo "$1: $status" >>"$OBSERVED/exit-codes${LISTING_SUFFIX:-}.txt"
+}
+
 # serve NAME ARGUMENT…: starts a command with --json in the background.
 serve() {
+  local options=$STARLING_JAVA_OPTS caches=("${STARLING%/*}"/apps/target/starling/aot/*-streams.aot)
+  # The launcher gives these commands no AOT cache, but here they end within seconds. The JVM ignores a cache that does not fit.
+  [[ ! $2 =~ ^(up|host)$ || ! -e ${caches[0]} || ${caches[0]} == *' '* ]] || options+=" -XX:AOTCache=${caches[0]}"
   : >"$WORK/$1.out"
-  timeout --foreground -k 90 600 "$STARLING" "${@:2}" --json >>"$WORK/$1.out" 2>"$WORK/$1.err" <"${INPUT:-/dev/null}" &
+  STARLING_JAVA_OPTS=$options timeout --foreground -k 90 600 "$STARLING" "${@:2}" --json >>"$WORK/$1.out" 2>"$WORK/$1.err" <"${INPUT:-/dev/null}" &
   server_pids[$1]=$!
 }
 
-# event NAME EVENT: waits until the background command has printed the event, prints it, and notes its fields.
+# event NAME EVENT [JQ_CONDITION]: waits until the background command has printed the event, prints it, and notes its fields.
 event() {
-  local pattern="^\\{\"event\":\"$2\".*\\}\$"
-  wait_until 120 printed_or_ended "$1" "$pattern" >&2
-  grep -aE -m 1 "$pattern" "$WORK/$1.out" | observe "$1"
+  wait_until 120 printed_or_ended "$@" >&2
+  first_printed "$@" | observe "$1"
 }
 
-printed_or_ended() { grep -aqE "$2" "$WORK/$1.out" || ! kill -0 "${server_pids[$1]}" 2>/dev/null; }
+first_printed() {
+  local lines
+  lines=$(grep -aE "^\\{\"event\":\"$2\".*\\}\$" "$WORK/$1.out") || return
+  (($# < 3)) || lines=$(jq -c "select($3)" <<<"$lines")
+  [[ -n $lines ]] && printf '%s\n' "${lines%%$'\n'*}"
+}
+
+printed_or_ended() { first_printed "$@" >/dev/null || ! kill -0 "${server_pids[$1]}" 2>/dev/null; }
 
 # await_exit NAME: returns the exit code of the background command.
 await_exit() { wait "${server_pids[$1]}"; }
 
+# end_with SIGNAL NAME: ends the background command, and returns its exit code.
+end_with() { kill "-$1" "${server_pids[$2]}" && await_exit "$2"; }
+
 # stop NAME [SIGNAL]: ends the background command, and fails unless it exits with the code for that signal.
 stop() {
   local signal=${2:-TERM} status=0
-  kill "-$signal" "${server_pids[$1]}"
-  await_exit "$1" || status=$?
+  end_with "$signal" "$1" || status=$?
   expect "$status" $((128 + $(kill -l "$signal")))
 }

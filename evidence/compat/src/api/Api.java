@@ -1,5 +1,6 @@
 import java.io.File;
 import java.io.IOException;
+import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.Arrays;
@@ -9,9 +10,9 @@ import java.util.List;
  * Lists the exported API of a build, or compares it with a release's listing.
  *
  * <pre>
- * Api list CLASS_PATH DECLARATIONS              prints the listing
- * Api breaks CLASS_PATH DECLARATIONS LISTING    prints the incompatible changes since LISTING
- * Api inaccessible CLASS_PATH DECLARATIONS      prints the types that are public to the JVM, but that source code cannot name
+ * Api list CLASS_PATH DECLARATIONS                        prints the listing
+ * Api breaks CLASS_PATH DECLARATIONS [LISTING OUTPUT]…    writes the incompatible changes since each LISTING to its OUTPUT
+ * Api inaccessible CLASS_PATH DECLARATIONS                prints the types that are public to the JVM, but that source code cannot name
  * </pre>
  *
  * DECLARATIONS is a path list of {@code module-info.java} files, and may be empty.
@@ -29,9 +30,13 @@ public final class Api {
         Api api = new Api(paths(arguments[1]), paths(arguments[2]));
         switch (arguments[0]) {
             case "list" -> api.sections(false).forEach(section -> section.print(System.out));
-            case "breaks" ->
-                ApiComparison.breaks(Section.read(Path.of(arguments[3])), api.sections(true))
-                        .forEach(System.out::println);
+            case "breaks" -> {
+                List<Section> today = api.sections(true);
+                for (int i = 3; i < arguments.length; i += 2) {
+                    List<Section> release = Section.read(Path.of(arguments[i]));
+                    Files.write(Path.of(arguments[i + 1]), ApiComparison.breaks(release, today));
+                }
+            }
             case "inaccessible" -> api.inaccessible().forEach(System.out::println);
             default -> throw new IllegalArgumentException("unknown action: " + arguments[0]);
         }

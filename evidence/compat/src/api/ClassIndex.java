@@ -42,6 +42,12 @@ final class ClassIndex {
                 }
             }
         }
+        for (String name : exportedPackages) {
+            String prefix = name.replace('.', '/') + "/";
+            if (inExportedPackages.stream().noneMatch(type -> type.startsWith(prefix))) {
+                throw new IOException("the class path lacks " + name + "; add its module to UNSHIPPED_MODULES");
+            }
+        }
         files = new URLClassLoader(urls.toArray(URL[]::new), ClassLoader.getPlatformClassLoader());
     }
 

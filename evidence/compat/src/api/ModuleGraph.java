@@ -16,21 +16,23 @@ import java.util.regex.Pattern;
 final class ModuleGraph {
     private static final Pattern COMMENT = Pattern.compile("(?s)/\\*.*?\\*/|//[^\n]*");
     private static final Pattern MODULE = Pattern.compile("\\bmodule\\s+([\\w.]+)\\s*\\{");
+    private static final Pattern EXPORTS = Pattern.compile("\\bexports\\s+([\\w.]+)\\s*;");
     private static final Pattern TRANSITIVE = Pattern.compile("\\brequires\\s+transitive\\s+([\\w.]+)\\s*;");
 
     private final Map<String, ModuleDescriptor> modules = new TreeMap<>();
 
     /**
      * @param compiled modular jars or exploded modules
-     * @param declarations {@code module-info.java} files. The application does not ship modules that only aggregate others, so
-     *     those are read from source.
+     * @param declarations {@code module-info.java} files. A module that has no compiled descriptor is read from source.
      */
     ModuleGraph(List<Path> compiled, List<Path> declarations) throws IOException {
         for (Path declaration : declarations) {
-            add(aggregator(declaration));
+            add(parse(declaration));
         }
         for (Path path : compiled) {
-            ModuleFinder.of(path).findAll().forEach(module -> add(module.descriptor()));
+            if (Files.isDirectory(path) || path.getFileName().toString().startsWith("starling")) {
+                ModuleFinder.of(path).findAll().forEach(module -> add(module.descriptor()));
+            }
         }
     }
 
@@ -40,7 +42,7 @@ final class ModuleGraph {
         }
     }
 
-    private static ModuleDescriptor aggregator(Path declaration) throws IOException {
+    private static ModuleDescriptor parse(Path declaration) throws IOException {
         String source = COMMENT.matcher(Files.readString(declaration)).replaceAll(" ");
         Matcher name = MODULE.matcher(source);
         if (!name.find()) {
@@ -51,6 +53,7 @@ final class ModuleGraph {
                 .matcher(source)
                 .results()
                 .forEach(required -> module.requires(Set.of(Requires.Modifier.TRANSITIVE), required.group(1)));
+        EXPORTS.matcher(source).results().forEach(exported -> module.exports(exported.group(1)));
         return module.build();
     }
 
