@@ -133,15 +133,14 @@ Object.assign(window, {
     return (await once(channel, 'message')).data.byteLength
   },
 
-  /** Connects simple-peer, whose signals go to the exposed function `signalled`. Returns the echo of a text. */
+  /** Connects simple-peer, which queues its signals in `signals`. The echo of a text, or an error, appears in `simpleEcho`. */
   simplePeer ({ initiator }) {
     const peer = window.simple = new SimplePeer({ initiator, config: { iceServers: [] } })
-    peer.on('signal', signal => window.signalled(signal))
+    window.signals = []
+    peer.on('signal', signal => window.signals.push(signal))
     peer.on('connect', () => peer.send('hello'))
-    window.simpleEcho = new Promise((resolve, reject) => {
-      peer.on('data', data => resolve(new TextDecoder().decode(data)))
-      peer.on('error', reject)
-    })
+    peer.on('data', data => { window.simpleEcho ??= new TextDecoder().decode(data) })
+    peer.on('error', error => { window.simpleEcho ??= String(error) })
   },
 
   async libp2p ({ address, iceServers, ...options }) {

@@ -1,12 +1,10 @@
 # shellcheck shell=bash
-# Sourced after lib.sh by `run` and `bench`: installs the foreign peers, compiles ChannelsHost.java and enters the laboratory.
+# Sourced by `run` and `bench`: installs the foreign peers, builds the tests, and enters a laboratory with two public hosts.
 . "$ROOT/evidence/system/nat/lab.sh"
 need_chromium
 need_npm "$HERE"
 use_node 22 "$HERE"
-ensure_build
+build_browser_tests
 lab_enter
-"$JAVA_HOME/bin/javac" -J-XX:TieredStopAtLevel=1 -J-XX:+UseSerialGC -proc:none -d "$WORK/classes" -cp "$STARLING_JARS/*" \
-  "$HERE/ChannelsHost.java" >"$WORK/javac.log" 2>&1 || abort 'ChannelsHost.java does not compile' "$WORK/javac.log"
-export DRIVER_CLASSPATH="$WORK/classes:$STARLING_JARS/*" WORK
-cd "$HERE" || exit 2
+lab_public star 11.0.0.2
+lab_public other 11.0.0.3

@@ -10,13 +10,17 @@
   <artifactId>starling-evidence-browser</artifactId>
   <properties>
     <surefire.args>-Xmx8g --enable-native-access=ALL-UNNAMED</surefire.args>
-    <!-- A process for each class: together they take longer than one process may. -->
-    <reuseForks>false</reuseForks>
   </properties>
   <dependencies>
     <dependency>
       <groupId>dev.starling</groupId>
       <artifactId>starling-testbed</artifactId>
+    </dependency>
+    <dependency>
+      <groupId>dev.starling</groupId>
+      <artifactId>starling-core</artifactId>
+      <type>test-jar</type>
+      <scope>test</scope>
     </dependency>
     <dependency>
       <!-- Drives Debian's chromium; downloads no browser of its own. -->

@@ -1,7 +1,6 @@
 package dev.starling.browser;
 
 import static org.assertj.core.api.Assertions.assertThat;
-import static org.junit.jupiter.api.Assumptions.assumeFalse;
 
 import com.microsoft.playwright.Page;
 import com.microsoft.playwright.options.ColorScheme;
@@ -10,11 +9,16 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** axe-core finds nothing that keeps anybody out, and nothing hangs over the edge, in any view, dialog, theme or width. */
 final class AccessTest {
     private static final int[][] SIZES = {{1440, 900}, {820, 1180}, {390, 844}};
+
+    /** The layout depends on the browser, but the colours do not. */
+    private static final List<ColorScheme> SCHEMES =
+            Firefox.SELECTED ? List.of(ColorScheme.DARK) : List.of(ColorScheme.DARK, ColorScheme.LIGHT);
 
     private final List<String> findings = new ArrayList<>();
 
@@ -57,7 +61,7 @@ final class AccessTest {
             testbed.live().submit("snapshot 0").join();
             // A picture that moves has nothing more for axe-core, and takes its time.
             testbed.live().submit("pause").join();
-            for (ColorScheme scheme : List.of(ColorScheme.DARK, ColorScheme.LIGHT)) {
+            for (ColorScheme scheme : SCHEMES) {
                 for (int[] size : SIZES) {
                     String how = scheme.name().toLowerCase(Locale.ROOT) + " " + size[0];
                     Page page = open(chromium, size, scheme, testbed.page().url());
@@ -84,8 +88,8 @@ final class AccessTest {
     }
 
     @Test
+    @Tag("chromium") // Playwright emulates neither touch nor reduced motion in Firefox.
     void a_finger_chooses_both_peers_and_scrolls_the_page_and_nothing_flies_for_who_wants_less_motion() {
-        assumeFalse(Firefox.SELECTED, "Playwright emulates neither touch nor reduced motion in Firefox");
         try (Chromium chromium = Chromium.start();
                 Testbed testbed = Testbed.simulated(8, "ring", 7)) {
             Page page = chromium.phone();

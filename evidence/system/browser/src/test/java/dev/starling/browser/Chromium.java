@@ -1,97 +1,37 @@
 package dev.starling.browser;
 
-import static org.junit.jupiter.api.Assumptions.abort;
-
 import com.google.gson.JsonArray;
 import com.google.gson.JsonObject;
 import com.microsoft.playwright.Browser;
 import com.microsoft.playwright.BrowserContext;
-import com.microsoft.playwright.BrowserType;
 import com.microsoft.playwright.CDPSession;
 import com.microsoft.playwright.ConsoleMessage;
 import com.microsoft.playwright.Download;
 import com.microsoft.playwright.Page;
-import com.microsoft.playwright.Playwright;
 import com.microsoft.playwright.assertions.LocatorAssertions;
 import com.microsoft.playwright.assertions.PlaywrightAssertions;
 import com.microsoft.playwright.options.BoundingBox;
 import com.microsoft.playwright.options.ColorScheme;
-import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.Collections;
-import java.util.HashMap;
 import java.util.List;
-import java.util.Map;
-import java.util.Optional;
-import java.util.stream.Stream;
 
-/**
- * Pages in a headless Chromium or {@link Firefox}, whose complaints are kept. To start a browser takes seconds, so the tests of a process share one; each
- * page has a profile of its own.
- */
+/** The pages of one test, in Chromium or {@link Firefox}, and their complaints. Each page has a profile of its own. */
 final class Chromium implements AutoCloseable {
-    private static final Path SCREENSHOTS = Path.of("target/screenshots");
-    private static final int TIMEOUT_MS = 60_000;
+    private static final long TIMEOUT_MS = Environment.TIMEOUT.toMillis();
 
-    /**
-     * A window that nobody sees would load the popups of its address bar, a second of CPU for each page. This list takes the place of
-     * Playwright's, whose entries against requests of the browser's own and held paints follow.
-     */
-    private static final String WITHOUT =
-            "--disable-features=PreloadTopChromeWebUI,WebUIOmniboxPopup,WebUIOmniboxAimPopup,"
-                    + "AimEnabled,DestroyProfileOnBrowserClose,HttpsUpgrades,LensOverlay,MediaRouter,NetworkTimeServiceQuerying,"
-                    + "OptimizationHints,PaintHolding,PreconnectToSearch,Translate";
-
-    private static final Map<List<String>, Browser> STARTED = new HashMap<>();
-
-    private final Browser browser;
+    private final String[] arguments;
     private final List<BrowserContext> profiles = new ArrayList<>();
     private final List<String> complaints = Collections.synchronizedList(new ArrayList<>());
 
-    private Chromium(Browser browser) {
-        this.browser = browser;
+    private Chromium(String... arguments) {
+        this.arguments = arguments;
     }
 
-    /** Starts it; skips the test where there is none, and says so. */
-    static synchronized Chromium start(String... arguments) {
-        return new Chromium(STARTED.compute(
-                List.of(arguments), (wanted, known) -> known != null && known.isConnected() ? known : launch(wanted)));
-    }
-
-    private static Playwright playwright() {
-        Playwright playwright = Playwright.create(
-                new Playwright.CreateOptions().setEnv(Map.of("PLAYWRIGHT_SKIP_BROWSER_DOWNLOAD", "1")));
-        Runtime.getRuntime().addShutdownHook(new Thread(playwright::close));
-        return playwright;
-    }
-
-    private static Browser launch(List<String> arguments) {
-        if (Firefox.SELECTED) {
-            return Firefox.launch(playwright());
-        }
-        Optional<Path> executable = Stream.of(
-                        System.getenv().getOrDefault("CHROMIUM", ""),
-                        "/usr/bin/chromium",
-                        "/usr/bin/chromium-browser",
-                        "/usr/bin/google-chrome")
-                .filter(path -> !path.isEmpty())
-                .map(Path::of)
-                .filter(Files::isExecutable)
-                .findFirst();
-        if (executable.isEmpty()) {
-            String why = "skipped: no chromium found; install it (Debian: apt-get install chromium) or set CHROMIUM";
-            System.err.println(why);
-            abort(why);
-        }
-        return playwright()
-                .chromium()
-                .launch(new BrowserType.LaunchOptions()
-                        .setExecutablePath(executable.orElseThrow())
-                        .setArgs(Stream.concat(
-                                        Stream.of("--no-sandbox", "--disable-dev-shm-usage", WITHOUT),
-                                        arguments.stream())
-                                .toList()));
+    /** The browser starts with the first page. The arguments apply only to Chromium. */
+    static Chromium start(String... arguments) {
+        return new Chromium(arguments);
     }
 
     /** A new page in a profile of its own. */
@@ -113,10 +53,14 @@ final class Chromium implements AutoCloseable {
     }
 
     private Page page(Browser.NewContextOptions options) {
+        return page(Browsers.selected(Host.LOCAL, arguments), options);
+    }
+
+    Page page(Browser browser, Browser.NewContextOptions options) {
         BrowserContext context = browser.newContext(options.setAcceptDownloads(true));
         profiles.add(context);
+        context.setDefaultTimeout(TIMEOUT_MS);
         Page page = context.newPage();
-        page.setDefaultTimeout(TIMEOUT_MS);
         page.onConsoleMessage(this::heard);
         page.onPageError(error -> complaints.add("uncaught: " + error));
         page.onDialog(dialog -> {
@@ -148,6 +92,14 @@ final class Chromium implements AutoCloseable {
     List<String> complaints() {
         return List.copyOf(complaints).stream()
                 .filter(line -> !Firefox.isFromScreenshot(line))
+                .toList();
+    }
+
+    /** Returns only the uncaught exceptions and unexpected dialogs, for pages whose connections may fail. */
+    List<String> errors() {
+        return complaints().stream()
+                .filter(line -> line.startsWith("uncaught: ") || line.startsWith("dialog: "))
+                .filter(line -> !Firefox.isFailedWebSocket(line))
                 .toList();
     }
 
@@ -201,8 +153,16 @@ final class Chromium implements AutoCloseable {
         return download.suggestedFilename();
     }
 
+    /** Saves a screenshot if {@code -Dscreenshots=true} is set. */
     static void screenshot(Page page, String name) {
-        page.screenshot(new Page.ScreenshotOptions().setPath(SCREENSHOTS.resolve(name + ".png")));
+        if (Boolean.getBoolean("screenshots")) {
+            saveScreenshot(page, name);
+        }
+    }
+
+    static void saveScreenshot(Page page, String name) {
+        Path file = Environment.evidence("system/browser/target/screenshots/" + name + ".png");
+        page.screenshot(new Page.ScreenshotOptions().setPath(file));
     }
 
     @Override

@@ -10,7 +10,6 @@ import dev.starling.testbed.live.Overview;
 import dev.starling.testbed.live.RunPlan;
 import dev.starling.testbed.observe.Observation;
 import dev.starling.testbed.web.JobSnapshots;
-import java.nio.file.Path;
 import java.util.List;
 import java.util.Set;
 import java.util.TreeSet;
@@ -253,7 +252,7 @@ final class ControlsTest {
             page.waitForSelector("#dialog-share[open]");
             assertThat(page.inputValue("#share-file")).contains("\"seed\":5", "cut 1 2");
             String link = page.inputValue("#share-link");
-            assertThat(Chromium.download(page, "#save-file", Path.of("target/shared.jsonl")))
+            assertThat(Chromium.download(page, "#save-file", Environment.temporary("shared.jsonl")))
                     .isEqualTo("starling-5.jsonl");
             page.click("#dialog-share [data-close]");
 

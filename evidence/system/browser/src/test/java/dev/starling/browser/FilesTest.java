@@ -1,7 +1,6 @@
 package dev.starling.browser;
 
 import static org.assertj.core.api.Assertions.assertThat;
-import static org.junit.jupiter.api.Assumptions.assumeFalse;
 
 import com.google.gson.JsonArray;
 import com.google.gson.JsonObject;
@@ -17,6 +16,7 @@ import java.nio.file.Path;
 import java.util.List;
 import java.util.Locale;
 import java.util.concurrent.CopyOnWriteArrayList;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
@@ -123,8 +123,8 @@ final class FilesTest {
     }
 
     @Test
+    @Tag("chromium") // WebDriver BiDi cannot drop files.
     void a_folder_cannot_be_dropped_and_who_comes_back_is_the_same() throws IOException {
-        assumeFalse(Firefox.SELECTED, "WebDriver BiDi cannot drop files");
         Path into = Files.createDirectories(folder.resolve("into"));
         try (Chromium chromium = Chromium.start();
                 FilePage files = serve(into)) {

@@ -11,30 +11,49 @@ import java.io.UncheckedIOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.Base64;
+import java.util.List;
 import java.util.Map;
+import java.util.regex.Pattern;
 
 /** An unmodified Firefox, driven by WebDriver BiDi. It takes the place of Chromium if EVIDENCE_BROWSER selects it. */
 final class Firefox {
     static final boolean SELECTED = "firefox".equals(System.getenv("EVIDENCE_BROWSER"));
 
-    /** With these preferences, Firefox resolves no name but localhost and uses no proxy, so its own services reach no host. */
-    private static final Path PREFERENCES = Path.of("../../lib/firefox.json");
+    private static final Pattern FAILED_WEBSOCKET =
+            Pattern.compile("(Firefox can’t establish a connection to the server at|The connection to) wss?:");
 
     private Firefox() {}
 
-    static Browser launch(Playwright playwright) {
+    static Browser launch(Playwright playwright, Host host) {
+        // With these preferences, Firefox resolves no name but localhost and uses no proxy, so its own services reach
+        // no host.
+        Map<String, Object> preferences =
+                new Gson().fromJson(Environment.resource("firefox.json"), new TypeToken<Map<String, Object>>() {});
+        BrowserType.LaunchOptions options = new BrowserType.LaunchOptions()
+                .setChannel("moz-firefox")
+                .setExecutablePath(host.wrapper("FIREFOX"))
+                .setFirefoxUserPrefs(preferences);
+        if (!host.equals(Host.LOCAL)) {
+            options.setIgnoreDefaultArgs(List.of("--remote-debugging-port=0"))
+                    .setArgs(List.of("--remote-debugging-port=" + forwardControlPort(host)));
+        }
+        return playwright.firefox().launch(options);
+    }
+
+    /** Firefox is controlled through a port on its host's loopback interface, so that port is forwarded until the JVM ends. */
+    private static int forwardControlPort(Host host) {
         try {
-            Map<String, Object> preferences =
-                    new Gson().fromJson(Files.readString(PREFERENCES), new TypeToken<Map<String, Object>>() {});
-            return playwright
-                    .firefox()
-                    .launch(new BrowserType.LaunchOptions()
-                            .setChannel("moz-firefox")
-                            .setExecutablePath(Path.of(System.getenv().getOrDefault("FIREFOX", "/usr/bin/firefox-esr")))
-                            .setFirefoxUserPrefs(preferences));
+            TcpProxy proxy = TcpProxy.limited(Long.MAX_VALUE);
+            proxy.forwardTo(host, proxy.port());
+            return proxy.port();
         } catch (IOException e) {
             throw new UncheckedIOException(e);
         }
+    }
+
+    /** Firefox reports a failed WebSocket like an uncaught exception. */
+    static boolean isFailedWebSocket(String complaint) {
+        return FAILED_WEBSOCKET.matcher(complaint).find();
     }
 
     /** Playwright does not report the download of a blob in Firefox, so the blob is taken from the page. */

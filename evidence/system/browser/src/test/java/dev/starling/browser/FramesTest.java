@@ -33,7 +33,7 @@ final class FramesTest {
                     "network: %d peers, %.0f frames a second while it is zoomed, %.0f in the slowest three seconds while a"
                             + " message spreads%n",
                     peers, zoomed, watched);
-            Chromium.screenshot(page, "view-network-" + peers);
+            Chromium.saveScreenshot(page, "view-network-" + peers);
             assertThat(Math.min(zoomed, watched)).isGreaterThanOrEqualTo(framesMin);
             assertThat(chromium.complaints()).isEmpty();
         }
@@ -59,7 +59,7 @@ final class FramesTest {
                     "space-time: %s messages, %.0f ms a step of zoom, software rendering%n",
                     page.evaluate("() => starling.spacetime().messages"), msPerStep);
             assertThat(msPerStep).isLessThan(400);
-            Chromium.screenshot(page, "view-spacetime-100000");
+            Chromium.saveScreenshot(page, "view-spacetime-100000");
             assertThat(chromium.complaints()).isEmpty();
         }
     }

@@ -8,11 +8,12 @@ import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** What a teacher takes along: pictures, a run as one file, two runs side by side. */
 final class HallTest {
-    private static final Path KEPT = Path.of("target/kept");
+    private static final Path KEPT = Environment.temporary("kept");
 
     private static Page open(Chromium chromium, Testbed testbed) {
         Page page = chromium.page(1440, 900, ColorScheme.DARK);
@@ -75,6 +76,7 @@ final class HallTest {
     }
 
     @Test
+    @Tag("chromium") // It tests the results of a simulation. Firefox runs another comparison.
     void what_loss_costs_is_seen_side_by_side() {
         try (Chromium chromium = Chromium.start();
                 Testbed testbed = Testbed.simulated(16, "random:3", 3)) {
@@ -94,6 +96,7 @@ final class HallTest {
     }
 
     @Test
+    @Tag("chromium") // It tests the results of a simulation. Firefox runs another comparison.
     void a_ring_is_slower_by_its_hops_and_not_by_waiting_for_repair() {
         try (Chromium chromium = Chromium.start();
                 Testbed testbed = Testbed.simulated(16, "full", 3)) {

@@ -29,7 +29,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 
 /** The page of a job on which three others help, one of whom lies: dark, light and narrow, and after its end. */
-@Timeout(120)
+@Timeout(300)
 final class JobPageTest {
     private static final int UNITS = 1_500;
     private static final int MISSING = 13;

@@ -9,6 +9,7 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
@@ -51,6 +52,7 @@ final class LessonsTest {
     }
 
     @Test
+    @Tag("chromium") // It tests a lesson's content. Firefox plays other lessons.
     void a_message_spreads_slowly_enough_to_be_watched() {
         try (Chromium chromium = Chromium.start();
                 Testbed testbed = Testbed.simulated(4, "full", 1)) {
@@ -81,6 +83,7 @@ final class LessonsTest {
     }
 
     @Test
+    @Tag("chromium") // It tests a lesson's content. Firefox plays other lessons.
     void who_has_missed_a_message_is_seen_to_get_it() {
         try (Chromium chromium = Chromium.start();
                 Testbed testbed = Testbed.simulated(4, "full", 1)) {
@@ -108,6 +111,7 @@ final class LessonsTest {
     }
 
     @Test
+    @Tag("chromium") // It tests a lesson's content. Firefox plays other lessons.
     void everybody_has_a_message_that_was_lost_on_many_ways(@TempDir Path folder) {
         try (Chromium chromium = Chromium.start();
                 Testbed testbed = Testbed.simulated(4, "full", 1)) {
@@ -148,6 +152,7 @@ final class LessonsTest {
     }
 
     @Test
+    @Tag("chromium") // It tests a lesson's content. Firefox plays other lessons.
     void a_cross_that_nobody_covers_is_where_each_seed_was() {
         try (Chromium chromium = Chromium.start();
                 Testbed testbed = Testbed.simulated(4, "full", 1)) {

@@ -45,7 +45,7 @@ final class LooksTest {
             page.click("aside [data-command=publish]");
             page.waitForFunction("() => / (2[0-9]) of 35/.test(document.getElementById('spread-text').textContent)");
             page.waitForTimeout(300);
-            Chromium.screenshot(page, "readme");
+            Chromium.saveScreenshot(page, "readme");
             assertThat(chromium.complaints()).isEmpty();
         }
     }
@@ -60,7 +60,7 @@ final class LooksTest {
         for (String view : VIEWS) {
             page.click("#tab-" + view);
             page.waitForTimeout(1200);
-            Chromium.screenshot(page, name + "-" + view);
+            Chromium.saveScreenshot(page, name + "-" + view);
             int hangsOver = (int) page.evaluate(
                     "() => Math.max(0, document.documentElement.scrollWidth - document.documentElement.clientWidth)");
             assertThat(hangsOver).as(view + " " + name).isZero();

@@ -55,13 +55,13 @@ final class NumbersTest {
         return List.of(System.getProperty(property, otherwise).split(","));
     }
 
-    /** QUIC is not simulated. */
+    /** QUIC is not simulated. The world and the transport are the server's, so Firefox gets one run by default. */
     static Stream<Arguments> runs() {
         List<Arguments> runs = new ArrayList<>();
         for (String peers : asked("peers", "20")) {
-            for (String world : asked("worlds", "simulated,real")) {
+            for (String world : asked("worlds", Firefox.SELECTED ? "simulated" : "simulated,real")) {
                 Arrays.stream(MainJob.Transport.values())
-                        .filter(each -> System.getProperty("transports", each.toString())
+                        .filter(each -> System.getProperty("transports", Firefox.SELECTED ? "udp" : each.toString())
                                 .contains(each.toString()))
                         .filter(each -> world.equals("real") || each != MainJob.Transport.QUIC)
                         .forEach(each -> runs.add(Arguments.of(world, each, peers)));

@@ -245,7 +245,7 @@ final class OverlayTest {
             page.click("[data-line='kill 30%']");
             Chromium.sees(page, "#legend", "hop 1", "attacker", "killed");
             page.click("#hall");
-            Path picture = Path.of("target/overlay.svg");
+            Path picture = Environment.temporary("overlay.svg");
             Chromium.download(page, "#save-svg", picture);
             assertThat(picture).content().startsWith("<svg").contains("<path");
             assertThat(chromium.complaints()).isEmpty();

@@ -7,7 +7,6 @@ import java.io.BufferedReader;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.io.Writer;
-import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
@@ -17,7 +16,7 @@ import java.util.concurrent.TimeUnit;
 
 /** {@code ./starling} in a process of its own: what is typed into it, and what it prints for people. */
 final class Terminal implements AutoCloseable {
-    private static final String LAUNCHER = System.getProperty("starling", "../../../starling");
+    private static final String LAUNCHER = Environment.variable("STARLING");
     private static final Duration PATIENCE = Duration.ofMinutes(4);
     private static final String END = "\0";
 
@@ -39,9 +38,7 @@ final class Terminal implements AutoCloseable {
         builder.environment().put("STARLING_NO_BUILD", "yes");
         // Not where the developer's own testbed has left its address.
         builder.environment()
-                .put(
-                        "XDG_RUNTIME_DIR",
-                        Path.of("target", "runtime").toAbsolutePath().toString());
+                .put("XDG_RUNTIME_DIR", Environment.temporary("runtime").toString());
         try {
             return new Terminal(builder.start());
         } catch (IOException e) {

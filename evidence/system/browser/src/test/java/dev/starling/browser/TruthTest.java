@@ -14,6 +14,7 @@ import java.nio.file.Path;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
@@ -75,6 +76,7 @@ final class TruthTest {
     }
 
     @Test
+    @Tag("chromium") // It tests the reports of an overloaded server.
     void what_goes_by_too_quickly_and_a_speed_that_is_not_reached_are_said() {
         RunPlan plan = new RunPlan(true, 2, 8, Topology.parse("full"), MainJob.Transport.UDP, List.of());
         try (Chromium chromium = Chromium.start();

@@ -15,9 +15,11 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** What the views show is what was observed: the diagram's arrows, a message's tree, snapshots, charts, a peer's panel. */
+@Tag("quick")
 final class ViewsTest {
     static Page open(Chromium chromium, Testbed testbed) {
         Page page = chromium.page(1440, 900, ColorScheme.DARK);

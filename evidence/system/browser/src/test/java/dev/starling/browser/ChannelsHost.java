@@ -1,3 +1,5 @@
+package dev.starling.browser;
+
 import dev.starling.net.RealWorld;
 import dev.starling.peer.Peer;
 import dev.starling.peer.PeerException;
@@ -35,7 +37,10 @@ public final class ChannelsHost {
         rtc = WebRtc.open(peer, options -> {
             JsonNode turn = settings.path("turn");
             if (turn.isObject()) {
-                options.turn(turn.get("address").asString(), turn.get("username").asString(), turn.get("credential").asString());
+                options.turn(
+                        turn.get("address").asString(),
+                        turn.get("username").asString(),
+                        turn.get("credential").asString());
             }
         });
     }
@@ -68,17 +73,23 @@ public final class ChannelsHost {
             case "candidate" -> known.addCandidate(command.get("candidate").asString());
             case "open" -> {
                 boolean reliable = command.path("reliable").asBoolean(true);
-                serve(known.open(command.get("label").asString(), reliable ? ChannelOptions.RELIABLE : ChannelOptions.UNRELIABLE));
+                serve(known.open(
+                        command.get("label").asString(),
+                        reliable ? ChannelOptions.RELIABLE : ChannelOptions.UNRELIABLE));
             }
             case "probe" -> {
                 DataChannel channel = known.open("probe", ChannelOptions.RELIABLE);
                 channel.send(command.get("text").asString());
-                report(Map.of("report", "probed", "id", id, "text", channel.receive().orElseThrow().text()));
+                report(Map.of(
+                        "report",
+                        "probed",
+                        "id",
+                        id,
+                        "text",
+                        channel.receive().orElseThrow().text()));
             }
             case "close" -> known.close();
-            default ->
-                report(Map.of(
-                        "report", "status", "open", known.isOpen(), "relayed", known.isRelayed()));
+            default -> report(Map.of("report", "status", "open", known.isOpen(), "relayed", known.isRelayed()));
         }
     }
 
