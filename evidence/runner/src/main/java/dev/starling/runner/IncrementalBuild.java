@@ -56,7 +56,9 @@ public final class IncrementalBuild {
     }
 
     private List<String> classPath(String module) throws IOException {
-        return List.of(Files.readString(copy.resolve(module).resolve("classpath")).strip().split(File.pathSeparator));
+        return List.of(Files.readString(copy.resolve(module).resolve("classpath"))
+                .strip()
+                .split(File.pathSeparator));
     }
 
     private void add(String module, String sources, List<String> classPath) {
@@ -93,7 +95,14 @@ public final class IncrementalBuild {
     private int depth(String entry, Map<String, Integer> known) {
         Unit unit = unitsByOutput.get(entry);
         if (unit != null && !known.containsKey(entry)) {
-            known.put(entry, 1 + unit.classPath().stream().skip(1).mapToInt(below -> depth(below, known)).max().orElse(0));
+            known.put(
+                    entry,
+                    1
+                            + unit.classPath().stream()
+                                    .skip(1)
+                                    .mapToInt(below -> depth(below, known))
+                                    .max()
+                                    .orElse(0));
         }
         return known.getOrDefault(entry, 0);
     }
@@ -129,7 +138,8 @@ public final class IncrementalBuild {
         List<String> removed = types.stream()
                 .filter(type -> !Files.exists(unit.files().file(source(type))))
                 .toList();
-        List<String> present = types.stream().filter(type -> !removed.contains(type)).toList();
+        List<String> present =
+                types.stream().filter(type -> !removed.contains(type)).toList();
         invalidateUsers(unit, removed);
         for (String type : removed) {
             delete(current.files(type));
@@ -155,9 +165,11 @@ public final class IncrementalBuild {
 
     private boolean compile(Unit unit, List<String> types, Path output) throws IOException {
         log.printf("Compiling %d %s of %s.%n", types.size(), types.size() == 1 ? "file" : "files", unit.module());
-        List<String> arguments = new ArrayList<>(List.of("-g", "-parameters", "-proc:none", "-Xlint:none", "-d", output.toString()));
+        List<String> arguments =
+                new ArrayList<>(List.of("-g", "-parameters", "-proc:none", "-Xlint:none", "-d", output.toString()));
         arguments.addAll(List.of("-cp", String.join(File.pathSeparator, unit.classPath())));
-        Matcher release = RELEASE.matcher(Files.readString(repository.resolve(unit.module()).resolve("pom.xml")));
+        Matcher release = RELEASE.matcher(
+                Files.readString(repository.resolve(unit.module()).resolve("pom.xml")));
         if (release.find()) {
             arguments.addAll(List.of("--release", release.group(1)));
         }
@@ -170,7 +182,10 @@ public final class IncrementalBuild {
         for (Unit unit : unitsByOutput.values()) {
             if (!types.isEmpty() && unit.classPath().contains(owner.classPath().getFirst())) {
                 ClassFolder classes = new ClassFolder(unit.files().output());
-                unit.files().invalidate(classes.usersOf(types).stream().map(IncrementalBuild::source).toList());
+                unit.files()
+                        .invalidate(classes.usersOf(types).stream()
+                                .map(IncrementalBuild::source)
+                                .toList());
             }
         }
     }

@@ -43,7 +43,8 @@ final class SourceSet {
         Map<String, String> versions = new TreeMap<>();
         for (Path file : filesBelow(sources)) {
             String name = sources.relativize(file).toString();
-            if (name.startsWith("resources/") || (name.matches("java/.*\\.java") && !file.endsWith("module-info.java"))) {
+            if (name.startsWith("resources/")
+                    || (name.matches("java/.*\\.java") && !file.endsWith("module-info.java"))) {
                 versions.put(name, Files.getLastModifiedTime(file).toString());
             }
         }
@@ -103,7 +104,8 @@ final class SourceSet {
         if (!Files.isDirectory(folder)) {
             return List.of();
         }
-        try (Stream<Path> files = Files.find(folder, Integer.MAX_VALUE, (file, attributes) -> attributes.isRegularFile())) {
+        try (Stream<Path> files =
+                Files.find(folder, Integer.MAX_VALUE, (file, attributes) -> attributes.isRegularFile())) {
             return files.sorted().toList();
         }
     }

@@ -18,7 +18,8 @@ import org.junit.platform.launcher.TestIdentifier;
 /** Counts tests, and prints a line for each class, and for each test that failed, was skipped or took long. */
 final class TestReport implements TestExecutionListener {
     private static final double LONG_TEST_SECONDS = 1;
-    private static final Pattern FRAMEWORK_FRAME = Pattern.compile("\\s+at (org\\.junit\\.|dev\\.starling\\.runner\\.TestRun\\.).*");
+    private static final Pattern FRAMEWORK_FRAME =
+            Pattern.compile("\\s+at (org\\.junit\\.|dev\\.starling\\.runner\\.TestRun\\.).*");
 
     private record Start(long timeNs, long cpuNs, int passed, int failed) {}
 
@@ -58,7 +59,9 @@ final class TestReport implements TestExecutionListener {
     public synchronized void executionFinished(TestIdentifier test, TestExecutionResult result) {
         switch (result.getStatus()) {
             case SUCCESSFUL -> passed += test.isTest() ? 1 : 0;
-            case ABORTED -> executionSkipped(test, result.getThrowable().map(Throwable::getMessage).orElse("it was aborted"));
+            case ABORTED ->
+                executionSkipped(
+                        test, result.getThrowable().map(Throwable::getMessage).orElse("it was aborted"));
             case FAILED -> {
                 fail(name(test));
                 result.getThrowable().ifPresent(this::printTrace);
@@ -71,7 +74,12 @@ final class TestReport implements TestExecutionListener {
         double seconds = (System.nanoTime() - start.timeNs()) / 1e9;
         Object source = test.getSource().orElse(null);
         if (source instanceof ClassSource) {
-            out.printf(Locale.ROOT, "pass  %s: %d tests (%s)%n", name(test), passed - start.passed(), cost(start, seconds));
+            out.printf(
+                    Locale.ROOT,
+                    "pass  %s: %d tests (%s)%n",
+                    name(test),
+                    passed - start.passed(),
+                    cost(start, seconds));
         } else if (source instanceof MethodSource && !isInvocation(test) && seconds >= LONG_TEST_SECONDS) {
             out.printf(Locale.ROOT, "      %s (%s)%n", name(test), cost(start, seconds));
         }

@@ -39,7 +39,8 @@ public final class TestRun {
             }
             TestSelection.Test test = new TestSelection.Test(method.getClassName(), method.getMethodName());
             discovered.add(test);
-            return FilterResult.includedIf(selection.includes(test) && byTag.apply(descriptor).included());
+            return FilterResult.includedIf(
+                    selection.includes(test) && byTag.apply(descriptor).included());
         };
         TestReport report = new TestReport(out);
         LauncherFactory.create()
@@ -48,7 +49,8 @@ public final class TestRun {
                                 .selectors(topLevelClasses(classes, selection))
                                 .filters(filter)
                                 // As in the root POM, a timeout also ends a test that ignores interrupts.
-                                .configurationParameter("junit.jupiter.execution.timeout.thread.mode.default", "SEPARATE_THREAD")
+                                .configurationParameter(
+                                        "junit.jupiter.execution.timeout.thread.mode.default", "SEPARATE_THREAD")
                                 .build(),
                         report);
         selection.unmatched(discovered).forEach(pattern -> report.fail("No test matches " + pattern));

@@ -114,7 +114,8 @@ class IncrementalBuildTest {
     }
 
     private static String limits(int constant, int extra) {
-        return "package p; class Limits { static final int MAX = " + constant + "; static int extra() { return " + extra + "; } }";
+        return "package p; class Limits { static final int MAX = " + constant + "; static int extra() { return " + extra
+                + "; } }";
     }
 
     private void write(String name, String content) throws IOException {

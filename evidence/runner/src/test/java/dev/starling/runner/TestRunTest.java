@@ -24,7 +24,8 @@ class TestRunTest {
             MixedResults;                                 slow;   3 0 0
             MixedResults#passes*;                         !slow;  1 0 0
             """)
-    void the_selected_tests_count_as_passed_failed_or_skipped(String patterns, String tags, String counts) throws Exception {
+    void the_selected_tests_count_as_passed_failed_or_skipped(String patterns, String tags, String counts)
+            throws Exception {
         assertThat(run(patterns, tags)).isEqualTo(counts);
     }
 
@@ -38,20 +39,27 @@ class TestRunTest {
     void failures_and_skips_are_printed_with_their_reasons() throws Exception {
         run("MixedResults", "");
         assertThat(output.toString(UTF_8))
-                .contains("FAIL  MixedResults#fails", "the planted failure", "skip  MixedResults#aborts: a program is missing")
+                .contains(
+                        "FAIL  MixedResults#fails",
+                        "the planted failure",
+                        "skip  MixedResults#aborts: a program is missing")
                 .doesNotContain("pass  MixedResults");
     }
 
     @Test
     void exclusions_alone_select_all_other_test_classes() {
         TestSelection selection = new TestSelection("!SlowTest");
-        assertThat(selection.includes(new TestSelection.Test("p.QuickTest", "works"))).isTrue();
-        assertThat(selection.includes(new TestSelection.Test("p.SlowTest", "works"))).isFalse();
+        assertThat(selection.includes(new TestSelection.Test("p.QuickTest", "works")))
+                .isTrue();
+        assertThat(selection.includes(new TestSelection.Test("p.SlowTest", "works")))
+                .isFalse();
         assertThat(selection.mayInclude("p.LinkBench")).isFalse();
     }
 
     private String run(String patterns, String tags) throws Exception {
-        Path classes = Path.of(getClass().getProtectionDomain().getCodeSource().getLocation().toURI());
-        return TestRun.run(classes, new TestSelection(patterns), tags, new PrintStream(output, true, UTF_8)).counts();
+        Path classes = Path.of(
+                getClass().getProtectionDomain().getCodeSource().getLocation().toURI());
+        return TestRun.run(classes, new TestSelection(patterns), tags, new PrintStream(output, true, UTF_8))
+                .counts();
     }
 }

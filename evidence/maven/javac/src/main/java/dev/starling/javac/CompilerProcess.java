@@ -24,8 +24,13 @@ final class CompilerProcess {
     }
 
     static CompilerProcess start(String java) throws IOException {
-        URI classes = URI.create(CompilerServer.class.getProtectionDomain().getCodeSource().getLocation().toString());
-        // A build ends before the optimizing compiler pays off. The standard output carries the responses, so the JVM must not log there.
+        URI classes = URI.create(CompilerServer.class
+                .getProtectionDomain()
+                .getCodeSource()
+                .getLocation()
+                .toString());
+        // A build ends before the optimizing compiler pays off. The standard output carries the responses, so the JVM
+        // must not log there.
         ProcessBuilder builder = new ProcessBuilder(
                 java,
                 "-XX:TieredStopAtLevel=1",
@@ -35,7 +40,8 @@ final class CompilerProcess {
                 "-cp",
                 Path.of(classes).toString(),
                 CompilerServer.class.getName());
-        CompilerProcess compiler = new CompilerProcess(builder.redirectError(ProcessBuilder.Redirect.INHERIT).start());
+        CompilerProcess compiler = new CompilerProcess(
+                builder.redirectError(ProcessBuilder.Redirect.INHERIT).start());
         Thread reader = new Thread(compiler::readResponses, "javac responses");
         reader.setDaemon(true);
         reader.start();

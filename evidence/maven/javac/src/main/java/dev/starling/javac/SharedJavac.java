@@ -21,11 +21,13 @@ public final class SharedJavac extends JavacCompiler {
         try {
             response = process(java).compile(arguments);
         } catch (IOException e) {
-            throw new CompilerException("The compiler process " + java + " failed. To build without it, add -P '!shared-javac'.", e);
+            throw new CompilerException(
+                    "The compiler process " + java + " failed. To build without it, add -P '!shared-javac'.", e);
         }
         CompilerMessage.Kind kind = response.succeeded() ? CompilerMessage.Kind.NOTE : CompilerMessage.Kind.ERROR;
         return new CompilerResult(
-                response.succeeded(), response.output().isEmpty() ? List.of() : List.of(new CompilerMessage(response.output(), kind)));
+                response.succeeded(),
+                response.output().isEmpty() ? List.of() : List.of(new CompilerMessage(response.output(), kind)));
     }
 
     private synchronized CompilerProcess process(String java) throws IOException {

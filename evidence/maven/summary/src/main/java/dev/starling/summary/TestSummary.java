@@ -27,9 +27,11 @@ public final class TestSummary {
         Path repository = Path.of(arguments[0]);
         Instant start = Instant.parse(arguments[1]);
         Map<String, Integer> totals = new HashMap<>();
-        Matcher module = Pattern.compile("<module>(.*)</module>").matcher(Files.readString(repository.resolve("pom.xml")));
+        Matcher module =
+                Pattern.compile("<module>(.*)</module>").matcher(Files.readString(repository.resolve("pom.xml")));
         while (module.find()) {
-            Map<String, Integer> counts = countElements(repository.resolve(module.group(1) + "/target/surefire-reports"), start);
+            Map<String, Integer> counts =
+                    countElements(repository.resolve(module.group(1) + "/target/surefire-reports"), start);
             if (!counts.isEmpty()) {
                 System.out.printf("%-30s %s%n", module.group(1), describe(counts));
                 counts.forEach((element, count) -> totals.merge(element, count, Integer::sum));
@@ -37,11 +39,13 @@ public final class TestSummary {
         }
         if (!totals.isEmpty()) {
             long seconds = Duration.between(start, Instant.now()).toSeconds();
-            System.out.printf(Locale.ROOT, "%nAll modules were built and tested in %d s.%n%s%n", seconds, describe(totals));
+            System.out.printf(
+                    Locale.ROOT, "%nAll modules were built and tested in %d s.%n%s%n", seconds, describe(totals));
         }
     }
 
-    private static Map<String, Integer> countElements(Path folder, Instant start) throws IOException, XMLStreamException {
+    private static Map<String, Integer> countElements(Path folder, Instant start)
+            throws IOException, XMLStreamException {
         Map<String, Integer> counts = new HashMap<>();
         if (Files.isDirectory(folder)) {
             try (DirectoryStream<Path> reports = Files.newDirectoryStream(folder, "TEST-*.xml")) {
