@@ -3,35 +3,31 @@ package dev.starling.fuzz;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import java.io.IOException;
+import java.nio.ByteBuffer;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.stream.Stream;
-import org.junit.jupiter.params.ParameterizedTest;
-import org.junit.jupiter.params.provider.MethodSource;
+import org.junit.jupiter.api.Test;
 
 /**
- * Runs each target under Jazzer in a process of its own. Not a test of an ordinary build, hence its name; started by
- * the script {@code run}. New inputs of interest collect in target/fuzz, so that a further run goes on from there.
+ * Runs the targets under Jazzer in a child process. Only the script {@code run} starts it. Inputs that reach new code collect in
+ * target/fuzz, so that the next run continues from them.
  */
 final class JazzerRun {
     private static final Path FOLDER = Path.of("target", "fuzz").toAbsolutePath();
     private static final int SECONDS = Integer.getInteger("starling.fuzz.seconds", 60);
-    private static final String ONLY = System.getProperty("starling.fuzz.target", "");
+    private static final String SELECTION = System.getProperty("starling.fuzz.target", "all");
+    private static final List<FuzzTarget> TARGETS = JazzerEntry.select(SELECTION);
 
-    static Stream<FuzzTarget> targets() {
-        return ONLY.isEmpty() ? FuzzTargets.ALL.stream() : Stream.of(FuzzTargets.named(ONLY));
-    }
-
-    @ParameterizedTest
-    @MethodSource("targets")
-    void no_input_is_found_that_breaks_a_promise(FuzzTarget target) throws IOException, InterruptedException {
-        Path folder = FOLDER.resolve(target.name());
+    @Test
+    void no_input_is_found_that_breaks_a_promise() throws IOException, InterruptedException {
+        Path folder = FOLDER.resolve(SELECTION);
         Path found = Files.createDirectories(folder.resolve("found"));
         Path log = folder.resolve("log.txt");
-        int exit = new ProcessBuilder(command(target, folder, found))
+        int exit = new ProcessBuilder(command(folder, found))
                 .redirectErrorStream(true)
                 .redirectOutput(log.toFile())
                 .start()
@@ -40,38 +36,52 @@ final class JazzerRun {
         lines.stream()
                 .filter(line -> line.contains(" cov: "))
                 .reduce((first, second) -> second)
-                .ifPresent(last -> System.out.println(target.name() + ": " + last.strip()));
-        assertThat(exit).as("%s: %s\n%s", target, findings(folder), tail(lines)).isZero();
+                .ifPresent(last -> System.out.println(SELECTION + ": " + last.strip()));
+        assertThat(exit)
+                .as("%s: %s\n%s", SELECTION, findings(folder), tail(lines))
+                .isZero();
     }
 
-    private static List<String> command(FuzzTarget target, Path folder, Path found) throws IOException {
+    private static List<String> command(Path folder, Path found) throws IOException {
         Path seeds = Files.createDirectories(folder.resolve("seeds"));
         int number = 0;
-        for (byte[] input : Corpus.of(target)) {
-            Files.write(seeds.resolve("seed" + number++), input);
+        for (int index = 0; index < TARGETS.size(); index++) {
+            for (byte[] input : Corpus.of(TARGETS.get(index))) {
+                ByteBuffer seed =
+                        ByteBuffer.allocate(1 + input.length).put((byte) index).put(input);
+                Files.write(seeds.resolve("seed" + number++), seed.array());
+            }
+        }
+        long initialInputs;
+        try (Stream<Path> earlier = Files.list(found)) {
+            initialInputs = number + earlier.count();
         }
         List<String> command = new ArrayList<>(List.of(
                 Path.of(System.getProperty("java.home"), "bin", "java").toString(),
                 "-Xmx600m",
                 "-XX:+UseSerialGC",
-                // A short run ends before the optimizing compiler pays off.
-                "-XX:TieredStopAtLevel=" + (SECONDS < 30 ? 1 : 4),
                 "-XX:+EnableDynamicAgentLoading",
                 "--enable-native-access=ALL-UNNAMED",
                 "-cp",
                 System.getProperty("java.class.path"),
                 "com.code_intelligence.jazzer.Jazzer",
                 "--target_class=" + JazzerEntry.class.getName(),
-                "--target_args=" + target.name(),
+                "--target_args=" + SELECTION + " " + initialInputs,
                 "--instrumentation_includes=dev.starling.**",
+                "--instrumentation_excludes=" + JazzerEntry.class.getName(),
                 "--reproducer_path=" + folder,
                 "-artifact_prefix=" + folder + "/",
-                "-max_total_time=" + SECONDS,
-                "-max_len=" + Mutator.BYTES_MAX,
-                "-timeout=10"));
-        if (!target.dictionary().isEmpty()) {
-            List<String> words =
-                    target.dictionary().stream().map(JazzerRun::quoted).toList();
+                "-max_total_time=" + SECONDS * TARGETS.size(),
+                "-max_len=" + (1 + Mutator.BYTES_MAX),
+                // This includes the time to instrument the classes that an input loads, which exceeds 10 s on a busy
+                // machine.
+                "-timeout=30"));
+        List<String> words = TARGETS.stream()
+                .flatMap(target -> target.dictionary().stream())
+                .distinct()
+                .map(JazzerRun::quoted)
+                .toList();
+        if (!words.isEmpty()) {
             command.add("-dict=" + Files.write(folder.resolve("dictionary"), words));
         }
         command.add(found.toString());
@@ -87,10 +97,11 @@ final class JazzerRun {
         StringBuilder text = new StringBuilder();
         try (Stream<Path> files = Files.list(folder)) {
             for (Path file : files.filter(JazzerRun::isFinding).toList()) {
+                byte[] input = Files.readAllBytes(file);
                 text.append("\nto keep, append to corpus/")
-                        .append(folder.getFileName())
+                        .append(TARGETS.get(JazzerEntry.targetIndex(input, TARGETS)))
                         .append(".txt: ")
-                        .append(Corpus.line(Files.readAllBytes(file)));
+                        .append(Corpus.line(JazzerEntry.payload(input)));
             }
         }
         return text.toString();
