@@ -17,6 +17,7 @@ class ConnectSimulationTest {
     /** The faults that cause a TCP reset are left out, because a prompt reset counts as a rejection, which ends a connect at once. */
     @SimulationTest(
             seeds = 2,
+            regressions = {"7", "63"},
             excludedFaults = {FaultKind.CONNECTION_RESET, FaultKind.NAT_REBOOT, FaultKind.ADDRESS_CHANGE})
     void one_connect_by_peer_id_outlasts_all_faults_of_the_caller(Simulation simulation) {
         Node server = simulation.node("server", Node::openPeer).excludeFaults(FaultKind.values());
@@ -35,6 +36,7 @@ class ConnectSimulationTest {
 
     @SimulationTest(
             seeds = 2,
+            regressions = "99",
             faults = {FaultKind.CLOCK_SKEW, FaultKind.CLOCK_JUMP, FaultKind.SLOW_DNS})
     void wrong_clocks_and_slow_name_servers_fail_no_dial(Simulation simulation) {
         Multiaddr seed =
@@ -57,6 +59,7 @@ class ConnectSimulationTest {
 
     @SimulationTest(
             seeds = 2,
+            regressions = "11",
             faults = {FaultKind.SUSPENSION, FaultKind.PAUSE, FaultKind.OUTAGE})
     void a_connect_waits_for_a_silent_peer_that_has_a_reservation(Simulation simulation) {
         simulation.seedNode().excludeFaults(FaultKind.values());

@@ -51,7 +51,7 @@ class DhtSimulationTest {
         Baseline.check(simulation);
     }
 
-    @SimulationTest(seeds = 2)
+    @SimulationTest(seeds = 2, regressions = "13")
     void one_query_outlasts_all_faults_of_the_caller(Simulation simulation) {
         Node seed = simulation.seedNode().excludeFaults(FaultKind.values());
         simulation.node("client", node -> {

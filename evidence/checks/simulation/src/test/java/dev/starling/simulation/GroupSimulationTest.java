@@ -27,7 +27,7 @@ class GroupSimulationTest {
     private final Map<String, String> authors = new TreeMap<>();
     private int published;
 
-    @SimulationTest(seeds = 2)
+    @SimulationTest(seeds = 2, regressions = "320")
     void every_stored_message_reaches_every_member_within_five_minutes_after_the_faults(Simulation simulation) {
         ClusterKeys keys = simulation.seed() % 2 == 0 ? KEYS : KEYS.strict();
         for (String name : List.of("ann", "ben", "cat")) {

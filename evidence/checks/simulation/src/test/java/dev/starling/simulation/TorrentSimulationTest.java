@@ -39,6 +39,7 @@ class TorrentSimulationTest {
 
     @SimulationTest(
             seeds = 2,
+            regressions = "7",
             faults = {
                 FaultKind.CRASH,
                 FaultKind.CRASH_DURING_WRITE,

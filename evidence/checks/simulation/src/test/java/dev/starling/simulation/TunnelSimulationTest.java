@@ -43,7 +43,7 @@ class TunnelSimulationTest {
         assertThat(Objects.requireNonNull(exposure).connections()).isZero();
     }
 
-    @SimulationTest(seeds = 2)
+    @SimulationTest(seeds = 2, regressions = "129")
     void a_removed_contact_loses_its_open_and_its_new_connections_at_the_next_poll(Simulation simulation) {
         Node desktop = start(simulation);
         simulation.world().at(ofMillis(desktop.random().nextLong(5_000, 25_000)), () -> {
