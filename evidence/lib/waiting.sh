@@ -3,20 +3,35 @@
 
 # wait_until SECONDS COMMAND…
 # Repeats the command until it succeeds, and returns 1 at the deadline. Prints the output of the last attempt.
+# The pause grows to a second after a slow attempt, so that polling with a JVM does not starve the awaited process.
 wait_until() {
-  local wait_seconds=$1 wait_deadline=$((SECONDS + $1)) wait_log wait_status=0
+  local wait_seconds=$1 wait_deadline=$((SECONDS + $1)) wait_log wait_status=0 wait_began
   shift
   wait_log=$(mktemp "$WORK/wait.XXXXXX") || return 1
-  until "$@" >"$wait_log" 2>&1; do
+  until wait_began=${EPOCHREALTIME:-0} && "$@" >"$wait_log" 2>&1; do
     if ((SECONDS > wait_deadline)); then
       echo "Timed out after $wait_seconds s: $*" >>"$wait_log"
       wait_status=1
       break
     fi
-    sleep 0.1
+    if took_long "$wait_began" "${EPOCHREALTIME:-0}"; then sleep 1; else sleep 0.1; fi
   done
   cat "$wait_log"
   return "$wait_status"
+}
+
+# took_long FROM TO: whether two values of EPOCHREALTIME are more than 200 ms apart.
+took_long() { ((${2/[.,]/} - ${1/[.,]/} > 200000)); }
+
+has_exited() { ! kill -0 "$1" 2>/dev/null; }
+
+# exits_with CODE PID [SECONDS]: waits for a background job, 90 seconds by default, and compares its exit code.
+exits_with() {
+  local status=0
+  wait_until "${3:-90}" has_exited "$2" || return
+  wait "$2" || status=$?
+  echo "The exit code is $status."
+  ((status == $1))
 }
 
 # wait_for_match FILE PATTERN [SECONDS]
