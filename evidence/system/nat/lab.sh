@@ -3,9 +3,17 @@
 #
 #   lab_enter                   calls `isolate` and creates the bridge that connects all public addresses
 #   lab_routed                  routes later hosts through one gateway, because all namespaces share 1,024 neighbour entries
-#   lab_public NAME IP          creates a host with a public address in 11.0.0.0/16
-#   lab_home NAME KIND IP       creates a host NAME at 10.0.N.2 behind a router r-NAME with this public address
-#   lab_in NAME COMMAND…        runs a command on a host
+#   lab_wide                    extends the public network of later hosts from 11.0.0.0/16 to 11.0.0.0/8
+#   lab_host NAME               creates a host that has only loopback
+#   lab_public NAME [IP…]       creates a host with these public addresses on its interface `wan`
+#   lab_home NAME KIND IP       creates a host NAME at 10.0.N.2 behind a router r-NAME with this public address; N counts the homes
+#   lab_neighbour NAME HOME     creates a second host in the LAN of a home, at 10.0.N.3
+#   lab_ipv6 NAME IP [FLAG…]    gives a host a public IPv6 address, which bypasses its NAT; the flags are those of `ip address`
+#   lab_drop NAME HOOK [MATCH]  makes a host or router drop the packets that match an nftables expression, at `input` or `forward`
+#   lab_restore NAME            removes the rules of lab_drop
+#   lab_renumber HOME IP        gives the router of a home a new public address, with which it loses its mappings
+#   lab_bytes NAME tx|rx        prints how many bytes a public host has sent or received
+#   lab_in NAME COMMAND…        runs a command on a host; with `start`, use `ip netns exec` if $! must be the command itself
 #
 # KIND is one of LAB_KINDS, which README.md describes. The addresses are ordinary public ones, because some programs treat the
 # documentation and benchmark ranges as private and never dial them.
@@ -13,6 +21,7 @@
 LAB_KINDS='open full arc prc prch prcr cgneim sym symblk symseq adm fw6 prc+prc prc+sym tcponly tcp443'
 lab_homes=0
 lab_gateway=
+lab_prefix_bits=16
 
 lab_enter() {
   need_debian nftables:nft procps:sysctl
@@ -30,7 +39,6 @@ lab_in() {
 lab_plug() {
   ip -n "$4" link add "$3" type veth peer name "$2" netns "$1"
   ip -n "$4" link set "$3" master "$5" up
-  ip -n "$1" link set lo up
   ip -n "$1" link set "$2" up
 }
 
@@ -49,26 +57,31 @@ lab_routed() {
 
 # lab_outside NAMESPACE IP: its address on the internet
 lab_outside() {
-  ip -n "$1" addr add "$2/16" dev wan
-  [[ -z $lab_gateway ]] || ip -n "$1" route add 11.0.0.0/17 via "$lab_gateway"
+  ip -n "$1" addr add "$2/$lab_prefix_bits" dev wan
+  [[ -z $lab_gateway ]] || ip -n "$1" route replace 11.0.0.0/17 via "$lab_gateway"
 }
 
+lab_wide() { lab_prefix_bits=8; }
+
+lab_host() { ip netns add "$1" && ip -n "$1" link set lo up; }
+
 lab_public() {
-  ip netns add "$1"
+  local address
+  lab_host "$1"
   lab_plug "$1" wan "$1" inet br0
-  lab_outside "$1" "$2"
+  for address in "${@:2}"; do lab_outside "$1" "$address"; done
 }
 
 lab_home() {
   local name=$1 kind=$2 wan=$3 router=r-$1
   lab_homes=$((lab_homes + 1))
   [[ $kind = open || $kind = fw6 ]] && router=$name
-  ip netns add "$router"
+  lab_host "$router"
   lab_plug "$router" wan "w$lab_homes" inet br0
   lab_outside "$router" "$wan"
   case $kind in
     open) ;;
-    fw6) echo 'table ip n { chain in { type filter hook input priority 0; iifname wan ct state new drop; }; }' | lab_in "$name" nft -f - ;;
+    fw6) lab_drop "$name" input 'meta nfproto ipv4 iifname wan ct state new' ;;
     *+*)
       lab_behind "$router" "${kind#*+}" "$wan" "i-$name" wan "100.64.$lab_homes" \
         && lab_behind "i-$name" "${kind%+*}" "100.64.$lab_homes.2" "$name" eth0 "10.0.$lab_homes"
@@ -79,15 +92,36 @@ lab_home() {
 
 # lab_behind ROUTER KIND OUTER-IP NAME INTERFACE NETWORK: makes a namespace a router, with a new one behind it at NETWORK.2
 lab_behind() {
-  ip netns add "$4"
   lab_bridge "$1" lan
   ip -n "$1" addr add "$6.1/24" dev lan
   lab_in "$1" sysctl -qw net.ipv4.ip_forward=1
-  lab_plug "$4" "$5" "p$lab_homes" "$1" lan
-  ip -n "$4" addr add "$6.2/24" dev "$5"
-  ip -n "$4" route add default via "$6.1"
+  lab_inside "$4" "$5" "$6.2" "$1"
   lab_rules "$2" "$3" | lab_in "$1" nft -f -
 }
+
+# lab_inside NAME INTERFACE IP ROUTER: creates a host in the LAN of a router
+lab_inside() {
+  lab_host "$1"
+  lab_plug "$1" "$2" "p${3##*.}" "$4" lan
+  ip -n "$1" addr add "$3/24" dev "$2"
+  ip -n "$1" route add default via "${3%.*}.1"
+}
+
+lab_neighbour() {
+  local gateway
+  read -r _ _ gateway _ < <(ip -n "$2" route show default)
+  lab_inside "$1" eth0 "${gateway%.*}.3" "r-$2"
+}
+
+lab_ipv6() {
+  ip -n "$1" link show wan >/dev/null 2>&1 || lab_plug "$1" wan "$1" inet br0
+  ip -n "$1" addr add "$2/64" dev wan nodad "${@:3}"
+}
+
+lab_drop() { lab_in "$1" nft "table inet blocked { chain at_$2 { type filter hook $2 priority -2; ${3:-} drop; }; }"; }
+lab_restore() { lab_in "$1" nft delete table inet blocked; }
+lab_renumber() { ip -4 -n "r-$1" addr flush dev wan && lab_outside "r-$1" "$2"; }
+lab_bytes() { lab_in "$1" cat "/sys/class/net/wan/statistics/$2_bytes"; }
 
 # What the router of a kind does, for nft. The guard at "input" keeps early packets from taking the port of a mapping to come.
 lab_rules() {
@@ -145,5 +179,6 @@ lab_for_tcp() { sed -E 's/udp/tcp/g; s/(@|map |set )([ef]) /\1t\2 /g; s/@e$/@te/
 # A port in steps of one: written directly it goes up by 256.
 lab_ring() {
   local i
-  for ((i = 0; i < 2000; i++)); do printf '%s%d : %d' "$([[ $i = 0 ]] || echo ', ')" "$i" $((20000 + i)); done
+  printf '0 : 20000'
+  for ((i = 1; i < 2000; i++)); do printf ', %d : %d' "$i" $((20000 + i)); done
 }

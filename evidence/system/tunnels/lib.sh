@@ -43,9 +43,15 @@ start_sshd() {
   await_log sshd 'Server listening'
 }
 
-# change_address HOST IP: gives the host's router a new public address, with which it loses its mappings.
-change_address() { ip -4 -n "r-$1" addr flush dev wan && lab_outside "r-$1" "$2"; }
+# shows HOST PATTERN: whether the output of `starling status` on a host matches.
+shows() { prints "$2" as "$1" status; }
 
-# cut_line HOST and mend_line HOST: make the host's router drop all packets, and forward them again.
-cut_line() { lab_in "r-$1" nft 'add table inet cut; add chain inet cut f { type filter hook forward priority -2; policy drop; }'; }
-mend_line() { lab_in "r-$1" nft delete table inet cut; }
+# seed_sends_less_than BYTES COMMAND…: whether the command succeeds, and its data bypasses the host `seed`.
+seed_sends_less_than() {
+  local before sent
+  before=$(lab_bytes seed tx)
+  "${@:2}" || return
+  sent=$(($(lab_bytes seed tx) - before))
+  echo "The seed has sent $sent bytes."
+  ((sent < $1))
+}

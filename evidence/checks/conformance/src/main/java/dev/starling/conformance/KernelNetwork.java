@@ -145,8 +145,7 @@ lab_in r-%s nft 'table ip outage {
         /** Linux forgets the masqueraded flows of an address that is removed, in the background. */
         @Override
         public void changePublicAddress() {
-            shell("ip -4 -n r-%1$s addr flush dev wan; lab_outside r-%1$s %2$s"
-                    .formatted(name, publicIp(NUMBERS.incrementAndGet())));
+            shell("lab_renumber " + name + " " + publicIp(NUMBERS.incrementAndGet()));
         }
     }
 }
