@@ -1,4 +1,4 @@
-// Runs Helia with its default settings, except that it contacts no public server.
+// Runs Helia with its default settings, except that it contacts no public server and tolerates late pings.
 //
 //   helia.mjs add PATH [BOOTSTRAP]     serves a file or folder, and prints its CID and addresses; with BOOTSTRAP, it announces the CID
 //   helia.mjs get CID PATH ADDRESS     connects to ADDRESS, which is the provider or a DHT node, and saves the content
@@ -15,8 +15,10 @@ const { services, addresses } = libp2pDefaults()
 for (const name of ['autoTLS', 'delegatedPeerRouting', 'delegatedContentRouting', 'upnp']) delete services[name]
 // WebRTC would ask public STUN servers.
 const listen = addresses.listen.filter(address => !address.includes('webrtc'))
+// On a busy machine, Helia delays its own pings while it hashes blocks, and would then close the connection.
+const connectionMonitor = { abortConnectionOnPingFailure: false }
 const helia = createHelia({
-  libp2p: { services, addresses: { listen }, peerDiscovery: [] },
+  libp2p: { services, addresses: { listen }, peerDiscovery: [], connectionMonitor },
   http: { delegatedRouters: [], recursiveGateways: [] }
 })
 await helia.start()
