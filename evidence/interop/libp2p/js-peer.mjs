@@ -1,6 +1,5 @@
 // One js-libp2p host as a process: options as one JSON argument, commands as JSON lines on stdin, reports as JSON lines on
 // stdout. README.md lists them; the Starling side speaks the same.
-import { createInterface } from 'node:readline'
 import { peerIdFromPublicKey, peerIdFromString } from '@libp2p/peer-id'
 import { generateKeyPair, publicKeyFromProtobuf } from '@libp2p/crypto/keys'
 import { PeerRecord, RecordEnvelope } from '@libp2p/peer-record'
@@ -8,21 +7,10 @@ import { multiaddr } from '@multiformats/multiaddr'
 import * as clients from './js/clients.mjs'
 import { handlers } from './js/handlers.mjs'
 import { createHost, earlyMuxer } from './js/host.mjs'
+import { failed, options, report, serve } from './js/process.mjs'
 import { Incoming } from './js/streams.mjs'
 
 const STREAMS_MAX = 100_000
-const options = JSON.parse(process.argv[2] ?? '{}')
-const report = line => process.stdout.write(JSON.stringify(line) + '\n')
-const failed = (where, error) =>
-  report({ report: 'error', where, message: String(error?.message ?? error), stack: error?.stack })
-
-// Nothing that goes wrong inside the library may stay unseen.
-process.on('uncaughtException', error => failed('exception', error))
-process.on('unhandledRejection', error => failed('rejection', error))
-// Once the script has gone, reporting that a report failed would fail in turn, without end.
-process.stdout.on('error', () => process.exit(1))
-
-const broken = options.broken ?? []
 const stalled = []
 const released = () => new Promise(resolve => stalled.push(resolve))
 const privateKey = await generateKeyPair(options.key ?? 'Ed25519')
@@ -89,10 +77,8 @@ async function pings (connection, { count = 1, intervalMs = 0 }) {
 
 /** Changes which protocols this host speaks; the library tells its peers. */
 async function push ({ add = [], remove = [] }) {
-  if (!broken.includes('push')) {
-    for (const protocol of add) await node.handle(protocol, stream => stream.abort(new Error('only a name')))
-    for (const protocol of remove) await node.unhandle(protocol)
-  }
+  for (const protocol of add) await node.handle(protocol, stream => stream.abort(new Error('only a name')))
+  for (const protocol of remove) await node.unhandle(protocol)
   return { protocols: node.getProtocols() }
 }
 
@@ -128,23 +114,7 @@ for (const name of ['echo', 'halfClose', 'reset', 'abort', 'parallel', 'drip', '
 
 const openStreams = () => node.getConnections().reduce((sum, connection) => sum + connection.streams.length, 0)
 
-async function obey (line) {
-  const command = JSON.parse(line)
-  if (command.command === 'quit') return quit()
-  try {
-    if (!commands[command.command]) throw new Error(`unknown command ${command.command}`)
-    report({ report: 'reply', id: command.id, ...await commands[command.command](command) })
-  } catch (error) {
-    report({ report: 'reply', id: command.id, failed: error.message, name: error.name })
-  }
-}
-
-async function quit () {
-  await Promise.race([node.stop(), new Promise(resolve => setTimeout(resolve, 3000))])
-  process.exit(0)
-}
-
-for (const [protocol, handler] of Object.entries(handlers(broken, released))) {
+for (const [protocol, handler] of Object.entries(handlers(released))) {
   await node.handle(protocol, async (stream, connection) => {
     const incoming = new Incoming(stream)
     const ended = (outcome, message) => options.quiet || report({
@@ -166,11 +136,6 @@ if (!options.quiet) {
     .then(said => report({ report: 'identified', ...said }), error => failed('identified', error)))
 }
 
-if (broken.includes('record')) {
-  const seqNumber = 2n ** 62n // no right one that is pushed later takes its place
-  const elsewhere = new PeerRecord({ peerId: node.peerId, multiaddrs: [multiaddr('/ip4/192.0.2.1/tcp/1')], seqNumber })
-  const envelope = await RecordEnvelope.seal(elsewhere, privateKey)
-  await node.peerStore.patch(node.peerId, { peerRecordEnvelope: envelope.marshal().subarray() })
-}
 report({ report: 'ready', peerId: node.peerId.toString(), addrs: node.getMultiaddrs().map(String) })
-createInterface({ input: process.stdin }).on('line', line => line.trim() && obey(line)).on('close', quit)
+const stop = () => Promise.race([node.stop(), new Promise(resolve => setTimeout(resolve, 3000))])
+serve((command, parameters) => commands[command](parameters), stop)

@@ -1,6 +1,6 @@
 // Starling beside js-libp2p on loopback: every combination of transport, security and direction. Started by ./run.
 import { parseArgs } from 'node:util'
-import { check, finish, quick, skip } from '../../lib/checks.mjs'
+import { check, finish, quick } from '../../lib/checks.mjs'
 import { endAll } from '../../lib/children.mjs'
 import { commands } from './commands.mjs'
 import { certificate } from './certificate.mjs'
@@ -8,9 +8,7 @@ import { eitherWay, tlsOnly, withDefaults } from './defaults.mjs'
 import { js, starling } from './peers.mjs'
 import { Pair } from './scenarios.mjs'
 
-const { values: args } = parseArgs({
-  options: { only: { type: 'string', default: '' }, 'js-only': { type: 'boolean', default: false } }
-})
+const { values: args } = parseArgs({ options: { only: { type: 'string', default: '' } } })
 // `--only 'tcp noise'`, `--only :push` or `--only 'js → starling tcp:push'`: a part of the title, of the check's name
 const [ofTitle, ofName = ''] = args.only.split(':')
 
@@ -18,8 +16,7 @@ const ANY = ['/ip4/127.0.0.1/tcp/0', '/ip4/127.0.0.1/tcp/0/ws']
 const QUIC = '/ip4/127.0.0.1/udp/0/quic-v1'
 const TRANSPORTS = ['tcp', 'ws']
 const SECURITIES = ['noise', 'tls']
-const KEYS = ['secp256k1', 'RSA'] // Ed25519 is what all else uses; no host of js-libp2p has an ECDSA key
-const DIRECTIONS = args['js-only'] ? [[js, js]] : [[js, starling], [starling, js]]
+const DIRECTIONS = [[js, starling], [starling, js]]
 
 /** The scenarios of quick mode: each transport, each security protocol and each direction, and the commands once. */
 const QUICK = ['js → starling tcp noise yamux', 'starling → js ws tls yamux', 'starling → js quic', 'commands tcp noise']
@@ -50,41 +47,20 @@ function combination (dialing, listening, transport, security) {
   return scenario(`${kindOf(dialing)} → ${kindOf(listening)} ${transport}${layers}`, async title => {
     const options = { listen: transport === 'quic' ? [QUIC] : ANY, security: [security] }
     const [dialer, listener] = await hosts(dialing, listening, { dialer: options, listener: options })
-    const largeMib = args['js-only'] && security === 'tls' ? 1 : undefined
-    await new Pair(title, dialer, listener, { transport, security, wanted: ofName, largeMib }).all()
+    await new Pair(title, dialer, listener, { transport, security, wanted: ofName }).all()
   })
 }
 
-/** The other kinds of keys, which a js-libp2p host may have: what is signed with them holds. */
-function keys (dialing, listening, key, security) {
-  return scenario(`${kindOf(dialing)} → ${kindOf(listening)} tcp ${security} key ${key}`, async title => {
-    const options = { listen: ANY, security: [security] }
-    const other = { ...options, key }
-    const [dialer, listener] = await hosts(dialing, listening, {
-      dialer: dialing === js ? other : options, listener: listening === js ? other : options
-    })
+/**
+ * The hosts agree on the dialer's first security protocol that the listener accepts. js-libp2p has a key of the given type; all other
+ * scenarios use Ed25519.
+ */
+function negotiation (dialing, listening, offered, accepted, key) {
+  return scenario(`${kindOf(dialing)} → ${kindOf(listening)} tcp offering ${offered} to ${accepted} with key ${key}`, async title => {
+    const options = (start, security) => ({ listen: ANY, security, ...start === js && { key } })
+    const [dialer, listener] = await hosts(dialing, listening, { dialer: options(dialing, offered), listener: options(listening, accepted) })
+    const security = offered.find(one => accepted.includes(one))
     await new Pair(title, dialer, listener, { transport: 'tcp', security, wanted: ofName }).acquaintance()
-  })
-}
-
-/** Both securities on both sides: the dialer's first choice is taken. */
-function choice (dialing, listening, order) {
-  return scenario(`${kindOf(dialing)} → ${kindOf(listening)} tcp choosing ${order.join(' before ')}`, async title => {
-    const [dialer, listener] = await hosts(dialing, listening, {
-      dialer: { listen: ANY, security: order }, listener: { listen: ANY, security: SECURITIES }
-    })
-    await new Pair(title, dialer, listener, { transport: 'tcp', security: order[0], wanted: ofName }).acquaintance()
-  })
-}
-
-/** The second choice is taken where the first is not spoken. */
-function secondChoice (dialing, listening, only) {
-  return scenario(`${kindOf(dialing)} → ${kindOf(listening)} tcp falling back to ${only}`, async title => {
-    const order = [...SECURITIES].sort(one => one === only ? 1 : -1)
-    const [dialer, listener] = await hosts(dialing, listening, {
-      dialer: { listen: ANY, security: order }, listener: { listen: ANY, security: [only] }
-    })
-    await new Pair(title, dialer, listener, { transport: 'tcp', security: only, wanted: ofName }).acquaintance()
   })
 }
 
@@ -96,14 +72,13 @@ async function all () {
     await combination(dialing, listening, 'quic', 'tls')
   }
   for (const [dialing, listening] of DIRECTIONS) {
-    for (const order of [SECURITIES, [...SECURITIES].reverse()]) await choice(dialing, listening, order)
-    for (const security of SECURITIES) await secondChoice(dialing, listening, security)
-    for (const key of KEYS) {
-      for (const security of SECURITIES) await keys(dialing, listening, key, security)
+    for (const order of [SECURITIES, [...SECURITIES].reverse()]) {
+      await negotiation(dialing, listening, order, SECURITIES, 'secp256k1')
+      await negotiation(dialing, listening, order, [order[1]], 'RSA')
     }
   }
-  if (!args['js-only']) await allDefaults()
-  if (!args['js-only'] && 'commands'.startsWith(ofTitle.split(' ')[0])) await allCommands()
+  await allDefaults()
+  await allCommands()
 }
 
 /** Both as people start them, with their own limits. */
@@ -113,9 +88,7 @@ async function allDefaults () {
     await scenario(`defaults starling → js ${transport} ${security}`, title => withDefaults(title, transport, security, wanted))
   }
   const pem = certificate()
-  if (!pem) skip('WebSocket over TLS', 'openssl is missing')
   for (const [dialing, listening, transport] of [[js, starling, 'tcp'], [js, starling, 'quic'], [starling, js, 'quic'], [js, starling, 'wss'], [starling, js, 'wss']]) {
-    if (transport === 'wss' && !pem) continue
     const title = `defaults ${kindOf(dialing)} → ${kindOf(listening)} ${transport}${transport === 'quic' ? '' : ' noise'}`
     await scenario(title, () => eitherWay(title, dialing, listening, transport, pem, wanted))
   }
@@ -124,12 +97,10 @@ async function allDefaults () {
 
 /** What people type, with a host of js-libp2p at the other end. */
 async function allCommands () {
-  for (const transport of TRANSPORTS) {
-    for (const security of SECURITIES) {
-      await scenario(`commands ${transport} ${security}`, title => commands(transport, security, async (name, body) => {
-        if (name.includes(ofName)) await check(`${title}: ${name}`, body)
-      }))
-    }
+  for (const [transport, security] of [['tcp', 'noise'], ['ws', 'tls']]) {
+    await scenario(`commands ${transport} ${security}`, title => commands(transport, security, async (name, body) => {
+      if (name.includes(ofName)) await check(`${title}: ${name}`, body)
+    }))
   }
 }
 

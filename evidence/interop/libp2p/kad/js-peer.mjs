@@ -1,33 +1,23 @@
 // Some js-libp2p hosts that serve Kademlia on loopback. One JSON argument: {hosts, bootstrap}. Commands and reports are JSON lines as in
 // ../js-peer.mjs; each command names its host by `host`.
-import { createInterface } from 'node:readline'
 import { createHash } from 'node:crypto'
-import { noise } from '@chainsafe/libp2p-noise'
-import { yamux } from '@chainsafe/libp2p-yamux'
 import { generateKeyPair } from '@libp2p/crypto/keys'
-import { identify, identifyPush } from '@libp2p/identify'
 import { kadDHT, passthroughMapper } from '@libp2p/kad-dht'
 import { defaultLogger } from '@libp2p/logger'
 import { peerIdFromCID, peerIdFromString } from '@libp2p/peer-id'
-import { ping } from '@libp2p/ping'
-import { tcp } from '@libp2p/tcp'
 import { multiaddr } from '@multiformats/multiaddr'
 import { createIPNSRecord, marshalIPNSRecord, multihashToIPNSRoutingKey, unmarshalIPNSRecord } from 'ipns'
 import { ipnsSelector } from 'ipns/selector'
 import { ipnsValidator } from 'ipns/validator'
-import { createLibp2p } from 'libp2p'
 import { base36 } from 'multiformats/bases/base36'
 import { CID } from 'multiformats/cid'
 import { create } from 'multiformats/hashes/digest'
+import { options, report, serve } from '../js/process.mjs'
+import { createTcpHost } from '../js/tcp-host.mjs'
 
 const SHA2_256 = 0x12
 const RAW = 0x55
 const HOUR_MS = 3_600_000
-const options = JSON.parse(process.argv[2])
-const report = line => process.stdout.write(JSON.stringify(line) + '\n')
-const wrong = error => report({ report: 'error', message: String(error?.stack ?? error) })
-process.on('uncaughtException', wrong)
-process.on('unhandledRejection', wrong)
 
 /** What the library only tells its log: messages that it could not read or would not take. */
 const problems = []
@@ -49,18 +39,11 @@ function logger () {
 
 async function open () {
   const privateKey = await generateKeyPair('Ed25519')
-  const node = await createLibp2p({
+  const node = await createTcpHost({
     privateKey,
     logger: logger(),
-    addresses: { listen: ['/ip4/127.0.0.1/tcp/0'] },
-    transports: [tcp()],
-    connectionEncrypters: [noise()],
-    streamMuxers: [yamux()],
     connectionManager: { inboundConnectionThreshold: 1000 },
     services: {
-      identify: identify(),
-      identifyPush: identifyPush(),
-      ping: ping(),
       dht: kadDHT({
         protocol: '/ipfs/kad/1.0.0',
         clientMode: false,
@@ -129,12 +112,4 @@ report({
   peerIds: hosts.map(({ node }) => node.peerId.toString()),
   addrs: hosts.map(({ node }) => node.getMultiaddrs()[0].toString())
 })
-createInterface({ input: process.stdin }).on('line', async line => {
-  const { command, id, host = 0, ...more } = JSON.parse(line)
-  if (command === 'quit') process.exit(0)
-  try {
-    report({ report: 'reply', id, ...await commands[command](hosts[host], more) })
-  } catch (error) {
-    report({ report: 'reply', id, failed: String(error?.stack ?? error) })
-  }
-}).on('close', () => process.exit(0))
+serve((command, { host = 0, ...parameters }) => commands[command](hosts[host], parameters))

@@ -5,7 +5,7 @@ import { createHash } from 'node:crypto'
 import { dirname, join } from 'node:path'
 import { fileURLToPath } from 'node:url'
 import { parseArgs } from 'node:util'
-import { check, finish, quick, require } from '../../../lib/checks.mjs'
+import { check, finish, require } from '../../../lib/checks.mjs'
 import { launcher } from '../../../lib/starling.mjs'
 import { Redis } from './redis.mjs'
 
@@ -15,9 +15,7 @@ const TIMEOUT_SECONDS = 120
 const ITERATIONS = 3
 const LATENCY_ITERATIONS = 10
 
-const { values: args } = parseArgs({
-  options: { only: { type: 'string', default: '' }, 'js-only': { type: 'boolean', default: false } }
-})
+const { values: args } = parseArgs({ options: { only: { type: 'string', default: '' } } })
 
 /** The commands of each implementation, by suite. */
 const APPS = {
@@ -25,9 +23,13 @@ const APPS = {
   starling: suite => [launcher, ['interop', suite]]
 }
 
-/** The tests of quick mode: each suite, and each implementation as the dialer. */
-const QUICK = ['transport: starling x js (tcp, noise, yamux)', 'perf: js x starling (ws, tls, yamux)']
-const selected = title => title.includes(args.only) && (!quick || QUICK.includes(title))
+/** Starling takes each role with each suite, transport and security protocol. ../run tests all their combinations. */
+const TESTS = [
+  ['transport', 'starling', 'js', 'tcp', 'noise'],
+  ['transport', 'js', 'starling', 'ws', 'noise'],
+  ['perf', 'starling', 'js', 'ws', 'tls'],
+  ['perf', 'js', 'starling', 'tcp', 'tls']
+]
 
 const running = new Set()
 
@@ -154,23 +156,12 @@ async function refused (redisAddress, dialer) {
 }
 
 async function all (redisAddress) {
-  const pairs = args['js-only'] ? [['js', 'js']] : [['starling', 'js'], ['js', 'starling']]
-  for (const suite of Object.keys(SUITES)) {
-    for (const [dialer, listener] of pairs) {
-      for (const transport of ['tcp', 'ws']) {
-        for (const security of ['noise', 'tls']) {
-          const title = `${suite}: ${dialer} x ${listener} (${transport}, ${security}, yamux)`
-          if (!selected(title)) continue
-          await check(title, () =>
-            test(redisAddress, title, suite, dialer, listener, { TRANSPORT: transport, SECURE_CHANNEL: security }))
-        }
-      }
-    }
+  const named = (title, body) => title.includes(args.only) && check(title, body)
+  for (const [suite, dialer, listener, transport, security] of TESTS) {
+    const title = `${suite}: ${dialer} x ${listener} (${transport}, ${security}, yamux)`
+    await named(title, () => test(redisAddress, title, suite, dialer, listener, { TRANSPORT: transport, SECURE_CHANNEL: security }))
   }
-  for (const [dialer] of pairs) {
-    const title = `transport: a dialer that reaches nobody fails (${dialer})`
-    if (selected(title)) await check(title, () => refused(redisAddress, dialer))
-  }
+  await named('transport: a dialer that reaches nobody fails', () => refused(redisAddress, 'starling'))
 }
 
 await all(process.env.REDIS_ADDR)

@@ -1,36 +1,21 @@
 // A js-libp2p host as its documentation has it for relays, with the library's own limits. One JSON argument: {listen, announce, relays, toJs}; `relays`
 // makes it one, `toJs` says that it calls another of its kind. Commands and reports are JSON lines as in ../js-peer.mjs.
-import { createInterface } from 'node:readline'
-import { noise } from '@chainsafe/libp2p-noise'
-import { yamux } from '@chainsafe/libp2p-yamux'
 import { autoNAT } from '@libp2p/autonat'
 import { autoNATv2 } from '@libp2p/autonat-v2'
 import { circuitRelayServer, circuitRelayTransport } from '@libp2p/circuit-relay-v2'
 import { dcutr } from '@libp2p/dcutr'
-import { identify, identifyPush } from '@libp2p/identify'
-import { ping } from '@libp2p/ping'
-import { tcp } from '@libp2p/tcp'
 import { multiaddr } from '@multiformats/multiaddr'
-import { createLibp2p } from 'libp2p'
 import { Incoming, write } from '../js/streams.mjs'
+import { options, report, serve } from '../js/process.mjs'
+import { createTcpHost } from '../js/tcp-host.mjs'
 
 const ECHO = '/echo/1.0.0'
 const LIMITED = { runOnLimitedConnection: true }
-const options = JSON.parse(process.argv[2])
-const report = line => process.stdout.write(JSON.stringify(line) + '\n')
-const wrong = error => report({ report: 'error', message: String(error?.stack ?? error) })
-process.on('uncaughtException', wrong)
-process.on('unhandledRejection', wrong)
 
-const node = await createLibp2p({
+const node = await createTcpHost({
   addresses: { listen: options.listen, announce: options.announce ?? [] },
-  transports: [tcp(), circuitRelayTransport()],
-  connectionEncrypters: [noise()],
-  streamMuxers: [yamux()],
+  transports: [circuitRelayTransport()],
   services: {
-    identify: identify(),
-    identifyPush: identifyPush(),
-    ping: ping(),
     ...options.relays
       ? { relay: circuitRelayServer(), autoNAT: autoNAT(), autoNATv2: autoNATv2() }
       // Asked by its own kind to dial an address at a relay, the first AutoNAT takes the connection that it has with that relay, and closes it.
@@ -70,12 +55,4 @@ const commands = {
 }
 
 report({ report: 'ready', peerId: node.peerId.toString(), addrs: node.getMultiaddrs().map(String) })
-createInterface({ input: process.stdin }).on('line', async line => {
-  const { command, id, ...more } = JSON.parse(line)
-  if (command === 'quit') process.exit(0)
-  try {
-    report({ report: 'reply', id, ...await commands[command](more) })
-  } catch (error) {
-    report({ report: 'reply', id, failed: String(error?.stack ?? error) })
-  }
-}).on('close', () => process.exit(0))
+serve((command, parameters) => commands[command](parameters))

@@ -1,21 +1,11 @@
 // Several js-libp2p hosts in one topic, with the library's own settings: one JSON argument {hosts, mesh, starling}. Commands and reports are
 // those of TopicHosts.java. What passes between them and others is counted where js-libp2p itself has understood it.
-import { createInterface } from 'node:readline'
-import { noise } from '@chainsafe/libp2p-noise'
-import { yamux } from '@chainsafe/libp2p-yamux'
 import { gossipsub } from '@libp2p/gossipsub'
-import { identify, identifyPush } from '@libp2p/identify'
-import { ping } from '@libp2p/ping'
-import { tcp } from '@libp2p/tcp'
 import { multiaddr } from '@multiformats/multiaddr'
-import { createLibp2p } from 'libp2p'
+import { options, report, serve } from '../js/process.mjs'
+import { createTcpHost } from '../js/tcp-host.mjs'
 
 const TOPIC = 'news'
-const options = JSON.parse(process.argv[2])
-const report = line => process.stdout.write(JSON.stringify(line) + '\n')
-const wrong = error => report({ report: 'error', message: String(error?.stack ?? error) })
-process.on('uncaughtException', wrong)
-process.on('unhandledRejection', wrong)
 
 const own = new Set()
 const counts = {}
@@ -74,15 +64,8 @@ function watch (pubsub) {
 
 const hosts = []
 for (let i = 0; i < options.hosts; i++) {
-  const node = await createLibp2p({
-    addresses: { listen: ['/ip4/127.0.0.1/tcp/0'] },
-    transports: [tcp()],
-    connectionEncrypters: [noise()],
-    streamMuxers: [yamux()],
+  const node = await createTcpHost({
     services: {
-      identify: identify(),
-      identifyPush: identifyPush(),
-      ping: ping(),
       pubsub: gossipsub(options.mesh ? { D: options.mesh, Dlo: options.mesh - 2, Dhi: 2 * options.mesh } : {})
     }
   })
@@ -113,11 +96,4 @@ const commands = {
     }
   }
 }
-for await (const line of createInterface({ input: process.stdin })) {
-  const { command, id, host = 0, ...more } = JSON.parse(line)
-  if (command === 'quit') process.exit(0)
-  commands[command](hosts[host], more).then(
-    result => report({ report: 'reply', id, ...result }),
-    error => report({ report: 'reply', id, failed: String(error?.stack ?? error) }))
-}
-process.exit(0)
+serve((command, { host = 0, ...parameters }) => commands[command](hosts[host], parameters))
