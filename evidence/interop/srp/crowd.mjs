@@ -83,9 +83,9 @@ export async function crowd (text = String(CLIENTS)) {
     await named('all are connected', async () => {
       for (let i = 0; i < count; i += AT_ONCE) {
         await Promise.all(clients.slice(i, i + AT_ONCE).map(client => client.open()))
-        await sleep(30)
+        // A client does not retransmit, so the next batch waits until the seed has emptied its receive buffer.
+        await poll(connected, now => now === Math.min(count, i + AT_ONCE), PATIENCE_MS)
       }
-      await poll(connected, now => now === count, PATIENCE_MS, 200)
     })
     await named('all are still connected after a heartbeat', async () => {
       await sleep(HEARTBEAT_MS)

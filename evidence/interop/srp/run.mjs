@@ -1,5 +1,5 @@
 // Starling beside the unmodified public reference, live on loopback, in both roles. Started by ./run.
-import { check, finish, quick, require } from '../../lib/checks.mjs'
+import { check, finish, require } from '../../lib/checks.mjs'
 import { endAll } from '../../lib/children.mjs'
 import { crowd } from './crowd.mjs'
 import { faults, reference, seeds, starling } from './network.mjs'
@@ -16,12 +16,22 @@ const OLDER = '0.5.4'
 
 const idOf = async child => (await child.heard('ready')).peerId
 
+/**
+ * Starts two peers and waits until they know their NAT type. The reference gives a seed only a second to answer its first probe, and
+ * does not repeat it, so no JVM should be starting at that time.
+ */
+async function startTwo (start) {
+  const peers = [1, 2].map(start)
+  for (const peer of peers) peer.id = await idOf(peer)
+  return peers
+}
+
 /** Everything that two reference peers and two Starling peers can do with each other, over the given seeds. */
 async function current (title, startSeeds, seedOptions) {
   const { children, known } = await seeds(startSeeds, title, seedOptions)
   const common = { cluster: CLUSTER, secret: SECRET, keepalive: KEEPALIVE_MS, seeds: known }
-  const theirs = [1, 2].map(number => reference(`reference-${number}`, { ...common, version: CURRENT }))
-  const ours = [1, 2].map(number => starling(`starling-${number}`, common))
+  const ours = await startTwo(number => starling(`starling-${number}`, common))
+  const theirs = await startTwo(number => reference(`reference-${number}`, { ...common, version: CURRENT }))
   const peers = [...theirs, ...ours]
   const everybody = [...children, ...peers]
   const named = (name, body) => check(`${title}: ${name}`, body)
@@ -30,7 +40,6 @@ async function current (title, startSeeds, seedOptions) {
     const types = await Promise.all(peers.map(async peer => (await peer.heard('ready')).natType))
     require(types.every(type => type === 31), `found ${types}, not 31`)
   })
-  await setIds(peers)
   await named('JOIN and INTRO: each side reports each peer of the other as connected and as a member', async () => {
     for (const [one, other] of pairs(ours, theirs)) {
       await one.heard('connection', report => report.peerId === other.id)
@@ -41,10 +50,6 @@ async function current (title, startSeeds, seedOptions) {
   await lateJoiners(named, common, everybody)
   await named('nothing unreadable on either side', async () => wellBehaved(everybody))
   await endAll()
-}
-
-async function setIds (peers) {
-  for (const peer of peers) peer.id = await idOf(peer).catch(() => 'unknown')
 }
 
 /** Every one of ours with every one of theirs, both ways. */
@@ -163,8 +168,7 @@ async function wellBehaved (everybody) {
 async function changedHeads () {
   const { children, known } = await seeds(starling, 'small', { cacheBytes: 1 })
   const common = { cluster: CLUSTER, secret: SECRET, keepalive: KEEPALIVE_MS, seeds: known }
-  const theirs = [1, 2].map(number => reference(`reference-${number}`, { ...common, version: CURRENT }))
-  await setIds(theirs)
+  const theirs = await startTwo(number => reference(`reference-${number}`, { ...common, version: CURRENT }))
   await check('fragments that only reference peers hold, with the head changed by them, reach a late starling peer', async () => {
     await theirs[0].heard('join', report => report.peerId === theirs[1].id)
     await theirs[1].heard('join', report => report.peerId === theirs[0].id)
@@ -181,11 +185,10 @@ async function changedHeads () {
 async function older () {
   const { children, known } = await seeds(starling, 'older')
   const common = { cluster: CLUSTER, secret: SECRET, keepalive: KEEPALIVE_MS, seeds: known }
-  const theirs = [1, 2].map(number => reference(`older-${number}`, { ...common, version: OLDER }))
-  const ours = [1, 2].map(number => starling(`starling-${number}`, common))
+  const ours = await startTwo(number => starling(`starling-${number}`, common))
+  const theirs = await startTwo(number => reference(`older-${number}`, { ...common, version: OLDER }))
   const everybody = [...children, ...theirs, ...ours]
   const named = (name, body) => check(`version ${OLDER}: ${name}`, body)
-  await setIds([...theirs, ...ours])
   await named('NAT type and connections', async () => {
     for (const peer of theirs) require((await peer.heard('ready')).natType === 31, `${peer.name} is not unrestricted`)
     for (const [one, other] of pairs(ours, theirs)) await one.heard('connection', report => report.peerId === other.id)
@@ -204,7 +207,7 @@ async function older () {
 
 prepare(CURRENT)
 prepare(OLDER)
-const only = process.argv[2] ? [process.argv[2]] : quick && ['starling-seeds', 'older']
+const only = process.argv[2]
 for (const [name, scenario] of [
   ['starling-seeds', () => current('starling seeds', starling, {})],
   ['reference-seeds', () => current('reference seeds', reference, { version: CURRENT, keepalive: KEEPALIVE_MS })],
@@ -212,7 +215,7 @@ for (const [name, scenario] of [
   ['older', older],
   ['crowd', () => crowd(process.argv[3])]
 ]) {
-  if (only && !only.includes(name)) continue
+  if (only && only !== name) continue
   try {
     await scenario()
   } catch (error) {
