@@ -4,13 +4,23 @@ import { check, finish, require } from '../../lib/checks.mjs'
 import { endAll } from '../../lib/children.mjs'
 import { heatMap } from './picture.mjs'
 import { Running } from '../../lib/starling.mjs'
-import { lines } from './starling.mjs'
+import { lines, startHomes } from './starling.mjs'
+
+const PAIRS_AT_ONCE = 8
+/** How long a pair may take to become direct, and how long one that must stay relayed is observed. */
+const WAIT_MS = { direct: 90_000, relayed: 4_000 }
 
 const kinds = process.argv.slice(2)
+const simulation = lines(['simulate', 'nat-matrix', '--kinds', kinds.join(','), '--transport', 'quic', '--runs', '3'])
 
 const mirror = new Running('mirror', 'seed', '--listen', '11.0.0.4:443', '--relay',
   '--stun-listen', '11.0.0.4:3478', '--stun-listen', '11.0.0.5:3478')
 const probe = (await mirror.heard('listening')).relay[0]
+// This takes two minutes, so it runs during the other checks.
+const lifetime = check('netcheck measures a mapping lifetime of 40 s', async () => {
+  const output = JSON.stringify(await lines(['netcheck', '--lifetime', '--bootstrap', probe], 'expiring'))
+  require(output.includes('"lifetimeAtLeastS":28,"lifetimeLessThanS":58'), output)
+})
 for (const kind of kinds) {
   await check(`netcheck finds the NAT ${kind}`, async () => {
     const [said] = await lines(['netcheck', '--bootstrap', probe], `caller-${kind}`)
@@ -18,50 +28,36 @@ for (const kind of kinds) {
     require(said.kind === (kind === 'tcp443' ? 'tcponly' : kind.split('+').at(-1)), JSON.stringify(said))
   })
 }
-await mirror.quit()
 
 const seed = new Running('relay', 'seed', '--listen', `11.0.0.1:${kinds.includes('tcp443') ? 443 : 9001}`, '--relay')
 const by = (await seed.heard('listening')).relay[0]
-const hosts = {}
-for (const kind of kinds) {
-  const host = new Running(`host-${kind}`, 'host', '--bootstrap', by)
-  hosts[kind] = (await host.heard('listening')).peerId
-  await host.heard('reached', ({ addrs }) => addrs.some(addr => addr.includes('/p2p-circuit')))
-}
-const simulate = (...args) => lines(['simulate', 'nat-matrix', '--kinds', kinds.join(','), ...args])
-const simulated = [await simulate(), await simulate('--transport', 'quic', '--runs', '3')]
+const simulated = await simulation
+const homes = startHomes('Matrix.java', [by])
+const rows = kinds.map(caller => [caller, ...kinds.map(() => 'none')])
 
-/** What the simulator says of a pair: direct by TCP, or by a way of UDP, or neither. */
-function expected (caller, called) {
-  const direct = simulated.some(all =>
-    all.find(one => one.event === 'pair' && one.caller === caller && one.called === called)?.direct > 0.5)
-  return direct ? 'direct' : 'relayed'
-}
-
-/** Pings until the connection is direct, and a little longer; where it is to stay relayed, for a few seconds. */
-async function ping (place, peer, more, pings) {
-  const child = new Running(place, 'ping', peer, ...more, '-n', String(pings), '--interval', '250ms')
-  const said = await child.heard('summary', () => true, 90_000)
-  await child.exited
-  require(said.received === pings, `${said.received ?? 0} of ${pings} pings were answered: ${said.error ?? ''}`)
-  return said
+function checkPair (row, column) {
+  const [caller, called] = [kinds[row], kinds[column]]
+  return check(`${caller} → ${called}`, async () => {
+    const { direct } = simulated.find(pair => pair.caller === caller && pair.called === called)
+    const expected = direct > 0.5 ? 'direct' : 'relayed'
+    const id = `${row}-${column}`
+    homes.tell('pair', { id, caller: `caller-${caller}`, called: `host-${called}`, waitMs: WAIT_MS[expected] })
+    const { error, path, ms } = await homes.heard('pair', report => report.id === id, 300_000)
+    require(!error, error)
+    rows[row][column + 1] = path === 'direct' ? String(ms) : 'relay'
+    require(path === expected, `${path}, but the simulated share of direct paths is ${direct}`)
+    return `${path}; the simulated share of direct paths is ${direct}`
+  })
 }
 
-const rows = []
-for (const caller of kinds) {
-  const row = []
-  for (const called of kinds) {
-    row.push('none')
-    await check(`${caller} → ${called}`, async () => {
-      const wanted = expected(caller, called)
-      const said = await ping(`caller-${caller}`, hosts[called], ['--bootstrap', by], wanted === 'direct' ? 48 : 16)
-      row[row.length - 1] = said.path === 'direct' ? String(Math.round(said.directMs)) : 'relay'
-      require(said.path === wanted, `${said.path}, and simulated ${wanted}`)
-      return `${said.path} (${said.method}), connected after ${Math.round(said.connectMs)} ms`
-    })
-  }
-  rows.push([caller, ...row])
+// The pairs of one diagonal share no NAT, so none disturbs the port allocation of another.
+for (let diagonal = 0; diagonal < kinds.length; diagonal++) {
+  const remaining = kinds.keys()
+  await Promise.all(Array.from({ length: PAIRS_AT_ONCE }, async () => {
+    for (const row of remaining) await checkPair(row, (row + diagonal) % kinds.length)
+  }))
 }
+await homes.quit()
 
 await check('prc → prc over QUIC by DCUtR alone', async () => {
   const relay = new Running('strict', 'seed', '--listen', '11.0.0.2:9001', '--relay')
@@ -71,10 +67,11 @@ await check('prc → prc over QUIC by DCUtR alone', async () => {
   const host = new Running('host-quic', 'host', '--listen', '/ip4/0.0.0.0/udp/0/quic-v1', ...known)
   const { peerId } = await host.heard('listening')
   await host.heard('reached', ({ addrs }) => addrs.some(addr => addr.includes('/p2p-circuit')))
-  const said = await ping('caller-quic', peerId, known, 40)
-  require(said.path === 'direct' && said.method === 'punched', JSON.stringify(said))
+  const said = (await lines(['ping', peerId, ...known, '-n', '40', '--interval', '250ms'], 'caller-quic')).at(-1)
+  require(said.received === 40 && said.path === 'direct' && said.method === 'punched', JSON.stringify(said))
   return `directly ${Math.round(said.directMs - said.relayedMs)} ms after the relay`
 })
+await lifetime
 await endAll()
 for (const row of [['from \\ to', ...kinds], ...rows]) console.log(row.map(cell => cell.padStart(10)).join(''))
 if (process.env.LAB_SVG) writeFileSync(process.env.LAB_SVG, heatMap(kinds, rows))

@@ -1,15 +1,8 @@
 import dev.starling.encoding.Multiaddr;
 import dev.starling.encoding.MultiaddrProtocol;
 import dev.starling.encoding.PeerId;
-import dev.starling.net.RealWorld;
 import dev.starling.peer.Connection;
-import dev.starling.peer.Peer;
 import dev.starling.peer.PeerException;
-import java.lang.foreign.Arena;
-import java.lang.foreign.FunctionDescriptor;
-import java.lang.foreign.Linker;
-import java.lang.foreign.ValueLayout;
-import java.lang.invoke.MethodHandle;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.HashSet;
@@ -18,25 +11,17 @@ import java.util.Map;
 import java.util.Set;
 import java.util.TreeMap;
 import java.util.concurrent.ConcurrentHashMap;
-import java.util.concurrent.ExecutorService;
-import java.util.concurrent.Executors;
 import java.util.concurrent.atomic.AtomicReference;
 import java.util.function.Predicate;
 import java.util.stream.Collectors;
 
-/**
- * One host in each of many network namespaces, all in one JVM, since fifty would spend the minute on compiling the same code. A thread is in
- * the namespace of the one that has started it, so each home is a world whose threads all stem from one. Started by mix.mjs: RELAY NAMESPACE…
- */
-final class Homes {
+/** Lets all hosts dial each other at once, and prints the totals as JSON. The arguments are the relay and the namespaces. */
+final class Mix {
     private static final Duration MINUTE = Duration.ofSeconds(60);
     private static final int REHEARSING = 14;
     private static final int PORT = 4001;
-    private static final int CLONE_NEWNET = 0x40000000;
 
-    /** @param there runs in the home's namespace */
-    private record Home(ExecutorService there, RealWorld world, Peer peer, Set<PeerId> calling) {}
-
+    private static final Map<Home, Set<PeerId>> dialing = new ConcurrentHashMap<>();
     private static final AtomicReference<String> firstFailure = new AtomicReference<>("");
 
     public static void main(String[] arguments) throws Exception {
@@ -55,8 +40,7 @@ final class Homes {
         List<Home> homes = open(namespaces, relay, PORT + 1);
         callAll(homes);
         Thread.sleep(Duration.ofSeconds(8));
-        homes.forEach(home -> home.there.execute(home.world::close));
-        homes.forEach(home -> home.there.close());
+        homes.forEach(Home::close);
         firstFailure.set("");
     }
 
@@ -64,10 +48,11 @@ final class Homes {
     private static List<Home> open(List<String> namespaces, String relay, int port) throws Exception {
         List<Home> homes = new ArrayList<>();
         for (String namespace : namespaces) {
-            homes.add(open(namespace, relay, port));
+            homes.add(Home.open(namespace, relay, "/ip4/0.0.0.0/tcp/" + port));
+            dialing.put(homes.getLast(), ConcurrentHashMap.newKeySet());
         }
         long beganNs = System.nanoTime();
-        while (!homes.stream().allMatch(Homes::hasPlace)) {
+        while (!homes.stream().allMatch(Mix::hasPlace)) {
             if (System.nanoTime() - beganNs > MINUTE.toNanos()) {
                 throw new IllegalStateException("not all homes have a place at the relay after a minute");
             }
@@ -81,14 +66,14 @@ final class Homes {
         int calls = 0;
         for (int i = 0; i < homes.size(); i++) {
             Home caller = homes.get(i);
-            Set<PeerId> busy = new HashSet<>(caller.calling);
+            Set<PeerId> busy = new HashSet<>(dialing.get(caller));
             busy.addAll(partners(caller, any -> true));
             for (Home home : homes.subList(0, i)) {
-                PeerId called = home.peer.peerId();
+                PeerId called = home.peer().peerId();
                 if (!busy.contains(called)) {
                     calls++;
-                    caller.calling.add(called);
-                    caller.there.execute(() -> caller.world.spawn("call", () -> call(caller, called)));
+                    dialing.get(caller).add(called);
+                    caller.executor().execute(() -> caller.world().spawn("call", () -> call(caller, called)));
                 }
             }
         }
@@ -128,55 +113,22 @@ final class Homes {
         System.out.flush();
     }
 
-    private static Home open(String namespace, String relay, int port) throws Exception {
-        ExecutorService there = Executors.newSingleThreadExecutor(Thread.ofPlatform().daemon().factory());
-        return there.submit(() -> {
-                    enter(namespace);
-                    RealWorld world = RealWorld.open();
-                    Peer peer = world.peer(options ->
-                            options.srp(false).listen("/ip4/0.0.0.0/tcp/" + port).bootstrap(relay));
-                    return new Home(there, world, peer, ConcurrentHashMap.newKeySet());
-                })
-                .get();
-    }
-
-    private static void enter(String namespace) {
-        Linker linker = Linker.nativeLinker();
-        MethodHandle open = linker.downcallHandle(
-                linker.defaultLookup().findOrThrow("open"),
-                FunctionDescriptor.of(ValueLayout.JAVA_INT, ValueLayout.ADDRESS, ValueLayout.JAVA_INT),
-                Linker.Option.firstVariadicArg(2));
-        MethodHandle setns = linker.downcallHandle(
-                linker.defaultLookup().findOrThrow("setns"),
-                FunctionDescriptor.of(ValueLayout.JAVA_INT, ValueLayout.JAVA_INT, ValueLayout.JAVA_INT));
-        int result;
-        try (Arena arena = Arena.ofConfined()) {
-            int file = (int) open.invokeExact(arena.allocateFrom("/run/netns/" + namespace), 0);
-            result = (int) setns.invokeExact(file, CLONE_NEWNET);
-        } catch (Throwable e) {
-            throw new IllegalStateException("cannot enter the namespace " + namespace, e);
-        }
-        if (result != 0) {
-            throw new IllegalStateException("cannot enter the namespace " + namespace);
-        }
-    }
-
     private static boolean hasPlace(Home home) {
-        return home.peer.addresses().stream().anyMatch(address -> address.has(MultiaddrProtocol.P2P_CIRCUIT));
+        return home.peer().addresses().stream().anyMatch(address -> address.has(MultiaddrProtocol.P2P_CIRCUIT));
     }
 
     private static void call(Home caller, PeerId called) {
         try {
-            caller.peer.connect(List.of(Multiaddr.parse("/p2p/" + called)), MINUTE);
+            caller.peer().connect(List.of(Multiaddr.parse("/p2p/" + called)), MINUTE);
         } catch (PeerException unreached) {
             firstFailure.compareAndSet("", String.valueOf(unreached.getMessage()));
         } finally {
-            caller.calling.remove(called);
+            dialing.get(caller).remove(called);
         }
     }
 
     private static Set<PeerId> partners(Home home, Predicate<Connection> wanted) {
-        return home.peer.connections().stream()
+        return home.peer().connections().stream()
                 .filter(one -> one.isOpen() && wanted.test(one))
                 .map(Connection::remote)
                 .collect(Collectors.toSet());
@@ -188,8 +140,8 @@ final class Homes {
         int pairs = 0;
         for (int i = 0; i < homes.size(); i++) {
             for (int k = 0; k < i; k++) {
-                boolean both = has.get(i).contains(homes.get(k).peer.peerId())
-                        && has.get(k).contains(homes.get(i).peer.peerId());
+                boolean both = has.get(i).contains(homes.get(k).peer().peerId())
+                        && has.get(k).contains(homes.get(i).peer().peerId());
                 pairs += both ? 1 : 0;
             }
         }
@@ -199,7 +151,7 @@ final class Homes {
     /** Of all hosts together. */
     private static String counters(List<Home> homes) {
         Map<String, Long> all = new TreeMap<>();
-        homes.forEach(home -> home.peer.status().counters().forEach((name, value) -> all.merge(name, value, Long::sum)));
+        homes.forEach(home -> home.peer().status().counters().forEach((name, value) -> all.merge(name, value, Long::sum)));
         return all.entrySet().stream()
                 .filter(one -> one.getValue() != 0)
                 .map(one -> '"' + one.getKey() + "\":" + one.getValue())
