@@ -1,6 +1,10 @@
 // Command lines for the Java test programs that `build_driver` in build.sh has compiled.
 
-const NETTY = ['--enable-native-access=ALL-UNNAMED', '--sun-misc-unsafe-memory-access=allow', '-Dio.netty.leakDetection.level=disabled']
+const NETTY = [
+  '--enable-native-access=ALL-UNNAMED', '--sun-misc-unsafe-memory-access=allow', '-Dio.netty.leakDetection.level=disabled',
+  // Netty would print a warning in a namespace that has no hardware address.
+  '-Dio.netty.machineId=02:00:00:00:00:01'
+]
 
 /** JVM options for a program that moves few bytes. */
 export const SMALL_JVM = ['-Xmx256m', '-XX:+UseSerialGC', '-XX:TieredStopAtLevel=1']
