@@ -14,6 +14,8 @@ const HOSTS = 10
 // Lookups lead on from there.
 const ENOUGH = 5
 const READY_MS = 120_000
+// A host whose request has timed out tries again after 10, 20, 40 and 80 seconds.
+const JOIN_MS = 180_000
 const CONTENT = 'bafkreigh2akiscaildcqabsyg3dfr6chu3fgpregiymsck7e7aqa4s52zy'
 
 /** Hosts of one kind in one process. */
@@ -37,12 +39,14 @@ class Hosts extends Host {
 const command = (...args) => runForJson([...args, '--private'])
 
 const js = await new Hosts('js', 'js', process.execPath, [join(here, 'js-peer.mjs'), JSON.stringify({ hosts: HOSTS })]).ready()
+// The js-libp2p hosts share one thread. While they connect to each other, they may answer too late for a joining host.
+await poll(() => js.known(), known => known >= ENOUGH, JOIN_MS, 1000)
 const settings = { hosts: HOSTS, bootstrap: [js.addrs[0]] }
 const starling = await new Hosts('starling', 'starling', ...driver('dev.starling.interop.libp2p.KadMain', settings, HOST_JVM)).ready()
 
 await check(`${HOSTS} hosts of js-libp2p and ${HOSTS} of Starling know each other`, async () => {
   const read = async () => [await js.known(), await starling.known()]
-  const known = await poll(read, counts => counts.every(count => count >= ENOUGH), 60_000, 250)
+  const known = await poll(read, counts => counts.every(count => count >= ENOUGH), JOIN_MS, 1000)
   return `each ${Math.min(...known)} others or more`
 })
 
