@@ -9,7 +9,7 @@ import sys
 import threading
 import time
 
-from harness import expect, start, until
+from waiting import expect, until
 
 STARLING, WORK, ROUNDS, FIGURES = sys.argv[1], sys.argv[2], int(sys.argv[3]), sys.argv[4]
 BYTES = 1 << 30
@@ -61,12 +61,12 @@ def round_trip(connection: socket.socket, count: int) -> float:
 
 
 def start_starling(port: int, *options: str) -> list[subprocess.Popen]:
-    expose = start(STARLING, 'expose', str(TARGET), '--name', 'bench', '--public', '--listen', '/ip4/127.0.0.1/tcp/0', '--json',
-                   stdout=open(f'{WORK}/expose{port}', 'w'), stderr=subprocess.DEVNULL)
+    expose = subprocess.Popen([STARLING, 'expose', str(TARGET), '--name', 'bench', '--public', '--listen', '/ip4/127.0.0.1/tcp/0', '--json'],
+                              stdout=open(f'{WORK}/expose{port}', 'w'), stderr=subprocess.DEVNULL)
     until('expose', lambda: '\n' in open(f'{WORK}/expose{port}').read())
     address = json.loads(open(f'{WORK}/expose{port}').readline())['addrs'][0]
-    forward = start(STARLING, 'forward', address, 'bench', '--local', str(port), *options,
-                    stdout=open(f'{WORK}/forward{port}', 'w'), stderr=subprocess.DEVNULL)
+    forward = subprocess.Popen([STARLING, 'forward', address, 'bench', '--local', str(port), *options],
+                               stdout=open(f'{WORK}/forward{port}', 'w'), stderr=subprocess.DEVNULL)
     until('forward', lambda: '\n' in open(f'{WORK}/forward{port}').read())
     return [expose, forward]
 
@@ -86,7 +86,7 @@ def start_kubo() -> list[subprocess.Popen]:
         ipfs(node, 'config', '--json', 'Experimental.Libp2pStreamMounting', 'true')
         ipfs(node, 'config', '--json', 'Addresses.Swarm', f'["/ip4/127.0.0.1/tcp/{4000 + node}"]')
         log = f'{WORK}/kubo{node}.log'
-        daemons.append(start('ipfs', 'daemon', env=kubo_environment(node), stdout=open(log, 'w'), stderr=subprocess.STDOUT))
+        daemons.append(subprocess.Popen(['ipfs', 'daemon'], env=kubo_environment(node), stdout=open(log, 'w'), stderr=subprocess.STDOUT))
         until('Kubo', lambda: 'Daemon is ready' in open(log).read())
     server = ipfs(1, 'id', '-f', '<id>')
     ipfs(1, 'p2p', 'listen', '/x/bench', f'/ip4/127.0.0.1/tcp/{TARGET}')

@@ -10,8 +10,9 @@ import tempfile
 import time
 from pathlib import Path
 
-from harness import STARLING, expect, until
+from waiting import expect, until
 
+STARLING = os.environ['STARLING']
 A, B = os.environ['WAN_A'], os.environ['WAN_B']
 HTTP_PORT = 8000
 # The files stay in memory, so that no disk limits a transfer.

@@ -12,8 +12,8 @@ import tempfile
 import time
 from pathlib import Path
 
-from harness import STARLING, expect, until
-from peers import (A, B, FOLDER, HTTP_PORT, Kubo, Process, address, await_port, await_quiet_link, curl, firewall, java, kubo_tunnel,
+from waiting import expect, until
+from peers import (STARLING, A, B, FOLDER, HTTP_PORT, Kubo, Process, address, await_port, await_quiet_link, curl, firewall, java, kubo_tunnel,
                    peer_id, perf_host, received_bytes, run, sample, starling, web_server)
 
 SECONDS = int(os.environ['LINKS_SECONDS'])

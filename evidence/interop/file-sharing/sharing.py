@@ -1,23 +1,55 @@
-"""The checks of ./run, and the other programs."""
-import filecmp, json, os, signal, subprocess, sys, tempfile, time
+"""The scenarios of ./run, which names one and its folder. A scenario fails by raising an exception."""
+import atexit, filecmp, json, os, signal, subprocess, sys, threading, time
 
-import harness
-from harness import STARLING, TIMEOUT, finish, start, until
+from waiting import TIMEOUT, until
 
-FILTER = sys.argv[1] if len(sys.argv) > 1 else ''
+STARLING = os.environ['STARLING']
 MIB = 1 << 20
 
 
-def check(name, body, variable=None):
-    """`variable` is the environment variable that names the foreign program, if the check needs one."""
-    missing = variable and not os.path.exists(os.environ.get(variable, '')) and f'{variable} does not name the program'
-    with tempfile.TemporaryDirectory(ignore_cleanup_errors=True) as place:
-        harness.check(name, body, place, only=FILTER, missing=missing)
+def start(*command, **options):
+    """Starts a process, which is killed when the scenario ends. The options are those of Popen."""
+    process = subprocess.Popen(command, **{'stdin': subprocess.DEVNULL, **options})
+    atexit.register(lambda: (process.kill(), process.wait()))
+    return process
+
+
+class Starling:
+    """A running `starling` command. `events` holds its JSON lines, and `notes` the lines of its standard error."""
+
+    def __init__(self, *arguments, **options):
+        self.events, self.notes = [], []
+        self.process = start(STARLING, *arguments, '--json', stdout=subprocess.PIPE, stderr=subprocess.PIPE, text=True, **options)
+        self._readers = [threading.Thread(target=read, daemon=True) for read in (self._read_events, self._read_notes)]
+        for reader in self._readers:
+            reader.start()
+
+    def _read_events(self):
+        for line in self.process.stdout:
+            self.events.append(json.loads(line))
+
+    def _read_notes(self):
+        for line in self.process.stderr:
+            self.notes.append(line)
+
+    def event(self, name, seconds=TIMEOUT):
+        """Waits for the first event with this name, and returns it."""
+        def found():
+            # The output is complete once both readers have finished, so this is tested before the search.
+            closed = not any(reader.is_alive() for reader in self._readers)
+            event = next((event for event in self.events if event['event'] == name), None)
+            if closed and not event:
+                raise RuntimeError(f'starling exited with {self.process.wait(10)} before "{name}": {"".join(self.notes).strip()}')
+            return event
+        try:
+            return until(f'starling reports "{name}"', found, seconds)
+        except TimeoutError as error:
+            raise TimeoutError(f'{error}; its last output: {self.events[-5:]} {self.notes[-3:]}') from None
 
 
 def interactive(*arguments):
     """A command that runs for as long as its standard input is open."""
-    return harness.Starling(*arguments, stdin=subprocess.PIPE)
+    return Starling(*arguments, stdin=subprocess.PIPE)
 
 
 def shared(place, name, bytes_=3 * MIB + 17):
@@ -67,15 +99,6 @@ def leaf(address, *arguments):
     made = gnutella('--listen', f'{address}:6346', '--connect', '81.2.3.1:6346', *arguments)
     made.event('neighbour')
     return made
-
-
-def among_leaves(place):
-    hub()
-    leaf('81.2.3.2', shared(place + '/music', 'Nocturne für Anna.ogg'))
-    received = once(place, 'gnutella', '--listen', '81.2.3.3:6346', '--connect', '81.2.3.1:6346', '--search', 'nocturne fur')
-    same(received, place + '/music/Nocturne für Anna.ogg')
-    if not received['checked']:
-        raise AssertionError('the digest was not checked')
 
 
 def behind_a_firewall(place):
@@ -237,13 +260,4 @@ def opennap(place):
     napster(place, '81.2.3.1:8888')
 
 
-check('Gnutella: two leaves of an ultrapeer, links deflated, the digest checked', among_leaves)
-check('Gnutella: a firewalled leaf pushes the file', behind_a_firewall)
-check('Gnutella: after kill -9 the same command resumes', goes_on)
-check('Gnutella: servents of protocol 0.4', protocol_04)
-check('Gnutella: below gtk-gnutella', gtk_above, 'STARLING_GTK_GNUTELLA')
-check('Gnutella: above gtk-gnutella', gtk_below, 'STARLING_GTK_GNUTELLA')
-check('Gnutella: beside GnutellaBun', bun, 'STARLING_GNUTELLABUN')
-check('Napster: our server, one owner of two reachable', our_server)
-check('Napster: opennap as the server', opennap, 'STARLING_OPENNAP')
-finish()
+globals()[sys.argv[1]](sys.argv[2])

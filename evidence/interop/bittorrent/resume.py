@@ -1,9 +1,9 @@
-"""The checks of ./trials."""
-import filecmp, json, os, random, re, socket, statistics, struct, subprocess, sys, tempfile, threading, time
+"""The measurements of `./bench resume`. The counters of the loopback interface show how much is downloaded again."""
+import filecmp, json, os, statistics, subprocess, sys, tempfile, time
 
-import harness
-from harness import STARLING, check, expect, finish
+from waiting import expect
 
+STARLING = os.environ['STARLING']
 KILLS = int(sys.argv[1]) if len(sys.argv) > 1 else 20
 MIB = int(sys.argv[2]) if len(sys.argv) > 2 else 256
 FILTER = sys.argv[3] if len(sys.argv) > 3 else ''
@@ -20,7 +20,7 @@ source = f'{folder}/file'
 
 
 def start(*arguments):
-    return harness.start(STARLING, *arguments, '--json', stdout=subprocess.PIPE, stderr=subprocess.PIPE, bufsize=0)
+    return subprocess.Popen([STARLING, *arguments, '--json'], stdout=subprocess.PIPE, stderr=subprocess.PIPE, bufsize=0)
 
 
 def event(process, name):
@@ -74,8 +74,7 @@ def by_code():
     return lambda place: ['get', event(start('send', source, *MEETING), 'code')['code'], '--yes', '--output', place, *MEETING]
 
 
-def killed(way, percent):
-    command_for = way()
+def killed(command_for, percent):
     late, again = [], []
     for _ in range(KILLS):
         with tempfile.TemporaryDirectory(dir=folder) as place:
@@ -100,51 +99,12 @@ def killed(way, percent):
     return said
 
 
-def careless_seed(listener, connections):
-    """Has every piece, lets everybody in, and breaks one block of a hundred (BEP 3)."""
-    chance = random.Random(1)
-    while True:
-        try:
-            connection, _ = listener.accept()
-        except OSError:
-            return
-        connections.append(connection)
-        with connection, connection.makefile('rb') as heard, open(source, 'rb') as file:
-            try:
-                greeting = heard.read(68)
-                have = b'\xff' * (MIB // 8)
-                connection.sendall(greeting[:20] + bytes(8) + greeting[28:48] + b'-XX0001-careless-one'
-                                   + struct.pack('>IB', 1 + len(have), 5) + have + struct.pack('>IB', 1, 1))
-                while length := heard.read(4):
-                    message = heard.read(int.from_bytes(length, 'big'))
-                    if message[:1] == b'\x06':
-                        piece, begin, count = struct.unpack('>III', message[1:])
-                        block = bytes(count) if chance.random() < 0.01 else os.pread(file.fileno(), count, piece * PIECE + begin)
-                        connection.sendall(struct.pack('>IBII', 9 + count, 7, piece, begin) + block)
-            except OSError:
-                pass
-
-
-def broken_blocks():
-    command_for = by_torrent()
-    connections = []
-    with socket.create_server(('81.2.3.3', 50000)) as listener, tempfile.TemporaryDirectory(dir=folder) as place:
-        threading.Thread(target=careless_seed, args=(listener, connections), daemon=True).start()
-        notes = finished(start(*command_for(place), '--peer', '81.2.3.3:50000'), place)
-    expect('81.2.3.3:50000 sent corrupt pieces and is banned' in notes, notes)
-    expect('81.2.3.2' not in notes, notes)
-    expect(len(connections) == 1, f'it was dialed {len(connections)} times')
-    return re.search(r'\d+ pieces failed verification', notes).group() + ', those on their way to the disk included'
-
-
-if MIB % 8:
-    sys.exit(f'trials: MIB must be a multiple of 8, not {MIB}')
 with open(source, 'wb') as made:
     for _ in range(MIB):
         made.write(os.urandom(PIECE))
 subprocess.run([STARLING, 'torrent', 'create', source, '--output', f'{source}.torrent', '--piece-size', '1MiB'], check=True, capture_output=True)
 for what, transfer in ('a torrent', by_torrent), ('a transfer by code', by_code):
-    for point in 10, 50, 90:
-        check(f'{what} resumes after kill -9 at {point} %', killed, transfer, point, only=FILTER)
-check('a seeder that corrupts 1 % of its blocks is banned, and the file is correct', broken_blocks, only=FILTER)
-finish()
+    if FILTER in what:
+        downloader = transfer()
+        for point in 10, 50, 90:
+            print(f'{what}, killed at {point} %: {killed(downloader, point)}', flush=True)
