@@ -1,40 +1,68 @@
 # shellcheck shell=bash
-# The default tier of .ci/run. Each step has a time limit in seconds.
+# The gate. lib/plan.sh explains the columns: name, load, time limit in seconds, and command. Long steps come first in their stage.
 
 part readme
-step 600 ./starling testbed --once --json
-# On the JDK 25, Maven compiles in its own process, which is faster. The full tier leaves Maven on the caller's Java.
-[[ -n ${listing:-} ]] || find_jdk
-step 1200 mvn -B -ntp verify
+step testbed alone 900 ./starling testbed --once --json
+step verify alone 1800 "${WITH_FILE_PERMISSIONS[@]}" mvn -B -ntp verify
 
+stage
+part build
+build_step all alone 1200 .ci/build
+
+stage
 part lint
-step 1200 evidence/checks/lint/run
+step java idle 4200 evidence/checks/lint/run java
+step shell 100 900 evidence/checks/lint/run shell
 
-part system
-step 1200 mvn -B -ntp -T1 -P system-tests verify
-step 300 evidence/checks/launcher/run sandbox
+part junit
+tests=(evidence/test --isolated --tags '(large | system) & !slow')
+# system/crash in the full tier gives SmallDiskTest its disk.
+step runtime 70 1200 "${tests[@]}" runtime '!SmallDiskTest'
+step features 80 1200 "${tests[@]}" features
+step apps 70 1200 "${tests[@]}" apps
+step others 120 1200 "${tests[@]}" protocols study launcher dist evidence
+
+part nat
+step conformance 30 900 evidence/checks/conformance/run
+step up 40 900 evidence/system/tunnels/up
+step tunnels 100 900 evidence/system/tunnels/run
+step contacts 70 900 evidence/system/contacts/run
 
 part compat
-step 900 evidence/compat/run
-step 600 evidence/checks/java21/run --quick
-step 600 examples/run --quick
+step stored 100 900 evidence/compat/run stored
+step listings 100 900 evidence/compat/run listings
+
+part browser
+step webrtc 110 900 evidence/interop/webrtc/run --quick
+step firefox 150 900 env EVIDENCE_BROWSER=firefox evidence/system/browser/run --quick
+step chromium 150 900 evidence/system/browser/run --quick
+step rooms 120 900 evidence/system/rooms/run --quick
 
 part interop
-step 300 evidence/interop/srp/run --quick
-step 600 evidence/interop/libp2p/run --quick
-step 300 evidence/interop/libp2p/relays/run --quick
-step 300 evidence/interop/libp2p/official/run --quick
-step 300 evidence/interop/libp2p/http/run
-step 300 evidence/interop/rust-libp2p/run
-step 600 evidence/interop/kubo/run
-step 300 evidence/interop/ipfs/run --quick
-step 300 evidence/interop/yjs/beside --quick
-step 600 evidence/interop/wormhole/run --quick
-step 600 evidence/interop/bittorrent/run --quick
-step 300 evidence/interop/stun/run --quick
-step 300 evidence/interop/turn/run --quick
-step 600 evidence/interop/webrtc/run --quick
-step 300 evidence/interop/port-mapping/run --quick
-step 300 evidence/interop/zipkin/run
-step 300 evidence/system/tunnels/run --quick
-step 300 evidence/system/rooms/run --quick
+step srp 70 900 evidence/interop/srp/run
+step libp2p 110 900 evidence/interop/libp2p/run --quick
+step ipfs 100 900 evidence/interop/ipfs/run
+step relays 80 600 evidence/interop/libp2p/relays/run
+step kubo 60 600 evidence/interop/kubo/run
+step wormhole 100 600 evidence/interop/wormhole/run
+step bittorrent 50 600 evidence/interop/bittorrent/run --quick
+step port-mapping 40 600 evidence/interop/port-mapping/run
+step zipkin 140 600 evidence/interop/zipkin/run
+step yjs 120 600 evidence/interop/yjs/beside
+step http 100 600 evidence/interop/libp2p/http/run
+step rust-libp2p 60 600 evidence/interop/rust-libp2p/run
+step mdns 60 600 evidence/interop/libp2p/mdns/run
+step stun 40 600 evidence/interop/stun/run
+step turn 50 600 evidence/interop/turn/run
+
+part simulation
+step faults 110 1200 env STARLING_THREADS=1 evidence/checks/simulation/run 10
+
+part packages
+step installed 120 900 evidence/checks/package/run
+step java21 130 900 evidence/checks/java21/run
+step launcher 60 900 evidence/checks/launcher/run
+
+part tools
+step ci 30 300 .ci/selftest
+step runner 120 300 evidence/test evidence/runner

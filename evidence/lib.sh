@@ -30,7 +30,7 @@ SCRIPT_DIRECTORY=$PWD
 export STARLING=${STARLING:-$ROOT/starling}
 export EVIDENCE_CACHE=${EVIDENCE_CACHE:-${XDG_CACHE_HOME:-$HOME/.cache}/starling-evidence}
 export PATH=$PATH:/usr/sbin:/sbin
-# Python scripts import lib/harness.py.
+# Python scripts import lib/waiting.py.
 export PYTHONPATH=$ROOT/evidence/lib${PYTHONPATH:+:$PYTHONPATH} PYTHONDONTWRITEBYTECODE=1
 
 . "$ROOT/evidence/lib/checks.sh"
@@ -56,7 +56,7 @@ refuse() {
 }
 
 # parse_quick "$@" && shift
-# Succeeds if the first argument is --quick. `quick`, checks.mjs and harness.py then report quick mode.
+# Succeeds if the first argument is --quick. `quick` and checks.mjs then report quick mode.
 parse_quick() {
   export EVIDENCE_QUICK=
   [[ ${1:-} == --quick ]] || return 1

@@ -3,6 +3,9 @@
 
 JDK_VERSION_MIN=25
 STARLING_JARS=$ROOT/apps/target/starling/lib
+# With these options, the JVM optimizes only its hottest methods. The default spends more time on compiling than a run of some minutes gains.
+LATE_OPTIMIZATION=(-XX:Tier4InvocationThreshold=50000 -XX:Tier4MinInvocationThreshold=6000 -XX:Tier4CompileThreshold=150000
+  -XX:Tier4BackEdgeThreshold=400000)
 
 # Exports JAVA_HOME and JAVA for a JDK that is new enough, or aborts the script.
 find_jdk() {

@@ -2,9 +2,6 @@
 # Runs JUnit tests without Maven, on a copy of Maven's classes, and adds their results to the script's totals (ADR 66).
 
 TEST_BUILD=$ROOT/target/tests
-# The options of the optimizing compiler for tests: it compiles only the hottest methods, such as the ciphers.
-TEST_JVM=(-XX:+UseSerialGC -XX:Tier4InvocationThreshold=50000 -XX:Tier4MinInvocationThreshold=6000 -XX:Tier4CompileThreshold=150000
-  -XX:Tier4BackEdgeThreshold=400000)
 
 # Prints the modules of the default build that have tests.
 test_modules() {
@@ -93,7 +90,8 @@ junit() {
   launcher=$(test_class_path evidence/runner | tr : '\n' | grep -F /junit-platform-launcher/)
   (
     cd "$ROOT/$module" && mkdir -p target || exit
-    XDG_RUNTIME_DIR=$folder/runtime "${WITH_FILE_PERMISSIONS[@]}" "${TEST_JDK:-$JAVA_HOME}/bin/java" -ea "${TEST_JVM[@]}" "${options[@]}" "${@:3}" \
+    XDG_RUNTIME_DIR=$folder/runtime "${WITH_FILE_PERMISSIONS[@]}" "${TEST_JDK:-$JAVA_HOME}/bin/java" \
+      -ea -XX:+UseSerialGC "${LATE_OPTIMIZATION[@]}" "${options[@]}" "${@:3}" \
       -cp "$(test_class_path "$module"):$launcher:$TEST_BUILD/evidence/runner/classes" \
       dev.starling.runner.TestRun "$TEST_BUILD/$module/test-classes" "$tests" "${TEST_TAGS:-}" "$folder/counts" </dev/null
   ) || status=$?
