@@ -102,11 +102,9 @@
     <chicory.version>1.7.5</chicory.version>
     <surefire.timeout>900</surefire.timeout>
     <surefire.args>-Xmx1g</surefire.args>
-    <!-- The fast tier's JVMs end before the optimizing compiler pays off. -->
-    <surefire.tuning>-XX:TieredStopAtLevel=1 -XX:+UseSerialGC</surefire.tuning>
-    <!-- For modules whose tests run long or encrypt much: only optimized code uses the processor's cipher instructions. -->
-    <surefire.tuning.long>-XX:+UseSerialGC -XX:Tier4InvocationThreshold=50000 -XX:Tier4MinInvocationThreshold=6000 -XX:Tier4CompileThreshold=150000 -XX:Tier4BackEdgeThreshold=400000</surefire.tuning.long>
-    <!-- Test JVMs per module. Modules whose tests only compute set two; tests on real sockets would be delayed by a second. -->
+    <!-- The fast tier's JVMs end before the optimizing compiler pays off. The gate's JVMs verify the bytecode. -->
+    <surefire.tuning>-XX:TieredStopAtLevel=1 -XX:+UseSerialGC -XX:+UnlockDiagnosticVMOptions -XX:-BytecodeVerificationRemote</surefire.tuning>
+    <!-- Test JVMs per module. A second one has to warm up too, so only modules that the rest of the build waits for set two. -->
     <surefire.forks>1</surefire.forks>
     <!-- For the last modules of the build, which would leave a core idle in the fast tier but have socket tests in the others. -->
     <surefire.forks.late>2</surefire.forks.late>
@@ -608,10 +606,20 @@
           <name>!test</name>
         </property>
       </activation>
-      <properties>
-        <maven.test.redirectTestOutputToFile>true</maven.test.redirectTestOutputToFile>
-        <surefire.printSummary>false</surefire.printSummary>
-      </properties>
+      <build>
+        <plugins>
+          <plugin>
+            <groupId>org.apache.maven.plugins</groupId>
+            <artifactId>maven-surefire-plugin</artifactId>
+            <configuration>
+              <redirectTestOutputToFile>true</redirectTestOutputToFile>
+              <statelessTestsetInfoReporter>
+                <disable>true</disable>
+              </statelessTestsetInfoReporter>
+            </configuration>
+          </plugin>
+        </plugins>
+      </build>
     </profile>
     <profile>
       <!-- Every test, with every seed. -->
@@ -619,7 +627,6 @@
       <properties>
         <starling.test.tier>full</starling.test.tier>
         <surefire.tuning/>
-        <surefire.tuning.long/>
         <surefire.forks.late>1</surefire.forks.late>
         <excludedGroups/>
       </properties>

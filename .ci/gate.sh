@@ -20,7 +20,7 @@ tests=(evidence/test --isolated --tags '(large | system) & !slow')
 step runtime 70 1200 "${tests[@]}" runtime '!SmallDiskTest'
 step features 80 1200 "${tests[@]}" features
 step apps 70 1200 "${tests[@]}" apps
-step others 120 1200 "${tests[@]}" protocols study launcher dist evidence
+step others 120 1200 "${tests[@]}" protocols study launcher dist evidence '!dev.starling.simulation.*'
 
 part nat
 step conformance 30 900 evidence/checks/conformance/run
@@ -56,7 +56,7 @@ step stun 40 600 evidence/interop/stun/run
 step turn 50 600 evidence/interop/turn/run
 
 part simulation
-step faults 110 1200 env STARLING_THREADS=1 evidence/checks/simulation/run 10
+step faults 110 1200 env STARLING_THREADS=1 TEST_TAGS='!slow' evidence/checks/simulation/run 10
 
 part packages
 step installed 120 900 evidence/checks/package/run

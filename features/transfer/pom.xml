@@ -12,8 +12,6 @@
   <description>Resumable file transfer by a short code, compatible with magic-wormhole.</description>
   <properties>
     <maven.compiler.release>21</maven.compiler.release>
-    <surefire.forks>2</surefire.forks>
-    <surefire.tuning>${surefire.tuning.long}</surefire.tuning>
   </properties>
   <dependencies>
     <dependency>

@@ -13,6 +13,7 @@
   <properties>
     <maven.compiler.release>21</maven.compiler.release>
     <surefire.forks>2</surefire.forks>
+    <surefire.args>-Xmx1g --enable-native-access=ALL-UNNAMED</surefire.args>
   </properties>
   <dependencies>
     <dependency>

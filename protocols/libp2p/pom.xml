@@ -12,8 +12,6 @@
   <description>State machines for libp2p: Noise, TLS, yamux, identify, relays, Kademlia and GossipSub.</description>
   <properties>
     <maven.compiler.release>21</maven.compiler.release>
-    <surefire.forks>2</surefire.forks>
-    <surefire.tuning>${surefire.tuning.long}</surefire.tuning>
   </properties>
   <dependencies>
     <dependency>

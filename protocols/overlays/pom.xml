@@ -10,9 +10,6 @@
   <artifactId>starling-overlays</artifactId>
   <name>Starling Overlays</name>
   <description>State machines for flooding, gossip, trees, membership, search and swarms.</description>
-  <properties>
-    <surefire.forks>2</surefire.forks>
-  </properties>
   <dependencies>
     <dependency>
       <groupId>dev.starling</groupId>

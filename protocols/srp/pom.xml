@@ -12,7 +12,6 @@
   <description>The codec and state machine of the Stream Relay Protocol, for encrypted group messages.</description>
   <properties>
     <maven.compiler.release>21</maven.compiler.release>
-    <surefire.forks>2</surefire.forks>
   </properties>
   <dependencies>
     <dependency>

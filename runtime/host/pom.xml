@@ -12,7 +12,6 @@
   <description>The API for peers, streams, topics and the DHT, on real or simulated networks.</description>
   <properties>
     <maven.compiler.release>21</maven.compiler.release>
-    <surefire.forks>2</surefire.forks>
   </properties>
   <dependencies>
     <dependency>

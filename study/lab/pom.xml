@@ -10,9 +10,6 @@
   <artifactId>starling-lab</artifactId>
   <name>Starling Laboratory</name>
   <description>Experiments that compare simulated overlays with published results.</description>
-  <properties>
-    <surefire.forks>2</surefire.forks>
-  </properties>
   <dependencies>
     <dependency>
       <groupId>dev.starling</groupId>

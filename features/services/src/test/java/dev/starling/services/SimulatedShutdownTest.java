@@ -30,6 +30,7 @@ import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeoutException;
 import org.junit.jupiter.api.Nested;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** Graceful shutdown and cancellation in virtual time. */
@@ -145,6 +146,7 @@ class SimulatedShutdownTest {
         }
 
         @Test
+        @Tag("large")
         void cancelling_a_lookup_or_a_connect_by_id_stops_the_dht_query() {
             Dht.on(server);
             List<Peer> nodes = simulation.peers(

@@ -28,6 +28,7 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /** Files by a short code among whole peers, in virtual time. */
+@Tag("large")
 class TransfersTest {
     private static final URI SERVER = URI.create("ws://mailbox.example:4000/v1");
 
@@ -182,7 +183,6 @@ class TransfersTest {
     /** As {@code kill -9} and the same command again. */
     @ParameterizedTest
     @ValueSource(longs = {50, 120})
-    @Tag("large")
     void a_receiver_who_was_killed_gets_nothing_twice(long afterMs) {
         Film film = new Film();
         Disk disk = new Disk();
@@ -294,7 +294,6 @@ class TransfersTest {
     /** So slow that a plain connection and one of libp2p are being made side by side. */
     @ParameterizedTest
     @ValueSource(longs = {60, 100, 150, 400, 1_200, 1_600})
-    @Tag("large")
     void it_arrives_whichever_way_is_there_first(long latencyMs) {
         world.latency(Duration.ofMillis(latencyMs), Duration.ofMillis(latencyMs + 50));
         Film film = new Film();
@@ -382,7 +381,6 @@ class TransfersTest {
     /** Within the first piece, and behind it. */
     @ParameterizedTest
     @ValueSource(ints = {1, 1 << 20})
-    @Tag("large")
     void by_a_relay_that_is_restarted_it_goes_on_by_itself(int afterBytes) {
         Peer seed = open();
         Multiaddr at = Multiaddr.parse("/ip4/0.0.0.0/tcp/4002");

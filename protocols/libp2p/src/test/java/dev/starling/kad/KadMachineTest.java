@@ -336,6 +336,7 @@ final class KadMachineTest {
     }
 
     @Test
+    @Tag("large")
     void a_part_of_the_table_with_few_peers_is_looked_into_by_the_key_of_one_of_them() {
         Town small = new Town(10, KadConfig.DEFAULT).settle(1);
         Town.Citizen one = small.citizen(0);

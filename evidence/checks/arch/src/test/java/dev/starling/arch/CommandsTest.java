@@ -7,9 +7,11 @@ import com.tngtech.archunit.lang.ArchRule;
 import java.nio.channels.FileChannel;
 import java.util.EnumSet;
 import java.util.Set;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** The command line parses options, connects the parts and prints. Protocols and storage are in the modules below it. */
+@Tag("large")
 final class CommandsTest {
     private static final Set<String> BUILDING_BLOCKS = Set.of(
             "dev.starling.core.Env",

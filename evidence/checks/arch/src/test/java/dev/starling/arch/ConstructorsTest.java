@@ -8,9 +8,11 @@ import com.tngtech.archunit.core.importer.ClassFileImporter;
 import java.util.HashSet;
 import java.util.Set;
 import java.util.stream.Stream;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** A long parameter list is easy to get wrong and cannot grow compatibly, so only released constructors have one. */
+@Tag("large")
 final class ConstructorsTest {
     private static final int PARAMETERS_MAX = 6;
     /** The last release before this rule. */

@@ -13,9 +13,11 @@ import java.util.List;
 import java.util.Set;
 import java.util.regex.Pattern;
 import java.util.stream.Stream;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** A new user never meets a deprecated name. The compiler checks the code and the examples; this checks prose and signatures. */
+@Tag("large")
 final class DeprecatedNamesTest {
     private static final Pattern NAME = Pattern.compile("`([A-Z][\\w-]+)(\\.\\w+)?");
     private static final Set<String> EXPORTED = ModulesTest.exported();

@@ -8,6 +8,7 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
 
 /** Who imports whom. */
+@Tag("large")
 final class DirectionsTest {
     @Test
     void the_classes_of_the_house_are_found() {
@@ -35,7 +36,6 @@ final class DirectionsTest {
     }
 
     @Test
-    @Tag("large")
     void packages_do_not_depend_on_each_other_in_circles() {
         Rules.noCycles(House.ROOT).check(House.MAIN);
         Rules.noCirclesOfPackages(House.ROOT).check(House.MAIN);

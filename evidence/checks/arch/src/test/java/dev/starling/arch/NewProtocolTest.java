@@ -4,9 +4,11 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import com.tngtech.archunit.core.domain.JavaClasses;
 import com.tngtech.archunit.core.importer.ClassFileImporter;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** What adding a protocol, a transport and a relay has touched: those of the package {@code sample}, whose own tests show that they work. */
+@Tag("large")
 final class NewProtocolTest {
     private static final String SAMPLE = House.ROOT + ".sample";
     private static final JavaClasses CLASSES = new ClassFileImporter().importPackages(SAMPLE);

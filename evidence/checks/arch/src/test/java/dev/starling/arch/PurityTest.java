@@ -7,11 +7,13 @@ import com.tngtech.archunit.core.domain.JavaClasses;
 import java.util.EnumSet;
 import java.util.Set;
 import java.util.stream.Stream;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.MethodSource;
 
 /** What machines do not touch, so that a seed replays them, and what only the real world does. */
+@Tag("large")
 final class PurityTest {
     static final Set<Room> ALL_BUT_NET = EnumSet.complementOf(EnumSet.of(Room.NET));
     /** A program reads and writes the files that its user names; the laboratory, the testbed, the inspector and the JUnit extension write reports. */

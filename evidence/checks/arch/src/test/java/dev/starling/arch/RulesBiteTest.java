@@ -9,12 +9,14 @@ import com.tngtech.archunit.lang.EvaluationResult;
 import java.util.EnumSet;
 import java.util.Set;
 import java.util.stream.Stream;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.Arguments;
 import org.junit.jupiter.params.provider.MethodSource;
 
 /** Each rule fails on the class that breaks it, once for each of its methods, and leaves innocent classes alone. */
+@Tag("large")
 final class RulesBiteTest {
     private static final String ROOT = House.FIXTURE_ROOT;
 

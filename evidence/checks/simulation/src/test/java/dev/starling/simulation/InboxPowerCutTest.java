@@ -20,10 +20,12 @@ import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.stream.Stream;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /** Cuts the receiver's power after each of its disk operations in turn, which random schedules would need many seeds for. */
+@Tag("large")
 class InboxPowerCutTest {
     private static final String PROTOCOL = "/inbox/1";
 

@@ -22,9 +22,11 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.function.Consumer;
 import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** A lasting problem has one warning with its cause, and one line when it ends. */
+@Tag("large")
 class ProblemLogTest {
     private final SimulatedWorld world = SimulatedWorld.seeded(1);
     private final Seed seed = Seed.start(world);

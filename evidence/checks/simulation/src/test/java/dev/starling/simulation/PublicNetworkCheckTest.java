@@ -26,9 +26,11 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.function.Function;
 import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** The steps are DNS, bootstrap, DHT, reachability, relay and router. */
+@Tag("large")
 class PublicNetworkCheckTest {
     private final SimulatedWorld world = SimulatedWorld.seeded(1).fixedHandshakeKeys();
     private final PublicIpfsNetwork.Options options =

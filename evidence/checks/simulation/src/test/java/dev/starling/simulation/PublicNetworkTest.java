@@ -43,6 +43,7 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** A client in the model of the public IPFS network. The slow tests print the figures of docs/reference/public-network.md. */
+@Tag("large")
 class PublicNetworkTest {
     /** The smallest file size in RFM 7. */
     private static final int CONTENT_BYTES = 52_429;
