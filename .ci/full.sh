@@ -1,83 +1,82 @@
 # shellcheck shell=bash
-# The full tier of .ci/run. Each step has a time limit in seconds.
+# The full tier, which adds to the gate. lib/plan.sh explains the columns: name, load, time limit in seconds, and command.
 
-part testbed
-step 600 ./starling testbed --once --json
-step 300 ./starling testbed --simulated --once --json
-step 300 ./starling testbed --transport tcp --once --json
+part build
+build_step all alone 1200 .ci/build
 
-part junit
-[[ -n ${listing:-} ]] || install_in_ci zsh # for CompletionTest
-step 2400 mvn -B -ntp -T1 -P all-tests verify
+stage
+part load
+step udp-tunnels alone 600 evidence/system/tunnels/udp
+step nat-mix alone 600 evidence/system/nat/mix
+step kademlia alone 600 evidence/interop/libp2p/kad/run
+step topics alone 600 evidence/interop/libp2p/topics/run
+step room alone 600 evidence/system/rooms/run RoomScaleTest
+step attack alone 600 evidence/system/attack/run 30
+step endurance alone 600 evidence/system/endurance/run --connects 10000 --dials 2000
+step leaks alone 600 env LEAKS=paranoid evidence/system/endurance/run --connects 500 --dials 500 --transport ws --security tls
+
+# The gate runs the library's tests on JDK 25, so here they run on JDK 21. It lacks the foreign function API of DatagramBatcherTest.
+part library
+tests=(evidence/test --isolated --all-seeds --java21)
+step protocols 110 1200 "${tests[@]}" protocols
+step runtime 90 1200 "${tests[@]}" runtime '!SmallDiskTest,!DatagramBatcherTest'
+step features 90 1200 "${tests[@]}" features dist
+
+part programs
+tests=(evidence/test --isolated --all-seeds --not-java21)
+step study 150 1200 "${tests[@]}" --tags 'slow | !system' study
+step others 70 1200 "${tests[@]}" --tags 'slow | !system' protocols runtime features apps launcher evidence '!dev.starling.simulation.*'
 
 part simulation
-step 1200 evidence/checks/simulation/run 100
-
-part java21
-step 1800 evidence/checks/java21/run
-step 300 evidence/checks/modules/run
-
-part lint
-step 1200 evidence/checks/lint/run
-
-part compat
-step 1800 evidence/compat/run full
-
-part interop
-step 600 evidence/interop/srp/run
-step 900 evidence/interop/libp2p/run
-step 300 evidence/interop/libp2p/topics/run
-step 900 evidence/interop/libp2p/kad/run
-step 600 evidence/interop/libp2p/relays/run
-step 600 evidence/interop/libp2p/official/run
-step 300 evidence/interop/libp2p/http/run
-step 300 evidence/interop/rust-libp2p/run
-step 300 evidence/interop/mdns/run
-step 600 evidence/interop/kubo/run
-step 600 evidence/interop/kubo/tunnels
-step 600 evidence/interop/ipfs/run
-step 900 evidence/interop/ipfs/homes
-step 600 evidence/interop/yjs/beside
-step 300 dist/third-party/yjs/run
-step 600 evidence/interop/wormhole/run
-step 600 evidence/interop/port-mapping/run
-step 600 evidence/interop/turn/run
-step 900 evidence/interop/webrtc/run
-step 600 evidence/interop/stun/run
-step 600 evidence/interop/bittorrent/run
-step 300 evidence/interop/file-sharing/run
-step 300 evidence/interop/zipkin/run
-
-part system
-step 300 evidence/system/tutorial/run
-step 300 evidence/system/file-transfer/run
-step 300 evidence/system/ipv6/run
-step 600 evidence/checks/conformance/run
-step 300 evidence/system/operations/run
-step 600 evidence/system/tunnels/run
-step 400 evidence/system/contacts/run
-step 400 evidence/system/tunnels/up
-step 400 evidence/system/tunnels/udp
-step 400 evidence/system/compute/run
-step 300 evidence/system/cluster/run
-step 300 evidence/system/endurance/run --connects 10000 --dials 2000
-step 300 env LEAKS=paranoid evidence/system/endurance/run --connects 500 --dials 500 --transport ws --security tls
-step 300 evidence/system/attack/run 30
-step 300 evidence/system/snapshots/run 1000
-step 600 evidence/system/offline/run
-step 600 evidence/system/crash/run 20 300
-
-# CostTest and FramesTest measure and need an idle machine. LooksTest only takes screenshots.
-part browser
-step 2100 evidence/system/browser/run 'dev.starling.browser.*Test,!CostTest,!FramesTest,!LooksTest'
-step 900 evidence/system/rooms/run
-
-part firefox
-step 2700 env EVIDENCE_BROWSER=firefox evidence/system/browser/run 'dev.starling.browser.*Test,!CostTest,!FramesTest,!LooksTest'
-step 1200 env EVIDENCE_BROWSER=firefox evidence/system/rooms/run
-step 900 env EVIDENCE_BROWSER=firefox evidence/interop/webrtc/run rooms:
+step fresh-seeds 190 1200 env "STARLING_FIRST_SEED=$COMMIT_SEED" evidence/checks/simulation/run 50
+step known-faults 180 900 evidence/checks/simulation/run 1000 ReintroducedFaults
+step snapshots 150 600 evidence/system/snapshots/run 1000
 
 part packages
-step 600 evidence/checks/launcher/run
-step 600 docs/build-site
-step 1800 evidence/checks/package/run
+step libraries 150 1200 evidence/checks/package/libraries
+step image 130 900 evidence/checks/package/run image
+step site 110 900 docs/build-site
+step modules 120 600 evidence/checks/modules/run
+step bundles 100 600 dist/third-party/yjs/run
+
+part compat
+step newest 100 1200 evidence/compat/run newest
+step oldest 100 900 evidence/compat/run oldest
+step extended 90 900 evidence/compat/run extended
+step scenarios 140 900 evidence/compat/run scenarios
+step repeated 100 900 evidence/compat/run repeated
+
+part system
+step nat-matrix 80 1200 evidence/system/nat/run
+step fuzzer 120 1200 evidence/checks/fuzz/run 4
+step ipv6 100 600 evidence/system/ipv6/run
+step tutorial 80 600 evidence/system/tutorial/run
+step offline 60 900 evidence/system/offline/run
+step crash 100 600 evidence/system/crash/run 20 300
+step compute 150 600 evidence/system/compute/run 8
+step cluster 140 600 evidence/system/cluster/run
+step operations 70 600 evidence/system/operations/run
+step simulated-testbed 150 300 ./starling testbed --simulated --once --json
+step tcp-testbed 150 300 ./starling testbed --transport tcp --once --json
+
+part interop
+step libp2p 120 1200 env INTEROP_ECHO_MIB=100 evidence/interop/libp2p/run
+step bittorrent 60 900 evidence/interop/bittorrent/run
+step ipfs-homes 100 900 evidence/interop/ipfs/homes
+step kubo-tunnels 70 900 evidence/interop/kubo/tunnels
+step official 100 600 evidence/interop/libp2p/official/run
+step file-sharing 60 600 evidence/interop/file-sharing/run
+
+for browser in chromium firefox; do
+  part "$browser"
+  pages=(env "EVIDENCE_BROWSER=$browser" evidence/system/browser/run --rest)
+  step lessons 160 1200 "${pages[@]}" LessonsTest,HallTest,DemoPageTest
+  step numbers 160 1200 "${pages[@]}" NumbersTest,OverlayTest,AccessTest
+  step pages 160 1200 "${pages[@]}" '!LessonsTest,!HallTest,!DemoPageTest,!NumbersTest,!OverlayTest,!AccessTest'
+done
+
+part rooms
+step chromium 120 900 evidence/system/rooms/run --rest '!RoomScaleTest'
+step firefox 140 1200 env EVIDENCE_BROWSER=firefox evidence/system/rooms/run
+step webrtc-chromium 100 900 evidence/interop/webrtc/run --rest
+step webrtc-firefox 130 900 env EVIDENCE_BROWSER=firefox evidence/interop/webrtc/run
