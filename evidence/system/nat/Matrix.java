@@ -60,11 +60,11 @@ final class Matrix {
                 || !Connectivity.confirmedAddresses(peer).isEmpty();
     }
 
-    /** Dials, waits for a direct connection, and pings on the best one. */
+    /** Dials, and pings on the best connection both while it waits for a direct one and afterwards. A lost ping throws. */
     private static String connect(Peer caller, PeerId called, Duration wait) throws InterruptedException {
         long beganNs = System.nanoTime();
         caller.connect(List.of(Multiaddr.parse("/p2p/" + called)), TIMEOUT);
-        boolean direct = await(() -> !best(caller, called).relayed(), wait);
+        boolean direct = await(() -> pingsDirectly(caller, called), wait);
         long elapsedMs = Duration.ofNanos(System.nanoTime() - beganNs).toMillis();
         for (int i = 0; i < PINGS; i++) {
             Thread.sleep(250);
@@ -72,6 +72,12 @@ final class Matrix {
         }
         boolean stillDirect = direct && !best(caller, called).relayed();
         return "\"path\":\"%s\",\"ms\":%d".formatted(stillDirect ? "direct" : "relayed", elapsedMs);
+    }
+
+    private static boolean pingsDirectly(Peer caller, PeerId called) {
+        Connection connection = best(caller, called);
+        connection.ping(TIMEOUT);
+        return !connection.relayed();
     }
 
     private static Connection best(Peer caller, PeerId called) {

@@ -8,7 +8,7 @@ import { lines, startHomes } from './starling.mjs'
 
 const PAIRS_AT_ONCE = 8
 /** How long a pair may take to become direct, and how long one that must stay relayed is observed. */
-const WAIT_MS = { direct: 90_000, relayed: 4_000 }
+const WAIT_MS = { direct: 12_000, relayed: 4_000 }
 
 const kinds = process.argv.slice(2)
 const simulation = lines(['simulate', 'nat-matrix', '--kinds', kinds.join(','), '--transport', 'quic', '--runs', '3'])
