@@ -15,20 +15,26 @@ step attack alone 600 evidence/system/attack/run 30
 step endurance alone 600 evidence/system/endurance/run --connects 10000 --dials 2000
 step leaks alone 600 env LEAKS=paranoid evidence/system/endurance/run --connects 500 --dials 500 --transport ws --security tls
 
-# The gate runs the library's tests on JDK 25, so here they run on JDK 21. It lacks the foreign function API of DatagramBatcherTest.
+# The gate has run the system tests, but two of them are larger with all seeds. simulation/fresh-seeds runs the tests of its module.
+tests=(evidence/test --isolated --all-seeds --tags 'slow | !system')
 part library
-tests=(evidence/test --isolated --all-seeds --java21)
 step protocols 110 1200 "${tests[@]}" protocols
-step runtime 90 1200 "${tests[@]}" runtime '!SmallDiskTest,!DatagramBatcherTest'
-step features 90 1200 "${tests[@]}" features dist
+step runtime 90 1200 "${tests[@]}" runtime
+step features 100 1200 "${tests[@]}" features
+step sockets 120 600 evidence/test --isolated --all-seeds --tags 'system & !slow' StalledReadersTest,TransportsTest
 
 part programs
-tests=(evidence/test --isolated --all-seeds --not-java21)
-step study 150 1200 "${tests[@]}" --tags 'slow | !system' study
-step others 70 1200 "${tests[@]}" --tags 'slow | !system' protocols runtime features apps launcher evidence '!dev.starling.simulation.*'
+step study 150 1200 "${tests[@]}" study
+step others 70 1200 "${tests[@]}" apps launcher dist evidence '!dev.starling.simulation.*'
+
+# JDK 21 lacks the foreign function API that DatagramBatcherTest needs.
+part java21
+tests=(evidence/test --isolated --java21 --tags '!slow')
+step runtime 90 1200 "${tests[@]}" runtime '!SmallDiskTest,!DatagramBatcherTest'
+step others 100 1200 "${tests[@]}" protocols features dist
 
 part simulation
-step fresh-seeds 190 1200 env "STARLING_FIRST_SEED=$COMMIT_SEED" evidence/checks/simulation/run 50
+step fresh-seeds 190 1200 env "STARLING_FIRST_SEED=$COMMIT_SEED" evidence/checks/simulation/run 100
 step known-faults 180 900 evidence/checks/simulation/run 1000 ReintroducedFaults
 step snapshots 150 600 evidence/system/snapshots/run 1000
 
@@ -42,7 +48,6 @@ step bundles 100 600 dist/third-party/yjs/run
 part compat
 step newest 100 1200 evidence/compat/run newest
 step oldest 100 900 evidence/compat/run oldest
-step extended 90 900 evidence/compat/run extended
 step scenarios 140 900 evidence/compat/run scenarios
 step repeated 100 900 evidence/compat/run repeated
 
@@ -56,8 +61,8 @@ step crash 100 600 evidence/system/crash/run 20 300
 step compute 150 600 evidence/system/compute/run 8
 step cluster 140 600 evidence/system/cluster/run
 step operations 70 600 evidence/system/operations/run
-step simulated-testbed 150 300 ./starling testbed --simulated --once --json
-step tcp-testbed 150 300 ./starling testbed --transport tcp --once --json
+step simulated-testbed 150 300 .ci/check ./starling testbed --simulated --once --json
+step tcp-testbed 150 300 .ci/check ./starling testbed --transport tcp --once --json
 
 part interop
 step libp2p 120 1200 env INTEROP_ECHO_MIB=100 evidence/interop/libp2p/run

@@ -2,8 +2,9 @@
 # The gate. lib/plan.sh explains the columns: name, load, time limit in seconds, and command. Long steps come first in their stage.
 
 part readme
-step testbed alone 900 ./starling testbed --once --json
+step testbed alone 900 .ci/check ./starling testbed --once --json
 step verify alone 1800 "${WITH_FILE_PERMISSIONS[@]}" mvn -B -ntp verify
+step install alone 900 evidence/checks/package/install
 
 stage
 part build
@@ -29,6 +30,7 @@ step tunnels 100 900 evidence/system/tunnels/run
 step contacts 70 900 evidence/system/contacts/run
 
 part compat
+step extended 90 900 evidence/compat/run extended
 step stored 100 900 evidence/compat/run stored
 step listings 100 900 evidence/compat/run listings
 

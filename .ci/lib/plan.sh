@@ -11,7 +11,7 @@ stage() { stage_count=$((stage_count + 1)); }
 part() { current_part=$1; }
 
 # step NAME LOAD LIMIT_SECONDS COMMAND…
-# LOAD decides what runs beside the step. It is one of these:
+# The command ends with its test counts; .ci/check adds them to one that does not. LOAD decides what runs beside the step. It is one of these:
 #
 #   a number   the CPU time that the step uses, in percent of its wall-clock time on an idle machine
 #   alone      the step asserts a time bound, so only idle steps run beside it

@@ -26,7 +26,7 @@ report() {
   local id shown=() unsuccessful=0 remaining=0 note all_cpu=0 all_passed=0 all_failed=0 all_skipped=0
   for id in "${steps[@]}"; do
     has_passed "$id" || remaining=$((remaining + 1))
-    [[ " ${selected[*]} " == *" $id "* || (-n ${step_builds[$id]:-} && $verdict != not-run) ]] || continue
+    [[ " ${selected[*]} " == *" $id "* || ($verdict == passed && $failed_attempts != 0) || (-n ${step_builds[$id]:-} && $verdict != not-run) ]] || continue
     shown+=("$id")
     [[ $verdict == passed ]] || unsuccessful=$((unsuccessful + 1))
     [[ $verdict == passed || $verdict == not-run ]] || report_failure "$id"

@@ -19,9 +19,10 @@ open_results() {
 
 log_of() { echo "$RESULTS/${1/\//.}.log"; }
 
-forget_results() {
+# Makes steps run again. Their failed attempts still count, so that a repetition cannot hide a flaky test.
+reset_results() {
   local id
-  for id in "$@"; do rm -f "$RESULTS/${id/\//.}".*; done
+  for id in "$@"; do echo 'not-run 0 0 0 0 0' >>"$RESULTS/${id/\//.}.result"; done
 }
 
 # Prints how many checks passed, failed and were skipped, from the last totals of a log.
@@ -35,19 +36,16 @@ counts_in() {
 store_result() {
   local passed failed skipped verdict=passed
   read -r passed failed skipped < <(counts_in "$(log_of "$1")")
-  (($2 == 0)) || verdict=FAILED
-  ((skipped == 0)) || verdict=SKIPPED
+  ((passed + failed + skipped > 0)) || printf '\nFAIL  the step ended without test counts\n' >>"$(log_of "$1")"
+  (($2 == 0)) && ! grep -aq '^FAIL  ' "$(log_of "$1")" || verdict=FAILED
+  ((skipped == 0)) && ! grep -aq '^skip  ' "$(log_of "$1")" || verdict=SKIPPED
   ((failed == 0)) || verdict=FAILED
   (($2 == 0 || $3 < ${step_limit[$1]})) || verdict=TIMED-OUT
   if [[ $(source_version) != "$VERSION" ]]; then
     verdict=FAILED
     echo 'FAIL  the sources changed during the run; see git status' >>"$(log_of "$1")"
   fi
-  # A command without counts of its own is one check.
-  case $verdict in
-    passed) ((passed > 0)) || passed=1 ;;
-    FAILED | TIMED-OUT) ((failed > 0)) || failed=1 ;;
-  esac
+  [[ $verdict == passed ]] || ((failed + skipped > 0)) || failed=1
   [[ $verdict == passed ]] || cp "$(log_of "$1")" "$RESULTS/${1/\//.}.failed.log"
   echo "$verdict $3 $4 $passed $failed $skipped" >>"$RESULTS/${1/\//.}.result"
 }
@@ -59,7 +57,7 @@ load_result() {
   [[ -e $file ]] || return 0
   while read -r line; do
     read -r verdict seconds cpu_seconds passed failed skipped <<<"$line"
-    [[ $verdict == passed ]] || failed_attempts=$((failed_attempts + 1))
+    [[ $verdict == passed || $verdict == not-run ]] || failed_attempts=$((failed_attempts + 1))
   done <"$file"
 }
 

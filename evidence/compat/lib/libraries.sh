@@ -17,7 +17,9 @@ library() {
 }
 
 # need_libraries LIBRARY…: downloads those that are missing. Maven runs in an empty folder, without a project.
-need_libraries() {
+need_libraries() { locked "$CACHE/download.lock" download_libraries "$@"; }
+
+download_libraries() {
   local wanted folder
   for wanted in "$@"; do
     [[ ! -e $(library "$wanted") ]] || continue
