@@ -58,7 +58,8 @@ step ipv6 100 600 evidence/system/ipv6/run
 step tutorial 80 600 evidence/system/tutorial/run
 step offline 60 900 evidence/system/offline/run
 step crash 100 600 evidence/system/crash/run 20 300
-step compute 150 600 evidence/system/compute/run 8
+# Workers run at a low priority, so other steps would starve them.
+step compute alone 600 evidence/system/compute/run 8
 step cluster 140 600 evidence/system/cluster/run
 step operations 70 600 evidence/system/operations/run
 step simulated-testbed 150 300 .ci/check ./starling testbed --simulated --once --json

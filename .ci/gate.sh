@@ -19,15 +19,17 @@ part junit
 tests=(evidence/test --isolated --tags '(large | system) & !slow')
 # system/crash in the full tier gives SmallDiskTest its disk.
 step runtime 70 1200 "${tests[@]}" runtime '!SmallDiskTest'
-step features 80 1200 "${tests[@]}" features
-step apps 70 1200 "${tests[@]}" apps
-step others 120 1200 "${tests[@]}" protocols study launcher dist evidence '!dev.starling.simulation.*'
+step features 70 1200 "${tests[@]}" features
+# These tests encrypt little, and end before the optimizing compiler pays off.
+tests+=(-XX:TieredStopAtLevel=1)
+step apps 60 1200 "${tests[@]}" apps
+step others 100 1200 "${tests[@]}" protocols study launcher dist evidence '!dev.starling.simulation.*'
 
 part nat
 step conformance 30 900 evidence/checks/conformance/run
-step up 40 900 evidence/system/tunnels/up
+step up 70 900 evidence/system/tunnels/up
 step tunnels 100 900 evidence/system/tunnels/run
-step contacts 70 900 evidence/system/contacts/run
+step contacts 90 900 evidence/system/contacts/run
 
 part compat
 step extended 90 900 evidence/compat/run extended
@@ -54,7 +56,7 @@ step yjs 120 600 evidence/interop/yjs/beside
 step http 100 600 evidence/interop/libp2p/http/run
 step rust-libp2p 60 600 evidence/interop/rust-libp2p/run
 step mdns 60 600 evidence/interop/libp2p/mdns/run
-step stun 40 600 evidence/interop/stun/run
+step stun 20 600 evidence/interop/stun/run
 step turn 50 600 evidence/interop/turn/run
 
 part simulation

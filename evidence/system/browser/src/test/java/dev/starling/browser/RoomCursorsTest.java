@@ -31,9 +31,10 @@ final class RoomCursorsTest extends RoomFixture {
 
     private void benSees(String selector, Predicate<BoundingBox> placed) {
         Locator element = ben.locator(selector);
-        Eventually.holds(
-                CURSOR_DELAY_MAX,
-                () -> element.count() > 0 && element.boundingBox() instanceof BoundingBox box && placed.test(box));
+        Eventually.holds(CURSOR_DELAY_MAX, () -> {
+            BoundingBox box = element.count() > 0 ? element.boundingBox() : null;
+            return box != null && placed.test(box);
+        });
     }
 
     @ParameterizedTest
