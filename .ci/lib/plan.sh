@@ -1,5 +1,5 @@
 # shellcheck shell=bash
-# The words in which a tier declares its steps, and the selection of steps by name. A step's full name is PART/NAME.
+# The functions with which a tier declares its steps, and the selection of steps by name. A step's full name is PART/NAME.
 
 steps=() selected=() stage_count=0
 declare -A step_stage step_load step_limit step_command step_builds

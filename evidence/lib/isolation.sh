@@ -38,7 +38,8 @@ isolate() {
 prepare_namespaces() {
   local address folder
   # These folders get private contents: the names of `ip netns`, shared memory, and the JVMs' files that are named after process ids.
-  for folder in /run /dev/shm /tmp/hsperfdata_root; do
+  # On Linux, HotSpot keeps those files in the system's temporary folder, and ignores TMPDIR.
+  for folder in /run /dev/shm "$(dirname "$(env -u TMPDIR mktemp -u)")/hsperfdata_$(id -un)"; do
     mkdir -p "$folder" && mount -t tmpfs -o mode=755 tmpfs "$folder" || return
   done
   ip link set lo up || return
