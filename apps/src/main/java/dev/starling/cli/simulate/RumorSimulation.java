@@ -33,7 +33,7 @@ final class RumorSimulation extends ExperimentSimulation {
             names = "--counter",
             paramLabel = "on|off",
             description =
-                    "Whether a peer stops spreading the rumor after contacting exactly --k peers (on), or with probability 1/K after each contact (off). Default: on.")
+                    "Whether a peer stops spreading the rumor after contacting --k such peers in a row (on), or with probability 1/K after each contact (off). Default: on.")
     private SimulationSwitch counter = SimulationSwitch.on;
 
     @Option(

@@ -32,7 +32,7 @@ class LabCommandTest {
     @Test
     @Tag("large")
     void one_that_does_not_is_explained() {
-        assertThat(Cli.run("lab", "run", "demers-table-1").out())
-                .contains("demers-table-1: not reproducible", "The paper does not state");
+        assertThat(Cli.run("lab", "run", "targeted-removal").out())
+                .contains("targeted-removal: not reproducible", "is not available");
     }
 }

@@ -95,7 +95,8 @@ public final class RumorMachine
                     rejected++;
                     return;
                 }
-                boolean needed = learn(rumor.item(), rumor.hops(), env);
+                boolean needed = learn(rumor.item(), rumor.hops(), env)
+                        || (config.counter() && arrivedInThisCycle(rumor.item()));
                 if (config.feedback()) {
                     send(from, new RumorMessage.Verdict(rumor.item().id(), needed), env);
                 }
@@ -119,6 +120,11 @@ public final class RumorMachine
         }
         env.out(new OverlayOutput.Notify<>(new Delivered(item, hops)));
         return true;
+    }
+
+    private boolean arrivedInThisCycle(Item item) {
+        StoredRumor stored = find(item.id());
+        return stored != null && stored.state == State.FRESH && stored.hops > 0;
     }
 
     private @Nullable StoredRumor find(long id) {
@@ -158,12 +164,8 @@ public final class RumorMachine
 
     /** Evaluates and clears the feedback of the past cycle. Only pull with feedback and a counter uses the result. */
     private void closeCycle(StoredRumor one, Env<? super OverlayOutput<RumorMessage, EpidemicEvent>> env) {
-        if (one.state == State.HOT && one.hasFeedback && countsCycles()) {
-            if (one.needed) {
-                one.countedContacts = 0;
-            } else {
-                countContact(one, env);
-            }
+        if (one.state == State.HOT && one.hasFeedback && !one.needed && countsCycles()) {
+            countContact(one, env);
         }
         one.hasFeedback = false;
         one.needed = false;
@@ -192,7 +194,9 @@ public final class RumorMachine
         }
         one.hasFeedback = true;
         one.needed |= verdict.needed();
-        if (!verdict.needed() && !countsCycles()) {
+        if (verdict.needed()) {
+            one.countedContacts = 0;
+        } else if (!countsCycles()) {
             countContact(one, env);
         }
     }

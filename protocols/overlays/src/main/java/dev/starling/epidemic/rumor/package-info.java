@@ -14,16 +14,17 @@
  * counter    lose interest after k such contacts                the same
  * </pre>
  *
- * <p>Pull with feedback and a counter counts cycles, as in the paper. A cycle in which at least one recipient needed
- * the rumor resets the counter. A cycle in which the rumor was sent and no recipient needed it increments the counter.
+ * <p>With feedback, a contact that needed the rumor resets the counter. Pull counts cycles instead of contacts, as in
+ * the paper: a cycle in which the rumor was sent and no recipient needed it increments the counter.
  *
  * <p>The metrics are the residue s (the fraction of sites that never receive the rumor), the traffic m (rumors sent per
  * site), and the delays t_ave and t_last in cycles. Every push variant obeys s = e^(−m); push with feedback and a coin
  * obeys s = e^(−(k+1)(1−s)).
  *
- * <p>Cycles are synchronous: a rumor that arrives during a cycle is hot from the next cycle on. A contact is also
- * unnecessary if the recipient got the rumor earlier in the same cycle. Connection limits, hunting, minimization and
- * death certificates are not implemented.
+ * <p>Cycles are synchronous: a rumor that arrives during a cycle is hot from the next cycle on. With a counter, a
+ * recipient needs the rumor if it lacked it at the start of the cycle, which reproduces the paper's table 1. With a coin,
+ * it needs only the first copy, as the differential equation assumes. Connection limits, hunting, minimization and death
+ * certificates are not implemented.
  *
  * <p><b>Low-level API.</b> It stays compatible, but applications rarely need it.
  */

@@ -39,6 +39,10 @@ class RumorMachineTest {
                 .as("news bores nobody")
                 .isEmpty();
         site.tick();
+        assertThat(site.receive(9, new Verdict(7, false)))
+                .as("the useful contact has reset the counter")
+                .isEmpty();
+        site.tick();
         assertThat(site.receive(9, new Verdict(7, false))).containsExactly(new Notify<>(new Retired(NEWS)));
         assertThat(site.tick()).isEmpty();
         assertThat(site.deadlineNs()).isEqualTo(Env.NEVER);

@@ -75,20 +75,8 @@ class DemersTest {
     }
 
     @Test
-    void a_counter_and_a_coin_of_one_are_the_same() {
-        assertThat(new RumorExperiment(Variant.PUSH, true, true, 1, 500, 0)
-                        .run(3)
-                        .number("traffic"))
-                .isEqualTo(new RumorExperiment(Variant.PUSH, true, false, 1, 500, 0)
-                        .run(3)
-                        .number("traffic"));
-    }
-
-    @Test
-    void the_plain_reading_of_table_1_is_not_what_the_authors_ran() {
-        // .18, .037 and .011 in print; the plain reading gives what the differential equation does.
-        assertThat(runs(Variant.PUSH, true, true, 2).mean("residue"))
-                .isGreaterThan(0.05)
-                .isCloseTo(Theory.rumorResidue(2), within(0.01));
+    void push_with_feedback_and_a_counter_gives_table_1() {
+        assertThat(runs(Variant.PUSH, true, true, 1).mean("residue")).isCloseTo(0.18, within(0.012));
+        assertThat(runs(Variant.PUSH, true, true, 2).mean("residue")).isCloseTo(0.037, within(0.004));
     }
 }

@@ -118,14 +118,12 @@ public final class DemersClaims implements ClaimSource {
                 "Push with feedback and a counter leaves residues of 0.18, 0.037, 0.011, 0.0036 and 0.0012",
                 Citations.DEMERS + ", table 1",
                 "the table's values of s",
-                "N = 1,000, push, feedback, counter, k = 1 to 5",
+                "N = 1,000, push, feedback, counter, k = 1 to 5; a contact that lacked the rumour at the start of the round resets the counter",
                 "15 %",
                 "stopping parameter k",
                 points,
-                Verdict.NOT_REPRODUCIBLE,
-                "The paper does not state whether a peer that received the rumour earlier in the same round"
-                        + " counts as knowing it. The simulation assumes that it does, and gives the residues of the"
-                        + " claim rumor-residue. Both series satisfy s = e^(−m).");
+                Verdict.DOES_NOT_HOLD,
+                null);
     }
 
     private static Claim tableTwo() {
