@@ -30,6 +30,7 @@ public final class LabReport {
             <p>Each claim was tested on Starling's protocol code in virtual time, with a tolerance that was fixed in advance. A claim
             <b>holds</b> if the mean of the runs is within the tolerance at every point, and <b>does not hold</b> if it is clearly outside.
             It is <b>not reproducible</b> if its source does not specify the experiment fully and the simulation gives another result.
+            <p>Most citations and their figures have not been checked against the publications. The manual's page on the laboratory names those that have.
             In the plots, the error bars show one standard deviation (SD) of the runs.</p>
             """;
 

@@ -36,7 +36,7 @@ public final class BehaviourClaims implements ClaimSource {
                 new Symbol("a", "EigenTrust's weight of the pre-trusted peers"),
                 new Symbol("p", "the fraction of peers that are spies"),
                 new Symbol("q", "the probability that Dandelion's stem ends at a hop"),
-                new Symbol("precision", "the fraction of messages whose source the spies identify"));
+                new Symbol("recall", "the fraction of messages whose source the spies identify"));
     }
 
     @Override
@@ -219,7 +219,7 @@ public final class BehaviourClaims implements ClaimSource {
                 "flood-origin",
                 "A few spies suffice to identify the source of a flood",
                 "The first-spy estimator, as in " + Citations.FANTI,
-                "a precision of 1 − (1 − p)^d with equal latencies, because one spying neighbour is enough",
+                "a recall of 1 − (1 − p)^d with equal latencies, because one spying neighbour is enough",
                 "N = 2,000, d = 8, p = 5 % to 30 %",
                 "0.04",
                 "fraction p of spies",
@@ -245,7 +245,7 @@ public final class BehaviourClaims implements ClaimSource {
                 "dandelion-origin",
                 "With Dandelion, spies identify the source hardly more often than its first relay is a spy",
                 Citations.DANDELION + "; " + Citations.DANDELION_PLUS,
-                "a precision of p",
+                "a recall of p",
                 "N = 2,000, d = 8, q = 0.1, p = 5 % to 30 %",
                 "0.04",
                 "fraction p of spies",

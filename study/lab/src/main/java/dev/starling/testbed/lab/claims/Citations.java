@@ -40,7 +40,7 @@ final class Citations {
     static final String LEGOUT =
             "Legout, Urvoy-Keller and Michiardi, “Rarest First and Choke Algorithms Are Enough”, 2006";
     static final String LIFEGUARD =
-            "Dadgar, Phillips and Currey, “Lifeguard: Local Health Awareness for More Accurate Failure Detection”, 2017";
+            "Dadgar, Phillips and Currey, “Lifeguard: Local Health Awareness for More Accurate Failure Detection”, 2018";
     static final String LV =
             "Lv, Cao, Cohen, Li and Shenker, “Search and Replication in Unstructured Peer-to-Peer Networks”, 2002";
     static final String PITTEL = "Pittel, “On Spreading a Rumor”, 1987";

@@ -67,7 +67,7 @@ public final class MembershipClaims implements ClaimSource {
                 "hyparview-graph",
                 "HyParView maintains a connected, symmetric graph of degree 5, with a clustering coefficient"
                         + " of 0.00092 and a mean path length of 6.386",
-                Citations.HYPARVIEW + ", table 1 (not checked against the paper)",
+                Citations.HYPARVIEW + ", table 1",
                 "the figures in the claim",
                 "N = 10,000, active view of 5, passive view of 30, 30 rounds after the last join",
                 "none for connectivity; 0.05 for the degree; 0.001 for symmetry and clustering; 0.1 for the"
@@ -133,7 +133,7 @@ public final class MembershipClaims implements ClaimSource {
                 "hyparview-most",
                 "When 80 % or 90 % of the peers fail, HyParView still reaches about 90 % of the others, and"
                         + " nearly all after a few rounds",
-                Citations.HYPARVIEW + ", figures 2 and 3 (not checked against the paper)",
+                Citations.HYPARVIEW + ", figures 2 and 3",
                 "a fraction of 0.9 is reached at first, and 0.99 after the repair",
                 "N = 10,000, 80 % and 90 % fail; one item is sent at that moment, and another 12 rounds later",
                 "0.03 at first; 0.01 after the repair",

@@ -254,7 +254,7 @@ public final class TreeClaims implements ClaimSource {
                 "plumtree-optimizes",
                 "Plumtree's optimization keeps the tree's depth within its threshold of the shortest paths,"
                         + " without extra copies",
-                Citations.PLUMTREE + ", section 3.8 (not checked against the paper)",
+                Citations.PLUMTREE + ", section 3.8",
                 "the depth exceeds the distance to the farthest peer by at most the threshold; a redundancy of" + " 0",
                 "N = 1,000, d = 6, one source, thresholds of 1, 3 and 7 hops; half of the peers fail and are"
                         + " detected, and the 22nd item after that is measured",
