@@ -125,7 +125,7 @@ abstract class ExperimentSimulation extends Simulation implements DistributableR
         runs.accept(outcome -> {
             outcomes.add(outcome);
             progress.clear();
-            console.result(() -> OutcomeFormatter.run(outcome), () -> OutcomeFormatter.text(outcome));
+            console.result(() -> OutcomeFormatter.run(outcome), () -> OutcomeFormatter.text(commandName(), outcome));
             progress.at("simulating", outcomes.size(), count);
         });
         progress.clear();

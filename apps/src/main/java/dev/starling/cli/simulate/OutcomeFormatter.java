@@ -1,5 +1,6 @@
 package dev.starling.cli.simulate;
 
+import java.util.Optional;
 import dev.starling.cli.frame.JsonLine;
 import dev.starling.testbed.lab.Outcome;
 import dev.starling.testbed.lab.Summary;
@@ -18,6 +19,7 @@ import java.util.function.ToDoubleFunction;
 /** Formats experiment outcomes: as JSON with all values, or as text with those that fit a line. */
 final class OutcomeFormatter {
     private static final int ROW_SHOWN = 12;
+    private static final Properties LABELS = labels();
 
     private OutcomeFormatter() {}
 
@@ -74,13 +76,14 @@ final class OutcomeFormatter {
     }
 
     /** Formats one run as text. */
-    static String text(Outcome outcome) {
-        StringJoiner parts = new StringJoiner(", ", "seed " + outcome.seed() + ": ", "");
+    static String text(String simulation, Outcome outcome) {
+        StringJoiner parts = new StringJoiner("; ", "seed " + outcome.seed() + ": ", "");
         for (Outcome.Value value : outcome.values()) {
+            String label = label(simulation, value.name()).orElse(value.name());
             if (value.row()) {
-                parts.add(value.name() + " " + row(value.numbers()));
+                parts.add(label + " = " + row(value.numbers()));
             } else if (Double.isFinite(value.number())) {
-                parts.add(value.name() + " " + text(value.number()));
+                parts.add(label + " = " + text(value.number()));
             }
         }
         return parts.toString();
@@ -88,11 +91,11 @@ final class OutcomeFormatter {
 
     /** Formats the summary as text, with each value's label and its name. A value that does not vary is printed without statistics. */
     static String text(String simulation, Summary summary) {
-        Properties labels = labels();
         Map<Spread, String> shown = new LinkedHashMap<>();
         for (Spread spread : summary.spreads()) {
             if (spread.missing() < summary.runs() && Double.isFinite(spread.mean())) {
-                shown.put(spread, label(labels, simulation, spread.name()));
+                String name = spread.name();
+shown.put(spread, label(simulation, name).map(label -> label + " (" + name + ")").orElse(name));
             }
         }
         int width = shown.values().stream().mapToInt(String::length).max().orElse(0);
@@ -121,9 +124,8 @@ final class OutcomeFormatter {
         return lines.toString();
     }
 
-    private static String label(Properties labels, String simulation, String name) {
-        String label = labels.getProperty(simulation + "." + name, labels.getProperty(name));
-        return label == null ? name : label + " (" + name + ")";
+    private static Optional<String> label(String simulation, String name) {
+        return Optional.ofNullable(LABELS.getProperty(simulation + "." + name, LABELS.getProperty(name)));
     }
 
     private static Properties labels() {

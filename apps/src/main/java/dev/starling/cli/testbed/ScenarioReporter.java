@@ -85,7 +85,7 @@ final class ScenarioReporter implements AutoCloseable {
                         "%-10s  %-" + width + "s %s",
                         painted(verdict.held(), "passed", "failed"),
                         name,
-                        verdict.detail())));
+                        verdict.detail()).stripTrailing()));
         result(
                 () -> fields.apply(JsonLine.event("summary")
                         .with("scenario", ending.name)

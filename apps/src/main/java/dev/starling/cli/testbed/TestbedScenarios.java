@@ -201,6 +201,10 @@ final class TestbedScenarios {
     private int play(DemoScenario scenario) {
         try (ScenarioReporter reporter = new ScenarioReporter(shell, console)) {
             Map<String, Verdict> verdicts = DemoScenarioRun.run(scenario, step -> print(reporter, step));
+            if (!console.json()) {
+                // Each step has printed its result.
+                verdicts.replaceAll((check, verdict) -> verdict.held() ? new Verdict(true, "") : verdict);
+            }
             boolean held = verdicts.values().stream().allMatch(Verdict::held);
             return reporter.end(
                     new Outcome(scenario.name(), "simulated", scenario.seed(), held, /* started= */ true, verdicts),

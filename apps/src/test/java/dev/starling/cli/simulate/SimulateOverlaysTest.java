@@ -113,7 +113,7 @@ class SimulateOverlaysTest {
                 .containsEntry("event", "cost")
                 .containsKeys("cpuSeconds", "heapBytes");
         assertThat(Cli.run("simulate", "rumor", "--peers", "50", "--runs", "1").out())
-                .contains("seed 1: residue", "1 run:")
+                .contains("seed 1: Share of peers not reached = ", "1 run:")
                 .doesNotContain("cost");
     }
 

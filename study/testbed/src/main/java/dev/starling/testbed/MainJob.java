@@ -247,6 +247,11 @@ public sealed interface MainJob extends AutoCloseable permits SrpJob, StreamJob 
         return picture().links();
     }
 
+    /** Returns those links of the latest {@link #picture} that pass through a third peer, sorted. This method is thread-safe. */
+    default List<Topology.Edge> proxiedLinks() {
+        return List.of();
+    }
+
     /** Returns the numbers of the running peers. */
     List<Integer> numbers();
 

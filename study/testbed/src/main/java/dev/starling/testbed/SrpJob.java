@@ -106,6 +106,7 @@ public final class SrpJob extends AbstractJob<SrpJob.Member> implements MainJob 
     private final boolean behindNats;
     /** Whether the protocol chooses the links, instead of the job. */
     private final boolean selfOrganizing;
+    private volatile List<Topology.Edge> proxiedLinks = List.of();
 
     SrpJob(World world, Settings settings, Progress progress, JobTraces traces, Watch watch) {
         super(world, settings, progress, traces, watch, CHANNELS_MAX);
@@ -422,7 +423,13 @@ public final class SrpJob extends AbstractJob<SrpJob.Member> implements MainJob 
     }
 
     @Override
+    public List<Topology.Edge> proxiedLinks() {
+        return proxiedLinks;
+    }
+
+    @Override
     public Picture picture() {
+        Set<Topology.Edge> proxied = new TreeSet<>();
         List<Row> rows = new ArrayList<>();
         List<Topology.Edge> links = new ArrayList<>();
         int linkEnds = 0;
@@ -441,11 +448,18 @@ public final class SrpJob extends AbstractJob<SrpJob.Member> implements MainJob 
                 net.number(link.peerId())
                         .filter(number -> number < 0 || members.containsKey(number))
                         .filter(number -> !net.cuts().apart(member.number, number))
-                        .ifPresent(other -> links.add(Topology.Edge.of(member.number, other)));
+                        .map(other -> Topology.Edge.of(member.number, other))
+                        .ifPresent(edge -> {
+                            links.add(edge);
+                            if (edge.low() >= 0 && link.path().equals("proxied")) {
+                                proxied.add(edge);
+                            }
+                        });
             }
         }
         List<Topology.Edge> sorted = links.stream().sorted().distinct().toList();
         net.links(sorted);
+        proxiedLinks = List.copyOf(proxied);
         return new Picture(
                 List.copyOf(rows),
                 sorted.stream().filter(edge -> edge.low() >= 0).toList(),

@@ -10,6 +10,12 @@ import org.junit.jupiter.api.Test;
 /** A reader follows the lessons on NAT traversal, Kademlia and offline delivery, and sees what their captions say. */
 final class DemoPageTest {
     private static final String CONTINUE = "#caption-buttons button:has-text('Continue')";
+    private static final String COVERED_LABELS = """
+            () => {
+              const labels = [...document.querySelectorAll('#scene text')].map(text => [text.textContent, text.getBoundingClientRect()]);
+              const overlap = (a, b) => a !== b && a.left < b.right && b.left < a.right && Math.abs(a.top - b.top) < 10;
+              return labels.filter(([, box]) => labels.some(([, other]) => overlap(box, other))).map(([text]) => text);
+            }""";
 
     @Test
     void the_three_lessons_follow_each_other_and_lead_back_to_the_testbed() {
@@ -74,6 +80,7 @@ final class DemoPageTest {
         step(page, "Allocate a relay");
         step(page, "Connect through the relay");
         assertThat(pointsOfPath(page)).as("the same, and the server").isEqualTo(5);
+        assertThat((List<?>) page.evaluate(COVERED_LABELS)).isEmpty();
         passedAtTheEnd(page, 9);
     }
 

@@ -153,6 +153,11 @@ public final class LiveTestbed {
         });
     }
 
+    /** Returns the links that pass through a third peer. They are at least as recent as the overview. This method is thread-safe. */
+    public List<Topology.Edge> proxiedLinks() {
+        return job.proxiedLinks();
+    }
+
     /** Returns the latest overview, which is refreshed about four times per second. */
     public Overview overview() {
         return overview;

@@ -40,16 +40,18 @@ public final class DemoScenarioRun {
                 Verdict verdict = event.judge(answer);
                 verdicts.put(checks.get(verdicts.size()), verdict);
                 listener.accept(new Step(
-                        event.line(), say, session.fill(event.see()), answer, verdict, report(session.frames())));
+                        event.line(), say, session.fill(event.see()), answer, verdict, report(session.frames(), answer)));
             }
         }
         return verdicts;
     }
 
-    private static List<String> report(List<Frame> frames) {
+    /** Leaves out the frame that only states the answer. */
+    private static List<String> report(List<Frame> frames, ControlAnswer answer) {
         List<String> lines = new ArrayList<>();
-        frames.forEach(
-                frame -> lines.add(String.format(Locale.ROOT, "%9.3f s  %s", frame.timeMs() / 1000, frame.text())));
+        frames.stream()
+                .filter(frame -> !frame.text().equals(answer.text()))
+                .forEach(frame -> lines.add(String.format(Locale.ROOT, "%9.3f s  %s", frame.timeMs() / 1000, frame.text())));
         if (!frames.isEmpty()) {
             frames.getLast().scene().tables().forEach(table -> lines.addAll(format(table)));
         }

@@ -4,6 +4,7 @@ import static dev.starling.testbed.web.JsonBytes.array;
 import static dev.starling.testbed.web.JsonBytes.object;
 import static dev.starling.testbed.web.JsonBytes.row;
 
+import dev.starling.testbed.live.LiveTestbed;
 import dev.starling.testbed.MainJob;
 import dev.starling.testbed.Topology;
 import dev.starling.testbed.live.Conditions;
@@ -19,6 +20,9 @@ import tools.jackson.core.JsonGenerator;
 
 /** Encodes the feed's events as JSON. It uses arrays instead of objects for rows, because there may be ten thousand. */
 final class FeedJson {
+    /** The links of a special kind are sent in full with each event. A picture could not tell more of them apart. */
+    private static final int STYLED_LINKS_MAX = 1000;
+
     private FeedJson() {}
 
     /**
@@ -52,7 +56,7 @@ final class FeedJson {
             array(json, "forms", () -> ControlText.FORMS.forEach(json::writeString));
             array(json, "peers", () -> now.peers().forEach(peer -> peer(json, peer)));
             array(json, "links", () -> now.links().forEach(link -> link(json, link)));
-            state(json, now);
+            state(json, now, shown.testbed());
             totals(json, ledger);
             array(json, "items", () -> ledger.items.latest().forEach(item -> item(json, item)));
             array(json, "asked", () -> ledger.asked.forEach(control -> asked(json, control)));
@@ -66,14 +70,14 @@ final class FeedJson {
             Overview now,
             ObservationTotals ledger,
             MessageSamples samples,
-            String whyNoSnapshot) {
+            LiveTestbed testbed) {
         return JsonBytes.object(json -> {
             json.writeStringProperty("type", "changes");
             head(json, read, now);
             if (before.timeNs() != now.timeNs() || !before.equals(now)) {
                 peers(json, before, now);
                 links(json, before, now);
-                state(json, now);
+                state(json, now, testbed);
             }
             totals(json, ledger);
             array(
@@ -97,7 +101,7 @@ final class FeedJson {
                                     flight.sentNs(),
                                     flight.endNs(),
                                     flight.lost() ? 1 : 0)));
-            json.writeStringProperty("whyNoSnapshot", whyNoSnapshot);
+            json.writeStringProperty("whyNoSnapshot", testbed.whyNoSnapshot());
             array(json, "obeyed", () -> samples.obeyed().forEach(done -> asked(json, done)));
             array(json, "begun", () -> samples.begun().forEach(begun -> asked(json, begun)));
         });
@@ -133,7 +137,13 @@ final class FeedJson {
         });
     }
 
-    private static void state(JsonGenerator json, Overview now) {
+    private static void state(JsonGenerator json, Overview now, LiveTestbed testbed) {
+        List<Topology.Edge> proxied = testbed.proxiedLinks();
+        array(json, "proxied", () -> {
+            if (proxied.size() <= STYLED_LINKS_MAX) {
+                proxied.forEach(link -> link(json, link));
+            }
+        });
         array(json, "cut", () -> now.cut().forEach(line -> json.writeString(JsonBytes.text(line))));
         JsonBytes.numbers(json, "drops", now.drops());
         MainJob.Summary summary = now.summary();
@@ -231,7 +241,7 @@ final class FeedJson {
                     json.writeNumber(peer);
                     json.writeNumber(count);
                 }));
-        if (ledger.seedLinks.size() <= 1000) {
+        if (ledger.seedLinks.size() <= STYLED_LINKS_MAX) {
             array(json, "seedLinks", () -> ledger.seedLinks.forEach(link -> link(json, link)));
         }
     }

@@ -2,10 +2,12 @@
 import { table } from './tables.js';
 import { DEMOS } from './demo-layout.js';
 
+const LABEL_HEIGHT = 22;
 const svg = document.getElementById('scene');
 let layout = null;
 let trails = null; // The group below the nodes.
 let flight = null; // The group above the nodes.
+let labels = []; // The packets' labels in that group.
 
 function draw(name, attributes, parent = svg, text = '') {
   const made = document.createElementNS(svg.namespaceURI, name);
@@ -79,6 +81,7 @@ export function drawScene(demo, frame) {
 export function drawPackets(packets, progress, earlier = []) {
   trails.replaceChildren();
   flight.replaceChildren();
+  labels = [];
   earlier.forEach(packet => drawPacket(packet, 1));
   if (packets.length) {
     const index = Math.min(packets.length - 1, Math.floor(progress * packets.length));
@@ -105,10 +108,22 @@ function drawPacket([path, label, dropped], progress) {
     draw('path', { class: 'cross', d: `M${x - 8},${y - 8}l16,16m0,-16l-16,16` }, group);
   }
   if (!ended || dropped) {
-    const half = label.length * 3.5 + 10;
-    const packet = draw('g', { class: 'packet', transform: `translate(${Math.max(half, Math.min(x, svg.clientWidth - half))},${y - (ended ? 26 : 0)})` }, group);
-    draw('rect', { x: -half, y: -11, width: 2 * half, height: 22, rx: 11 }, packet);
-    draw('text', {}, packet, label);
+    drawLabel(label, x, y - (ended ? 26 : 0), group);
+  }
+}
+
+/** Draws a packet's label. It moves above a different label that it would cover, and an equal one stands for both. */
+function drawLabel(text, centreX, y, parent) {
+  const half = text.length * 3.5 + 10;
+  const x = Math.max(half, Math.min(centreX, svg.clientWidth - half));
+  const covered = labels.find(other => Math.abs(other.x - x) < other.half + half && Math.abs(other.y - y) < LABEL_HEIGHT);
+  if (!covered) {
+    labels.push({ text, x, y, half });
+    const packet = draw('g', { class: 'packet', transform: `translate(${x},${y})` }, parent);
+    draw('rect', { x: -half, y: -LABEL_HEIGHT / 2, width: 2 * half, height: LABEL_HEIGHT, rx: LABEL_HEIGHT / 2 }, packet);
+    draw('text', {}, packet, text);
+  } else if (covered.text !== text) {
+    drawLabel(text, x, covered.y - LABEL_HEIGHT - 2, parent);
   }
 }
 

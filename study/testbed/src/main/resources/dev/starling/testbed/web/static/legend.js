@@ -4,10 +4,11 @@ import { colourOf } from './words.js';
 import { element } from './tables.js';
 
 const FIRST = ['publisher', 'hop', 'state', 'not', 'joined'];
+const LAST = ['bootstrap node', 'dead', 'proxied link'];
 let entries = []; // {name, count, style}
 let told = '';
 
-const rank = ({ name }) => (FIRST.indexOf(name.split(' ')[0]) + 1 || FIRST.length + 1) + (name === 'bootstrap node' ? 1 : name === 'dead' ? 2 : 0);
+const rank = ({ name }) => (FIRST.indexOf(name.split(' ')[0]) + 1 || FIRST.length + 1) + LAST.indexOf(name) + 1;
 
 /** @param counts the number of peers for each label */
 export function showLegend(counts) {
@@ -30,7 +31,7 @@ export function showLegend(counts) {
 }
 
 function line({ name, count, style }) {
-  const key = element('i', '', `key ${{ 'bootstrap node': 'diamond', dead: 'cross' }[name] ?? 'round'}`);
+  const key = element('i', '', `key ${{ 'bootstrap node': 'diamond', dead: 'cross', 'proxied link': 'stroke' }[name] ?? 'round'}`);
   key.style.background = style;
   const made = element('span');
   made.append(key, `${name}: ${count}`);
@@ -50,6 +51,7 @@ export function paintLegend(context, x, y) {
 }
 
 const OUTLINES = {
+  'proxied link': [[-6, -1], [6, -1], [6, 1], [-6, 1]],
   'bootstrap node': [[0, -6], [6, 0], [0, 6], [-6, 0]],
   dead: [[-3.5, -5], [0, -1.5], [3.5, -5], [5, -3.5], [1.5, 0], [5, 3.5], [3.5, 5], [0, 1.5], [-3.5, 5], [-5, 3.5], [-1.5, 0], [-5, -3.5]],
 };

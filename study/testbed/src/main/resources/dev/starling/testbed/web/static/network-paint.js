@@ -1,6 +1,6 @@
 // Draws links, peers and dead peers. A scene is {screen(number), width, height, scale, hall, seeds}. Large networks use hairlines and squares, because
 // wide lines and circles are slow with software rendering.
-import { store, nameOf } from './store.js';
+import { store, live, linkKey, nameOf } from './store.js';
 import { colour } from './colours.js';
 import { colourOf } from './words.js';
 import { letters, strokeLinks, below, shape, paintDead } from './draw-network.js';
@@ -16,9 +16,13 @@ export function radius({ scale, hall }) {
   return Math.max(1.2, Math.min(most, count <= CROWD ? 8 * scale : (count > 3000 ? 3 : 4.5) * Math.sqrt(scale) * (hall ? 1.4 : 1)));
 }
 
+/** Returns the links that pass through a third peer. The log does not record paths, so the past has none. */
+export const proxiedLinks = () => store.past ? [] : live.proxied.map(link => store.links.get(linkKey(...link))).filter(Boolean);
+
 export function paintLinks(context, scene) {
   const passes = link => (store.parts.get(link[0]) ?? 0) === (store.parts.get(link[1]) ?? 0);
-  const links = [...store.links.values()].filter(passes);
+  const proxied = new Set(proxiedLinks());
+  const links = [...store.links.values()].filter(link => passes(link) && !proxied.has(link));
   // The more links each peer has, the less a single one tells.
   const perPeer = links.length / Math.max(1, store.peers.size);
   context.globalAlpha = Math.max(.14, Math.min(.8, 70 / Math.max(1, links.length) + .12, 1.7 / perPeer));
@@ -28,6 +32,7 @@ export function paintLinks(context, scene) {
     strokeLinks(context, scene, store.seedLinks.filter(passes), colour('blue'), .7, [2, 4]);
   }
   context.globalAlpha = .9;
+  strokeLinks(context, scene, [...proxied].filter(passes), colourOf('proxied link'), 1.2, [2, 3]);
   strokeLinks(context, scene, [...store.cutPairs].slice(0, CUTS_MAX).map(pair => pair.split(' ').map(Number)), colour('bad'), 1.6, [5, 5]);
   context.globalAlpha = 1;
 }

@@ -1,5 +1,5 @@
 // The network view. Peers are drawn on a canvas that is updated on changes, over a cached image of the links. Messages are animated on another canvas.
-import { store, onChange, changed, linkKey, health, natLabel, nodeOf, nameOf } from './store.js';
+import { store, live, onChange, changed, linkKey, health, natLabel, nodeOf, nameOf } from './store.js';
 import { colour } from './colours.js';
 import { look } from './api.js';
 import { way } from './spread.js';
@@ -10,7 +10,7 @@ import { highlighted, paintChannels } from './snapshot-scene.js';
 import { inHall } from './full-screen.js';
 import { showLegend, paintLegend } from './legend.js';
 import { strokeLinks, paintDots } from './draw-network.js';
-import { CROWD, radius, paintLinks, paintWay, paintGhosts, paintNodes, paintRing } from './network-paint.js';
+import { CROWD, radius, proxiedLinks, paintLinks, paintWay, paintGhosts, paintNodes, paintRing } from './network-paint.js';
 
 const $ = id => document.getElementById(id);
 const still = $('net-still');
@@ -202,7 +202,7 @@ function paintPeers(context) {
   paintChannels(context, now);
   paintGhosts(context, now, dead);
   paintNodes(context, now, groups);
-  showLegend([...groups].map(([word, members]) => [word, members.length]).concat(dead.length ? [['dead', dead.length]] : []));
+  showLegend([...groups, ['dead', dead], ['proxied link', proxiedLinks()]].map(([word, members]) => [word, members.length]).filter(([, count]) => count));
 }
 
 const flights = now => $('show-messages').checked ? flightsShown(now).map(highlighted) : [];
@@ -380,8 +380,8 @@ onChange((what, messages) => {
   if (shown && $('show-messages').checked && !document.hidden && !calm.matches) {
     fly(messages);
   }
-  linksDirty ||= what.has('theme');
-  dirty ||= ['peers', 'nodes', 'theme', 'spread', 'colour', 'snapshot'].some(word => what.has(word));
+  linksDirty ||= what.has('theme') || what.has('proxied') || what.has('past') && live.proxied.length > 0;
+  dirty ||= ['peers', 'nodes', 'theme', 'proxied', 'spread', 'colour', 'snapshot'].some(word => what.has(word));
   if (['peers', 'nodes', 'cut', 'links'].some(word => what.has(word))) {
     alternative();
   }

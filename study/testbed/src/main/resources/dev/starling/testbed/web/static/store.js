@@ -7,7 +7,7 @@ const CONTROLS_MAX = 400;
 /** The present state. */
 export const live = {
   run: {}, forms: [], clock: { simulated: false, paused: false, speed: 1 }, timeNs: 0, sinceNs: 0, generation: -1,
-  peers: new Map(), links: new Map(), seeds: new Map(), seedLinks: [], cut: [], parts: new Map(), cutPairs: new Set(),
+  peers: new Map(), links: new Map(), seeds: new Map(), seedLinks: [], proxied: [], cut: [], parts: new Map(), cutPairs: new Set(),
   traffic: [], lost: {}, drops: {}, items: new Map(), summary: {}, series: [], missed: 0, next: 0,
   conditions: { topology: '', loss: 0 }, missing: new Map(), dead: new Map(),
   former: new Map(), firstTopology: '', controls: [],
@@ -108,6 +108,10 @@ function takePeers(event, what) {
 }
 
 function takeLinks(event, what) {
+  if (event.proxied && String(event.proxied) !== String(live.proxied)) {
+    live.proxied = event.proxied;
+    what.add('proxied');
+  }
   for (const [one, other] of event.links ?? []) {
     live.links.set(linkKey(one, other), [one, other]);
     what.add('links');

@@ -5,7 +5,7 @@ import { hopOf, isFollowing, stop } from './spread.js';
 import { snapshotWord } from './snapshot-scene.js';
 
 const COLOURS = {
-  peer: 'accent', 'bootstrap node': 'blue', dead: 'dim',
+  peer: 'accent', 'bootstrap node': 'blue', dead: 'dim', 'proxied link': 'warm',
   healthy: 'accent', 'waiting for a message': 'warm', 'has a cut link': 'violet', isolated: 'bad',
   unrestricted: 'good', 'address-restricted': 'violet', 'port-restricted': 'hop-1', symmetric: 'bad', 'not detected': 'idle',
   'no link': 'bad', '1–2 links': 'warm', '3–7 links': 'accent', '8 links or more': 'violet', 'in no partition': 'idle',
@@ -16,14 +16,20 @@ const PARTS = ['accent', 'warm', 'violet', 'hop-3', 'bad', 'good'];
 
 const select = document.getElementById('colour');
 let by = select.value; // The colouring that applies while no message or snapshot is shown.
+let chosen = false; // Until the user chooses, a network with symmetric NATs is coloured by NAT type.
 
 select.addEventListener('change', () => {
   by = select.value;
+  chosen = true;
   stop();
   changed('colour');
 });
 onChange(what => {
-  if (what.has('message') || what.has('snapshot') || what.has('all')) {
+  const before = by;
+  if (!chosen && what.has('peers')) {
+    by = [...store.peers.values()].some(peer => peer.nat === 'endpoint-restricted') ? 'nat' : 'health';
+  }
+  if (by !== before || what.has('message') || what.has('snapshot') || what.has('all')) {
     select.value = store.snapshot ? 'snapshot' : isFollowing() ? 'hop' : by;
   }
 });
