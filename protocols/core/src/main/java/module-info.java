@@ -13,10 +13,12 @@ module dev.starling.core {
             dev.starling.apps,
             dev.starling.chat,
             dev.starling.host,
+            dev.starling.nat,
             dev.starling.net,
             dev.starling.node,
             dev.starling.services,
-            dev.starling.sockets;
+            dev.starling.sockets,
+            dev.starling.torrent;
     exports dev.starling.encoding;
     exports dev.starling.gnutella.head;
     exports dev.starling.identity;

@@ -1,5 +1,6 @@
 package dev.starling.cli;
 
+import dev.starling.display.SettingHint;
 import dev.starling.cli.address.NamedBootstrapPeers;
 import dev.starling.cli.frame.BuildInfo;
 import dev.starling.cli.frame.CliCommand;
@@ -39,6 +40,7 @@ final class CommandDispatcher {
 
     private final Shell shell;
     private String commandName = CommandModel.PROGRAM;
+    private Set<String> optionNames = Set.of();
     private boolean json;
     private Configuration configuration = Configuration.NONE;
     /** Whether {@code starling help} was used, which prints the unabridged help. */
@@ -130,7 +132,8 @@ final class CommandDispatcher {
             return version(common.json);
         }
         commandName = line.getCommandName();
-        Console console = new Console(shell, commandName, common.json, common.color);
+        optionNames = line.getCommandSpec().optionsMap().keySet();
+        Console console = new Console(shell, commandName, common.json, common.color, optionNames);
         CliCommand command = line.getCommand();
         if (!(command instanceof RootCommand)) {
             try {
@@ -203,7 +206,8 @@ final class CommandDispatcher {
         return ExitCode.USAGE;
     }
 
-    private int failure(String sentence) {
+    private int failure(String message) {
+        String sentence = SettingHint.forCommand(message, optionNames::contains);
         Console.write(shell, TerminalText.inline(commandName + ": " + sentence) + "\n");
         printJsonError(sentence);
         return ExitCode.FAILED;

@@ -56,6 +56,7 @@ final class CommandTable {
                     new Commands.Entry("init", InitCommand::new),
                     new Commands.Entry("pair", PairCommand::new),
                     new Commands.Entry("up", UpCommand::new),
+                    new Commands.Entry("status", StatusCommand::new),
                     new Commands.Entry("expose", ExposeCommand::new),
                     new Commands.Entry("forward", ForwardCommand::new),
                     new Commands.Entry("service", ServiceCommand::new),
@@ -93,7 +94,6 @@ final class CommandTable {
                     "Run a node",
                     new Commands.Entry("seed", SeedCommand::new),
                     new Commands.Entry("host", HostCommand::new),
-                    new Commands.Entry("status", StatusCommand::new),
                     new Commands.Entry("key", KeyCommand::new)),
             group(
                     "Use the DHT",

@@ -12,6 +12,8 @@ import picocli.CommandLine.Command;
         description = {
             "'starling COMMAND --help' shows a command's options and examples.",
             "",
+            "To be reachable, run 'up'; 'service' starts it at each login. 'expose' adds one tunnel while it runs, and 'host' is for testing libp2p.",
+            "",
             "Addresses are multiaddrs such as /ip4/192.0.2.7/udp/9001, or HOST:PORT.",
             "Environment: JAVA_HOME (a JDK 25 or newer), NO_COLOR, STARLING_HOME, STARLING_CONFIG, STARLING_SECRET, STARLING_DEBUG (stack traces),"
                     + " STARLING_NO_BUILD, STARLING_RECORD, STARLING_JAVA_OPTS."
@@ -30,6 +32,6 @@ final class RootCommand extends CliCommand {
 
     @Override
     public int run(Console console) {
-        throw usage("missing command: start with send, get, chat, init, pair, expose or forward.");
+        throw usage("missing command: start with init, pair, up and status, or with send, get or chat.");
     }
 }

@@ -99,7 +99,7 @@ final class JobReporter implements UnitListener {
         if (idlePolls == IDLE_POLLS) {
             note(
                     "no volunteer is computing: none is connected, or each works on another job or pauses because its computer is in use, on"
-                            + " battery or outside its --hours; 'starling volunteer --always' does not pause");
+                            + " battery or outside its working hours; 'starling volunteer --always' does not pause");
         }
     }
 

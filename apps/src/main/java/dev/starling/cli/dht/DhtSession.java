@@ -82,7 +82,7 @@ final class DhtSession implements AutoCloseable {
                         + Durations.text(settings.joinTimeout())
                         + "; wait longer with --timeout, or add --private if it has a private address"
                 : "the bootstrap peer responds, but is not a DHT server. A 'starling host' becomes one"
-                        + " when it is publicly reachable, or at once with --dht server";
+                        + " when it is publicly reachable, and a 'starling host --dht server' at once";
     }
 
     HostSession host() {

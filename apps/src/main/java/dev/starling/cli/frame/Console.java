@@ -1,5 +1,7 @@
 package dev.starling.cli.frame;
 
+import java.util.Set;
+import dev.starling.display.SettingHint;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.util.List;
@@ -11,6 +13,7 @@ import org.jspecify.annotations.Nullable;
 public final class Console {
     private final Shell shell;
     private final String commandName;
+    private final Set<String> options;
     private final boolean json;
     private final TextStyle paint;
     private final Output output;
@@ -23,8 +26,10 @@ public final class Console {
      * @param commandName the prefix of each note
      * @param json whether results are JSON lines
      * @param color when to use color
+     * @param options the names of the command's options
      */
-    public Console(Shell shell, String commandName, boolean json, ColorMode color) {
+    public Console(Shell shell, String commandName, boolean json, ColorMode color, Set<String> options) {
+        this.options = options;
         this.shell = shell;
         this.commandName = commandName;
         this.json = json;
@@ -72,7 +77,8 @@ public final class Console {
     }
 
     /** Prints several lines on stderr. */
-    public void note(List<String> lines) {
+    public void note(List<String> messages) {
+        List<String> lines = messages.stream().map(this::withOptions).toList();
         Consumer<String> logged = log;
         if (logged != null) {
             lines.forEach(logged);
@@ -85,6 +91,11 @@ public final class Console {
         } else {
             write(shell, line);
         }
+    }
+
+    /** Makes a message of the library name this command's options. Notes and errors pass through this method, but results do not. */
+    public String withOptions(String message) {
+        return SettingHint.forCommand(message, options::contains);
     }
 
     /** Writes to stderr and ignores failures. */

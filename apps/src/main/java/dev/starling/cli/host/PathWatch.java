@@ -64,7 +64,7 @@ final class PathWatch {
         Connection now = best(first);
         line.with("path", now.relayed() ? "relayed" : "direct");
         line.with("method", Connectivity.pathKind(session.peer(), now).code());
-        Connectivity.whyRelayed(session.peer(), now).ifPresent(why -> line.with("whyRelayed", why));
+        Connectivity.whyRelayed(session.peer(), now).ifPresent(why -> line.with("whyRelayed", console.withOptions(why)));
         time(line, "relayedMs", Optional.ofNullable(relayed.get(first.remote())));
         time(line, "directMs", Optional.ofNullable(direct.get(first.remote())));
         return line;

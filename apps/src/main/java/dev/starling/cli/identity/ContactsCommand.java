@@ -27,7 +27,7 @@ import picocli.CommandLine.Parameters;
         synopsisSubcommandLabel = "ACTION",
         description =
                 "A contact's name is accepted wherever a peer is named. Names are stored only on this machine, and a"
-                        + " contact has no access until 'starling expose --allow' names it.",
+                        + " contact can send you messages, and files if you have an inbox. It reaches a tunnel only if that tunnel's allow-list names it.",
         footer = {
             "  starling contacts add desktop starlingaefcmab…",
             "  starling contacts list",

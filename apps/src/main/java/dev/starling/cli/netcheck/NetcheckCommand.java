@@ -111,7 +111,7 @@ public final class NetcheckCommand extends CliCommand {
                 if (named.isEmpty() || !endpoints.getFirst().ip().v4()) {
                     throw new CommandFailed(
                             "the seed answers over TCP, but names no port for STUN: either it runs without"
-                                    + " --stun, or UDP is blocked here. Use a seed that runs with --stun or --all");
+                                    + " STUN, or UDP is blocked here. Use a seed that runs as 'starling seed --stun'");
                 }
                 if (Collections.disjoint(named, endpoints)) {
                     endpoints = named;
@@ -175,7 +175,7 @@ public final class NetcheckCommand extends CliCommand {
         if (reflectors.isEmpty()) {
             throw usage(
                     "no STUN server was given, and Starling runs no public ones. Specify --reflector HOST:PORT, ideally three or"
-                            + " more times (seeds that run with --stun, or other STUN servers), or --bootstrap with a seed's address");
+                            + " more times ('starling seed --stun', or other STUN servers), or --bootstrap with a seed's address");
         }
         List<Endpoint> endpoints = endpoints(console);
         if (endpoints.size() > NatCheckMachine.REFLECTORS_MAX) {

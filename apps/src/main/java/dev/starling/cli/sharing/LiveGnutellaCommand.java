@@ -106,7 +106,7 @@ public final class LiveGnutellaCommand extends CliCommand {
         StopSignal stop = new StopSignal();
         shell().worlds().signalsTo(stop);
         try (World world = shell().worlds().open(console::note)) {
-            SharingSession session = new SharingSession(shell(), console, stop, world, options);
+            SharingSession session = new SharingSession(shell(), console, stop, world, options, "--connect");
             Optional<SharedFiles> shared = session.share(folder, SharedFiles::new);
             try (GnutellaNetwork live = new GnutellaNetwork(session.results(), session.findings(), first)) {
                 live.open(world, own, wanted, shared);

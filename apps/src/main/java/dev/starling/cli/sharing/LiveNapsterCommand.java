@@ -135,7 +135,7 @@ public final class LiveNapsterCommand extends CliCommand {
         Endpoint to = SharingOptions.remoteEndpoint(this, shell(), "--server", at);
         String name = nick == null ? "starling" + (1000 + new SecureRandom().nextInt(9000)) : nick;
         Multiaddr own = SharingOptions.listen(this, listen == null ? ANYWHERE : listen);
-        SharingSession session = new SharingSession(shell(), console, stop, world, options);
+        SharingSession session = new SharingSession(shell(), console, stop, world, options, "--server");
         Optional<SharedFiles> shared = session.share(folder, SharedFiles::napster);
         NapsterNetwork live = new NapsterNetwork(session.results(), session.findings(), to, name);
         List<String> unshareable = new ArrayList<>();

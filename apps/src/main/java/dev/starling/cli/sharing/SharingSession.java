@@ -45,8 +45,6 @@ final class SharingSession {
     private static final Duration LONG = Duration.ofDays(3650);
     private static final Duration QUIET = Duration.ofSeconds(2);
     private static final Duration SEARCH_TIMEOUT = Duration.ofSeconds(10);
-    private static final String NOT_CONNECTED =
-            "not connected to any peer or server; check the address given with --connect (gnutella) or --server (napster)";
     private static final Duration CONNECT_TIMEOUT = Duration.ofSeconds(15);
     private static final Duration TICK = Duration.ofMillis(50);
 
@@ -58,8 +56,10 @@ final class SharingSession {
     private final ResultPrinter results;
     private final SearchResults findings;
     private boolean failed;
+    private final String addressOption;
 
-    SharingSession(Shell shell, Console console, StopSignal stop, World world, SharingOptions options) {
+    SharingSession(Shell shell, Console console, StopSignal stop, World world, SharingOptions options, String addressOption) {
+        this.addressOption = addressOption;
         this.shell = shell;
         this.console = console;
         this.stop = stop;
@@ -134,7 +134,7 @@ final class SharingSession {
             throw new CommandFailed(
                     network.isConnected()
                             ? "no results for \"" + words + "\" within 10 s; try fewer or other words"
-                            : NOT_CONNECTED);
+                            : notConnected());
         }
         if (options.get) {
             fetch(network, findings.get(1).orElseThrow());
@@ -217,7 +217,7 @@ final class SharingSession {
                     throw new CommandFailed(
                             network.isConnected()
                                     ? "no results have arrived; try fewer or other words"
-                                    : NOT_CONNECTED);
+                                    : notConnected());
                 }
             }
             case "get" -> get(network, words.length < 2 ? "" : words[1]);
@@ -288,5 +288,9 @@ final class SharingSession {
                     + " are free there; free some space, or choose another path with --output");
         }
         return to;
+    }
+
+    private String notConnected() {
+        return "not connected to any peer or server; check the address given with " + addressOption;
     }
 }

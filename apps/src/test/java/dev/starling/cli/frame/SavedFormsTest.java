@@ -2,6 +2,7 @@ package dev.starling.cli.frame;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import java.util.Set;
 import dev.starling.node.input.LineInput;
 import java.io.ByteArrayInputStream;
 import java.io.ByteArrayOutputStream;
@@ -40,7 +41,7 @@ class SavedFormsTest {
     void a_line_break_in_a_note_cannot_forge_another_line() {
         ByteArrayOutputStream err = new ByteArrayOutputStream();
         Shell shell = new Shell(InputStream.nullInputStream(), err, err, Map.of(), false, false, new RealEnvironment());
-        Console console = new Console(shell, "starling get", false, ColorMode.NEVER);
+        Console console = new Console(shell, "starling get", false, ColorMode.NEVER, Set.of());
 
         console.note("the sender says: no\nsaved: holiday");
         console.note(List.of("first", "second\r\nthird"));

@@ -3,6 +3,7 @@ package dev.starling.cli.host;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import java.util.Set;
 import dev.starling.cli.Cli;
 import dev.starling.cli.Json;
 import dev.starling.cli.frame.ColorMode;
@@ -51,7 +52,7 @@ class HostEventPrinterTest {
 
     private HostEventPrinter events(OutputStream to, boolean json) {
         Shell shell = new Shell(InputStream.nullInputStream(), to, err, Map.of(), false, false, new RealEnvironment());
-        return new HostEventPrinter(new Console(shell, "starling host", json, ColorMode.AUTO));
+        return new HostEventPrinter(new Console(shell, "starling host", json, ColorMode.AUTO, Set.of()));
     }
 
     private static ConnectionEvent stream(String protocol) {

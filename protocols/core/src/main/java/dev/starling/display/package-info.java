@@ -1,4 +1,4 @@
-/** Makes untrusted text safe to display in terminals and pages. This package is not public API. */
+/** Prepares text for display in terminals and pages. This package is not public API. */
 @NullMarked
 package dev.starling.display;
 

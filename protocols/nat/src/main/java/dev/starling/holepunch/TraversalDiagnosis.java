@@ -1,5 +1,6 @@
 package dev.starling.holepunch;
 
+import dev.starling.display.SettingHint;
 import dev.starling.core.Endpoint;
 import dev.starling.nat.Allocation;
 import dev.starling.nat.traversal.NatProfile;
@@ -7,7 +8,7 @@ import dev.starling.nat.traversal.TraversalStrategy;
 
 /** Builds the human-readable explanation of a failed traversal, with advice on how to fix it. */
 final class TraversalDiagnosis {
-    private static final String ADVICE = "; forward a port on either router (--map-ports, or --announce)";
+    private static final String ADVICE = SettingHint.MAP_PORTS.after("; forward a port on either router");
 
     static final String NO_UDP_HERE = "UDP is blocked between this side and the relay" + ADVICE;
     static final String NO_UDP_THERE = "UDP is blocked between the other side and the relay" + ADVICE;
@@ -19,7 +20,7 @@ final class TraversalDiagnosis {
         String sides = "this side is " + side(own.observed(), own.profile()).text() + ", the other "
                 + side(remote.observed(), remote.profile()).text();
         if (own.observed().ip().equals(remote.observed().ip())) {
-            return sides + ": the shared NAT does not support hairpinning; within one local network, use --mdns";
+            return sides + ": the shared NAT does not support hairpinning; " + SettingHint.MDNS.after("within one local network, use mDNS");
         }
         boolean hopeless = TraversalStrategy.of(own.profile(), remote.profile()) == TraversalStrategy.RELAY;
         return sides + (hopeless ? ": neither port can be predicted" : ": no datagram has got through so far") + ADVICE;

@@ -1,5 +1,6 @@
 package dev.starling.netcheck;
 
+import dev.starling.display.SettingHint;
 import dev.starling.discovery.DnsaddrMachine;
 import dev.starling.discovery.DnsaddrOutput;
 import dev.starling.encoding.Multiaddr;
@@ -89,7 +90,7 @@ final class BootstrapProbe {
                             .add(address));
         }
         if (byTransport.isEmpty()) {
-            return new Finding(Status.FAILED, "there is no address to dial; give --bootstrap an IP address");
+            return new Finding(Status.FAILED, SettingHint.BOOTSTRAP.after("there is no address to dial; name a bootstrap peer by its IP address"));
         }
         List<Peer> peers = new ArrayList<>();
         Map<String, List<Dial>> dials = new LinkedHashMap<>();

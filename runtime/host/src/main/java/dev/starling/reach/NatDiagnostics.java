@@ -1,5 +1,6 @@
 package dev.starling.reach;
 
+import dev.starling.display.SettingHint;
 import dev.starling.core.Endpoint;
 import dev.starling.core.IpAddress;
 import dev.starling.encoding.Multiaddr;
@@ -132,8 +133,8 @@ final class NatDiagnostics implements HostProtocol {
         }
         return Optional.of("this side is " + describeLocalOrGuess(present) + ", and the other peer "
                 + describeRemote(peer, addresses)
-                + "; to reach it by its peer id, connect both peers to the same relay (--bootstrap of a 'starling seed"
-                + " --relay'), or forward a port on its router (--map-ports, or --announce)");
+                + SettingHint.BOOTSTRAP.after("; to reach it by its peer id, connect both peers to the same relay")
++ ", such as a 'starling seed --relay', or " + SettingHint.MAP_PORTS.after("forward a port on its router"));
     }
 
     /** Returns the relay's IP address and port from a circuit address. */

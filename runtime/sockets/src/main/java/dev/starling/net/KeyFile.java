@@ -1,5 +1,6 @@
 package dev.starling.net;
 
+import dev.starling.display.SettingHint;
 import dev.starling.identity.Identity;
 import dev.starling.identity.KeyFormat;
 import dev.starling.net.disk.StagedFile;
@@ -85,7 +86,7 @@ public final class KeyFile {
             }
         } catch (FileAlreadyExistsException e) {
             throw problem(
-                    file + " exists, and an overwritten key cannot be recovered; choose another name, or add --force");
+                    file + " exists, and an overwritten key cannot be recovered; choose another name, or " + SettingHint.REPLACE_KEY.after("replace the file"));
         } catch (NoSuchFileException e) {
             throw problem("cannot write " + file + ": there is no such folder; make it first: mkdir -p "
                     + file.toAbsolutePath().getParent());

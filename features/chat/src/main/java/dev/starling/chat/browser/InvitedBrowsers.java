@@ -53,7 +53,7 @@ public final class InvitedBrowsers {
                     "--static-url needs a seed that browsers can reach, but "
                             + (peer.connections().isEmpty()
                                     ? "no peer is connected; check the address of --bootstrap, and that its seed is running"
-                                    : "no connected peer listens on webrtc-direct; start the seed with --all"));
+                                    : "no connected peer listens on webrtc-direct; start the seed as 'starling seed --all'"));
         }
 
         private static Optional<Seed> of(Connection connection, Duration timeout) {

@@ -1,5 +1,6 @@
 package dev.starling.net.torrent;
 
+import dev.starling.display.SettingHint;
 import dev.starling.bittorrent.Magnet;
 import dev.starling.bittorrent.Metainfo;
 import dev.starling.core.Endpoint;
@@ -192,7 +193,7 @@ public final class TorrentDownload implements AutoCloseable {
         if (!options.allowsPrivateAddresses() && !skipped.isEmpty()) {
             monitor.post("skipping the magnet link's peer at the private address " + skipped.getFirst()
                     + (skipped.size() > 1 ? ", and " + (skipped.size() - 1) + " more" : "")
-                    + "; allow private addresses with --private, or with privateAddresses(true) in a program");
+                    + SettingHint.PRIVATE_ADDRESSES.after("; to use it, allow private addresses"));
         }
     }
 

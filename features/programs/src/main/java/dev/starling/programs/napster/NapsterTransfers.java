@@ -115,7 +115,7 @@ final class NapsterTransfers {
             mine.caller.unreachable(where.nick() + " is at the private address " + owner
                     + (owner.ip().isLoopback()
                             ? ": that user must connect to the server by the address that others use"
-                            : "; add --private to connect to it"));
+                            : "; 'starling napster --private' connects to it"));
             return true;
         }
         TimedDial.begin(

@@ -1,5 +1,6 @@
 package dev.starling.programs.bittorrent;
 
+import dev.starling.display.SettingHint;
 import dev.starling.bittorrent.tracker.Announce;
 import dev.starling.bittorrent.tracker.UdpTrackerMachine;
 import dev.starling.core.Endpoint;
@@ -150,7 +151,7 @@ final class UdpTrackers implements AutoCloseable {
                 .toList();
         if (usable.isEmpty()) {
             throw new IllegalArgumentException(
-                    all.getFirst().ip() + " is a private address, which is contacted only with --private");
+                    all.getFirst().ip() + SettingHint.PRIVATE_ADDRESSES.after(" is a private address; to contact it, allow private addresses"));
         }
         return usable;
     }

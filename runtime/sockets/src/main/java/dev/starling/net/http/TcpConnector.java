@@ -1,5 +1,6 @@
 package dev.starling.net.http;
 
+import dev.starling.display.SettingHint;
 import dev.starling.core.IpAddress;
 import dev.starling.peer.PeerException;
 import java.io.EOFException;
@@ -93,7 +94,7 @@ public record TcpConnector(
         return new PeerException(
                 PeerException.Code.BAD_ADDRESS,
                 host + " is " + address.getHostAddress()
-                        + ", a private address, which is contacted only with --private");
+                        + SettingHint.PRIVATE_ADDRESSES.after(", a private address; to contact it, allow private addresses"));
     }
 
     private static List<InetAddress> resolve(String host) throws UnknownHostException {

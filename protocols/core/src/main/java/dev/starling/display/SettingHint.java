@@ -1,0 +1,37 @@
+package dev.starling.display;
+
+import java.util.function.Predicate;
+
+/**
+ * A setting that a message of the library recommends. The message describes the remedy in words, and adds the Java method in parentheses.
+ * The command line shows its option there instead, or nothing if the running command lacks that option.
+ */
+public enum SettingHint {
+    BOOTSTRAP("PeerOptions.bootstrap", "--bootstrap"),
+    MAP_PORTS("PeerOptions.mapPorts", "--map-ports"),
+    MDNS("PeerOptions.mdns", "--mdns"),
+    PRIVATE_ADDRESSES("TorrentOptions.privateAddresses", "--private"),
+    REPLACE_KEY("KeyFile.write with replace", "--force");
+
+    private final String method;
+    private final String option;
+
+    SettingHint(String method, String option) {
+        this.method = method;
+        this.option = option;
+    }
+
+    /** Returns a remedy, followed by the Java method in parentheses. */
+    public String after(String remedy) {
+        return remedy + " (" + method + ")";
+    }
+
+    /** Rewrites the hints in a message for a command that has the given options. */
+    public static String forCommand(String message, Predicate<String> hasOption) {
+        String text = message;
+        for (SettingHint hint : values()) {
+            text = text.replace(hint.after(""), hasOption.test(hint.option) ? " (" + hint.option + ")" : "");
+        }
+        return text;
+    }
+}
