@@ -16,7 +16,7 @@ step java idle 4200 evidence/checks/lint/run java
 step shell 100 900 evidence/checks/lint/run shell
 
 part junit
-tests=(evidence/test --isolated --tags '(large | system) & !slow')
+tests=(.ci/german evidence/test --isolated --tags '(large | system) & !slow')
 # system/crash in the full tier gives SmallDiskTest its disk.
 step runtime 70 1200 "${tests[@]}" runtime '!SmallDiskTest'
 step features 70 1200 "${tests[@]}" features
@@ -27,9 +27,9 @@ step others 100 1200 "${tests[@]}" protocols study launcher dist evidence '!dev.
 
 part nat
 step conformance 30 900 evidence/checks/conformance/run
-step up 70 900 evidence/system/tunnels/up
-step tunnels 100 900 evidence/system/tunnels/run
-step contacts 90 900 evidence/system/contacts/run
+step up 70 900 .ci/german evidence/system/tunnels/up
+step tunnels 100 900 .ci/german evidence/system/tunnels/run
+step contacts 90 900 .ci/german evidence/system/contacts/run
 
 part compat
 step extended 90 900 evidence/compat/run extended
