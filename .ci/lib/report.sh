@@ -21,6 +21,21 @@ report_failure() {
   } | cut -c 1-400 | sed 's/^/| /'
 }
 
+# report_parts STEP…: adds up the times of each part. Its steps overlap, so a part that runs by itself takes less than that sum.
+report_parts() {
+  local id part
+  local -A part_seconds part_cpu
+  for id in "$@"; do
+    load_result "$id"
+    part=${id%/*}
+    part_seconds[$part]=$((${part_seconds[$part]:-0} + seconds)) part_cpu[$part]=$((${part_cpu[$part]:-0} + cpu_seconds))
+  done
+  printf '\n%-28s %7s %7s\n' 'part (sum of its steps)' time CPU
+  for part in $(printf '%s\n' "${@%/*}" | uniq); do
+    printf '%-28s %7s %7s\n' "$part" "$(minutes "${part_seconds[$part]}")" "$(minutes "${part_cpu[$part]}")"
+  done
+}
+
 # Succeeds if all selected steps have passed.
 report() {
   local id shown=() unsuccessful=0 remaining=0 note all_cpu=0 all_passed=0 all_failed=0 all_skipped=0
@@ -40,6 +55,7 @@ report() {
     printf '%-28s %7s %7s %7d  %s\n' "$id" "$(minutes "$seconds")" "$(minutes "$cpu_seconds")" $((passed + failed + skipped)) "$verdict$note"
     all_cpu=$((all_cpu + cpu_seconds)) all_passed=$((all_passed + passed)) all_failed=$((all_failed + failed)) all_skipped=$((all_skipped + skipped))
   done
+  report_parts "${shown[@]}"
   printf '\nThis run took %s on %d processors. The steps above used %s of CPU time.\n' "$(minutes $SECONDS)" "$(nproc)" "$(minutes $all_cpu)"
 
   if ((unsuccessful > 0)); then
