@@ -61,10 +61,11 @@ final class DeliveryQueue {
     }
 
     long deadlineNs() {
-        return waiting.isEmpty() ? Env.NEVER : sinceNs;
+        return Math.min(waiting.isEmpty() ? Env.NEVER : sinceNs, context.expired.deadlineNs());
     }
 
     void tick() {
+        context.expired.tick(context.now(), context.epochMs());
         for (int i = 0; i < AT_ONCE && !waiting.isEmpty(); i++) {
             deliverOldest();
         }
@@ -127,7 +128,7 @@ final class DeliveryQueue {
             return null;
         }
         StrictGroupCipher.Content content = signed.content();
-        return once && !isNew(context, strict, signed)
+        return once && !isNew(context, strict, signed, () -> add(sealed))
                 ? null
                 : event(
                         sealed,
@@ -138,13 +139,26 @@ final class DeliveryQueue {
                         content.payload());
     }
 
-    /** Returns whether a message of a strict group is unexpired and not a replay, and counts a rejection otherwise. */
-    static boolean isNew(SrpContext context, JoinedGroups.StrictState strict, StrictGroupCipher.SignedContent signed) {
+    /**
+     * Returns whether a message of a strict group is unexpired and not a replay, and counts a rejection otherwise.
+     *
+     * @param retry runs later if the message has only seemed expired because the local clock was ahead
+     */
+    static boolean isNew(
+            SrpContext context,
+            JoinedGroups.StrictState strict,
+            StrictGroupCipher.SignedContent signed,
+            Runnable retry) {
         if (ReplayWindow.isExpired(signed.content(), context.epochMs())) {
             context.reject(SrpRejection.STALE, "strict message");
+            context.expired.hold(signed, context.now(), () -> {
+                if (context.groups.isJoined(strict)) {
+                    retry.run();
+                }
+            });
             return false;
         }
-        if (!(signed.content().direct() ? strict.direct() : strict.published()).admit(signed)) {
+        if (!(signed.content().direct() ? strict.direct() : strict.published()).admit(signed, context.epochMs())) {
             context.reject(SrpRejection.DUPLICATE, "strict message");
             return false;
         }

@@ -81,6 +81,11 @@ final class JoinedGroups {
         return true;
     }
 
+    /** Returns whether the strict group with this state has not been left. */
+    boolean isJoined(StrictState strict) {
+        return byId.values().stream().anyMatch(group -> strict.equals(group.strict()));
+    }
+
     /** Returns the Bloom filter of the joined groups, which is sent to other peers. */
     Bytes filter() {
         return filter;

@@ -34,9 +34,18 @@ import org.jspecify.annotations.Nullable;
  * <p>Unlike the reference implementation, it uses a separate id per reflector, binds each response to the queried
  * endpoint, retransmits requests, finishes as soon as all responses have arrived, and also works with a single
  * reflector.
+ *
+ * <p>A filter is inferred from probes that did not arrive, but they may only have been late or lost. Such a result is therefore checked
+ * again at growing intervals. A recheck can only find the filter more open, because its own probes may be lost too.
  */
 final class NatTypeDetector {
     private static final int REFLECTORS = 3;
+
+    /** The first interval if there is reason to doubt the result. */
+    private static final long RECHECK_SOON_NS = 2_000 * MS;
+
+    private static final long RECHECK_NS = 120_000 * MS;
+    private static final long RECHECK_MAX_NS = 3_600_000 * MS;
 
     enum Stage {
         IDLE,
@@ -47,7 +56,8 @@ final class NatTypeDetector {
     private enum Timer {
         START,
         RESEND,
-        END
+        END,
+        RECHECK
     }
 
     /** A peer that is asked for the observed address. */
@@ -86,6 +96,13 @@ final class NatTypeDetector {
     /** Whether the last result relies on a single reflector, so that the detection should be repeated. */
     private boolean singleReflector;
 
+    /** Whether the last result relies on a single reflector only because the others did not respond in time. */
+    private boolean reflectorsMissed;
+
+    private Mapping mapping = Mapping.ENDPOINT_INDEPENDENT;
+    private boolean rechecking;
+    private long recheckIntervalNs;
+
     NatTypeDetector(SrpContext context, ResultListener listener) {
         this.context = context;
         this.listener = listener;
@@ -98,6 +115,9 @@ final class NatTypeDetector {
 
     /** Schedules a detection unless one is in progress. */
     void start() {
+        if (rechecking) {
+            stop();
+        }
         if (!context.setup.indexed() && stage == Stage.IDLE) {
             waitingSinceNs = Math.min(waitingSinceNs, context.now());
             timers.setNoLaterThan(Timer.START, context.now());
@@ -106,14 +126,20 @@ final class NatTypeDetector {
 
     /** Discards the earlier result and starts again after a network change. */
     void restart() {
-        stage = Stage.IDLE;
+        stop();
         attempt = 1;
         seen = null;
+        recheckIntervalNs = 0;
         waitingSinceNs = context.now();
         reflectors.clear();
+        start();
+    }
+
+    private void stop() {
+        stage = Stage.IDLE;
+        rechecking = false;
         timers.clear(Timer.RESEND);
         timers.clear(Timer.END);
-        start();
     }
 
     /** Sets the endpoint that a router has mapped to the main socket, or null if the mapping has ended. */
@@ -148,14 +174,14 @@ final class NatTypeDetector {
     }
 
     boolean idle() {
-        return stage == Stage.IDLE;
+        return stage == Stage.IDLE || rechecking;
     }
 
     /** Handles a newly connected candidate by retrying a detection that lacked reflectors. */
     void onCandidate() {
         if (stage == Stage.IDLE && (context.natBits == 0 || singleReflector) && waitingSinceNs != Env.NEVER) {
             timers.setNoLaterThan(Timer.START, context.now());
-        } else if (stage == Stage.IDLE && singleReflector && candidates().size() > 1) {
+        } else if (idle() && singleReflector && candidates().size() > 1) {
             start();
         }
     }
@@ -164,6 +190,9 @@ final class NatTypeDetector {
         long now = context.now();
         if (timers.pollExpired(Timer.START, now)) {
             begin();
+        }
+        if (timers.pollExpired(Timer.RECHECK, now)) {
+            recheck();
         }
         if (timers.pollExpired(Timer.RESEND, now)) {
             resend();
@@ -199,6 +228,55 @@ final class NatTypeDetector {
             retry();
             return;
         }
+        probe(candidates);
+    }
+
+    private void recheck() {
+        if (waitingSinceNs != Env.NEVER) {
+            // A full detection is pending, and schedules the next recheck.
+            return;
+        }
+        if (reflectorsMissed) {
+            start();
+            return;
+        }
+        // A filter admits the hosts to which the probe socket has sent: the first reflector, and restricted peers whose
+        // probes it has served.
+        Endpoint contacted = first == null ? null : first.endpoint;
+        List<KnownPeer> candidates = candidates();
+        candidates.removeIf(peer -> !peer.indexed && peer.natBits != NatType.UNRESTRICTED.bits());
+        candidates.sort(Comparator.comparing(peer -> !peer.endpoint.equals(contacted)));
+        if (candidates.isEmpty()) {
+            scheduleRecheck();
+        } else {
+            rechecking = true;
+            probe(candidates);
+        }
+    }
+
+    private void scheduleRecheck() {
+        Endpoint own = seen;
+        if (own == null
+                || (!reflectorsMissed && (NatType.hard(detectedBits) || detectedBits == NatType.UNRESTRICTED.bits()))) {
+            timers.clear(Timer.RECHECK);
+            return;
+        }
+        boolean doubtful = reflectorsMissed || probeSeen == null || own.ip().isLoopback();
+        recheckIntervalNs = Math.clamp(2 * recheckIntervalNs, doubtful ? RECHECK_SOON_NS : RECHECK_NS, RECHECK_MAX_NS);
+        timers.set(Timer.RECHECK, context.now() + recheckIntervalNs);
+    }
+
+    /** Corrects the result if probes have passed that it would rule out. */
+    private void widenFiltering() {
+        Endpoint own = seen;
+        int bits = own == null ? detectedBits : detectedBits | NatType.bits(mapping, filtering(own));
+        if (bits != detectedBits) {
+            detectedBits = bits;
+            reportResult();
+        }
+    }
+
+    private void probe(List<KnownPeer> candidates) {
         reflectors.clear();
         probeSeen = null;
         stage = Stage.PROBING;
@@ -312,6 +390,15 @@ final class NatTypeDetector {
             return false;
         }
         Reflector reflector = reflectors.get(id);
+        if (stage == Stage.IDLE
+                && reflector != null
+                && !reflector.probed
+                && socket == SrpMachine.PROBE
+                && from.ip().equals(reflector.endpoint.ip())) {
+            reflector.probed = true;
+            widenFiltering();
+            return true;
+        }
         if (stage != Stage.REFLECTING || reflector == null) {
             return false;
         }
@@ -340,9 +427,13 @@ final class NatTypeDetector {
     }
 
     private void conclude() {
-        timers.clear(Timer.RESEND);
-        timers.clear(Timer.END);
-        stage = Stage.IDLE;
+        boolean wasRecheck = rechecking;
+        stop();
+        if (wasRecheck) {
+            widenFiltering();
+            scheduleRecheck();
+            return;
+        }
         List<Observation> answers = new ArrayList<>();
         for (Reflector reflector : reflectors.values()) {
             if (reflector.seen != null) {
@@ -354,15 +445,17 @@ final class NatTypeDetector {
             return;
         }
         singleReflector = answers.size() < 2;
+        reflectorsMissed = singleReflector && reflectors.size() > 1;
         attempt = 1;
         waitingSinceNs = Env.NEVER;
         Endpoint own = Observations.publicEndpoint(answers);
-        detectedBits =
-                NatType.bits(singleReflector ? mappingByPort(own) : Observations.mapping(answers), filtering(own));
+        mapping = singleReflector ? mappingByPort(own) : Observations.mapping(answers);
+        detectedBits = NatType.bits(mapping, filtering(own));
         if (seen != null && !own.ip().equals(seen.ip())) {
             portMapping.mapped(null);
         }
         seen = own;
+        scheduleRecheck();
         reportResult();
     }
 
@@ -384,7 +477,9 @@ final class NatTypeDetector {
             }
         }
         // With a single reflector on loopback, no filter can be in between.
-        boolean unfiltered = singleReflector && otherPorts && own.ip().isLoopback();
+        boolean unfiltered = (singleReflector || reflectors.size() == 1)
+                && otherPorts
+                && own.ip().isLoopback();
         return Filtering.of(otherHosts || unfiltered, otherPorts);
     }
 }

@@ -9,6 +9,7 @@ import dev.starling.srp.body.SrpBody;
 import dev.starling.srp.cache.ComposedMessageIds;
 import dev.starling.srp.cache.PacketCache;
 import dev.starling.srp.cache.RecentEvictions;
+import dev.starling.srp.group.ExpiredMessages;
 import dev.starling.srp.peers.KnownPeer;
 import dev.starling.srp.peers.PeerTable;
 import dev.starling.srp.sending.AmplificationLimiter;
@@ -66,6 +67,7 @@ final class SrpContext {
     final RecentEvictions evictions = new RecentEvictions();
     final ComposedMessageIds composed = new ComposedMessageIds();
     final JoinedGroups groups = new JoinedGroups();
+    final ExpiredMessages expired = new ExpiredMessages();
 
     /** The wire value of the local NAT type, or 0 while it is unknown. */
     int natBits;

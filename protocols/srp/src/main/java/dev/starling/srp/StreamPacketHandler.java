@@ -187,7 +187,7 @@ final class StreamPacketHandler {
                 || !signed.content().about().equals(context.selfId)
                 || !source.id.equals(Bytes.wrap(Hashes.sha256(signed.author().backingArray())))) {
             context.reject(SrpRejection.UNSEALABLE, "stream");
-        } else if (DeliveryQueue.isNew(context, strict, signed)) {
+        } else if (DeliveryQueue.isNew(context, strict, signed, () -> deliverStrict(strict, head, sealed, source))) {
             context.counters.delivered();
             context.emit(new SrpEvent.Streamed(
                     head.clusterId(),

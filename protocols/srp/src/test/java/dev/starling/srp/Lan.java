@@ -40,6 +40,7 @@ final class Lan {
         private int nextPort;
         private long tickAt = Env.NEVER;
         boolean dead;
+        long clockOffsetMs;
 
         Node(int number, boolean indexed, SrpConfig config) {
             random = new SplittableRandom(seed * 1000 + number);
@@ -138,7 +139,7 @@ final class Lan {
 
         @Override
         public long epochMs() {
-            return clockMs();
+            return clockMs() + node.clockOffsetMs;
         }
 
         @Override

@@ -164,4 +164,28 @@ class StrictGroupTest {
         assertThat(ann.delivered()).isEmpty();
         assertThat(bob.delivered()).containsExactly("short");
     }
+
+    @Test
+    void messages_that_arrive_while_the_clock_is_ahead_are_delivered_once_when_it_is_corrected() {
+        bob.clockOffsetMs = 30L * 86_400_000;
+        say("first", 600_000);
+        lan.run(SECOND);
+        say("second", 60_000);
+        lan.run(20 * SECOND);
+        assertThat(bob.delivered()).isEmpty();
+        bob.clockOffsetMs = 0;
+        lan.run(20 * SECOND);
+        assertThat(bob.delivered()).containsExactly("first", "second");
+    }
+
+    @Test
+    void a_held_message_is_not_delivered_after_its_group_was_left() {
+        bob.clockOffsetMs = 30L * 86_400_000;
+        say("first", 600_000);
+        lan.run(SECOND);
+        bob.command(new SrpCommand.Leave(KEYS.clusterId(), KEYS.subclusterId()));
+        bob.clockOffsetMs = 0;
+        lan.run(20 * SECOND);
+        assertThat(bob.delivered()).isEmpty();
+    }
 }

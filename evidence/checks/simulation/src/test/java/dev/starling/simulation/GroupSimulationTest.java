@@ -37,7 +37,8 @@ class GroupSimulationTest {
                     name,
                     node -> run(simulation, node, Operations.openWithState(node).joinGroup(keys)));
             if (keys.isStrict()) {
-                // The replay protection of a strict group rejects messages that have expired by the wall clock.
+                // An author whose clock is far behind writes messages that have already expired, and that look like
+                // replays.
                 member.excludeFaults(FaultKind.CLOCK_JUMP);
             }
         }

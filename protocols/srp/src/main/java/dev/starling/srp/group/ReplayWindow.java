@@ -3,6 +3,7 @@ package dev.starling.srp.group;
 import dev.starling.core.Bytes;
 import dev.starling.util.BoundedMap;
 import java.util.LinkedHashMap;
+import java.util.Map;
 import java.util.SequencedMap;
 
 /**
@@ -14,7 +15,7 @@ public final class ReplayWindow {
     private static final int MESSAGES_MAX = 16_384;
     private static final int FLOORS_MAX = 16_384;
     /** The tolerated clock skew. */
-    private static final long CLOCK_SKEW_MS = 300_000;
+    static final long CLOCK_SKEW_MS = 300_000;
 
     /**
      * The key of a floor. Messages with different lifetimes do not expire in the order in which they were written, so
@@ -22,11 +23,15 @@ public final class ReplayWindow {
      */
     private record FloorKey(Bytes author, long lifetimeMs) {}
 
-    private record Expiry(FloorKey floorKey, long endsMs) {}
+    private record Expiry(FloorKey floorKey, long endsMs, boolean postdated) {}
 
-    private static final Expiry UNCHECKED = new Expiry(new FloorKey(Bytes.EMPTY, 0), Long.MIN_VALUE);
+    private static final Expiry UNCHECKED = new Expiry(new FloorKey(Bytes.EMPTY, 0), Long.MIN_VALUE, false);
 
     private final SequencedMap<Bytes, Expiry> messages = new LinkedHashMap<>();
+
+    /** Older messages from a clock that was ahead. As floors, they would block what their author writes after correcting it. */
+    private final SequencedMap<Bytes, Expiry> postdated = new LinkedHashMap<>();
+
     private final SequencedMap<FloorKey, Long> floors = BoundedMap.fifo(FLOORS_MAX);
 
     /** Returns whether the message has expired. */
@@ -35,12 +40,14 @@ public final class ReplayWindow {
     }
 
     /** Records a message, and returns whether it had not been admitted before. */
-    public boolean admit(StrictGroupCipher.SignedContent signed) {
+    public boolean admit(StrictGroupCipher.SignedContent signed, long nowMs) {
         StrictGroupCipher.Content content = signed.content();
         FloorKey floorKey = new FloorKey(signed.author(), content.lifetimeMs());
         Bytes key = Bytes.concat(signed.author(), signed.nonce());
+        boolean ahead = content.expiresMs() - content.lifetimeMs() > nowMs + CLOCK_SKEW_MS;
         if (content.expiresMs() <= floors.getOrDefault(floorKey, Long.MIN_VALUE)
-                || messages.putIfAbsent(key, new Expiry(floorKey, content.expiresMs())) != null) {
+                || postdated.containsKey(key)
+                || messages.putIfAbsent(key, new Expiry(floorKey, content.expiresMs(), ahead)) != null) {
             return false;
         }
         evictOldest();
@@ -58,10 +65,21 @@ public final class ReplayWindow {
 
     private void evictOldest() {
         if (messages.size() > MESSAGES_MAX) {
-            Expiry oldest = messages.pollFirstEntry().getValue();
-            floors.putLast(
-                    oldest.floorKey(),
-                    Math.max(oldest.endsMs(), floors.getOrDefault(oldest.floorKey(), Long.MIN_VALUE)));
+            Map.Entry<Bytes, Expiry> oldest = messages.pollFirstEntry();
+            if (oldest.getValue().postdated()) {
+                postdated.put(oldest.getKey(), oldest.getValue());
+            } else {
+                raiseFloor(oldest.getValue());
+            }
         }
+        if (postdated.size() > MESSAGES_MAX) {
+            raiseFloor(postdated.pollFirstEntry().getValue());
+        }
+    }
+
+    private void raiseFloor(Expiry evicted) {
+        floors.putLast(
+                evicted.floorKey(),
+                Math.max(evicted.endsMs(), floors.getOrDefault(evicted.floorKey(), Long.MIN_VALUE)));
     }
 }
