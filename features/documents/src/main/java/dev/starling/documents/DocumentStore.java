@@ -4,16 +4,21 @@ import dev.starling.core.Bytes;
 import dev.starling.document.Document;
 import dev.starling.document.wire.MalformedUpdate;
 import dev.starling.peer.journal.Journal;
+import dev.starling.peer.protocol.ProtocolHost;
+import java.time.Duration;
+import java.util.List;
 import java.util.OptionalLong;
 
 /**
- * Persists one document as a journal of updates. All methods are called under the document's lock.
+ * Persists one document as a journal of updates. All methods but {@link #recover} are called under the document's lock.
  *
  * <p>Each update is written once. Whenever the journal has doubled, the document is encoded, and that snapshot replaces the journal only if
  * it is much smaller. Both the bytes written and the CPU time are therefore linear in the edits.
  */
 final class DocumentStore {
     private static final long FIRST_CHECK_BYTES = 64 << 10;
+    private static final Duration REREAD_INTERVAL = Duration.ofSeconds(2);
+
     /** An open document's journal is compacted when a snapshot is this many times smaller. */
     private static final int COMPACTION_GAIN = 4;
 
@@ -36,7 +41,7 @@ final class DocumentStore {
     private long refusedWeight = Long.MAX_VALUE;
 
     private ProblemReporter.Kind refusal = ProblemReporter.Kind.TOO_LONG_TO_KEEP;
-    private boolean closed;
+    private volatile boolean closed;
 
     /**
      * Loads the stored updates into the document, which has no listeners yet.
@@ -54,10 +59,14 @@ final class DocumentStore {
         this.problems = problems;
         name = DocumentJournals.nameOf(keys);
         journal = journals.open(name, guestBytesMax);
+        load(journal.entries());
+    }
+
+    private void load(List<Bytes> updates) {
         long weightMax = document.memoryBytesMax();
         // Local edits may have grown the document beyond the limit for remote updates.
         document.memoryBytesMax(Long.MAX_VALUE);
-        journal.entries().forEach(this::load);
+        updates.forEach(this::load);
         document.memoryBytesMax(weightMax);
         scheduleCheck();
     }
@@ -68,6 +77,31 @@ final class DocumentStore {
             document.apply(update.backingArray());
         } catch (MalformedUpdate damaged) {
             problems.report(ProblemReporter.Kind.DAMAGED);
+        }
+    }
+
+    /** If the journal could not be read, starts a task that keeps trying. Its updates then reach observers and peers as one change. */
+    void recover(ProtocolHost host) {
+        if (journal.hasUnread()) {
+            host.spawn("journal recovery", () -> rereadUntilLoaded(host));
+        }
+    }
+
+    private void rereadUntilLoaded(ProtocolHost host) {
+        while (journal.hasUnread()) {
+            host.pending().await(REREAD_INTERVAL);
+            if (closed) {
+                return;
+            }
+            // Only the transaction takes the document's lock, so a slow disk blocks no edit.
+            journal.reread()
+                    .ifPresent(updates -> document.transact(this, () -> {
+                        if (!closed) {
+                            load(updates);
+                            journal.markRead();
+                            problems.reportLoaded();
+                        }
+                    }));
         }
     }
 

@@ -132,6 +132,9 @@ public final class OpenDocument implements AutoCloseable {
         messages = topic.subscribe(this::received);
         timer = host.eventLoop().timer(this::tick);
         host.eventLoop().execute(this::tick);
+        if (store != null) {
+            store.recover(host);
+        }
     }
 
     /** Returns the name with which the document was opened. */

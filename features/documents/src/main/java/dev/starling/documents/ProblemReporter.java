@@ -64,6 +64,11 @@ final class ProblemReporter {
         }
     }
 
+    /** Reports that a journal that could not be read at first has been loaded. */
+    void reportLoaded() {
+        listener.accept("the document \"" + name + "\" could be read now, and has its stored content again");
+    }
+
     private synchronized boolean wasNotKept() {
         return reported.removeAll(Set.of(Kind.TOO_LONG_TO_KEEP, Kind.NO_ROOM_TO_KEEP));
     }

@@ -5,6 +5,7 @@ import dev.starling.peer.ProtocolStore;
 import dev.starling.peer.journal.Journal;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Optional;
 
 /**
  * The journal of a document's shelf. Not thread-safe.
@@ -99,5 +100,22 @@ final class ShelfJournal implements Journal {
     @Override
     public boolean isLost() {
         return shelf instanceof Source source && source.journal().isLost();
+    }
+
+    @Override
+    public boolean hasUnread() {
+        return shelf instanceof Source source && source.journal().hasUnread();
+    }
+
+    @Override
+    public Optional<List<Bytes>> reread() {
+        return shelf instanceof Source source ? source.journal().reread() : Optional.empty();
+    }
+
+    @Override
+    public void markRead() {
+        if (shelf instanceof Source source) {
+            source.journal().markRead();
+        }
     }
 }

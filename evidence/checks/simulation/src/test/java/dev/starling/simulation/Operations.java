@@ -67,10 +67,6 @@ final class Operations {
         StateFolder folder = StateFolder.open(node.folder(), warning -> {
             node.log(warning);
             assertThat(warning).doesNotContain("bug in Starling");
-            if (warning.endsWith("Continuing without its entries.")) {
-                // A document that could not be read stays on the disk, but is read again only when it is reopened.
-                node.kill(Duration.ofSeconds(1));
-            }
         });
         return node.openPeer(options -> options.store(folder.store()));
     }

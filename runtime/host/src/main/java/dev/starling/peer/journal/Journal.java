@@ -2,6 +2,7 @@ package dev.starling.peer.journal;
 
 import dev.starling.core.Bytes;
 import java.util.List;
+import java.util.Optional;
 
 /**
  * A persistent sequence of entries. Writes never wait for the disk, and {@code PeerStore.whenDurable} reports when they
@@ -40,4 +41,17 @@ public interface Journal {
     default boolean isLost() {
         return false;
     }
+
+    /** Returns whether {@link #entries} has left entries out because it could not read them. They survive a {@link #replace}. */
+    default boolean hasUnread() {
+        return false;
+    }
+
+    /** Reads the stored entries again, or returns empty if that still fails. It may block, and may run beside the other methods. */
+    default Optional<List<Bytes>> reread() {
+        return Optional.empty();
+    }
+
+    /** Records that the caller has taken over the result of {@link #reread}, so that a replacement includes it. */
+    default void markRead() {}
 }

@@ -7,6 +7,7 @@ import java.nio.ByteBuffer;
 import java.nio.file.NoSuchFileException;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Optional;
 import java.util.concurrent.locks.ReentrantLock;
 import java.util.function.Consumer;
 
@@ -67,7 +68,7 @@ final class FileJournal implements Journal {
             } catch (IOException e) {
                 readable = false;
                 warnings.accept("cannot read " + path() + ": " + StorageProblem.reason(e)
-                        + ". Continuing without its entries.");
+                        + ". Continuing without its entries until it can be read.");
             }
             lock.lock();
             try {
@@ -82,6 +83,38 @@ final class FileJournal implements Journal {
             }
         } finally {
             fileLock.unlock();
+        }
+    }
+
+    @Override
+    public boolean hasUnread() {
+        lock.lock();
+        try {
+            return unread;
+        } finally {
+            lock.unlock();
+        }
+    }
+
+    @Override
+    public Optional<List<Bytes>> reread() {
+        fileLock.lock();
+        try {
+            return Optional.of(read());
+        } catch (IOException alreadyReported) {
+            return Optional.empty();
+        } finally {
+            fileLock.unlock();
+        }
+    }
+
+    @Override
+    public void markRead() {
+        lock.lock();
+        try {
+            unread = false;
+        } finally {
+            lock.unlock();
         }
     }
 
