@@ -72,7 +72,10 @@ module dev.starling.host {
             dev.starling.inspector,
             dev.starling.testbed;
     exports dev.starling.peer.problems to
-            dev.starling.apps;
+            dev.starling.apps,
+            dev.starling.ipfs,
+            dev.starling.net,
+            dev.starling.sockets;
     exports dev.starling.peer.protocol;
     exports dev.starling.peer.proxy to
             dev.starling.sockets,

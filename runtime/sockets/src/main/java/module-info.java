@@ -21,6 +21,10 @@ module dev.starling.sockets {
             dev.starling.apps,
             dev.starling.net,
             dev.starling.node;
+    exports dev.starling.net.errno to
+            dev.starling.apps,
+            dev.starling.net,
+            dev.starling.node;
     exports dev.starling.net.http to
             dev.starling.net;
     exports dev.starling.net.socket to

@@ -3,6 +3,7 @@ package dev.starling.cli.address;
 import dev.starling.encoding.Multiaddr;
 import dev.starling.node.profile.Contacts;
 import dev.starling.peer.PeerException;
+import dev.starling.peer.problems.Subcode;
 import dev.starling.reach.Ticket;
 import dev.starling.relay.RelayStatus;
 import java.util.List;
@@ -44,7 +45,7 @@ public record NamedPeer(Multiaddr address, Optional<Ticket> ticket, String label
     /** Returns a short explanation if a connection error means that a peer with a ticket is not running. */
     public Optional<String> offline(PeerException error) {
         String code = "(" + RelayStatus.NO_RESERVATION.code() + ")";
-        return bootstrap().isEmpty() || !String.valueOf(error.getMessage()).contains(code)
+        return bootstrap().isEmpty() || !Subcode.NO_RESERVATION.is(error)
                 ? Optional.empty()
                 : Optional.of(label + " is not online: its relay does not know it " + code
                         + "; start 'starling up', 'starling expose' or"

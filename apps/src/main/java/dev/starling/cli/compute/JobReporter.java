@@ -6,6 +6,7 @@ import dev.starling.cli.frame.JsonLine;
 import dev.starling.cli.frame.Progress;
 import dev.starling.cli.frame.TerminalText;
 import dev.starling.compute.Outcome;
+import dev.starling.compute.Worker;
 import dev.starling.node.jobs.ResultStore;
 import dev.starling.node.jobs.UnitListener;
 import dev.starling.programs.jobs.Job;
@@ -170,7 +171,7 @@ final class JobReporter implements UnitListener {
 
     /** Appends a remedy, if one is known, to the reason why a worker process ended. */
     private static String withRemedy(String reason) {
-        return reason.endsWith("too little memory") ? reason + "; allow more with --memory" : reason;
+        return Worker.isOutOfMemory(reason) ? reason + "; allow more with --memory" : reason;
     }
 
     /** Returns the end of the text without splitting a surrogate pair. */

@@ -1,10 +1,10 @@
 package dev.starling.cli.frame;
 
+import dev.starling.net.errno.Errno;
 import java.io.BufferedOutputStream;
 import java.io.IOException;
 import java.io.OutputStream;
 import java.nio.charset.StandardCharsets;
-import java.util.Locale;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.locks.ReentrantLock;
 
@@ -86,11 +86,9 @@ public final class Output {
 
     /** Translates a failed write into {@link Closed} or {@link CommandFailed}. */
     public static RuntimeException failure(IOException e) {
-        String reason = String.valueOf(e.getMessage());
-        String lower = reason.toLowerCase(Locale.ROOT);
-        // The JDK has no types for EPIPE ("Broken pipe"; on Windows "The pipe is being closed") and EBADF.
-        return lower.contains("pipe") || lower.contains("bad file descriptor")
+        Errno errno = Errno.of(e);
+        return errno == Errno.EPIPE || errno == Errno.EBADF
                 ? new Closed(e)
-                : new CommandFailed("cannot write the output: " + reason);
+                : new CommandFailed("cannot write the output: " + Errno.describe(e));
     }
 }

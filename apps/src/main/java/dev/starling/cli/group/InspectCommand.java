@@ -123,9 +123,9 @@ public final class InspectCommand extends CliCommand {
             refuse("bad-hex", String.valueOf(e.getMessage()), out);
             return;
         }
-        String description = SrpInspector.describe(datagram);
-        refused |= description.startsWith("{\"error\"");
-        out.line(VisibleEscapes.in(description));
+        String json = SrpInspector.describe(datagram);
+        refused |= json.startsWith("{\"error\"");
+        out.line(VisibleEscapes.in(json));
     }
 
     private void encode(String json, Output out) {

@@ -9,6 +9,7 @@ import dev.starling.net.FileProblems;
 import dev.starling.peer.ConnectionEvent;
 import dev.starling.peer.PeerException;
 import dev.starling.peer.Stream;
+import dev.starling.util.CloseCode;
 import java.io.IOException;
 import java.io.InputStream;
 import java.io.OutputStream;
@@ -91,7 +92,7 @@ public final class StreamPipe {
             try {
                 if (!keepOpen) {
                     awaitFinished.run();
-                    events.add(new Event.Closed("finished"));
+                    events.add(new Event.Closed(CloseCode.FINISHED.code));
                 }
             } catch (PeerException e) {
                 events.add(new Event.Failed(e));
@@ -133,7 +134,7 @@ public final class StreamPipe {
     }
 
     private void checkFinished(String code, Stream stream) {
-        if (code.equals("finished")) {
+        if (CloseCode.FINISHED.is(code)) {
             return;
         }
         for (Event more = next(REASON_MS); more != null; more = next(REASON_MS)) {
@@ -142,7 +143,7 @@ public final class StreamPipe {
             }
         }
         throw new CommandFailed("the stream for " + stream.protocol()
-                + (code.equals("reset")
+                + (CloseCode.RESET.is(code)
                         ? " was reset by the other side, which has aborted the exchange; its own output may show why"
                         : " has ended before all data was exchanged (" + code + "); try again"));
     }

@@ -18,23 +18,25 @@ final class ContentPath implements ITypeConverter<IpfsPath> {
         String bare =
                 ContentLink.path(stripped).matches("(?s)(/ip[fn]s/)?\\w[^/:]*/.+") ? stripped : Texts.pasted(stripped);
         String path = ContentLink.path(bare);
+        boolean url = bare.matches("(?s)[A-Za-z]+:/.*");
+        if (url && !path.startsWith("/")) {
+            throw invalid(
+                    bare,
+                    "the URL has neither /ipfs/CID nor /ipns/NAME; for a site with a DNSLink record, write /ipns/DOMAIN");
+        }
+        if (path.matches("(?s)[\\w-]+(\\.[\\w-]+)+(/.*)?")) {
+            throw invalid(bare, "for a domain with a DNSLink record, write /ipns/" + path);
+        }
         try {
-            boolean url = bare.matches("(?s)[A-Za-z]+:/.*");
-            if (url && !path.startsWith("/")) {
-                throw new IllegalArgumentException(
-                        "the URL has neither /ipfs/CID nor /ipns/NAME; for a site with a DNSLink record, write /ipns/DOMAIN");
-            }
-            if (path.matches("(?s)[\\w-]+(\\.[\\w-]+)+(/.*)?")) {
-                throw new IllegalArgumentException("for a domain with a DNSLink record, write /ipns/" + path);
-            }
             return url ? IpfsPath.parseUrlPath(path) : IpfsPath.parse(path);
         } catch (IllegalArgumentException e) {
-            throw new TypeConversionException("\"" + UrlText.redact(bare)
-                    + "\" is not a CID (such as bafybei…) or a path with one: " + e.getMessage()
-                    + (String.valueOf(e.getMessage()).contains("DNSLink")
-                            ? ""
-                            : "; check that it was copied completely"));
+            throw invalid(bare, e.getMessage() + "; check that it was copied completely");
         }
+    }
+
+    private static TypeConversionException invalid(String text, String reason) {
+        return new TypeConversionException(
+                "\"" + UrlText.redact(text) + "\" is not a CID (such as bafybei…) or a path with one: " + reason);
     }
 
     /** Browsers show a gateway's URL without its scheme. Unlike a CID, the host name contains a dot or a port. */

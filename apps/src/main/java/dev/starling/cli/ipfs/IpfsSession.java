@@ -25,6 +25,7 @@ import dev.starling.peer.Connection;
 import dev.starling.peer.Peer;
 import dev.starling.peer.PeerException;
 import dev.starling.peer.Pending;
+import dev.starling.peer.problems.Subcode;
 import java.io.IOException;
 import java.time.Duration;
 import java.util.List;
@@ -33,7 +34,6 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.Supplier;
-import java.util.regex.Pattern;
 import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 
@@ -47,8 +47,6 @@ final class IpfsSession implements AutoCloseable {
     private static final Duration RETRY_FROM = Duration.ofSeconds(5);
     /** Without a network, a block that the local files lack will never arrive. */
     private static final Duration OFFLINE_TIMEOUT = Duration.ofMillis(1);
-
-    private static final Pattern PROVIDERS_FOUND = Pattern.compile("[0-9] providers? (was|were) found");
 
     /** A blocking operation that writes to a stream. */
     interface Writing<T> {
@@ -217,41 +215,33 @@ final class IpfsSession implements AutoCloseable {
                 throw new CommandFailed(
                         "one of the added files has changed or become unreadable since it was hashed; run the command again");
             }
-            String message = String.valueOf(e.getMessage());
-            throw new CommandFailed(message + advice(e.code(), message));
+            throw new CommandFailed(e.getMessage() + advice(e));
         }
     }
 
-    private String advice(PeerException.Code code, String message) {
-        if (code == PeerException.Code.TIMEOUT && message.startsWith("no name server")) {
+    private String advice(PeerException failure) {
+        if (Subcode.DNS_TIMEOUT.is(failure)) {
             return "; check this machine's DNS settings, or wait longer with --timeout";
         }
-        if (code == PeerException.Code.TIMEOUT
-                && network.usesDht()
-                && !hasRouter
-                && message.startsWith("the block")
-                && !PROVIDERS_FOUND.matcher(message).find()) {
+        if (Subcode.NO_PROVIDER.is(failure) && network.usesDht() && !hasRouter) {
             return ". Much content is known only to indexers, so try --delegated-router " + Configuration.PUBLIC_ROUTER
                     + ", which learns the CID and your IP address. Otherwise check that a provider is online, or wait longer with --timeout";
         }
-        if (code == PeerException.Code.UNSUPPORTED && message.endsWith("not a file or a link")) {
+        if (Subcode.INSIDE_BLOCK.is(failure)) {
             return "; 'starling ipfs cat --codec dag-json' prints it";
         }
-        if (code == PeerException.Code.TIMEOUT) {
+        if (failure.code() == PeerException.Code.TIMEOUT) {
             return network.usesDht()
                     ? ". Check that a provider is online, or wait longer with --timeout"
                     : ". Name a provider with --peer, search the DHT with --bootstrap, or wait longer with --timeout";
         }
-        if (code == PeerException.Code.UNSUPPORTED && message.endsWith("without a DHT")) {
+        if (Subcode.NO_DHT.is(failure)) {
             return "; give --bootstrap with a DHT node, and omit --no-dht";
         }
-        if (code == PeerException.Code.TOO_LARGE
-                && (message.contains(" entries, more than") || message.endsWith(" entries allows"))) {
+        if (Subcode.TOO_MANY_ENTRIES.is(failure)) {
             return "; --max-entries raises the limit";
         }
-        return code == PeerException.Code.TOO_LARGE && message.contains(" bytes, more than")
-                ? "; --max-size raises the limit"
-                : "";
+        return Subcode.TOO_MANY_BYTES.is(failure) ? "; --max-size raises the limit" : "";
     }
 
     /** Prints the host's addresses and the announcements of its content, and blocks until the command is stopped. */

@@ -23,6 +23,7 @@ import dev.starling.peer.PeerException;
 import dev.starling.peer.PeerOptions;
 import dev.starling.peer.World;
 import dev.starling.peer.bootstrap.RememberedPeers;
+import dev.starling.peer.problems.Subcode;
 import dev.starling.reach.Ticket;
 import java.time.Duration;
 import java.util.List;
@@ -34,11 +35,6 @@ import org.jspecify.annotations.Nullable;
 
 /** A command's libp2p host, with waits that Ctrl-C ends. Closing it shuts streams and connections down gracefully. */
 public final class HostSession implements AutoCloseable {
-    /** Phrases in an error message that indicate a timeout. */
-    private static final List<String> TIMEOUT_PHRASES = List.of("in time", "too long", " yet");
-
-    /** Phrases in an error message that already give a remedy. */
-    private static final List<String> REMEDY_PHRASES = List.of("--bootstrap", "bootstrap peer");
 
     private final Shell shell;
     private final Console console;
@@ -244,7 +240,7 @@ public final class HostSession implements AutoCloseable {
             }
             String reason = String.valueOf(e.getMessage());
             throw new CommandFailed(named.flatMap(remote -> remote.offline(e))
-                    .orElseGet(() -> reason + advice(reason, settings.connectTimeout())));
+                    .orElseGet(() -> reason + advice(e, settings.connectTimeout())));
         }
     }
 
@@ -262,14 +258,11 @@ public final class HostSession implements AutoCloseable {
     }
 
     /** Returns a remedy, unless the reason already contains one. */
-    private static String advice(String reason, Duration limit) {
-        if (REMEDY_PHRASES.stream().anyMatch(reason::contains)) {
-            return "";
-        }
-        if (TIMEOUT_PHRASES.stream().anyMatch(reason::contains)) {
+    private static String advice(PeerException failure, Duration limit) {
+        if (Subcode.NO_RESPONSE.is(failure) || Subcode.DNS_TIMEOUT.is(failure)) {
             return "; wait longer than " + Durations.text(limit) + " with --timeout";
         }
-        return reason.contains("refused: nothing") ? "; check the address, and that the host runs" : "";
+        return Subcode.CONNECTION_REFUSED.is(failure) ? "; check the address, and that the host runs" : "";
     }
 
     /**

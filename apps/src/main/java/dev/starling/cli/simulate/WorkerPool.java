@@ -67,7 +67,7 @@ final class WorkerPool implements AutoCloseable {
 
     /** Returns the error for a package from which the Hazelcast jar was removed. */
     static CommandFailed withoutHazelcast(NoClassDefFoundError e) {
-        if (!String.valueOf(e.getMessage()).contains("com/hazelcast")) {
+        if (WorkerPool.class.getClassLoader().getResource("com/hazelcast/core/Hazelcast.class") != null) {
             throw e;
         }
         return new CommandFailed(

@@ -5,11 +5,10 @@ import dev.starling.cli.frame.Console;
 import dev.starling.cli.frame.Shell;
 import dev.starling.cli.frame.StopSignal;
 import dev.starling.cli.frame.StoppableCall;
-import dev.starling.net.torrent.store.FileMessages;
-import dev.starling.net.torrent.store.TorrentFiles;
 import dev.starling.peer.PeerException;
 import dev.starling.peer.Pending;
 import dev.starling.peer.World;
+import dev.starling.peer.problems.Subcode;
 import java.time.Duration;
 import java.util.function.Supplier;
 
@@ -26,11 +25,11 @@ record TorrentSession(World world, StopSignal stop) implements AutoCloseable {
     /** Converts a failure of the library, and adds the option or command that its remedy needs. */
     static CommandFailed failure(PeerException cause) {
         String message = String.valueOf(cause.getMessage());
-        if (message.endsWith(FileMessages.OTHER_PATH)) {
+        if (Subcode.UNUSABLE_TARGET.is(cause)) {
             return new CommandFailed(message + " with --output");
         }
         return new CommandFailed(
-                message.endsWith(TorrentFiles.ADVICE)
+                Subcode.INVALID_TORRENT.is(cause)
                         ? message + ", or create one with 'starling torrent create'"
                         : message);
     }

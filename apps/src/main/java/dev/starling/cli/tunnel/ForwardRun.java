@@ -17,6 +17,7 @@ import dev.starling.node.host.TunnelHost;
 import dev.starling.node.host.TunnelNotice;
 import dev.starling.node.profile.RunningCommand;
 import dev.starling.peer.PeerException;
+import dev.starling.peer.problems.Subcode;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
@@ -68,7 +69,7 @@ final class ForwardRun implements ProfileSession.Listener {
     private static String unreachable(Route route, PeerException e) {
         String reason = String.valueOf(e.getMessage());
         // If this machine cannot reach its bootstrap peers, the reason says so, and the other side is not to blame.
-        boolean otherSide = e.code() == PeerException.Code.UNREACHABLE && !reason.contains("bootstrap peer");
+        boolean otherSide = e.code() == PeerException.Code.UNREACHABLE && !Subcode.NO_BOOTSTRAP_PEER.is(e);
         return route.peer()
                 .offline(e)
                 .orElseGet(() ->

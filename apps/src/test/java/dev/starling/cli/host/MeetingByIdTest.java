@@ -91,8 +91,14 @@ class MeetingByIdTest {
 
     @Test
     void an_id_that_nobody_knows_fails_within_moments_and_says_so() {
-        Result result =
-                Cli.run("ping", "12D3KooWBtg3aaRMjxwedh83aGiUkwSxDwUZkzuJcfaqUmo7R3pq", "--bootstrap", relay, "--json");
+        Result result = Cli.run(
+                "ping",
+                "12D3KooWBtg3aaRMjxwedh83aGiUkwSxDwUZkzuJcfaqUmo7R3pq",
+                "--bootstrap",
+                relay,
+                "--json",
+                "--timeout",
+                "4s");
         assertThat(result.exitCode()).isEqualTo(1);
         assertThat(result.err()).contains("no-reservation");
     }

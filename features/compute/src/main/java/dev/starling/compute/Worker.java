@@ -20,6 +20,9 @@ import org.jspecify.annotations.Nullable;
  * thread-safe.
  */
 public final class Worker implements AutoCloseable {
+    /** Volunteers send this text to the owner of a job, so it is part of the protocol. */
+    private static final String OUT_OF_MEMORY = "its process had too little memory";
+
     /** The heap that the child needs besides the program's memory. */
     private static final long HEAP_BYTES = 96L << 20;
 
@@ -166,6 +169,11 @@ public final class Worker implements AutoCloseable {
         return none(kind, why);
     }
 
+    /** Returns whether the reason for a lost unit, which may come from another peer, is that the worker ran out of memory. */
+    public static boolean isOutOfMemory(String reason) {
+        return reason.endsWith(OUT_OF_MEMORY);
+    }
+
     /** Returns the reason why a child has exited. */
     private static String reason(Running child) {
         int exit = -1;
@@ -175,7 +183,7 @@ public final class Worker implements AutoCloseable {
             Thread.currentThread().interrupt();
         }
         // Exit code 3 comes from -XX:+ExitOnOutOfMemoryError.
-        return exit == 3 ? "its process had too little memory" : "its process was killed";
+        return exit == 3 ? OUT_OF_MEMORY : "its process was killed";
     }
 
     private static Outcome none(Kind kind, String why) {

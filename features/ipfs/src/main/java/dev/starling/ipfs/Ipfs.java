@@ -261,12 +261,17 @@ public final class Ipfs {
 
     /**
      * Replaces the IPNS name or the domain name of a path with what it points to. A path that begins with a CID is returned at once. A
-     * DNSLink record is cached for a minute.
+     * DNSLink record is cached for its TTL.
      *
      * @throws PeerException with {@code NOT_FOUND} if there is no record, {@code TIMEOUT} if no name server responds, {@code UNSUPPORTED} for
      *     an IPNS name if the DHT is turned off, or the codes of a {@link Dht} query
      */
     public IpfsPath resolveName(IpfsPath path) {
+        return names.resolve(path).path();
+    }
+
+    /** Like {@link #resolveName}, but also returns how long the result may be cached. */
+    public ResolvedName resolveNameWithTtl(IpfsPath path) {
         return names.resolve(path);
     }
 

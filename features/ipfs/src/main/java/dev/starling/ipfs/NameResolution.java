@@ -8,11 +8,14 @@ import dev.starling.kad.value.IpnsName;
 import dev.starling.peer.PeerException;
 import dev.starling.peer.Pending;
 import dev.starling.peer.link.Resolving;
+import dev.starling.peer.names.TxtRecords;
 import dev.starling.peer.names.TxtResolver;
+import dev.starling.peer.problems.Subcode;
 import dev.starling.peer.protocol.ProtocolHost;
 import dev.starling.util.BoundedMap;
 import dev.starling.util.Nanos;
 import java.time.Duration;
+import java.util.Collections;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -24,9 +27,10 @@ final class NameResolution {
     private static final String RECORD_PREFIX = "dnslink=";
     /** A query is repeated at this interval until a name server responds. */
     private static final long QUERY_INTERVAL_NS = 5 * Nanos.SECOND;
-    /** A web page requests many files of one domain. The resolvers do not report a record's own lifetime. */
-    private static final long CACHE_NS = Nanos.MINUTE;
+    /** A record is cached for its TTL, but no longer than this. */
+    private static final Duration TTL_MAX = Duration.ofDays(1);
 
+    private static final Duration IPNS_TTL = Duration.ofMinutes(1);
     private static final int CACHED_DOMAINS_MAX = 256;
 
     private record Cached(IpfsPath target, long expiresNs) {}
@@ -44,7 +48,8 @@ final class NameResolution {
     }
 
     /** Follows names until the path begins with a CID. */
-    IpfsPath resolve(IpfsPath path) {
+    ResolvedName resolve(IpfsPath path) {
+        Duration ttl = TTL_MAX;
         IpfsPath current = path;
         for (int step = 0; current.cid().isEmpty(); step++) {
             if (step == STEPS_MAX) {
@@ -52,12 +57,13 @@ final class NameResolution {
                         + " IPNS names, which is the limit; the names may point to each other in a loop");
             }
             Optional<String> domain = current.domain();
-            IpfsPath target = domain.isPresent()
+            ResolvedName target = domain.isPresent()
                     ? resolveDomain(domain.get())
-                    : resolveKey(current.ipnsName().orElseThrow());
-            current = target.append(current.segmentBytes());
+                    : new ResolvedName(resolveKey(current.ipnsName().orElseThrow()), IPNS_TTL);
+            current = target.path().append(current.segmentBytes());
+            ttl = Collections.min(List.of(ttl, target.ttl()));
         }
-        return current;
+        return new ResolvedName(current, ttl);
     }
 
     private IpfsPath resolveKey(PeerId name) {
@@ -70,7 +76,8 @@ final class NameResolution {
 
     private Dht dht() {
         if (dht == null) {
-            throw new PeerException(PeerException.Code.UNSUPPORTED, "an IPNS name cannot be resolved without a DHT");
+            throw Subcode.NO_DHT.exception(
+                    PeerException.Code.UNSUPPORTED, "an IPNS name cannot be resolved without a DHT");
         }
         return dht;
     }
@@ -95,18 +102,21 @@ final class NameResolution {
         }
     }
 
-    private IpfsPath resolveDomain(String domain) {
+    private ResolvedName resolveDomain(String domain) {
+        long nowNs = nowNs();
         synchronized (cache) {
             Cached known = cache.get(domain);
-            if (known != null && nowNs() < known.expiresNs()) {
-                return known.target();
+            if (known != null && nowNs < known.expiresNs()) {
+                return new ResolvedName(known.target(), Duration.ofNanos(known.expiresNs() - nowNs));
             }
         }
-        IpfsPath target = select(domain, query("_dnslink." + domain));
+        TxtRecords records = query("_dnslink." + domain);
+        IpfsPath target = select(domain, records.texts());
+        long ttlNs = Collections.min(List.of(records.ttl(), TTL_MAX)).toNanos();
         synchronized (cache) {
-            cache.put(domain, new Cached(target, nowNs() + CACHE_NS));
+            cache.put(domain, new Cached(target, nowNs() + ttlNs));
         }
-        return target;
+        return new ResolvedName(target, Duration.ofNanos(ttlNs));
     }
 
     /** Records for other namespaces are ignored. Like Kubo, this method does not choose between two different paths. */
@@ -147,13 +157,13 @@ final class NameResolution {
         }
     }
 
-    private List<String> query(String name) {
-        Pending<List<String>> records = host.pending();
+    private TxtRecords query(String name) {
+        Pending<TxtRecords> records = host.pending();
         for (Duration left = timeout; left.isPositive(); left = left.minusNanos(QUERY_INTERVAL_NS)) {
             Resolving query = TxtResolver.of(host).resolveTxt(name, records::complete);
             try {
                 Duration interval = Duration.ofNanos(QUERY_INTERVAL_NS);
-                Optional<List<String>> response = records.await(left.compareTo(interval) < 0 ? left : interval);
+                Optional<TxtRecords> response = records.await(left.compareTo(interval) < 0 ? left : interval);
                 if (response.isPresent()) {
                     return response.get();
                 }
@@ -161,7 +171,7 @@ final class NameResolution {
                 query.cancel();
             }
         }
-        throw new PeerException(
+        throw Subcode.DNS_TIMEOUT.exception(
                 PeerException.Code.TIMEOUT, "no name server has answered the query for the TXT records of " + name);
     }
 

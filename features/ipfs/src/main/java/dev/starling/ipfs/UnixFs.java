@@ -9,6 +9,7 @@ import dev.starling.ipld.DecodingBudget;
 import dev.starling.ipld.Link;
 import dev.starling.ipld.Value;
 import dev.starling.peer.PeerException;
+import dev.starling.peer.problems.Subcode;
 import dev.starling.unixfs.Hamt;
 import dev.starling.unixfs.UnixFsCodec;
 import dev.starling.unixfs.UnixFsNode;
@@ -141,7 +142,8 @@ final class UnixFs implements AutoCloseable {
 
     void checkEntries(long entries) {
         if (entries > limits.entriesMax()) {
-            throw tooLarge(
+            throw Subcode.TOO_MANY_ENTRIES.exception(
+                    PeerException.Code.TOO_LARGE,
                     "the content has at least " + entries + " entries, more than the limit of " + limits.entriesMax());
         }
     }
@@ -150,8 +152,10 @@ final class UnixFs implements AutoCloseable {
     void checkPathBytes(long bytes) {
         long bytesMax = Math.max(PATH_BYTES_MIN, PATH_BYTES_PER_ENTRY * limits.entriesMax());
         if (bytes > bytesMax) {
-            throw tooLarge("the paths and link targets of the content are longer than the " + bytesMax
-                    + " bytes that a limit of " + limits.entriesMax() + " entries allows");
+            throw Subcode.TOO_MANY_ENTRIES.exception(
+                    PeerException.Code.TOO_LARGE,
+                    "the paths and link targets of the content are longer than the " + bytesMax
+                            + " bytes that a limit of " + limits.entriesMax() + " entries allows");
         }
     }
 
@@ -164,14 +168,18 @@ final class UnixFs implements AutoCloseable {
     void checkDistinctBlocks(long count, long bytes) {
         // Shards can add up to one block for each entry, and the inner nodes of a file come before its content.
         if (count > 2L * limits.entriesMax() + limits.depthMax() + bytes / BYTES_PER_DISTINCT_BLOCK) {
-            throw tooLarge("the content has " + count + " blocks in only " + bytes
-                    + " bytes, which is more than a limit of " + limits.entriesMax() + " entries allows");
+            throw Subcode.TOO_MANY_ENTRIES.exception(
+                    PeerException.Code.TOO_LARGE,
+                    "the content has " + count + " blocks in only " + bytes + " bytes, which is more than a limit of "
+                            + limits.entriesMax() + " entries allows");
         }
     }
 
     void checkBytes(long bytes) {
         if (bytes > limits.bytesMax()) {
-            throw tooLarge("the content has at least " + bytes + " bytes, more than the limit of " + limits.bytesMax());
+            throw Subcode.TOO_MANY_BYTES.exception(
+                    PeerException.Code.TOO_LARGE,
+                    "the content has at least " + bytes + " bytes, more than the limit of " + limits.bytesMax());
         }
     }
 
@@ -188,7 +196,7 @@ final class UnixFs implements AutoCloseable {
     Link resolve(IpfsPath path) {
         PathWalk.Result end = PathWalk.run(this, path, (cid, block) -> {});
         if (!end.remainder().isEmpty()) {
-            throw new PeerException(
+            throw Subcode.INSIDE_BLOCK.exception(
                     PeerException.Code.UNSUPPORTED,
                     path + " is a value inside the block " + end.link().cid() + ", not a file or a link");
         }

@@ -27,13 +27,17 @@ class DnsLinkTest extends SimulatedPeers {
         assertThat(ipfs.resolveName(SITE.resolve("c"))).hasToString(FIRST + "/a/b/c");
     }
 
-    @Test
-    void a_record_is_cached_for_a_minute() {
+    @ParameterizedTest
+    @ValueSource(ints = {2, 60, 600})
+    void a_record_is_cached_for_its_ttl(int seconds) {
+        world.dns().txtTtl(Duration.ofSeconds(seconds));
         publish("dnslink=" + FIRST);
         assertThat(ipfs.resolveName(SITE)).hasToString(FIRST);
         publish("dnslink=" + SECOND);
-        assertThat(ipfs.resolveName(SITE)).hasToString(FIRST);
-        world.sleep(Duration.ofMinutes(1));
+        world.sleep(Duration.ofSeconds(seconds - 1));
+        assertThat(ipfs.resolveNameWithTtl(SITE))
+                .isEqualTo(new ResolvedName(IpfsPath.parse(FIRST), Duration.ofSeconds(1)));
+        world.sleep(Duration.ofSeconds(1));
         assertThat(ipfs.resolveName(SITE)).hasToString(SECOND);
     }
 

@@ -2,6 +2,7 @@ package dev.starling.junit;
 
 import dev.starling.sim.TraceHash;
 import java.util.ArrayList;
+import java.util.BitSet;
 import java.util.List;
 import java.util.Optional;
 import java.util.function.Supplier;
@@ -15,6 +16,7 @@ final class EventRecording implements TraceHash.Listener {
     private record Event(long timeNs, Supplier<String> description, long hash) {}
 
     private final List<Event> events = new ArrayList<>();
+    private final BitSet taskTurns = new BitSet();
     private long total;
 
     @Override
@@ -23,6 +25,12 @@ final class EventRecording implements TraceHash.Listener {
         if (events.size() < EVENTS_MAX) {
             events.add(new Event(timeNs, description, total));
         }
+    }
+
+    @Override
+    public void taskRuns(long timeNs, Supplier<String> description, long hash) {
+        taskTurns.set(events.size());
+        event(timeNs, description, hash);
     }
 
     /** Describes the first event that differs, with the events before it, or returns empty if the runs are equal. */
@@ -43,7 +51,7 @@ final class EventRecording implements TraceHash.Listener {
         // The task that ran last is the most likely cause, however many timers have fired since.
         int first = Math.max(0, index - CONTEXT);
         IntStream lastTask = IntStream.iterate(index - 1, at -> at >= 0, at -> at - 1)
-                .filter(at -> events.get(at).description().get().startsWith("the task"))
+                .filter(taskTurns::get)
                 .limit(1)
                 .filter(at -> at < first);
         IntStream.concat(lastTask, IntStream.range(first, index))

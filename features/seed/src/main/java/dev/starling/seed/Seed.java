@@ -66,7 +66,7 @@ public final class Seed implements AutoCloseable {
             options.portSetting = service -> names.portOption(service.name());
         }
         configure.accept(options);
-        Seed seed = new Seed(options, world.name().equals("simulated"));
+        Seed seed = new Seed(options, world.isSimulated());
         world.peer(options.identity.orElseGet(world::newIdentity), seed::install);
         return seed;
     }

@@ -151,6 +151,11 @@ final class AesGcmPipe implements Pipe {
     }
 
     @Override
+    public boolean usesTransitRelay() {
+        return link.usesTransitRelay();
+    }
+
+    @Override
     public String path() {
         return link.path();
     }

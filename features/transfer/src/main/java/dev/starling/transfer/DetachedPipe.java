@@ -104,6 +104,11 @@ final class DetachedPipe implements SocketPipe {
     }
 
     @Override
+    public boolean usesTransitRelay() {
+        return before.usesTransitRelay();
+    }
+
+    @Override
     public String path() {
         return before.path();
     }

@@ -311,7 +311,7 @@ public class IncomingTransfer implements AutoCloseable {
             cause = reported;
         }
         boolean stopped = channel.isCancelled();
-        if (stopped && !OutgoingTransfer.GIVEN_UP.equals(cause.getMessage())) {
+        if (stopped && !channel.senderMayRestart()) {
             throw cause;
         }
         options.notes()
@@ -386,7 +386,7 @@ public class IncomingTransfer implements AutoCloseable {
         receiver = made;
         Pipe pipe = connectFirst(transit, met, partner);
         // Whether no libp2p stream can reach the sender.
-        boolean onlyByCode = !isReachableByLibp2p(partner) || pipe.path().startsWith(TransitConnector.BY_RELAY);
+        boolean onlyByCode = !isReachableByLibp2p(partner) || pipe.usesTransitRelay();
         boolean calledUs = !transit.hasReached();
         for (int attempt = 1; ; attempt++) {
             int before = made.has();

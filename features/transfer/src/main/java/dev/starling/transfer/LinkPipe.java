@@ -31,6 +31,7 @@ final class LinkPipe implements SocketPipe, LinkHandler {
     private final ProtocolHost host;
     private final Link link;
     private final String path;
+    private final boolean relayed;
 
     /** Guards the following fields. */
     private final Object lock = new Object();
@@ -53,10 +54,11 @@ final class LinkPipe implements SocketPipe, LinkHandler {
     private Duration timeout = MessageQueue.FOREVER;
 
     /** Creates the pipe, on the link's event loop. */
-    LinkPipe(ProtocolHost host, Link link, String path) {
+    LinkPipe(ProtocolHost host, Link link, String path, boolean relayed) {
         this.host = host;
         this.link = link;
         this.path = path;
+        this.relayed = relayed;
     }
 
     /**
@@ -251,6 +253,11 @@ final class LinkPipe implements SocketPipe, LinkHandler {
     @Override
     public void abort() {
         link.loop().execute(link::abort);
+    }
+
+    @Override
+    public boolean usesTransitRelay() {
+        return relayed;
     }
 
     @Override

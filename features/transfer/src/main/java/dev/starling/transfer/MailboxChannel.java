@@ -15,6 +15,9 @@ import java.util.function.Consumer;
 
 /** The blocking view of the encrypted messages that the two sides exchange through the mailbox server. */
 final class MailboxChannel {
+    /** The value of the field {@code error} from a sender that has stopped. It is part of the protocol, and must not be reworded. */
+    static final String GIVEN_UP = "the sender has given up";
+
     /** A field beside an error, which means that the receiver intends to return. */
     static final String LATER = "later";
     /** A field that confirms the transfer, in case the receiver's last message on the data connection was lost. */
@@ -29,6 +32,7 @@ final class MailboxChannel {
     private Hints remoteHints = new Hints(List.of(), List.of());
 
     private boolean cancelled;
+    private volatile boolean senderMayRestart;
     private boolean waitingReported;
 
     /**
@@ -143,6 +147,7 @@ final class MailboxChannel {
             return Map.of();
         }
         if (message.get("error") instanceof String error) {
+            senderMayRestart = error.equals(GIVEN_UP);
             cancelled = true;
             throw new PeerException(PeerException.Code.CLOSED, error);
         }
@@ -158,6 +163,11 @@ final class MailboxChannel {
         for (Map<?, ?> message = receive(Duration.ZERO); !message.isEmpty(); message = receive(Duration.ZERO)) {
             remoteHints = Hints.of(message).orElse(remoteHints);
         }
+    }
+
+    /** Returns whether the sender has cancelled because it stopped, so that it may return with the same code. */
+    boolean senderMayRestart() {
+        return senderMayRestart;
     }
 
     private WormholeOutput next() {

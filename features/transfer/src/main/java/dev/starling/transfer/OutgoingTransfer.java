@@ -35,9 +35,6 @@ public class OutgoingTransfer implements AutoCloseable {
 
     private static final Duration CLOSE_TIMEOUT = Duration.ofSeconds(1);
 
-    /** The reason that receivers get when the sender stops early. They compare it, so it must not change. */
-    static final String GIVEN_UP = "the sender has given up";
-
     /** An event from a receiver's session. */
     sealed interface SessionEvent {
         /** A receiver with the right code has arrived. */
@@ -106,7 +103,7 @@ public class OutgoingTransfer implements AutoCloseable {
             failed = Optional.of(why);
         }
         closed = true;
-        String reason = failed.isPresent() ? GIVEN_UP : "another receiver has already used this code";
+        String reason = failed.isPresent() ? MailboxChannel.GIVEN_UP : "another receiver has already used this code";
         sessions.forEach(session -> session.cancel(reason));
         if (payload instanceof Payload.Files(Contents contents)) {
             contents.close();

@@ -26,6 +26,11 @@ interface Pipe extends AutoCloseable {
     /** Returns a human-readable description of the network path. */
     String path();
 
+    /** Returns whether the path leads through a transit relay of magic-wormhole. */
+    default boolean usesTransitRelay() {
+        return false;
+    }
+
     /** Blocks until {@code length} bytes have arrived, and returns them. */
     default byte[] readExactly(int length) {
         byte[] bytes = new byte[length];

@@ -65,7 +65,7 @@ interface TransferRuntime {
 
         @Override
         public ByteBudget.Lease lease() {
-            HeapBudgets budgets = world.name().equals("real") ? HeapBudgets.PROCESS : HeapBudgets.of(world);
+            HeapBudgets budgets = world.isSimulated() ? HeapBudgets.of(world) : HeapBudgets.PROCESS;
             return budgets.get(HeapBudgets.Use.MESSAGES).lease();
         }
     }

@@ -29,7 +29,7 @@ import java.util.concurrent.atomic.AtomicBoolean;
  * relays after a delay, and the sender selects one connection.
  */
 final class TransitConnector implements AutoCloseable {
-    static final String BY_RELAY = "through the relay ";
+    private static final String BY_RELAY = "through the relay ";
 
     private static final Duration RELAYS_AFTER = Duration.ofSeconds(2);
     /** The delay before relays between two Starlings, which leaves libp2p time for hole punching. */
@@ -209,7 +209,7 @@ final class TransitConnector implements AutoCloseable {
         if (!isOwnRelay(hint) && addressPolicy.refuses(link.remoteAddress())) {
             // The resolved address is known only now. The connection is closed before anything is sent.
             refused(hint);
-            LinkPipe unwanted = new LinkPipe(host, link, "");
+            LinkPipe unwanted = new LinkPipe(host, link, "", /* relayed= */ false);
             unwanted.abort();
             return unwanted;
         }
@@ -246,7 +246,7 @@ final class TransitConnector implements AutoCloseable {
     }
 
     private LinkHandler accepted(Link link, String path, boolean relayed) {
-        LinkPipe pipe = new LinkPipe(host, link, path);
+        LinkPipe pipe = new LinkPipe(host, link, path, relayed);
         pipe.readTimeout(HANDSHAKE_TIMEOUT);
         handshaking.add(pipe);
         if (closed || handshaking.size() > HANDSHAKES_MAX) {

@@ -83,6 +83,11 @@ final class TransitRecordPipe implements Pipe {
     }
 
     @Override
+    public boolean usesTransitRelay() {
+        return link.usesTransitRelay();
+    }
+
+    @Override
     public String path() {
         return link.path();
     }

@@ -1,6 +1,7 @@
 package dev.starling.identity;
 
 import dev.starling.core.Bytes;
+import dev.starling.util.CloseCode;
 import java.time.DateTimeException;
 import java.time.LocalDateTime;
 import java.time.ZoneOffset;
@@ -46,12 +47,12 @@ public final class RemoteCertificate {
             LocalDateTime now = LocalDateTime.ofEpochSecond(Math.floorDiv(epochMs, 1000L), 0, ZoneOffset.UTC);
             if (now.isBefore(from)) {
                 throw new CertificateRefused(
-                        "certificate-early",
+                        CloseCode.CERTIFICATE_EARLY.code,
                         "the certificate is valid from " + from + ", but it is " + now + " by this machine's clock");
             }
             if (now.isAfter(until)) {
                 throw new CertificateRefused(
-                        "certificate-expired",
+                        CloseCode.CERTIFICATE_EXPIRED.code,
                         "the certificate was valid until " + until + ", but it is " + now + " by this machine's clock");
             }
         }

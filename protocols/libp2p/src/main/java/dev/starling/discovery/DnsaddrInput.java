@@ -24,7 +24,15 @@ public sealed interface DnsaddrInput {
     }
 
     /** A lookup failed, because the name does not exist or no name server responded. */
-    record NoAnswer(int lookup, String reason) implements DnsaddrInput {}
+    record NoAnswer(int lookup, String reason) implements DnsaddrInput {
+        static final String SILENCE = "the name servers do not answer";
+        static final String DEADLINE = "no answer in time";
+
+        /** Returns the result of a lookup that got no usable response, so that the name may still exist. */
+        public static NoAnswer unanswered(int lookup) {
+            return new NoAnswer(lookup, SILENCE);
+        }
+    }
 
     /** Cancels the resolution. No {@link DnsaddrOutput.Done} follows. */
     record Cancel() implements DnsaddrInput {}

@@ -85,7 +85,7 @@ public final class DnsaddrMachine implements Machine<DnsaddrInput, DnsaddrOutput
             }
             case DnsaddrInput.Tick() -> {
                 if (env.nowNs() >= deadlineNs) {
-                    inFlight.values().forEach(question -> addProblem(question.name(), "no answer in time"));
+                    inFlight.values().forEach(question -> addProblem(question.name(), DnsaddrInput.NoAnswer.DEADLINE));
                     waiting.clear();
                     abandon(env);
                 }

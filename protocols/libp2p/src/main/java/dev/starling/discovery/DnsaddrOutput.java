@@ -34,5 +34,12 @@ public sealed interface DnsaddrOutput {
             addresses = List.copyOf(addresses);
             problems = List.copyOf(problems);
         }
+
+        /** Returns whether a lookup got no response, so that another resolution may find more. */
+        public boolean hasUnanswered() {
+            return problems.stream()
+                    .anyMatch(problem -> problem.endsWith(DnsaddrInput.NoAnswer.SILENCE)
+                            || problem.endsWith(DnsaddrInput.NoAnswer.DEADLINE));
+        }
     }
 }

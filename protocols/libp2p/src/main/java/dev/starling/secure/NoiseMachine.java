@@ -9,6 +9,7 @@ import dev.starling.encoding.PeerId;
 import dev.starling.identity.PublicKey;
 import dev.starling.identity.X25519;
 import dev.starling.identity.simulation.HandshakeSecrets;
+import dev.starling.util.CloseCode;
 import java.nio.ByteBuffer;
 import java.util.Arrays;
 import java.util.List;
@@ -169,7 +170,8 @@ public final class NoiseMachine implements Machine<LayerInput, LayerOutput<Secur
         PeerId remoteId = remoteKey.peerId();
         if (setup.expected().isPresent() && !setup.expected().get().equals(remoteId)) {
             throw new NoiseException(
-                    "wrong-peer", "expected " + setup.expected().get() + " but the remote peer is " + remoteId);
+                    CloseCode.WRONG_PEER.code,
+                    "expected " + setup.expected().get() + " but the remote peer is " + remoteId);
         }
         Optional<String> muxer;
         if (setup.initiator()) {
@@ -244,7 +246,7 @@ public final class NoiseMachine implements Machine<LayerInput, LayerOutput<Secur
 
     private void tick(Env<? super LayerOutput<Secured>> env) throws NoiseException {
         if (env.nowNs() >= deadlineNs) {
-            throw new NoiseException("timeout", "the Noise handshake timed out in stage " + stage);
+            throw new NoiseException(CloseCode.TIMEOUT.code, "the Noise handshake timed out in stage " + stage);
         }
     }
 

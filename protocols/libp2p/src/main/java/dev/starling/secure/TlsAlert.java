@@ -49,4 +49,9 @@ enum TlsAlert {
         }
         return "alert-unknown";
     }
+
+    /** Returns whether an alert is one of those with which a peer refuses a certificate. */
+    static boolean concernsCertificate(int number) {
+        return number >= BAD_CERTIFICATE.number && number <= CERTIFICATE_UNKNOWN.number;
+    }
 }

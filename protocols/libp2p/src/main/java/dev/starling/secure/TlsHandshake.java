@@ -9,6 +9,7 @@ import dev.starling.identity.RemoteCertificate;
 import dev.starling.identity.Sha256;
 import dev.starling.identity.SignatureScheme;
 import dev.starling.secure.struct.TlsStructWriter;
+import dev.starling.util.CloseCode;
 import java.security.MessageDigest;
 import java.util.ArrayList;
 import java.util.List;
@@ -192,7 +193,7 @@ final class TlsHandshake {
         try {
             certificate = setup.verifier().certificate(der, epochMs);
         } catch (CertificateRefused refused) {
-            TlsAlert alert = refused.code().equals("certificate-expired")
+            TlsAlert alert = CloseCode.CERTIFICATE_EXPIRED.is(refused.code())
                     ? TlsAlert.CERTIFICATE_EXPIRED
                     : TlsAlert.BAD_CERTIFICATE;
             throw new TlsException(alert, refused.code(), String.valueOf(refused.getMessage()));
@@ -201,7 +202,7 @@ final class TlsHandshake {
         if (setup.expected().isPresent() && !setup.expected().get().equals(id)) {
             throw new TlsException(
                     TlsAlert.BAD_CERTIFICATE,
-                    "wrong-peer",
+                    CloseCode.WRONG_PEER.code,
                     "expected " + setup.expected().get() + " but the remote peer is " + id);
         }
         remote = certificate;

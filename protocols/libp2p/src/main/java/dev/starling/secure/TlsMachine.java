@@ -4,6 +4,7 @@ import dev.starling.core.Env;
 import dev.starling.core.LayerInput;
 import dev.starling.core.LayerOutput;
 import dev.starling.core.Machine;
+import dev.starling.util.CloseCode;
 import java.nio.ByteBuffer;
 import org.jspecify.annotations.Nullable;
 
@@ -258,7 +259,8 @@ public final class TlsMachine implements Machine<LayerInput, LayerOutput<Secured
         } else {
             String code = TlsAlert.code(number);
             // A peer sends a certificate alert if its clock is outside our certificate's validity period.
-            String advice = code.contains("certificate") ? "; check that the clocks of both peers are correct" : "";
+            String advice =
+                    TlsAlert.concernsCertificate(number) ? "; check that the clocks of both peers are correct" : "";
             throw new SecureChannelException(
                     code, "the remote peer sent a fatal TLS alert: " + code + " (" + number + ")" + advice);
         }
@@ -343,6 +345,6 @@ public final class TlsMachine implements Machine<LayerInput, LayerOutput<Secured
         if (failure instanceof TlsException tls) {
             return tls.alert;
         }
-        return failure.code.equals("frame-too-long") ? TlsAlert.RECORD_OVERFLOW : null;
+        return CloseCode.FRAME_TOO_LONG.is(failure.code) ? TlsAlert.RECORD_OVERFLOW : null;
     }
 }

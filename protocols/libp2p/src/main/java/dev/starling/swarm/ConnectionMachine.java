@@ -9,6 +9,7 @@ import dev.starling.mux.MuxOutput;
 import dev.starling.mux.YamuxConfig;
 import dev.starling.mux.YamuxMachine;
 import dev.starling.secure.Secured;
+import dev.starling.util.CloseCode;
 import java.nio.ByteBuffer;
 import java.util.ArrayDeque;
 import java.util.Deque;
@@ -189,9 +190,9 @@ public final class ConnectionMachine implements ConnectionStack {
     /** Handles input after the connection has closed. Requests still get a refusal. */
     private static void handleAfterClose(ConnectionInput input, Env<? super ConnectionOutput> env) {
         if (input instanceof ConnectionInput.Open open) {
-            env.out(new ConnectionOutput.Refused(open.token(), "closed", "the connection is closed"));
+            env.out(new ConnectionOutput.Refused(open.token(), CloseCode.CLOSED.code, "the connection is closed"));
         } else if (input instanceof ConnectionInput.Ping ping) {
-            env.out(new ConnectionOutput.Refused(ping.token(), "closed", "the connection is closed"));
+            env.out(new ConnectionOutput.Refused(ping.token(), CloseCode.CLOSED.code, "the connection is closed"));
         }
     }
 
@@ -308,7 +309,7 @@ public final class ConnectionMachine implements ConnectionStack {
         if (code == Multiplexer.NOT_TAKEN) {
             return ConnectionOutput.WasReset.NOT_TAKEN;
         }
-        return code == 0 ? "reset" : ConnectionOutput.WasReset.WITH_CODE + code;
+        return code == 0 ? CloseCode.RESET.code : ConnectionOutput.WasReset.WITH_CODE + code;
     }
 
     private void onRefused(MuxOutput.Refused refused, Env<? super ConnectionOutput> env) {

@@ -6,6 +6,7 @@ import dev.starling.core.LayerOutput;
 import dev.starling.core.Machine;
 import dev.starling.mux.MultistreamMachine;
 import dev.starling.secure.Secured;
+import dev.starling.util.CloseCode;
 import java.io.ByteArrayOutputStream;
 import java.nio.ByteBuffer;
 import java.util.List;
@@ -71,7 +72,7 @@ final class ConnectionUpgrade implements SecureLayer {
     @Override
     public void tick(Env<? super ConnectionOutput> env) {
         if (env.nowNs() >= deadlineNs) {
-            fail("timeout", "no secure channel within " + setup.upgradeNs() / 1_000_000 + " ms", env);
+            fail(CloseCode.TIMEOUT.code, "no secure channel within " + setup.upgradeNs() / 1_000_000 + " ms", env);
         } else if (channel != null && env.nowNs() >= channel.deadlineNs()) {
             feedChannel(new LayerInput.Tick(), env);
         }
@@ -107,7 +108,7 @@ final class ConnectionUpgrade implements SecureLayer {
                 case LayerOutput.Ready<String>(String id) -> secureWith(id, env);
                 case LayerOutput.End<String>() -> feedChannel(new LayerInput.EndBelow(), env);
                 case LayerOutput.Fail<String>(String code, String reason) ->
-                    fail("security-" + code, sniffer.explain(reason, setup.dialer()), env);
+                    fail(CloseCode.SECURITY_PREFIX + code, sniffer.explain(reason, setup.dialer()), env);
             }
         }));
     }

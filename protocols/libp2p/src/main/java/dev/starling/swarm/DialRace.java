@@ -6,6 +6,7 @@ import dev.starling.encoding.PeerId;
 import dev.starling.swarm.DialRanker.Candidate;
 import dev.starling.swarm.DialRanker.Lane;
 import dev.starling.swarm.SwarmOutput.Unreachable.Attempt;
+import dev.starling.util.CloseCode;
 import java.util.ArrayList;
 import java.util.EnumMap;
 import java.util.LinkedHashMap;
@@ -292,7 +293,7 @@ final class DialRace extends TimerQueue.Timer {
                     open.candidates.remove(candidate);
                     report(
                             candidate,
-                            "black-hole",
+                            CloseCode.BLACK_HOLE.code,
                             "skipped because this host appears to have no public IPv6 connectivity");
                 }
             }
@@ -346,7 +347,7 @@ final class DialRace extends TimerQueue.Timer {
                 }
                 String reason = "no connection with " + targetName() + " in time; " + running.size() + " of "
                         + seen.size() + " addresses were still being dialed";
-                dialer.unreachable(waiter.getKey(), "timeout", reason, report(nowNs), env);
+                dialer.unreachable(waiter.getKey(), CloseCode.TIMEOUT.code, reason, report(nowNs), env);
             }
         }
         for (Dial dial : List.copyOf(running.values())) {
@@ -355,8 +356,8 @@ final class DialRace extends TimerQueue.Timer {
             if (late && !waiters.isEmpty() && !dialer.hasWaitingRaces()) {
                 dial.deadlineNs = nowNs + dial.slotNs;
             } else if (late || unresponsive) {
-                env.out(new SwarmOutput.Drop(dial.link, "timeout", "no connection in time"));
-                dialer.onDialFailed(dial, "timeout", "no connection in time", env);
+                env.out(new SwarmOutput.Drop(dial.link, CloseCode.TIMEOUT.code, "no connection in time"));
+                dialer.onDialFailed(dial, CloseCode.TIMEOUT.code, "no connection in time", env);
             }
         }
         if (waiters.isEmpty()) {
@@ -430,7 +431,7 @@ final class DialRace extends TimerQueue.Timer {
         boolean backingOff = lanes.values().stream().anyMatch(lane -> !lane.candidates.isEmpty());
         if (backingOff) {
             fail(
-                    "backing-off",
+                    CloseCode.BACKING_OFF.code,
                     targetName()
                             + " failed recently, and its dial backoff lasts longer than the timeout; try again later",
                     env);
@@ -462,7 +463,7 @@ final class DialRace extends TimerQueue.Timer {
         running.values()
                 .forEach(dial -> all.add(new Attempt(
                         dial.candidate.address(),
-                        "unfinished",
+                        CloseCode.UNFINISHED.code,
                         dial.transportConnected ? "connected, but not secured yet" : "no answer yet")));
         for (LaneQueue lane : lanes.values()) {
             for (Candidate candidate : lane.candidates) {
@@ -471,9 +472,9 @@ final class DialRace extends TimerQueue.Timer {
                         waitMs > 0
                                 ? new Attempt(
                                         candidate.address(),
-                                        "backing-off",
+                                        CloseCode.BACKING_OFF.code,
                                         "failed recently; the backoff ends in " + waitMs + " ms")
-                                : new Attempt(candidate.address(), "untried", "not dialed yet"));
+                                : new Attempt(candidate.address(), CloseCode.UNTRIED.code, "not dialed yet"));
             }
         }
         return List.copyOf(all);

@@ -8,6 +8,7 @@ import dev.starling.peerstore.PeerBook;
 import dev.starling.swarm.DialRanker.Candidate;
 import dev.starling.swarm.SwarmOutput.Unreachable.Attempt;
 import dev.starling.tables.RateTable;
+import dev.starling.util.CloseCode;
 import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.LinkedHashSet;
@@ -142,7 +143,8 @@ final class Dialer {
             Optional<PeerId> named = address.peerId();
             Optional<Multiaddr> bare = address.withoutPeerId();
             if (peer.isPresent() && named.isPresent() && !named.equals(peer)) {
-                race.refuse(address, "wrong-peer", "it leads to " + named.get() + " instead of " + peer.get());
+                race.refuse(
+                        address, CloseCode.WRONG_PEER.code, "it leads to " + named.get() + " instead of " + peer.get());
             } else if (bare.isEmpty()) {
                 race.refuse(address, "bad-address", "the address has only a peer id and no transport");
             } else {
@@ -300,7 +302,7 @@ final class Dialer {
     private void penalize(DialRace.Dial dial, String code, Env<? super SwarmOutput> env) {
         Candidate candidate = dial.candidate;
         if (candidate.publicIpv6() && !dial.transportConnected) {
-            if (code.equals("refused")) {
+            if (CloseCode.REFUSED.is(code)) {
                 blackHole.onResponse();
             } else {
                 blackHole.onNoResponse();
@@ -308,7 +310,7 @@ final class Dialer {
         }
         Optional<PeerId> expected = candidate.expected();
         if (expected.isPresent()) {
-            if (code.endsWith("wrong-peer")) {
+            if (CloseCode.WRONG_PEER.isAtAnyLayer(code)) {
                 peerStore.forget(expected.get(), candidate.address());
             } else {
                 peerStore.failed(expected.get(), candidate.address(), env.nowNs());
@@ -319,6 +321,10 @@ final class Dialer {
         Multiaddr key = dial.transportConnected && expected.isPresent()
                 ? pair(candidate.address(), expected.get())
                 : candidate.address();
+        if (CloseCode.RELAY_NO_RESERVATION.is(code) && !candidate.unverified()) {
+            // The relay works, and the peer may register at any moment, so this backoff does not grow.
+            addresses.succeeded(key);
+        }
         addresses.failed(key, env.nowNs(), env.random());
     }
 

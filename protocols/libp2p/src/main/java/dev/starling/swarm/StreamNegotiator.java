@@ -6,6 +6,7 @@ import dev.starling.core.LayerOutput;
 import dev.starling.core.Sparse;
 import dev.starling.mux.MultistreamMachine;
 import dev.starling.mux.MuxInput;
+import dev.starling.util.CloseCode;
 import java.nio.ByteBuffer;
 import java.util.Collections;
 import java.util.Comparator;
@@ -270,7 +271,8 @@ final class StreamNegotiator {
             env.out(new ConnectionOutput.WasReset(number, code));
         } else if (stream != null && stream.outbound) {
             forget(number);
-            env.out(new ConnectionOutput.Refused(stream.token, "reset", "the remote peer reset the new stream"));
+            env.out(new ConnectionOutput.Refused(
+                    stream.token, CloseCode.RESET.code, "the remote peer reset the new stream"));
         }
     }
 
@@ -307,11 +309,11 @@ final class StreamNegotiator {
         requested
                 .keySet()
                 .forEach(token -> env.out(new ConnectionOutput.Refused(
-                        token, "closed", "the connection ended before the stream was open")));
+                        token, CloseCode.CLOSED.code, "the connection ended before the stream was open")));
         all.values().stream()
                 .filter(stream -> stream.outbound && !stream.announced)
                 .forEach(stream -> env.out(new ConnectionOutput.Refused(
-                        stream.token, "closed", "the connection ended before the stream was open")));
+                        stream.token, CloseCode.CLOSED.code, "the connection ended before the stream was open")));
         requested = Map.of();
         all = Map.of();
         negotiating = Collections.emptyNavigableSet();

@@ -6,6 +6,7 @@ import dev.starling.encoding.Multiaddr;
 import dev.starling.encoding.MultiaddrProtocol;
 import dev.starling.encoding.PeerId;
 import dev.starling.peerstore.PeerBook;
+import dev.starling.util.CloseCode;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Optional;
@@ -106,7 +107,7 @@ public final class SwarmMachine implements Machine<SwarmInput, SwarmOutput> {
         Optional<PeerId> peer = connect.peer().or(() -> commonPeerId(connect.addresses()));
         if (peer.isPresent()) {
             if (peer.get().equals(self)) {
-                dialer.unreachable(token, "self", "that is this peer itself", List.of(), env);
+                dialer.unreachable(token, CloseCode.SELF.code, "that is this peer itself", List.of(), env);
                 return;
             }
             if (bans.isBanned(peer.get(), env.nowNs())) {
@@ -122,7 +123,8 @@ public final class SwarmMachine implements Machine<SwarmInput, SwarmOutput> {
         if (dialer.isFull()) {
             dialer.unreachable(token, "too-many-connects", "too many connect requests are pending", List.of(), env);
         } else if (!connections.hasRoomOutbound(env)) {
-            dialer.unreachable(token, "too-many", "there is no room for another connection", List.of(), env);
+            dialer.unreachable(
+                    token, CloseCode.TOO_MANY.code, "there is no room for another connection", List.of(), env);
         } else {
             dialer.connect(connect, peer, redial, env);
         }
@@ -164,9 +166,9 @@ public final class SwarmMachine implements Machine<SwarmInput, SwarmOutput> {
         Optional<PeerId> expected = dial.candidate.expected();
         Optional<String> refusal;
         if (expected.isPresent() && !expected.get().equals(peer)) {
-            refusal = Optional.of("wrong-peer");
+            refusal = Optional.of(CloseCode.WRONG_PEER.code);
         } else if (peer.equals(self)) {
-            refusal = Optional.of("self");
+            refusal = Optional.of(CloseCode.SELF.code);
         } else if (bans.isBanned(peer, env.nowNs())) {
             refusal = Optional.of("banned");
         } else {
@@ -187,8 +189,7 @@ public final class SwarmMachine implements Machine<SwarmInput, SwarmOutput> {
             String reason = "rejected the connection to " + peer + ": " + refusal.get();
             events.add("dropped", refusal.get());
             env.out(new SwarmOutput.Drop(dial.link, refusal.get(), reason));
-            boolean badAddress =
-                    refusal.get().equals("wrong-peer") || refusal.get().equals("self");
+            boolean badAddress = CloseCode.WRONG_PEER.is(refusal.get()) || CloseCode.SELF.is(refusal.get());
             if (badAddress) {
                 dialer.onDialFailed(dial, refusal.get(), reason, env);
             } else {
@@ -220,7 +221,7 @@ public final class SwarmMachine implements Machine<SwarmInput, SwarmOutput> {
         }
         Optional<String> refusal;
         if (peer.equals(self)) {
-            refusal = Optional.of("self");
+            refusal = Optional.of(CloseCode.SELF.code);
         } else if (bans.isBanned(peer, env.nowNs())) {
             refusal = Optional.of("banned");
         } else {

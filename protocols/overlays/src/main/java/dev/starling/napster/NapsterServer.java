@@ -26,6 +26,9 @@ import java.util.function.IntFunction;
 /** The state machine of a Napster index server. The package documentation describes the protocol. */
 public final class NapsterServer
         implements Machine<OverlayInput<NapsterMessage, NapsterCommand>, OverlayOutput<NapsterMessage, NapsterEvent>> {
+    /** The text of the error for a request that finds the queue full. The protocol has no error codes. */
+    public static final String BUSY = "server busy";
+
     private static final String NO_DIGEST = "00000000000000000000000000000000";
     private static final int FILE_CHARS_MAX = 512;
     private static final int DIGEST_CHARS_MAX = 64;
@@ -97,7 +100,7 @@ public final class NapsterServer
             serve(request, env);
         } else if (queue.size() >= config.queueMax()) {
             refused++;
-            send(request.from(), new Refused("server busy"), env);
+            send(request.from(), new Refused(BUSY), env);
         } else {
             queue.add(request);
             if (queue.size() == 1) {

@@ -15,6 +15,7 @@ import dev.starling.peer.protocol.HostConnection;
 import dev.starling.peer.protocol.OpenedStream;
 import dev.starling.peer.protocol.StreamUse;
 import dev.starling.resume.CarrierLayer;
+import dev.starling.util.CloseCode;
 import java.nio.ByteBuffer;
 import java.util.ArrayDeque;
 import java.util.Deque;
@@ -251,9 +252,9 @@ final class Flow implements StreamUse.Result<Boolean>, DatagramFrames.Receiver {
     }
 
     private @Nullable PeerException refusal(String code) {
-        return switch (code) {
-            case "refused" -> service.noSocketAt(route.peer);
-            case "reset" ->
+        return switch (CloseCode.of(code)) {
+            case REFUSED -> service.noSocketAt(route.peer);
+            case RESET ->
                 new PeerException(
                         PeerException.Code.RESET,
                         route.peer + " refuses datagrams of " + service.protocol

@@ -12,6 +12,7 @@ import dev.starling.peer.link.LinkLoop;
 import dev.starling.peer.protocol.HostConnection;
 import dev.starling.peer.protocol.ProtocolHost;
 import dev.starling.peer.protocol.StreamUse;
+import dev.starling.util.CloseCode;
 import java.nio.ByteBuffer;
 import java.time.Duration;
 import java.util.HashMap;
@@ -182,13 +183,13 @@ final class DhtClient {
 
         @Override
         public void ended(String code, String reason) {
-            if (requestType == KadMessage.Type.ADD_PROVIDER && code.startsWith("reset")) {
+            if (requestType == KadMessage.Type.ADD_PROVIDER && CloseCode.RESET.isWithAnyDetail(code)) {
                 // ADD_PROVIDER has no response. js-libp2p stores the record and then resets the stream.
                 ready(Optional.empty());
                 return;
             }
             if (!reported) {
-                host.incrementCounter(code.equals("kad-malformed") ? code : "kad-unanswered");
+                host.incrementCounter(CloseCode.KAD_MALFORMED.is(code) ? code : "kad-unanswered");
             }
             report(new KadInput.Unanswered(number));
         }

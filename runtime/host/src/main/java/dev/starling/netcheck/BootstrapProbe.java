@@ -10,6 +10,7 @@ import dev.starling.peer.Peer;
 import dev.starling.peer.PeerException;
 import dev.starling.peer.bootstrap.BootstrapFallback;
 import dev.starling.peer.link.LinkDriver;
+import dev.starling.peer.problems.Subcode;
 import dev.starling.peer.protocol.HostConnection;
 import dev.starling.peer.protocol.ProtocolHost;
 import java.time.Duration;
@@ -28,7 +29,7 @@ import org.jspecify.annotations.Nullable;
 /** Resolves a bootstrap list, and dials its nodes over each transport separately, which shows what a firewall blocks. */
 final class BootstrapProbe {
     private static final int NODES_MAX = 8;
-    /** The order of the commands that fetch content. Unlike Noise, TLS fails if this machine's clock is wrong. */
+    /** The order of the commands that fetch content. */
     static final List<String> SECURITY = List.of("tls", "noise");
 
     private final Waiter waiter;
@@ -63,8 +64,7 @@ final class BootstrapProbe {
                     name, new DnsaddrOutput.Done(List.of(), List.of(name + ": no answer in time")));
             found.addAll(answer.addresses());
             problems.addAll(answer.problems());
-            complete &= !answer.addresses().isEmpty()
-                    && answer.problems().stream().noneMatch(problem -> problem.contains(" answer"));
+            complete &= !answer.addresses().isEmpty() && !answer.hasUnanswered();
         }
         resolved.addAll(found);
         if (found.isEmpty()) {
@@ -160,9 +160,8 @@ final class BootstrapProbe {
             return new Finding(Status.OK, summary, details);
         }
         boolean none = failing.size() == dials.size();
-        // The failure of a connect has the reasons of its attempts only as text.
-        String advice = details.stream().anyMatch(detail -> detail.contains("this machine's clock"))
-                ? "a certificate is not valid now, so check this machine's clock"
+        String advice = dials.values().stream().flatMap(List::stream).anyMatch(dial -> dial.tlsFailed)
+                ? "a TLS handshake has failed, so check this machine's clock"
                 : none
                         ? "check that this network allows outbound connections to their ports"
                         : "a firewall may block " + String.join(" and ", failing);
@@ -172,6 +171,7 @@ final class BootstrapProbe {
     private static final class Dial implements ProtocolHost.Answer {
         final String node;
         volatile boolean reached;
+        volatile boolean tlsFailed;
         volatile @Nullable String outcome;
         private final ProtocolHost host;
         private final long startNs;
@@ -191,6 +191,7 @@ final class BootstrapProbe {
 
         @Override
         public void failed(PeerException cause) {
+            tlsFailed = Subcode.TLS_FAILED.is(cause);
             outcome = String.valueOf(cause.getMessage());
         }
     }

@@ -133,6 +133,11 @@ public interface World extends AutoCloseable {
     /** Returns {@code "real"} or {@code "simulated"}. */
     String name();
 
+    /** Returns whether this world is a simulation with virtual time. A world that wraps another need only pass on its {@link #name}. */
+    default boolean isSimulated() {
+        return name().equals("simulated");
+    }
+
     /**
      * Blocks until this world has been closed. Call this at the end of a server's {@code main}. A world's threads do
      * not prevent the JVM from exiting, so its peers would otherwise stop silently when {@code main} returns.
@@ -156,6 +161,9 @@ public interface World extends AutoCloseable {
     /**
      * Closes all peers and then the world. Blocks while data written to streams is delivered, as described in
      * {@link Peer#close}.
+     *
+     * <p>Every loop around a wait ends. In the real world, waits return at once as if they had timed out, so that cleanup can run, and a
+     * thread that keeps waiting gets a {@link PeerException} with {@code CLOSED}. A simulation unwinds its tasks.
      */
     @Override
     void close();

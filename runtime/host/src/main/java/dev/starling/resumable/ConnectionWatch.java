@@ -9,6 +9,7 @@ import dev.starling.peer.protocol.StreamUse;
 import dev.starling.peer.protocol.Traffic;
 import dev.starling.ping.PingResponder;
 import dev.starling.resume.CarrierLayer;
+import dev.starling.util.CloseCode;
 import java.util.List;
 
 /**
@@ -164,7 +165,7 @@ final class ConnectionWatch {
         testing = true;
         testNs = nowNs + HEARTBEAT_NS;
         StreamUse<Boolean> use = new StreamUse<>(new CarrierLayer(), (code, reason) -> {
-            echoed = code.equals(StreamUse.DONE) || code.equals("refused");
+            echoed = code.equals(StreamUse.DONE) || CloseCode.REFUSED.is(code);
             long rttNs = connection.loop().nowNs() - nowNs;
             if (echoed && rttNs < SECOND) {
                 traffic.recordRoundTrip(rttNs);

@@ -14,6 +14,7 @@ import dev.starling.resume.ResumeInput;
 import dev.starling.resume.ResumeMachine;
 import dev.starling.resume.ResumeOutput;
 import dev.starling.util.BoundedMap;
+import dev.starling.util.CloseCode;
 import java.nio.ByteBuffer;
 import java.util.ArrayList;
 import java.util.List;
@@ -203,7 +204,7 @@ final class StreamDriver implements Carrier.Owner {
     public void lost(Carrier carrier, String code, String reason) {
         boolean wasCurrent;
         synchronized (this) {
-            if ((code.equals("refused") && skipOtherProcess(carrier)) || !carriers.remove(carrier)) {
+            if ((CloseCode.REFUSED.is(code) && skipOtherProcess(carrier)) || !carriers.remove(carrier)) {
                 return;
             }
             wasCurrent = carrier.id == machine.carrier();
@@ -239,7 +240,7 @@ final class StreamDriver implements Carrier.Owner {
     private void endIfHopeless(String code, String reason) {
         if (code.equals(Carrier.MALFORMED)) {
             handle(new ResumeInput.Abandon(CloseReason.VIOLATION));
-        } else if (code.equals("refused")) {
+        } else if (CloseCode.REFUSED.is(code)) {
             if (!machine.isAccepted()) {
                 application.fail(
                         new PeerException(

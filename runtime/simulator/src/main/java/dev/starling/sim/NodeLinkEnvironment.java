@@ -6,6 +6,7 @@ import dev.starling.discovery.DnsaddrOutput;
 import dev.starling.encoding.Multiaddr;
 import dev.starling.peer.link.LinkLoop;
 import dev.starling.peer.link.Resolving;
+import dev.starling.peer.names.TxtRecords;
 import dev.starling.sim.link.LinkEnvironment;
 import dev.starling.sim.link.SimTextServers;
 import dev.starling.sim.tcp.TcpStack;
@@ -73,7 +74,7 @@ record NodeLinkEnvironment(Simulator simulator, SimNode<?, ?> node) implements L
     }
 
     @Override
-    public Resolving resolveTxt(String name, LinkLoop loop, Consumer<List<String>> response) {
+    public Resolving resolveTxt(String name, LinkLoop loop, Consumer<TxtRecords> response) {
         return SimDnsLookup.queryTxt(simulator.dns(), node.host, loop, name, response);
     }
 

@@ -9,6 +9,7 @@ import dev.starling.encoding.Multiaddr;
 import dev.starling.peer.link.LinkLoop;
 import dev.starling.peer.link.LoopEnv;
 import dev.starling.peer.link.Resolving;
+import dev.starling.peer.names.TxtRecords;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.function.Consumer;
@@ -79,13 +80,15 @@ final class SimDnsLookup implements Resolving {
     }
 
     /** Sends a single query for TXT records, which needs no resolver machine. */
-    static Resolving queryTxt(
-            SimNames names, SimHost host, LinkLoop loop, String name, Consumer<List<String>> response) {
+    static Resolving queryTxt(SimNames names, SimHost host, LinkLoop loop, String name, Consumer<TxtRecords> response) {
         boolean[] cancelled = {false};
         DnsaddrOutput.Lookup lookup = new DnsaddrOutput.Lookup(0, DnsaddrOutput.Kind.TXT, name);
         loop.execute(() -> query(names, host, loop, lookup, result -> {
             if (!cancelled[0]) {
-                response.accept(result instanceof DnsaddrInput.Texts found ? found.texts() : List.of());
+                response.accept(
+                        result instanceof DnsaddrInput.Texts found
+                                ? new TxtRecords(found.texts(), names.txtTtl())
+                                : TxtRecords.NONE);
             }
         }));
         return () -> cancelled[0] = true;

@@ -28,6 +28,7 @@ public final class SimNames {
     private final Map<String, List<String>> texts = new TreeMap<>();
     private final Set<String> silent = new HashSet<>();
     private long latencyNs = Duration.ofMillis(20).toNanos();
+    private Duration txtTtl = Duration.ofMinutes(1);
     private long asked;
 
     SimNames() {}
@@ -45,6 +46,23 @@ public final class SimNames {
     public SimNames txtRecords(String name, String... records) {
         texts.put(key(name), List.copyOf(Arrays.asList(records)));
         return this;
+    }
+
+    /**
+     * Sets the time to live of all TXT records. The default is one minute.
+     *
+     * @throws IllegalArgumentException if it is negative
+     */
+    public SimNames txtTtl(Duration value) {
+        if (value.isNegative()) {
+            throw new IllegalArgumentException("the TTL must be zero or positive, not " + value);
+        }
+        txtTtl = value;
+        return this;
+    }
+
+    Duration txtTtl() {
+        return txtTtl;
     }
 
     /** Makes queries for a name go unanswered, so that they time out. */

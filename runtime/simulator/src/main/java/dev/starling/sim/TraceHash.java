@@ -33,6 +33,11 @@ public final class TraceHash {
          * @param hash the hash of the trace, including this event
          */
         void event(long timeNs, Supplier<String> description, long hash);
+
+        /** Called instead of {@link #event} if the event is the turn of a task or a handler. By default, it calls that method. */
+        default void taskRuns(long timeNs, Supplier<String> description, long hash) {
+            event(timeNs, description, hash);
+        }
     }
 
     /** Creates the hash of an empty trace. */
@@ -51,7 +56,7 @@ public final class TraceHash {
 
     void handlerRuns(long timeNs, String name) {
         if (listener != null) {
-            listener.event(timeNs, () -> "the task \"" + name + "\" runs", state);
+            listener.taskRuns(timeNs, () -> "the task \"" + name + "\" runs", state);
         }
     }
 

@@ -6,8 +6,10 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import dev.starling.dht.Dht;
 import dev.starling.dht.DhtOptions;
 import dev.starling.encoding.Multiaddr;
+import dev.starling.identity.Identity;
 import dev.starling.peer.Connection;
 import dev.starling.peer.Peer;
+import dev.starling.peer.PeerException;
 import dev.starling.peer.Stream;
 import dev.starling.reach.RelayService;
 import dev.starling.reach.Ticket;
@@ -102,12 +104,36 @@ class CallerTimeoutTest {
     }
 
     @Test
-    void a_peer_that_the_relay_does_not_know_is_reported_at_once() {
+    void a_peer_that_the_relay_does_not_know_is_reported_once_it_has_had_time_to_register() {
         Peer client = behindNat();
 
         assertThatThrownBy(() -> client.connect(world.newIdentity().peerId(), TIMEOUT))
                 .hasMessageContaining("no-reservation");
-        assertThat(world.elapsed()).isLessThan(Duration.ofSeconds(5));
+        assertThat(world.elapsed()).isBetween(Duration.ofSeconds(10), Duration.ofSeconds(13));
+    }
+
+    @ParameterizedTest
+    @ValueSource(ints = {0, 500, 3000, 8000})
+    void a_first_call_waits_for_a_peer_that_is_still_registering(int lateMs) {
+        Peer client = reachable();
+        Identity server = world.newIdentity();
+        Duration start = world.elapsed().plusMillis(lateMs);
+        world.at(
+                start,
+                () -> world.nextNat(NatKind.PRC)
+                        .peer(server, options -> options.srp(false).bootstrap(seedAddress.toString())));
+        assertThat(client.connect(server.peerId(), TIMEOUT).remote()).isEqualTo(server.peerId());
+        assertThat(world.elapsed().minus(start)).isLessThan(Duration.ofSeconds(4));
+    }
+
+    @ParameterizedTest
+    @ValueSource(ints = {900, 1100, 1200, 2300, 5000})
+    void a_timeout_during_the_wait_for_a_registration_keeps_the_cause(int timeoutMs) {
+        Peer client = reachable();
+        assertThatThrownBy(() -> client.connect(world.newIdentity().peerId(), Duration.ofMillis(timeoutMs)))
+                .isInstanceOfSatisfying(
+                        PeerException.class,
+                        failure -> assertThat(failure.subcode()).contains("no-reservation"));
     }
 
     @ParameterizedTest

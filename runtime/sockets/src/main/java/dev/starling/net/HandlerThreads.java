@@ -1,5 +1,6 @@
 package dev.starling.net;
 
+import dev.starling.peer.problems.Subcode;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.function.BiConsumer;
@@ -37,7 +38,8 @@ final class HandlerThreads {
             body.run();
         } catch (Throwable thrown) {
             // Most tasks throw when closing interrupts them, which is expected.
-            if (!closed) {
+            // The world's waits end before its peers are closed.
+            if (!closed && !Subcode.WAIT_AFTER_CLOSE.is(thrown)) {
                 failed.accept(name, thrown);
             }
         } finally {

@@ -24,6 +24,7 @@ import dev.starling.peer.link.TextLink;
 import dev.starling.peer.link.Transport;
 import dev.starling.peer.link.WebQuestion;
 import dev.starling.peer.listen.OnDemandListener;
+import dev.starling.peer.names.TxtRecords;
 import dev.starling.peer.names.TxtResolver;
 import dev.starling.peer.proxy.ProxyDialer;
 import java.net.URI;
@@ -201,7 +202,7 @@ final class RealLinkDriver implements LinkDriver, TxtResolver, ProxyDialer, OnDe
     }
 
     @Override
-    public Resolving resolveTxt(String name, Consumer<List<String>> response) {
+    public Resolving resolveTxt(String name, Consumer<TxtRecords> response) {
         return sockets.resolveTxt(name, response);
     }
 

@@ -5,6 +5,7 @@ import dev.starling.identity.ChaCha20Poly1305;
 import dev.starling.identity.Identity;
 import dev.starling.net.discovery.DnsSettings;
 import dev.starling.net.discovery.MdnsOptions;
+import dev.starling.net.errno.Errno;
 import dev.starling.net.loop.NettyCheck;
 import dev.starling.net.quic.QuicTransport;
 import dev.starling.net.socket.Uninterruptibly;
@@ -61,6 +62,7 @@ public final class RealWorld implements World {
 
     static {
         ChaCha20Poly1305.useJdkPoly1305(CpuFeatures.hasVectorPoly1305());
+        Errno.load();
     }
 
     private final WorldClock clock = WorldClock.system();
@@ -292,7 +294,7 @@ public final class RealWorld implements World {
     }
 
     /**
-     * Blocks for a duration, or until the world is closed.
+     * Blocks for a duration, or until the world is closed. See {@link World#close} for a thread that keeps waiting after that.
      *
      * @throws PeerException with {@code INTERRUPTED} if the thread is interrupted; its interrupt flag stays set
      */

@@ -2,23 +2,34 @@ package dev.starling.net;
 
 import dev.starling.peer.PeerException;
 import dev.starling.peer.host.WaitPoint;
+import dev.starling.peer.problems.Subcode;
 import java.time.Duration;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.locks.Condition;
+import java.util.concurrent.locks.LockSupport;
 import java.util.concurrent.locks.ReentrantLock;
 import java.util.function.BooleanSupplier;
 import org.jspecify.annotations.Nullable;
 
-/** The wait points of one peer or world. Closing it wakes all waiting threads, and later waits return at once. */
+/**
+ * The wait points of one peer or world. Closing it wakes all waiting threads. Later waits return at once, so that cleanup can run, but they
+ * throw in a thread that keeps waiting.
+ */
 final class WaitPoints {
     /** A timeout of at least this length is treated as infinite. */
     private static final long FOR_EVER_NS = Duration.ofDays(365).toNanos();
 
-    /** The number of waits that an interrupted thread may attempt after closing. It is more than any cleanup needs. */
+    /** The number of waits that a platform thread may attempt after closing. It is more than the cleanup of an application needs. */
     private static final int FUTILE_WAITS_MAX = 1_000;
 
-    /** The number of times that an interrupted thread has waited since closing. */
+    /** The same for a virtual thread. There may be thousands, and they share their carriers with the threads that close the peers. */
+    private static final int FUTILE_VIRTUAL_WAITS_MAX = 16;
+
+    /** The longest pause of a thread that catches the exception and waits again. */
+    private static final long PAUSE_NS = Duration.ofMillis(100).toNanos();
+
+    /** The number of times that a thread has waited since closing. */
     @SuppressWarnings("ThreadLocalUsage") // The count belongs to this world only.
     private final ThreadLocal<int[]> futileWaits = ThreadLocal.withInitial(() -> new int[1]);
 
@@ -48,9 +59,28 @@ final class WaitPoints {
      * Throws if a thread keeps waiting in a closed world. A handler that mistakes the immediate return for a timeout
      * would otherwise spin forever.
      */
-    private void failIfSpinning() {
-        if (closed && Thread.currentThread().isInterrupted() && ++futileWaits.get()[0] > FUTILE_WAITS_MAX) {
-            throw new PeerException(PeerException.Code.CLOSED, "the world is closed; open another");
+    private void failIfSpinning(long timeoutNs) {
+        int excess = ++futileWaits.get()[0]
+                - (Thread.currentThread().isVirtual() ? FUTILE_VIRTUAL_WAITS_MAX : FUTILE_WAITS_MAX);
+        if (excess > 1 && !onEventLoop.getAsBoolean()) {
+            pause(Math.min(timeoutNs, PAUSE_NS));
+        }
+        if (excess > 0) {
+            throw Subcode.WAIT_AFTER_CLOSE.exception(
+                    PeerException.Code.CLOSED, "the peer or its world is closed; open another");
+        }
+    }
+
+    /** Closing interrupts all tasks, and an interrupted thread would not park. */
+    private static void pause(long durationNs) {
+        boolean interrupted = false;
+        long endNs = System.nanoTime() + durationNs;
+        for (long leftNs = durationNs; leftNs > 0; leftNs = endNs - System.nanoTime()) {
+            interrupted |= Thread.interrupted();
+            LockSupport.parkNanos(leftNs);
+        }
+        if (interrupted) {
+            Thread.currentThread().interrupt();
         }
     }
 
@@ -85,8 +115,10 @@ final class WaitPoints {
                         return true;
                     }
                     long leftNs = timeoutNs - (System.nanoTime() - beganNs);
+                    if (closed && timeoutNs > 0) {
+                        failIfSpinning(timeoutNs);
+                    }
                     if (closed || leftNs <= 0) {
-                        failIfSpinning();
                         return false;
                     }
                     if (onEventLoop.getAsBoolean()) {

@@ -31,7 +31,7 @@ public final class JobTraces implements AutoCloseable {
 
     private JobTraces(World world, long seed, double rate, List<? extends SpanSink> others) {
         this.others = List.copyOf(others);
-        Instant now = world.name().equals("real") ? Instant.now() : VIRTUAL_BEGINNING;
+        Instant now = world.isSimulated() ? VIRTUAL_BEGINNING : Instant.now();
         beginningNs = TimeUnit.SECONDS.toNanos(now.getEpochSecond())
                 + now.getNano()
                 - world.elapsed().toNanos();

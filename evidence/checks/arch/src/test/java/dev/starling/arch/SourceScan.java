@@ -46,6 +46,7 @@ final class SourceScan {
 
     final List<String> longMethods = new ArrayList<>();
     final List<String> synchronizedBlocks = new ArrayList<>();
+    final List<String> textDecisions = new ArrayList<>();
 
     private final String name;
     private final int methodLinesMax;
@@ -82,6 +83,7 @@ final class SourceScan {
         this.positions = positions;
         lines = unit.getLineMap();
         new Visitor().scan(unit, null);
+        new TextDecisions(tree -> textDecisions.add(at(tree))).scan(unit, null);
     }
 
     static JavaFileObject source(String name, String code) {

@@ -76,6 +76,47 @@ final class SourcesTest {
     }
 
     @Test
+    void no_decision_depends_on_the_text_of_a_message() {
+        Map<String, Integer> allowed = Sources.read(Sources.repositoryFile("evidence/checks/arch/text-decisions.tsv"))
+                .lines()
+                .filter(line -> !line.startsWith("#"))
+                .map(line -> line.split("\t"))
+                .collect(Collectors.toMap(row -> row[0], row -> Integer.valueOf(row[1])));
+        assertThat(SCANS.entrySet().stream()
+                        .filter(scan -> !Sources.name(scan.getKey()).startsWith("evidence"))
+                        .filter(scan -> scan.getValue().textDecisions.size()
+                                > allowed.getOrDefault(
+                                        scan.getKey().getFileName().toString(), 0))
+                        .flatMap(scan -> scan.getValue().textDecisions.stream()))
+                .as("decisions that need an exception type, Errno, Subcode or CloseCode instead")
+                .isEmpty();
+    }
+
+    @Test
+    void each_form_of_a_decision_on_a_text_is_found() {
+        SourceScan scan = SourceScan.of("Broken.java", """
+                class Broken {
+                    void decide() {
+                        String text = String.valueOf(e.getMessage()).toLowerCase();
+                        text.contains("refused");
+                        GIVEN_UP.equals(e.getMessage());
+                        PATTERN.matcher(attempt.reason());
+                        PHRASES.stream().anyMatch(reason::contains);
+                        line.startsWith("no answer");
+                        attempt.code().equals("reset");
+                        world.name().equals("real");
+                        switch (e.getReason()) { case "Busy" -> {} }
+                    }
+                    void allowed() {
+                        problem.equals(lastProblem);
+                        text.startsWith("/ipfs/");
+                    }
+                }
+                """, 60);
+        assertThat(scan.textDecisions).hasSize(8).startsWith("Broken.java:4").endsWith("Broken.java:11");
+    }
+
+    @Test
     void machines_have_no_synchronized_blocks() {
         assertThat(SCANS.entrySet().stream()
                         .filter(scan -> isMachineRoom(scan.getKey()))

@@ -14,11 +14,9 @@ import java.util.List;
 class ConnectSimulationTest {
     private boolean connected;
 
-    /** The faults that cause a TCP reset are left out, because a prompt reset counts as a rejection, which ends a connect at once. */
     @SimulationTest(
             seeds = 2,
-            regressions = {"7", "63"},
-            excludedFaults = {FaultKind.CONNECTION_RESET, FaultKind.NAT_REBOOT, FaultKind.ADDRESS_CHANGE})
+            regressions = {"7", "63"})
     void one_connect_by_peer_id_outlasts_all_faults_of_the_caller(Simulation simulation) {
         Node server = simulation.node("server", Node::openPeer).excludeFaults(FaultKind.values());
         simulation.seedNode().excludeFaults(FaultKind.values());

@@ -193,7 +193,7 @@ class ProblemLogTest {
         Multiaddr silent = Multiaddr.parse("/ip4/203.0.113.9/tcp/4001");
         assertThat(catchThrowableOfType(PeerException.class, () -> caller.connect(silent, ofSeconds(10)))
                         .subcode())
-                .isEmpty();
+                .contains("behind-nat");
 
         observed(options -> options.bootstrap(wrong.toString()));
         world.sleep(ofHours(1));

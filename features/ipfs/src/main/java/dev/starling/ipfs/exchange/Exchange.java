@@ -20,6 +20,7 @@ import dev.starling.peer.Pending;
 import dev.starling.peer.flow.HeapBudgets;
 import dev.starling.peer.link.LinkLoop;
 import dev.starling.peer.link.LoopEnv;
+import dev.starling.peer.problems.Subcode;
 import dev.starling.peer.protocol.HostConnection;
 import dev.starling.peer.protocol.HostProtocol;
 import dev.starling.peer.protocol.ProtocolHost;
@@ -375,9 +376,10 @@ public final class Exchange implements HostProtocol {
         }
         reasons.addAll(known.problems(peers));
         reasons.addAll(open.search().findings(peers));
-        return new PeerException(
-                PeerException.Code.TIMEOUT,
-                "the block " + stalled.missing() + " did not arrive in time: " + String.join("; ", reasons));
+        String message = "the block " + stalled.missing() + " did not arrive in time: " + String.join("; ", reasons);
+        return open.search().hasFoundProviders()
+                ? new PeerException(PeerException.Code.TIMEOUT, message)
+                : Subcode.NO_PROVIDER.exception(PeerException.Code.TIMEOUT, message);
     }
 
     /** Adds the reason of each gateway whose last request has failed, and returns the other sources. */

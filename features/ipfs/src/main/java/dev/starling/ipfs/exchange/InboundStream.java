@@ -9,6 +9,7 @@ import dev.starling.peer.protocol.HostConnection;
 import dev.starling.peer.protocol.OpenedStream;
 import dev.starling.peer.protocol.ProtocolHost;
 import dev.starling.peer.protocol.StreamUse;
+import dev.starling.util.CloseCode;
 import java.nio.ByteBuffer;
 import java.util.Objects;
 import org.jspecify.annotations.Nullable;
@@ -132,7 +133,7 @@ final class InboundStream implements StreamUse.Result<Boolean>, BitswapStream.Ob
         over = true;
         exchange.setOpen(this, false);
         releaseIncomplete();
-        if (code.equals("malformed") || code.equals("no-memory") || code.equals("stalled")) {
+        if (CloseCode.MALFORMED.is(code) || CloseCode.NO_MEMORY.is(code) || CloseCode.STALLED.is(code)) {
             host.incrementCounter("bitswap-" + code);
         }
     }

@@ -197,6 +197,10 @@ final class ProviderSearch {
         }
     }
 
+    boolean hasFoundProviders() {
+        return !providers.isEmpty();
+    }
+
     /** Returns the results so far, as clauses for an error message. */
     List<String> findings(BitswapPeers peers) {
         List<String> findings = new ArrayList<>(failures.values());

@@ -4,21 +4,21 @@ import dev.starling.core.Bytes;
 import dev.starling.encoding.PeerId;
 import dev.starling.ipfs.Ipfs;
 import dev.starling.ipfs.IpfsPath;
+import dev.starling.ipfs.ResolvedName;
 import dev.starling.net.http.HttpException;
 import dev.starling.peer.PeerException;
 import dev.starling.util.BoundedMap;
-import dev.starling.util.Nanos;
+import java.time.Duration;
 import java.util.Collections;
 import java.util.Map;
 import java.util.function.Supplier;
 
 /** Resolves names for the gateway. A page makes many requests, and a lookup for each would be slow and could mix two versions. Thread-safe. */
 final class NameCache {
-    static final long LIFETIME_S = 60;
 
     private static final int NAMES_MAX = 256;
 
-    private record Resolved(IpfsPath target, long atNs) {}
+    private record Resolved(IpfsPath target, long expiresNs) {}
 
     private final Ipfs ipfs;
     private final Map<IpfsPath, Resolved> names = Collections.synchronizedMap(BoundedMap.lru(NAMES_MAX));
@@ -28,16 +28,19 @@ final class NameCache {
     }
 
     /** Returns the path to which a root points, which begins with a CID. */
-    IpfsPath resolve(IpfsPath root, Fetch fetch) throws HttpException {
+    ResolvedName resolve(IpfsPath root, Fetch fetch) throws HttpException {
         if (root.cid().isPresent()) {
-            return root;
+            return ipfs.resolveNameWithTtl(root);
         }
         Resolved known = names.get(root);
-        if (known == null || System.nanoTime() - known.atNs() > LIFETIME_S * Nanos.SECOND) {
-            known = new Resolved(lookUp(root, fetch, () -> ipfs.resolveName(root)), System.nanoTime());
-            names.put(root, known);
+        long leftNs = known == null ? 0 : known.expiresNs() - System.nanoTime();
+        if (known != null && leftNs > 0) {
+            return new ResolvedName(known.target(), Duration.ofNanos(leftNs));
         }
-        return known.target();
+        ResolvedName found = lookUp(root, fetch, () -> ipfs.resolveNameWithTtl(root));
+        names.put(
+                root, new Resolved(found.path(), System.nanoTime() + found.ttl().toNanos()));
+        return found;
     }
 
     /** Returns the signed record of a name. */

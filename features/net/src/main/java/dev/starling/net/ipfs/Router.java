@@ -3,6 +3,7 @@ package dev.starling.net.ipfs;
 import dev.starling.core.Bytes;
 import dev.starling.ipfs.Ipfs;
 import dev.starling.ipfs.IpfsPath;
+import dev.starling.ipfs.ResolvedName;
 import dev.starling.net.http.HttpException;
 import dev.starling.net.http.HttpExchange;
 import dev.starling.net.http.RequestTarget;
@@ -123,16 +124,20 @@ final class Router {
 
     private void respond(Request request, Fetch fetch, Reply reply) throws IOException, HttpException {
         boolean immutable = request.path().cid().isPresent();
-        reply.header(
-                        "Cache-Control",
-                        immutable ? "public, max-age=29030400, immutable" : "public, max-age=" + NameCache.LIFETIME_S)
+        reply.header("Cache-Control", immutable ? "public, max-age=29030400, immutable" : "public, max-age=60")
                 .header("X-Ipfs-Path", request.path().toUrlPath());
         DataResponse data = new DataResponse(request, fetch, reply);
         if (request.format() == ResponseFormat.IPNS_RECORD) {
             data.record(names);
             return;
         }
-        IpfsPath root = names.resolve(request.path().root(), fetch);
+        ResolvedName resolved = names.resolve(request.path().root(), fetch);
+        if (request.path().domain().isPresent()) {
+            reply.header(
+                    "Cache-Control",
+                    "public, max-age=" + Math.ceilDiv(resolved.ttl().toMillis(), 1000));
+        }
+        IpfsPath root = resolved.path();
         IpfsPath path = root;
         for (Bytes name : request.path().segmentBytes()) {
             path = path.child(name);

@@ -1,7 +1,7 @@
 package dev.starling.net.tunnel;
 
 import dev.starling.net.disk.StagedFile;
-import dev.starling.net.socket.BindErrors;
+import dev.starling.net.errno.Errno;
 import dev.starling.peer.PeerException;
 import java.io.Closeable;
 import java.io.IOException;
@@ -135,7 +135,7 @@ final class LocalSockets {
     private static PeerException cannotBind(TunnelAddress local, IOException e) {
         return new PeerException(
                 PeerException.Code.CANNOT_BIND,
-                "cannot listen on " + local + ": " + BindErrors.reason(e)
+                "cannot listen on " + local + ": " + Errno.describe(e)
                         + (local.path().isEmpty()
                                 ? "; choose another address, or port 0 for any free port"
                                 : "; choose another path"),

@@ -1,8 +1,7 @@
 package dev.starling.net.web;
 
-import dev.starling.net.socket.BindErrors;
+import dev.starling.net.errno.Errno;
 import java.io.IOException;
-import java.net.BindException;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
 import java.net.ServerSocket;
@@ -28,7 +27,7 @@ public final class ListeningSocket {
             return socket;
         } catch (IOException failed) {
             socket.close();
-            if (failed instanceof BindException && BindErrors.isInUse(failed)) {
+            if (Errno.of(failed) == Errno.EADDRINUSE) {
                 throw new LocalServer.PortTaken(port, failed);
             }
             throw failed;

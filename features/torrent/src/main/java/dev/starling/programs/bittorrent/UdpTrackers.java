@@ -55,8 +55,8 @@ final class UdpTrackers implements AutoCloseable {
      * @param remaining the number of addresses that have not failed yet
      */
     private record Request(Pending<Announce.Response> answer, AtomicInteger remaining) {
-        void failed(String reason) {
-            if (remaining.decrementAndGet() == 0 || reason.startsWith(UdpTrackerMachine.REFUSAL)) {
+        void failed(String reason, boolean refused) {
+            if (remaining.decrementAndGet() == 0 || refused) {
                 answer.fail(new PeerException(PeerException.Code.UNREACHABLE, reason));
             }
         }
@@ -119,7 +119,7 @@ final class UdpTrackers implements AutoCloseable {
                 try {
                     socketFor(at.ip()).command(new UdpTrackerMachine.Request(token, at, announce, path));
                 } catch (PeerException noSocket) {
-                    request.failed(String.valueOf(noSocket.getMessage()));
+                    request.failed(String.valueOf(noSocket.getMessage()), /* refused= */ false);
                 }
                 Optional<Announce.Response> answer =
                         request.answer().await(i == addresses.size() - 1 ? timeout : NEXT_ADDRESS);
@@ -169,8 +169,8 @@ final class UdpTrackers implements AutoCloseable {
             case UdpTrackerMachine.Result.Answered(long token, Announce.Response answer) ->
                 Optional.ofNullable(requests.get(token))
                         .ifPresent(request -> request.answer().complete(answer));
-            case UdpTrackerMachine.Result.Failed(long token, String reason) ->
-                Optional.ofNullable(requests.get(token)).ifPresent(request -> request.failed(reason));
+            case UdpTrackerMachine.Result.Failed(long token, String reason, boolean refused) ->
+                Optional.ofNullable(requests.get(token)).ifPresent(request -> request.failed(reason, refused));
         }
     }
 

@@ -7,6 +7,7 @@ import dev.starling.peer.protocol.HostConnection;
 import dev.starling.peer.protocol.OpenedStream;
 import dev.starling.peer.protocol.ProtocolHost;
 import dev.starling.peer.protocol.StreamUse;
+import dev.starling.util.CloseCode;
 import dev.starling.webrtc.loop.SessionRunner;
 import java.io.ByteArrayOutputStream;
 import java.nio.ByteBuffer;
@@ -128,7 +129,7 @@ final class OfferForwarder {
             if (code.equals(StreamUse.DONE) && response.size() > 0 && response.size() <= MESSAGE_BYTES_MAX) {
                 runner.loop().count("offer-forwarded");
                 respond(channel, response.toByteArray(), false);
-            } else if (code.startsWith("reset") && connection.isOpen()) {
+            } else if (CloseCode.RESET.isWithAnyDetail(code) && connection.isOpen()) {
                 refuse(channel, "the peer did not accept the invitation");
             } else {
                 // A peer that is leaving, busy or unreachable has not judged the invitation, so the user must not

@@ -20,8 +20,6 @@ import java.util.Map;
 /** A UDP tracker client (BEP 15). It obtains a connection id, which validates its address, and then announces. */
 public final class UdpTrackerMachine
         implements Machine<DatagramInput<UdpTrackerMachine.Request>, DatagramOutput<UdpTrackerMachine.Result>> {
-    /** The prefix of the reason when the tracker has responded with an error. */
-    public static final String REFUSAL = "it refuses: ";
 
     static final long PROTOCOL = 0x41727101980L;
     static final int CONNECT = 0;
@@ -60,7 +58,7 @@ public final class UdpTrackerMachine
     public sealed interface Result {
         record Answered(long token, Announce.Response answer) implements Result {}
 
-        record Failed(long token, String reason) implements Result {}
+        record Failed(long token, String reason, boolean refused) implements Result {}
     }
 
     private static final class PendingRequest {
@@ -118,7 +116,7 @@ public final class UdpTrackerMachine
         if (one.tries < TRIES) {
             send(one, env);
         } else {
-            emit(new Result.Failed(one.request.token(), "no answer"), env);
+            emit(new Result.Failed(one.request.token(), "no answer", /* refused= */ false), env);
         }
     }
 
@@ -207,7 +205,7 @@ public final class UdpTrackerMachine
             connected.remove(from, env.nowNs());
             String reason =
                     Bytes.of(datagram, data.position(), data.remaining()).text();
-            emit(new Result.Failed(one.request.token(), REFUSAL + reason), env);
+            emit(new Result.Failed(one.request.token(), "it refuses: " + reason, /* refused= */ true), env);
         }
     }
 }

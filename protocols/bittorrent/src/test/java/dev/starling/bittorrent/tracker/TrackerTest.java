@@ -320,7 +320,8 @@ class TrackerTest {
 
         assertThat(asked).isEqualTo(3);
         assertThat(said)
-                .containsExactly(new DatagramOutput.Notify<>(new UdpTrackerMachine.Result.Failed(5, "no answer")));
+                .containsExactly(
+                        new DatagramOutput.Notify<>(new UdpTrackerMachine.Result.Failed(5, "no answer", false)));
     }
 
     @Test

@@ -5,9 +5,11 @@ import dev.starling.encoding.MultiaddrProtocol;
 import dev.starling.encoding.PeerId;
 import dev.starling.peer.PeerException;
 import dev.starling.peer.Pending;
+import dev.starling.peer.problems.Subcode;
 import dev.starling.peerstore.PeerBook;
 import dev.starling.retry.Timeouts;
 import dev.starling.swarm.SwarmOutput.Unreachable.Attempt;
+import dev.starling.util.CloseCode;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.LinkedHashSet;
@@ -20,11 +22,13 @@ import java.util.Set;
  */
 final class BlockingConnect implements ConnectRequests.Callback {
     /** The rejections that do not come from the peer itself. */
-    private static final Set<String> UNANSWERED = Set.of("refused", "relay-no-reservation");
+    private static final Set<CloseCode> UNANSWERED = Set.of(CloseCode.REFUSED, CloseCode.RELAY_NO_RESERVATION);
 
     private final Libp2pHost host;
     private final PeerBook book;
     private final BootstrapDialer bootstrap;
+    private final ConnectRequests requests;
+    private final long startNs;
     private final Optional<PeerId> peer;
     private final List<Multiaddr> to;
     private final boolean forceNew;
@@ -36,12 +40,15 @@ final class BlockingConnect implements ConnectRequests.Callback {
             Libp2pHost host,
             PeerBook book,
             BootstrapDialer bootstrap,
+            ConnectRequests requests,
             Optional<PeerId> peer,
             List<Multiaddr> to,
             boolean forceNew) {
         this.host = host;
         this.book = book;
         this.bootstrap = bootstrap;
+        this.requests = requests;
+        startNs = host.transports().hostLoop().nowNs();
         this.peer = peer;
         this.to = to;
         this.forceNew = forceNew;
@@ -64,18 +71,18 @@ final class BlockingConnect implements ConnectRequests.Callback {
     @Override
     public void failed(PeerException why) {
         // If every address has refused, the machine was reached, and advice about NATs would mislead.
-        boolean refused = !attempts.isEmpty()
-                && attempts.stream().allMatch(attempt -> attempt.code().equals("refused"));
+        boolean refused =
+                !attempts.isEmpty() && attempts.stream().allMatch(attempt -> CloseCode.REFUSED.is(attempt.code()));
         if (refused
                 || why.code() != PeerException.Code.UNREACHABLE
-                || !attempts.stream().allMatch(BlockingConnect::isUnanswered)) {
+                || !attempts.stream().allMatch(this::isUnanswered)) {
             result.fail(why);
             return;
         }
         Optional<String> isolated = bootstrap.diagnosis();
         if (to.isEmpty() && peer.isPresent() && isolated.isPresent()) {
             // This side is cut off, so the individual dials say nothing about the other peer.
-            result.fail(new PeerException(
+            result.fail(Subcode.NO_BOOTSTRAP_PEER.exception(
                     why.code(), "cannot look for " + peer.orElseThrow() + ", because " + isolated.get(), why));
             return;
         }
@@ -84,7 +91,7 @@ final class BlockingConnect implements ConnectRequests.Callback {
         if (to.isEmpty()
                 && peer.isPresent()
                 && circuit.isPresent()
-                && attempts.stream().noneMatch(attempt -> attempt.code().equals("relay-no-reservation"))) {
+                && attempts.stream().noneMatch(attempt -> CloseCode.RELAY_NO_RESERVATION.is(attempt.code()))) {
             // Advice about NATs and relays would mislead, because a relay is already in use.
             result.fail(new PeerException(
                     why.code(),
@@ -106,18 +113,25 @@ final class BlockingConnect implements ConnectRequests.Callback {
             parts.add(
                     "QUIC needs UDP, which a firewall may block: allow UDP to that port, or use the peer's TCP address");
         }
-        parts.addAll(host.protocols().whyUnreached(peer, List.copyOf(addresses)));
-        result.fail(parts.size() == 1 ? why : new PeerException(why.code(), String.join("; ", parts), why));
+        List<String> diagnostics = host.protocols().whyUnreached(peer, List.copyOf(addresses));
+        parts.addAll(diagnostics);
+        String message = String.join("; ", parts);
+        if (diagnostics.isEmpty() || Subcode.NO_RESERVATION.is(why)) {
+            result.fail(parts.size() == 1 ? why : new PeerException(why.code(), message, why));
+        } else {
+            result.fail(Subcode.BEHIND_NAT.exception(why.code(), message, why));
+        }
     }
 
     /**
      * Returns whether an attempt got no response. A failed handshake does not count, because it shows that no NAT is in
      * the way. A circuit starts its handshake before the relay has responded. */
-    private static boolean isUnanswered(Attempt attempt) {
-        return (DialOutcome.of(attempt) != DialOutcome.REJECTED || UNANSWERED.contains(attempt.code()))
-                && !attempt.code().equals("no-transport")
-                && !attempt.code().equals("no-port")
-                && (!attempt.reason().contains("secure") || isUnansweredCircuit(attempt));
+    private boolean isUnanswered(Attempt attempt) {
+        return (DialOutcome.of(attempt) != DialOutcome.REJECTED || UNANSWERED.contains(CloseCode.of(attempt.code())))
+                && !CloseCode.NO_TRANSPORT.is(attempt.code())
+                && !CloseCode.NO_PORT.is(attempt.code())
+                && (!requests.hasConnectedSince(attempt.address(), startNs)
+                        || attempt.address().has(MultiaddrProtocol.P2P_CIRCUIT));
     }
 
     private static boolean isUnansweredCircuit(Attempt attempt) {
@@ -125,7 +139,7 @@ final class BlockingConnect implements ConnectRequests.Callback {
     }
 
     private static boolean isSilentQuicDial(Attempt attempt) {
-        return (attempt.code().equals("unfinished") || attempt.code().equals("timeout"))
+        return (CloseCode.UNFINISHED.is(attempt.code()) || CloseCode.TIMEOUT.is(attempt.code()))
                 && attempt.address().has(MultiaddrProtocol.QUIC_V1)
                 && !attempt.address().has(MultiaddrProtocol.P2P_CIRCUIT);
     }

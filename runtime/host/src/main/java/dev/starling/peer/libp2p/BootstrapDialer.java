@@ -13,6 +13,7 @@ import dev.starling.peer.problems.BootstrapProblems;
 import dev.starling.peer.problems.ProblemLog;
 import dev.starling.peerstore.PeerBook;
 import dev.starling.swarm.SwarmOutput.Unreachable.Attempt;
+import dev.starling.util.CloseCode;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.HashSet;
@@ -336,11 +337,8 @@ final class BootstrapDialer {
                     .findFirst()
                     .ifPresent(peer -> problems.reached(name, peer));
             if (found.isEmpty()) {
-                String host = name.components().getFirst().text();
-                String reason = answer.problems().stream()
-                        .filter(problem -> problem.contains(host))
+                String reason = answer.problemsByName().getOrDefault(name, List.of()).stream()
                         .findFirst()
-                        .or(() -> answer.problems().stream().findFirst().filter(first -> named.size() == 1))
                         .orElse(name + ": no address was found");
                 dnsProblem = reason;
                 problems.failed(name, unresolved(reason) + RETRYING);
@@ -428,13 +426,13 @@ final class BootstrapDialer {
         @Override
         public void tried(List<Attempt> attempts) {
             for (Attempt attempt : attempts) {
-                handshakeFailed |= DialOutcome.of(attempt) == DialOutcome.REJECTED
-                        && !attempt.code().equals("refused");
+                handshakeFailed |=
+                        DialOutcome.of(attempt) == DialOutcome.REJECTED && !CloseCode.REFUSED.is(attempt.code());
                 // Other attempted addresses come from the peer store and are not configuration errors.
                 to.stream()
                         .filter(address ->
                                 address.withoutPeerId().equals(attempt.address().withoutPeerId()))
-                        .filter(address -> attempt.code().endsWith("wrong-peer"))
+                        .filter(address -> CloseCode.WRONG_PEER.isAtAnyLayer(attempt.code()))
                         .forEach(address -> reportWrongPeer(address, attempt.reason()));
             }
         }

@@ -7,9 +7,12 @@ import dev.starling.encoding.PeerId;
 import dev.starling.peer.PeerException;
 import dev.starling.peer.link.LinkDriver;
 import dev.starling.peer.link.LinkLoop;
+import dev.starling.peer.problems.Subcode;
 import dev.starling.peerstore.PeerBook;
 import dev.starling.swarm.SwarmInput;
 import dev.starling.swarm.SwarmOutput;
+import dev.starling.util.BoundedMap;
+import dev.starling.util.CloseCode;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.HashSet;
@@ -31,6 +34,8 @@ import org.jspecify.annotations.Nullable;
  * the host's event loop.
  */
 final class ConnectRequests {
+    private static final int RECENT_ADDRESSES_MAX = 32;
+
     /**
      * Returns the source of the addresses that the remote peer reports. A relayed peer may be anywhere, so it gets the
      * least trust.
@@ -110,6 +115,7 @@ final class ConnectRequests {
     private final Predicate<Multiaddr> configured;
     private final Runnable rejected;
     private final Map<Long, PendingRequest> requests = new HashMap<>();
+    private final Map<Multiaddr, Long> connectedAtNs = BoundedMap.lru(RECENT_ADDRESSES_MAX);
     /** The requests by the tokens of their unanswered {@link SwarmInput.Connect} inputs. */
     private final Map<Long, PendingRequest> byDial = new HashMap<>();
     /** The addresses without peer ids that the application has supplied, with the numbers of their open requests. */
@@ -156,6 +162,16 @@ final class ConnectRequests {
     /** Returns whether the application has supplied an address, rather than a remote peer or the peer store. */
     boolean isTrusted(Multiaddr address) {
         return trusted.containsKey(location(address));
+    }
+
+    /** Records that the transport has connected to an address, so that its handshake begins. */
+    void transportConnected(Multiaddr address) {
+        connectedAtNs.put(location(address), home.nowNs());
+    }
+
+    /** Returns whether the transport has connected to an address since the given time. */
+    boolean hasConnectedSince(Multiaddr address, long sinceNs) {
+        return connectedAtNs.getOrDefault(location(address), Long.MIN_VALUE) >= sinceNs;
     }
 
     private static Multiaddr location(Multiaddr address) {
@@ -217,6 +233,7 @@ final class ConnectRequests {
         private SwarmOutput.@Nullable Unreachable failure;
         private NameResolver.@Nullable Lookup lookup;
         private boolean resolving;
+        private boolean namesUnanswered;
 
         PendingRequest(long token, ConnectRequest spec) {
             this.token = token;
@@ -264,6 +281,7 @@ final class ConnectRequests {
             resolving = false;
             problems.addAll(answer.problems());
             if (answer.hasUnanswered()) {
+                namesUnanswered = true;
                 spec.callback().namesUnanswered();
             }
             if (dials.isEmpty() && failure == null) {
@@ -313,18 +331,24 @@ final class ConnectRequests {
                     new SwarmOutput.Unreachable(token, last.code(), last.reason(), List.copyOf(attempts.values()));
             spec.callback().tried(why.attempts());
             String message = text(why, List.copyOf(problems));
-            spec.callback()
-                    .failed(
-                            isWrongPeer()
-                                    ? PeerException.withSubcode(
-                                            PeerException.Code.UNREACHABLE, PeerException.WRONG_PEER, message)
-                                    : new PeerException(PeerException.Code.UNREACHABLE, message));
+            spec.callback().failed(exception(message));
+        }
+
+        private PeerException exception(String message) {
+            PeerException.Code code = PeerException.Code.UNREACHABLE;
+            if (isWrongPeer()) {
+                return PeerException.withSubcode(code, PeerException.WRONG_PEER, message);
+            }
+            return DialOutcome.subcode(attempts.values())
+                    .or(() -> namesUnanswered ? Optional.of(Subcode.DNS_TIMEOUT) : Optional.empty())
+                    .map(subcode -> subcode.exception(code, message))
+                    .orElseGet(() -> new PeerException(code, message));
         }
 
         /** An outdated address in the peer store does not count while the peer may be at another one. */
         private boolean isWrongPeer() {
             List<Multiaddr> wrong = attempts.values().stream()
-                    .filter(attempt -> attempt.code().endsWith("wrong-peer"))
+                    .filter(attempt -> CloseCode.WRONG_PEER.isAtAnyLayer(attempt.code()))
                     .map(attempt -> location(attempt.address()))
                     .toList();
             return !wrong.isEmpty()

@@ -5,6 +5,7 @@ import dev.starling.peer.PeerException;
 import dev.starling.peer.libp2p.ConnectRequests.ConnectRequest;
 import dev.starling.peer.link.LinkLoop;
 import dev.starling.swarm.SwarmOutput.Unreachable.Attempt;
+import dev.starling.util.CloseCode;
 import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.List;
@@ -22,6 +23,9 @@ final class ConnectRetries {
 
     /** A peer rejects a handshake promptly. One that breaks after this time has more likely outlasted an outage or a suspension. */
     private static final long STALLED_NS = 2_000_000_000L;
+
+    /** A relay cannot tell a peer that is starting from one that is offline. After this time, the peer counts as offline. */
+    private static final long REGISTRATION_NS = 10_000_000_000L;
 
     private final LinkLoop home;
     private final PeerSearches searches;
@@ -54,13 +58,16 @@ final class ConnectRetries {
     }
 
     private record FailedRound(PeerException cause, List<Attempt> attempts, boolean namesUnanswered, long tookNs) {
-        boolean brokeAfterStall() {
-            return tookNs > STALLED_NS
-                    && attempts.stream().anyMatch(attempt -> attempt.code().endsWith("reset"));
+        boolean has(CloseCode reason) {
+            return attempts.stream().anyMatch(attempt -> reason.isAtAnyLayer(attempt.code()));
         }
 
         boolean has(DialOutcome outcome) {
             return attempts.stream().anyMatch(attempt -> DialOutcome.of(attempt) == outcome);
+        }
+
+        boolean wasAnswered() {
+            return has(DialOutcome.REJECTED) && !has(DialOutcome.SILENT);
         }
 
         boolean triedNothing() {
@@ -121,12 +128,14 @@ final class ConnectRetries {
             FailedRound round =
                     new FailedRound(cause, List.copyOf(attempts), namesUnanswered, home.nowNs() - roundStartNs);
             // A round that met only the backoff of the previous one must not hide the real cause.
-            if (lastRound == null || !round.triedNothing()) {
+            // Neither must one that the deadline has cut short just after a clear response.
+            if (lastRound == null || !(round.triedNothing() || (remainingNs() <= 0 && lastRound.wasAnswered()))) {
                 lastRound = round;
             }
-            if (remainingNs() > 0 && isInconclusive(lastRound)) {
-                repeated = true;
-                timer.at(home.nowNs() + Math.min(RETRY_DELAY_NS, remainingNs()));
+            boolean inconclusive = isInconclusive(lastRound);
+            repeated |= inconclusive;
+            if (remainingNs() > 0 && (inconclusive || mayBeRegistering(lastRound))) {
+                timer.at(home.nowNs() + Math.min(delayNs(lastRound), remainingNs()));
             } else {
                 fail(lastRound);
             }
@@ -142,14 +151,31 @@ final class ConnectRetries {
                 return false;
             }
             // The outage that ended an earlier round may also have cost the peer its reservation, which it will renew.
-            boolean awaitsReservation = repeated
-                    && round.attempts().stream()
-                            .anyMatch(attempt -> attempt.code().equals("relay-no-reservation"));
+            boolean awaitsReservation = repeated && round.has(CloseCode.RELAY_NO_RESERVATION);
+            // A reset may come from a NAT that has lost its state, or from a peer that is restarting or briefly at its
+            // limit.
+            boolean interrupted = round.has(CloseCode.RESET) && (request.trusted() || round.tookNs() > STALLED_NS);
             return awaitsReservation
                     || round.namesUnanswered()
-                    || round.brokeAfterStall()
+                    || interrupted
                     || round.has(DialOutcome.SILENT)
                     || (request.trusted() && round.has(DialOutcome.NO_ROUTE) && !round.has(DialOutcome.REJECTED));
+        }
+
+        /** A relay is asked less often the longer the peer stays away, and once at the end of the time for its registration. */
+        private long delayNs(FailedRound round) {
+            if (!round.has(CloseCode.RELAY_NO_RESERVATION)) {
+                return RETRY_DELAY_NS;
+            }
+            long waitedNs = home.nowNs() - startNs;
+            long delayNs = Math.clamp(waitedNs / 2, RETRY_DELAY_NS, REGISTRATION_NS);
+            return waitedNs < REGISTRATION_NS ? Math.min(delayNs, REGISTRATION_NS - waitedNs) : delayNs;
+        }
+
+        private boolean mayBeRegistering(FailedRound round) {
+            return request.trusted()
+                    && round.has(CloseCode.RELAY_NO_RESERVATION)
+                    && home.nowNs() - startNs < REGISTRATION_NS;
         }
 
         private void fail(FailedRound round) {

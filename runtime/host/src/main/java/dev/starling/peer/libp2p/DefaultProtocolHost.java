@@ -32,6 +32,7 @@ import dev.starling.peer.link.TextLink;
 import dev.starling.peer.listen.ProtocolWithdrawal;
 import dev.starling.peer.names.NameService;
 import dev.starling.peer.names.RepeatedLookup;
+import dev.starling.peer.names.TxtRecords;
 import dev.starling.peer.names.TxtResolver;
 import dev.starling.peer.observe.PeerObservers;
 import dev.starling.peer.problems.ProblemLog;
@@ -390,7 +391,7 @@ record DefaultProtocolHost(
     }
 
     @Override
-    public Resolving resolveTxt(String name, Consumer<List<String>> response) {
+    public Resolving resolveTxt(String name, Consumer<TxtRecords> response) {
         return links.resolveTxt(name, response);
     }
 

@@ -16,6 +16,7 @@ import dev.starling.peer.libp2p.resources.SendCredit;
 import dev.starling.peer.libp2p.resources.StreamMemory;
 import dev.starling.peer.libp2p.stream.ApplicationStream;
 import dev.starling.swarm.ConnectionInput;
+import dev.starling.util.CloseCode;
 import java.nio.ByteBuffer;
 import java.time.Duration;
 import java.util.Objects;
@@ -188,7 +189,7 @@ final class HostedStream implements ApplicationStream, StreamListener, OutgoingM
             whole = ended;
         }
         // Data that arrived before the remote FIN can still be read, as in go-yamux.
-        markFailed(StreamExceptions.reset(this, code), !whole || code.equals("refused"));
+        markFailed(StreamExceptions.reset(this, code), !whole || CloseCode.REFUSED.is(code));
         connection.host().streamClosed(this, StreamExceptions.withoutNumber(code));
     }
 

@@ -22,9 +22,6 @@ final class NameResolver {
     /** The maximum number of concurrent lookups over all requests. */
     private static final int RUNNING_MAX = 64;
 
-    /** The endings of the problems that mean silence. {@link DnsaddrOutput.Done} reports problems only as text. */
-    private static final List<String> UNANSWERED = List.of("no answer in time", "the name servers do not answer");
-
     private final LinkDriver links;
     private final LinkLoop home;
     private int running;
@@ -46,16 +43,17 @@ final class NameResolver {
      * The result of a request.
      *
      * @param found the addresses of each name that has been resolved
-     * @param problems human-readable descriptions of the failures
+     * @param problemsByName human-readable descriptions of the failures
+     * @param hasUnanswered whether a lookup failed without a response, so that the name may still exist
      */
-    record Result(Map<Multiaddr, List<Multiaddr>> found, List<String> problems) {
+    record Result(
+            Map<Multiaddr, List<Multiaddr>> found, Map<Multiaddr, List<String>> problemsByName, boolean hasUnanswered) {
         List<Multiaddr> all() {
             return found.values().stream().flatMap(List::stream).distinct().toList();
         }
 
-        /** Returns whether a lookup failed without a response, so that the name may still exist. */
-        boolean hasUnanswered() {
-            return problems.stream().anyMatch(problem -> UNANSWERED.stream().anyMatch(problem::endsWith));
+        List<String> problems() {
+            return problemsByName.values().stream().flatMap(List::stream).toList();
         }
     }
 
@@ -82,9 +80,10 @@ final class NameResolver {
         private final Consumer<Result> answer;
         private final Map<Multiaddr, Resolving> open = new LinkedHashMap<>();
         private final Map<Multiaddr, List<Multiaddr>> found = new LinkedHashMap<>();
-        private final List<String> problems = new ArrayList<>();
+        private final Map<Multiaddr, List<String>> problems = new LinkedHashMap<>();
         private final LinkLoop.Timer timer = home.timer(this::onTimeout);
         private boolean over;
+        private boolean unanswered;
 
         private Lookup(BiConsumer<Multiaddr, List<Multiaddr>> each, Consumer<Result> answer) {
             this.each = each;
@@ -97,7 +96,7 @@ final class NameResolver {
                     continue;
                 }
                 if (open.size() >= NAMES_MAX || running >= RUNNING_MAX) {
-                    problems.add(name + ": skipped because too many DNS lookups are in progress");
+                    problems.put(name, List.of(name + ": skipped because too many DNS lookups are in progress"));
                 } else {
                     running++;
                     open.put(name, links.resolve(name, early -> report(name, early), done -> answered(name, done)));
@@ -113,7 +112,8 @@ final class NameResolver {
             }
             running--;
             if (done.addresses().isEmpty()) {
-                problems.addAll(done.problems());
+                problems.put(name, done.problems());
+                unanswered |= done.hasUnanswered();
             }
             report(name, done.addresses());
             endIfAnswered();
@@ -131,7 +131,8 @@ final class NameResolver {
         }
 
         private void onTimeout() {
-            open.keySet().forEach(name -> problems.add(name + ": no answer in time"));
+            unanswered |= !open.isEmpty();
+            open.keySet().forEach(name -> problems.put(name, List.of(name + ": no answer in time")));
             stop();
             endIfAnswered();
         }
@@ -140,7 +141,7 @@ final class NameResolver {
             if (open.isEmpty() && !over) {
                 stop();
                 over = true;
-                answer.accept(new Result(found, problems));
+                answer.accept(new Result(found, problems, unanswered));
             }
         }
 

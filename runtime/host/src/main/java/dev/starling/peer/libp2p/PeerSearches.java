@@ -6,6 +6,7 @@ import dev.starling.encoding.Multiaddr;
 import dev.starling.encoding.PeerId;
 import dev.starling.peer.PeerException;
 import dev.starling.peer.link.LinkLoop;
+import dev.starling.peer.problems.Subcode;
 import dev.starling.peer.protocol.PeerSearch;
 import dev.starling.swarm.SwarmOutput;
 import java.util.ArrayList;
@@ -216,7 +217,10 @@ final class PeerSearches {
             String step = activeLookups > 0
                     ? "the lookup of its addresses did not finish"
                     : "a connected peer that might know it did not send its identify message";
-            return new PeerException(known.code(), known.getMessage() + "; " + step + " in time");
+            String message = known.getMessage() + "; " + step + " in time";
+            return known.subcode().isPresent()
+                    ? new PeerException(known.code(), message, known)
+                    : Subcode.NO_RESPONSE.exception(known.code(), message);
         }
 
         private void end() {

@@ -6,6 +6,7 @@ import dev.starling.peer.Pending;
 import dev.starling.peer.libp2p.resources.ConnectionResources;
 import dev.starling.peer.link.LinkLoop;
 import dev.starling.resources.StreamScope;
+import dev.starling.util.CloseCode;
 import java.time.Duration;
 import java.util.List;
 import java.util.Map;
@@ -105,12 +106,12 @@ final class PendingStreamOpens {
     }
 
     private static PeerException.Code cause(String code) {
-        return switch (code) {
-            case "closed", "gone-away" -> PeerException.Code.CLOSED;
-            case "too-many", "too-many-waiting", "full", ConnectionResources.CODE -> PeerException.Code.BUSY;
-            case "reset" -> PeerException.Code.RESET;
-            case "timeout" -> PeerException.Code.TIMEOUT;
-            default -> PeerException.Code.PROTOCOL;
+        return switch (CloseCode.of(code)) {
+            case CLOSED, GONE_AWAY -> PeerException.Code.CLOSED;
+            case TOO_MANY, TOO_MANY_WAITING, FULL -> PeerException.Code.BUSY;
+            case RESET -> PeerException.Code.RESET;
+            case TIMEOUT -> PeerException.Code.TIMEOUT;
+            default -> code.equals(ConnectionResources.CODE) ? PeerException.Code.BUSY : PeerException.Code.PROTOCOL;
         };
     }
 }

@@ -7,6 +7,7 @@ import dev.starling.peer.Stream;
 import dev.starling.peer.protocol.CircuitQuota;
 import dev.starling.retry.Timeouts;
 import dev.starling.swarm.ConnectionOutput.WasReset;
+import dev.starling.util.CloseCode;
 import java.time.Duration;
 import java.util.List;
 
@@ -52,7 +53,7 @@ public final class StreamExceptions {
      * @param code the code of {@link WasReset}
      */
     static PeerException reset(HostedStream stream, String code) {
-        if (code.equals("refused")) {
+        if (CloseCode.REFUSED.is(code)) {
             return new PeerException(
                     Code.PROTOCOL, stream.connection().remote() + " does not support " + stream.protocol());
         }
@@ -68,11 +69,12 @@ public final class StreamExceptions {
             long number = Long.parseLong(code.substring(WasReset.WITH_CODE.length()));
             return "was reset by the other side with " + ErrorCodes.ofStream(number);
         }
-        return switch (code) {
-            case "reset" -> "was reset by the other side";
-            case WasReset.NOT_TAKEN -> "was reset because the other side stopped reading";
-            default -> "has ended (" + code + ")";
-        };
+        if (CloseCode.RESET.is(code)) {
+            return "was reset by the other side";
+        }
+        return code.equals(WasReset.NOT_TAKEN)
+                ? "was reset because the other side stopped reading"
+                : "has ended (" + code + ")";
     }
 
     /**
@@ -80,7 +82,7 @@ public final class StreamExceptions {
      * names.
      */
     static String withoutNumber(String code) {
-        return code.startsWith(WasReset.WITH_CODE) ? "reset" : code;
+        return code.startsWith(WasReset.WITH_CODE) ? CloseCode.RESET.code : code;
     }
 
     public static PeerException timedOut(Stream stream, String what, Duration timeout) {

@@ -14,6 +14,7 @@ import dev.starling.peer.PeerException;
 import dev.starling.peer.Pending;
 import dev.starling.peer.bootstrap.RememberedPeers;
 import dev.starling.peer.libp2p.cache.HandshakeTimeouts;
+import dev.starling.peer.libp2p.cache.SecurityProposal;
 import dev.starling.peer.libp2p.cache.SecurityProtocolCache;
 import dev.starling.peer.libp2p.resources.ConnectionResources;
 import dev.starling.peer.libp2p.stream.CarrierHost;
@@ -31,6 +32,7 @@ import dev.starling.swarm.ConnectionSetup;
 import dev.starling.swarm.SwarmInput;
 import dev.starling.swarm.SwarmMachine;
 import dev.starling.swarm.SwarmOutput;
+import dev.starling.util.CloseCode;
 import java.time.Duration;
 import java.util.ArrayDeque;
 import java.util.Deque;
@@ -63,7 +65,7 @@ final class SwarmDriver implements ConnectionLifecycleListener {
     /**
      * The dials that are repeated with all security protocols if the remote peer no longer supports the proposed one.
      */
-    private final Map<Long, Attempt> attempts = new HashMap<>();
+    private final Map<Long, SecurityProposal> attempts = new HashMap<>();
     /** All connections that have a link, including those still in their handshake. */
     private final Map<Long, HostedConnection> live = new HashMap<>();
 
@@ -167,12 +169,8 @@ final class SwarmDriver implements ConnectionLifecycleListener {
     private void out(SwarmOutput output) {
         host.observers().swarmOutput(output);
         switch (output) {
-            case SwarmOutput.Dial(long link, Multiaddr address, Optional<PeerId> expected) ->
-                dial(new Attempt(
-                        link,
-                        address,
-                        expected,
-                        securityCache.of(address, expected, host.transports().isHolePunching(address))));
+            case SwarmOutput.Dial dial ->
+                dial(securityCache.propose(dial, host.transports().isHolePunching(dial.address())));
             case SwarmOutput.Admit(long link) -> with(link, this::admit);
             case SwarmOutput.Keep keep -> with(keep.link(), this::establish);
             case SwarmOutput.Drop(long link, String code, String reason) -> drop(link, code, reason);
@@ -222,16 +220,7 @@ final class SwarmDriver implements ConnectionLifecycleListener {
 
     // ---- dialing ----
 
-    /**
-     * A dial, or its connection until the handshake is complete.
-     *
-     * @param only the security protocol that the remote peer used before. It is proposed together with its first
-     *     message, which saves a round trip (connections, multistream-select). That message would corrupt the
-     *     negotiation of any other protocol, so for unknown peers this is empty and all protocols are proposed in turn
-     */
-    private record Attempt(long number, Multiaddr address, Optional<PeerId> expected, Optional<String> only) {}
-
-    private void dial(Attempt attempt) {
+    private void dial(SecurityProposal attempt) {
         long number = attempt.number();
         if (!gate.permits(attempt.address(), attempt.expected(), true)) {
             feed(new SwarmInput.Gone(number, GATED, "the application's connection gate rejected this address"));
@@ -256,7 +245,7 @@ final class SwarmDriver implements ConnectionLifecycleListener {
     }
 
     /** Handles a successfully dialed link. Runs on the link's event loop. */
-    private LinkHandler arrived(Attempt attempt, Link link) {
+    private LinkHandler arrived(SecurityProposal attempt, Link link) {
         long number = attempt.number();
         long limitNs =
                 handshakeTimeouts.limitNs(link.remoteAddress(), link.loop().nowNs());
@@ -273,31 +262,14 @@ final class SwarmDriver implements ConnectionLifecycleListener {
                 return;
             }
             live.put(number, connection);
-            if (attempt.only().isPresent() && securityCache.several()) {
+            requests.transportConnected(attempt.address());
+            if (securityCache.several()) {
                 attempts.put(number, attempt);
             }
             feed(new SwarmInput.Arrived(number));
             begin(connection);
         });
         return connection;
-    }
-
-    /**
-     * Dials once more with all security protocols if the peer has rejected the cached one, and returns whether it did.
-     * If the peer closes immediately, its rejection can be lost, because some systems discard data that precedes a
-     * reset. In that case only the cache entry is removed, so the next dial proposes all protocols.
-     */
-    private boolean retryWithAllSecurity(HostedConnection connection, String code) {
-        Attempt attempt = attempts.remove(connection.number());
-        if (attempt == null) {
-            return false;
-        }
-        securityCache.forget(attempt.address(), attempt.expected());
-        if (!code.startsWith("security-")) {
-            return false;
-        }
-        dial(new Attempt(attempt.number(), attempt.address(), attempt.expected(), Optional.empty()));
-        return true;
     }
 
     /** Handles an inbound link. Runs on the link's event loop. */
@@ -344,20 +316,28 @@ final class SwarmDriver implements ConnectionLifecycleListener {
                 return;
             }
             connectionResources.release(connection.number());
-            if (retryWithAllSecurity(connection, code)) {
+            SwarmInput.Gone gone = new SwarmInput.Gone(connection.number(), code, reason);
+            Optional<SecurityProposal> attempt = Optional.ofNullable(attempts.remove(connection.number()));
+            Optional<SecurityProposal> retry = attempt.flatMap(failed -> securityCache.retry(failed, gone));
+            if (retry.isPresent()) {
+                dial(retry.get());
                 return;
             }
             if (established.remove(connection.number())) {
+
                 host.publishEvent(new ConnectionEvent.Closed(connection, code, reason));
                 searches.connectionIdentified(connection);
                 changed();
             } else if (!connection.outbound()) {
                 host.publishEvent(new ConnectionEvent.Refused(connection.remoteAddress(), code, reason));
-            } else if (code.endsWith("timeout")) {
+            } else if (CloseCode.TIMEOUT.isAtAnyLayer(code)) {
                 handshakeTimeouts.exceeded(connection.remoteAddress(), home.nowNs());
             }
             host.count("over-" + code);
-            feed(new SwarmInput.Gone(connection.number(), code, reason));
+            // If the peer has no Noise to fall back to, the caller needs to learn why TLS has failed.
+            feed(attempt.flatMap(SecurityProposal::tlsFailure)
+                    .filter(tls -> code.startsWith(CloseCode.SECURITY_PREFIX))
+                    .orElse(gone));
         });
     }
 
@@ -554,7 +534,7 @@ final class SwarmDriver implements ConnectionLifecycleListener {
 
     Connection connect(Optional<PeerId> peer, List<Multiaddr> to, boolean forceNew, Duration timeout) {
         long token = tokens.incrementAndGet();
-        BlockingConnect call = new BlockingConnect(host, book, bootstrap, peer, to, forceNew);
+        BlockingConnect call = new BlockingConnect(host, book, bootstrap, requests, peer, to, forceNew);
         home.execute(() -> retries.submit(
                 token, new ConnectRequests.ConnectRequest(peer, to, forceNew, timeout.toNanos(), call).asTrusted()));
         HostedConnection connection = call.await(timeout, () -> home.execute(() -> retries.cancel(token)));

@@ -18,6 +18,7 @@ import dev.starling.peer.link.Resolving;
 import dev.starling.peer.link.TextLink;
 import dev.starling.peer.link.Transport;
 import dev.starling.peer.link.WebQuestion;
+import dev.starling.peer.names.TxtRecords;
 import dev.starling.peer.names.TxtResolver;
 import dev.starling.peer.proxy.ProxyDialer;
 import dev.starling.peerstore.PeerBook;
@@ -273,7 +274,7 @@ final class TransportRegistry implements LinkDriver, TxtResolver, ProxyDialer {
     }
 
     @Override
-    public Resolving resolveTxt(String name, Consumer<List<String>> response) {
+    public Resolving resolveTxt(String name, Consumer<TxtRecords> response) {
         return TxtResolver.of(world).resolveTxt(name, response);
     }
 

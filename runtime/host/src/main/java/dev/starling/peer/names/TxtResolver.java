@@ -2,7 +2,6 @@ package dev.starling.peer.names;
 
 import dev.starling.peer.PeerException;
 import dev.starling.peer.link.Resolving;
-import java.util.List;
 import java.util.function.Consumer;
 
 /** Queries the TXT records of a name. The link drivers of both worlds and a host's {@code ProtocolHost} implement it. */
@@ -10,10 +9,10 @@ public interface TxtResolver {
     /**
      * Starts one query. This method and the cancellation of its result may be called from any thread.
      *
-     * @param response called at most once, on any thread, and must not block. It receives an empty list if the name has no such records,
+     * @param response called at most once, on any thread, and must not block. It receives {@link TxtRecords#NONE} if the name has no such records,
      *     and is not called if no name server responds, so the caller needs a timeout
      */
-    Resolving resolveTxt(String name, Consumer<List<String>> response);
+    Resolving resolveTxt(String name, Consumer<TxtRecords> response);
 
     /**
      * Returns the resolver of a link driver or a host.

@@ -7,6 +7,7 @@ import dev.starling.encoding.Multiaddr;
 import dev.starling.peer.link.DatagramDriver;
 import dev.starling.peer.link.LinkLoop;
 import dev.starling.peer.link.Resolving;
+import dev.starling.peer.names.TxtRecords;
 import dev.starling.sim.tcp.TcpStack;
 import dev.starling.sim.time.SimProcess;
 import dev.starling.sim.time.VirtualTime;
@@ -56,7 +57,7 @@ public interface LinkEnvironment {
             Consumer<? super DnsaddrOutput.Done> answer);
 
     /** See {@link dev.starling.peer.names.TxtResolver}. */
-    Resolving resolveTxt(String name, LinkLoop loop, Consumer<List<String>> response);
+    Resolving resolveTxt(String name, LinkLoop loop, Consumer<TxtRecords> response);
 
     /** Returns the simulated text servers. */
     SimTextServers texts();

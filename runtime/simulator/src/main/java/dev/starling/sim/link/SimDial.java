@@ -7,6 +7,7 @@ import dev.starling.peer.link.LinkAcceptor;
 import dev.starling.sim.tcp.QuicHello;
 import dev.starling.sim.tcp.TcpConnection;
 import dev.starling.sim.tcp.TcpStack;
+import dev.starling.util.CloseCode;
 import java.util.function.ToIntFunction;
 import org.jspecify.annotations.Nullable;
 
@@ -50,11 +51,11 @@ public final class SimDial implements Dialing, TcpConnection.DialListener {
             return;
         }
         if (closed) {
-            failed("closed");
+            failed(CloseCode.CLOSED.code);
         } else if (to == null || to.endpoint().port() == 0) {
             failed("bad-address");
         } else if (!reachable(to.endpoint().ip())) {
-            failed("unreachable");
+            failed(CloseCode.UNREACHABLE.code);
         } else {
             webSocket = to.webSocket();
             int from = port.applyAsInt(to);
@@ -65,7 +66,7 @@ public final class SimDial implements Dialing, TcpConnection.DialListener {
                 connection = host.connect(0, to.endpoint(), presented, this);
             }
             if (connection == null) {
-                failed("no-port");
+                failed(CloseCode.NO_PORT.code);
             } else {
                 connection.owner = driver;
             }
@@ -108,7 +109,7 @@ public final class SimDial implements Dialing, TcpConnection.DialListener {
 
     /** Returns a hint for dials to loopback, the most common mistake when a program is moved into the simulator. */
     private String hint(String code) {
-        boolean own = code.equals("refused")
+        boolean own = CloseCode.REFUSED.is(code)
                 && TransportAddress.of(address)
                         .filter(to -> to.endpoint().ip().isLoopback())
                         .isPresent();

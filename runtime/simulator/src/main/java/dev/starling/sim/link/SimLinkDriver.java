@@ -22,6 +22,7 @@ import dev.starling.peer.link.TextServer;
 import dev.starling.peer.listen.OnDemandListener;
 import dev.starling.peer.listen.VirtualHost;
 import dev.starling.peer.mdns.MdnsDiscovery;
+import dev.starling.peer.names.TxtRecords;
 import dev.starling.peer.names.TxtResolver;
 import dev.starling.sim.tcp.QuicHello;
 import dev.starling.sim.tcp.TcpStack;
@@ -297,7 +298,7 @@ public final class SimLinkDriver implements LinkDriver, TxtResolver, OnDemandLis
     }
 
     @Override
-    public Resolving resolveTxt(String name, Consumer<List<String>> response) {
+    public Resolving resolveTxt(String name, Consumer<TxtRecords> response) {
         return environment.resolveTxt(name, loop, response);
     }
 

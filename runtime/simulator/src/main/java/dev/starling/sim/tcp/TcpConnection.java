@@ -6,6 +6,7 @@ import dev.starling.core.Endpoint;
 import dev.starling.peer.flow.QuicSettings;
 import dev.starling.sim.time.SimEvent;
 import dev.starling.sim.time.VirtualTime;
+import dev.starling.util.CloseCode;
 import java.nio.ByteBuffer;
 import java.util.Objects;
 import org.jspecify.annotations.Nullable;
@@ -106,7 +107,7 @@ public final class TcpConnection {
         if (isQuic()) {
             time().schedule(begunNs + QuicSettings.HANDSHAKE_TIMEOUT.toNanos(), (SimEvent) () -> {
                 if (state != State.ESTABLISHED) {
-                    fail("timeout", "the handshake did not complete in time");
+                    fail(CloseCode.TIMEOUT.code, "the handshake did not complete in time");
                 }
             });
         }
@@ -176,7 +177,10 @@ public final class TcpConnection {
                     link.datagram(ByteBuffer.wrap(segment.data));
                 }
             }
-            case RST -> fail(dialListener != null ? "refused" : "reset", "the other side has reset the connection");
+            case RST ->
+                fail(
+                        dialListener != null ? CloseCode.REFUSED.code : CloseCode.RESET.code,
+                        "the other side has reset the connection");
         }
     }
 
@@ -193,7 +197,7 @@ public final class TcpConnection {
                     return;
                 }
                 // The remote host has lost this connection and is opening a new one.
-                fail("reset", "the other side has restarted the connection");
+                fail(CloseCode.RESET.code, "the other side has restarted the connection");
                 host.receive(segment, segment.from(), segment.to());
             }
         }
@@ -254,7 +258,7 @@ public final class TcpConnection {
         switch (segment.kind) {
             case SYN, SYN_ACK, ACK -> {
                 if (segment.attempts >= parameters().synRetries()) {
-                    fail("timeout", "no answer after " + segment.attempts + " retransmissions");
+                    fail(CloseCode.TIMEOUT.code, "no answer after " + segment.attempts + " retransmissions");
                 } else if (state == stateOf(segment.kind)) {
                     segment.attempts++;
                     wire().send(segment);
@@ -318,9 +322,9 @@ public final class TcpConnection {
         abort();
         time().soon(() -> {
             if (dialed != null) {
-                dialed.failed("reset");
+                dialed.failed(CloseCode.RESET.code);
             }
-            notifyUser("reset", "the connection was reset in the network");
+            notifyUser(CloseCode.RESET.code, "the connection was reset in the network");
         });
     }
 
@@ -334,7 +338,7 @@ public final class TcpConnection {
         }
         time().now(() -> {
             if (dialed != null) {
-                dialed.failed("closed");
+                dialed.failed(CloseCode.CLOSED.code);
             }
             notifyUser(sendReset ? "aborted" : "crashed", sendReset ? "the peer is closed" : "the host is down");
         });

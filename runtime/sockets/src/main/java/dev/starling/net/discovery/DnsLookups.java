@@ -12,15 +12,19 @@ import io.netty.handler.codec.dns.DefaultDnsQuestion;
 import io.netty.handler.codec.dns.DnsRawRecord;
 import io.netty.handler.codec.dns.DnsRecord;
 import io.netty.handler.codec.dns.DnsRecordType;
+import io.netty.handler.codec.dns.DnsResponseCode;
+import io.netty.resolver.dns.DnsErrorCauseException;
 import io.netty.resolver.dns.DnsNameResolver;
 import io.netty.resolver.dns.DnsNameResolverBuilder;
 import io.netty.resolver.dns.DnsNameResolverChannelStrategy;
+import io.netty.resolver.dns.DnsNameResolverTimeoutException;
 import io.netty.resolver.dns.SequentialDnsServerAddressStreamProvider;
 import io.netty.util.ReferenceCountUtil;
 import io.netty.util.concurrent.Future;
 import io.netty.util.internal.PlatformDependent;
 import java.net.SocketException;
 import java.nio.charset.StandardCharsets;
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.function.Consumer;
@@ -31,8 +35,8 @@ final class DnsLookups implements AutoCloseable {
     /** The maximum number of queries for one lookup, including aliases and fallback servers. */
     private static final int QUERIES_MAX = 8;
 
-    /** The reason for a query that got no usable response, as opposed to a response without records. */
-    static final String NO_RESPONSE = "the name servers do not answer";
+    /** Netty does not report the TTL of a CNAME record, so the records behind an alias get at most this one. */
+    private static final long ALIAS_TTL_SECONDS = 60;
 
     private final EventLoop loop;
     private final DnsNameResolver resolver;
@@ -60,6 +64,8 @@ final class DnsLookups implements AutoCloseable {
                     settings.servers().stream().map(SocketAddresses::of).toList()));
         } else if (PlatformDependent.isWindows()) {
             builder.nameServerProvider(new CurrentNameServers(CurrentNameServers::ofSystem));
+        } else {
+            builder.nameServerProvider(new ResolvConfServers("/etc/resolv.conf"));
         }
         resolver = builder.build();
         system = settings.servers().isEmpty() ? new SystemResolver(loop) : null;
@@ -71,7 +77,7 @@ final class DnsLookups implements AutoCloseable {
      * @param answer called on the event loop, possibly before this method returns, unless the future is cancelled first
      * @return a future by which the query can be cancelled
      */
-    Future<?> query(DnsaddrOutput.Lookup lookup, Consumer<? super DnsaddrInput> answer) {
+    Future<?> query(DnsaddrOutput.Lookup lookup, Consumer<? super LookupResult> answer) {
         if (system != null && lookup.kind() != DnsaddrOutput.Kind.TXT) {
             return system.query(lookup, answer);
         }
@@ -82,27 +88,37 @@ final class DnsLookups implements AutoCloseable {
         };
         Future<List<DnsRecord>> records;
         try {
-            String name = lookup.name().endsWith(".") ? lookup.name() : lookup.name() + ".";
-            records = resolver.resolveAll(new DefaultDnsQuestion(name, type));
+
+            records = resolver.resolveAll(new DefaultDnsQuestion(absoluteName(lookup), type));
         } catch (IllegalArgumentException e) {
-            answer.accept(new DnsaddrInput.NoAnswer(lookup.lookup(), "not a domain name: " + e.getMessage()));
+            answer.accept(LookupResult.failed(lookup.lookup(), "not a domain name: " + e.getMessage()));
             return loop.newFailedFuture(e);
         }
         records.addListener((Future<List<DnsRecord>> done) -> {
             if (done.isSuccess()) {
                 answer.accept(read(lookup, type, done.getNow()));
             } else if (!done.isCancelled()) {
-                answer.accept(new DnsaddrInput.NoAnswer(lookup.lookup(), reason(done.cause())));
+                answer.accept(failure(lookup.lookup(), done.cause()));
             }
         });
         return records;
     }
 
-    private static DnsaddrInput read(DnsaddrOutput.Lookup lookup, DnsRecordType type, List<DnsRecord> records) {
+    private static String absoluteName(DnsaddrOutput.Lookup lookup) {
+        return lookup.name().endsWith(".") ? lookup.name() : lookup.name() + ".";
+    }
+
+    private static LookupResult read(DnsaddrOutput.Lookup lookup, DnsRecordType type, List<DnsRecord> records) {
         List<String> texts = new ArrayList<>();
         List<IpAddress> ips = new ArrayList<>();
+        long ttlSeconds = Integer.MAX_VALUE;
         for (DnsRecord record : records) {
             if (record.type().equals(type) && record instanceof DnsRawRecord raw) {
+                // RFC 2181: the lowest TTL of a set applies (§5.2), and one with the highest bit set means zero (§8).
+                ttlSeconds = Math.min(ttlSeconds, Math.max(0, (int) record.timeToLive()));
+                if (!record.name().equalsIgnoreCase(absoluteName(lookup))) {
+                    ttlSeconds = Math.min(ttlSeconds, ALIAS_TTL_SECONDS);
+                }
                 if (type.equals(DnsRecordType.TXT)) {
                     texts.add(text(raw.content()));
                 } else if (raw.content().readableBytes() == (type.equals(DnsRecordType.A) ? 4 : 16)) {
@@ -114,11 +130,12 @@ final class DnsLookups implements AutoCloseable {
             ReferenceCountUtil.release(record);
         }
         if (texts.isEmpty() && ips.isEmpty()) {
-            return new DnsaddrInput.NoAnswer(lookup.lookup(), "has no " + lookup.kind() + " record");
+            return LookupResult.failed(lookup.lookup(), "has no " + lookup.kind() + " record");
         }
-        return type.equals(DnsRecordType.TXT)
+        DnsaddrInput found = type.equals(DnsRecordType.TXT)
                 ? new DnsaddrInput.Texts(lookup.lookup(), texts)
                 : new DnsaddrInput.Addresses(lookup.lookup(), ips);
+        return LookupResult.of(found, Duration.ofSeconds(ttlSeconds));
     }
 
     /** Returns the concatenated strings of a TXT record. An address above 255 bytes needs several. */
@@ -131,19 +148,20 @@ final class DnsLookups implements AutoCloseable {
         return text.toString();
     }
 
-    /** Returns a short reason, because Netty's messages repeat the whole query. */
-    private static String reason(Throwable cause) {
+    /** Gives a short reason where possible, because Netty's messages repeat the whole query. */
+    private static LookupResult failure(int lookup, Throwable cause) {
         Throwable root = cause;
         while (root.getCause() != null) {
             root = root.getCause();
         }
-        String text = String.valueOf(root.getMessage());
-        if (text.contains("NXDOMAIN")) {
-            return "there is no such name";
+        if (root instanceof DnsErrorCauseException error) {
+            return error.getCode().equals(DnsResponseCode.NXDOMAIN)
+                    ? LookupResult.failed(lookup, "there is no such name")
+                    : LookupResult.unanswered(lookup);
         }
-        return text.contains("timed out") || text.contains("SERVFAIL") || root instanceof SocketException
-                ? NO_RESPONSE
-                : text;
+        return root instanceof DnsNameResolverTimeoutException || root instanceof SocketException
+                ? LookupResult.unanswered(lookup)
+                : LookupResult.failed(lookup, String.valueOf(root.getMessage()));
     }
 
     @Override

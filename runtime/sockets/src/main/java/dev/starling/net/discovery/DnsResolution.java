@@ -99,7 +99,7 @@ final class DnsResolution implements Env<DnsaddrOutput> {
                 lookup,
                 answer -> loop.execute(() -> {
                     queries.remove(lookup.lookup());
-                    feed(answer);
+                    feed(answer.input());
                 }));
         queries.put(lookup.lookup(), pending);
     }

@@ -6,6 +6,7 @@ import dev.starling.encoding.Multiaddr;
 import dev.starling.net.socket.Uninterruptibly;
 import dev.starling.peer.PeerException;
 import dev.starling.peer.link.Resolving;
+import dev.starling.peer.names.TxtRecords;
 import dev.starling.peer.names.TxtResolver;
 import io.netty.channel.EventLoop;
 import io.netty.channel.EventLoopGroup;
@@ -71,16 +72,15 @@ public final class DnsResolver implements AutoCloseable {
     }
 
     /** Queries the TXT records of a name, as {@link TxtResolver#resolveTxt} describes. */
-    public Resolving resolveTxt(String name, Consumer<List<String>> response) {
+    public Resolving resolveTxt(String name, Consumer<TxtRecords> response) {
         DnsaddrOutput.Lookup lookup = new DnsaddrOutput.Lookup(0, DnsaddrOutput.Kind.TXT, name);
         CompletableFuture<Future<?>> query = new CompletableFuture<>();
         try {
             loop.execute(() -> query.complete(lookups.query(lookup, result -> {
-                if (result instanceof DnsaddrInput.Texts found) {
-                    response.accept(found.texts());
-                } else if (result instanceof DnsaddrInput.NoAnswer none
-                        && !none.reason().equals(DnsLookups.NO_RESPONSE)) {
-                    response.accept(List.of());
+                if (result.input() instanceof DnsaddrInput.Texts found) {
+                    response.accept(new TxtRecords(found.texts(), result.remainingTtl()));
+                } else if (result.conclusive()) {
+                    response.accept(TxtRecords.NONE);
                 }
             })));
         } catch (RejectedExecutionException e) {

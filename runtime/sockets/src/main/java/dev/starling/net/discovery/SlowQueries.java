@@ -27,7 +27,7 @@ final class SlowQueries implements AutoCloseable {
     private final DnsLookups first;
     private final DnsLookups second;
     /** The repetitions, by their lookups with the number 0. */
-    private final Map<Lookup, Promise<DnsaddrInput>> repetitions = new HashMap<>();
+    private final Map<Lookup, Promise<LookupResult>> repetitions = new HashMap<>();
 
     SlowQueries(EventLoop loop, DnsSettings settings) {
         this.loop = loop;
@@ -37,9 +37,9 @@ final class SlowQueries implements AutoCloseable {
     }
 
     /** See {@link DnsLookups#query}. */
-    Future<?> query(Lookup lookup, Consumer<? super DnsaddrInput> answer) {
+    Future<?> query(Lookup lookup, Consumer<? super LookupResult> answer) {
         Lookup question = new Lookup(0, lookup.kind(), lookup.name());
-        Promise<DnsaddrInput> result = loop.newPromise();
+        Promise<LookupResult> result = loop.newPromise();
         follow(question, result);
         if (!result.isDone()) {
             Future<?> query = first.query(question, result::trySuccess);
@@ -51,18 +51,20 @@ final class SlowQueries implements AutoCloseable {
         }
         return result.addListener(done -> {
             if (done.isSuccess()) {
-                answer.accept(numbered(result.getNow(), lookup.lookup()));
+                LookupResult found = result.getNow();
+                answer.accept(new LookupResult(
+                        numbered(found.input(), lookup.lookup()), found.conclusive(), found.expiresNs()));
             }
         });
     }
 
-    private void repeat(Lookup question, Promise<DnsaddrInput> result) {
+    private void repeat(Lookup question, Promise<LookupResult> result) {
         if (!repetitions.containsKey(question) && repetitions.size() < REPETITIONS_MAX) {
-            Promise<DnsaddrInput> repetition = loop.newPromise();
+            Promise<LookupResult> repetition = loop.newPromise();
             repetitions.put(question, repetition);
             Future<?> prompt = loop.schedule(() -> {}, promptMs, TimeUnit.MILLISECONDS);
             second.query(question, response -> {
-                if (response instanceof DnsaddrInput.NoAnswer) {
+                if (response.input() instanceof DnsaddrInput.NoAnswer) {
                     repetitions.remove(question);
                 } else {
                     repetition.setSuccess(response);
@@ -76,10 +78,10 @@ final class SlowQueries implements AutoCloseable {
         follow(question, result);
     }
 
-    private void follow(Lookup question, Promise<DnsaddrInput> result) {
-        Promise<DnsaddrInput> repetition = repetitions.get(question);
+    private void follow(Lookup question, Promise<LookupResult> result) {
+        Promise<LookupResult> repetition = repetitions.get(question);
         if (repetition != null) {
-            FutureListener<DnsaddrInput> forward = done -> result.trySuccess(done.getNow());
+            FutureListener<LookupResult> forward = done -> result.trySuccess(done.getNow());
             repetition.addListener(forward);
             result.addListener(done -> repetition.removeListener(forward));
         }

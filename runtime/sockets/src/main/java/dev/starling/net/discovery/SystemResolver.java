@@ -3,11 +3,13 @@ package dev.starling.net.discovery;
 import dev.starling.core.IpAddress;
 import dev.starling.discovery.DnsaddrInput;
 import dev.starling.discovery.DnsaddrOutput;
+import dev.starling.net.errno.Errno;
 import io.netty.channel.EventLoop;
 import io.netty.util.concurrent.Future;
 import io.netty.util.concurrent.Promise;
 import java.net.InetAddress;
 import java.net.UnknownHostException;
+import java.time.Duration;
 import java.util.Arrays;
 import java.util.List;
 import java.util.concurrent.LinkedBlockingQueue;
@@ -46,9 +48,9 @@ final class SystemResolver implements AutoCloseable {
      *
      * @param answer called on the event loop, unless the future is cancelled first
      */
-    Future<?> query(DnsaddrOutput.Lookup lookup, Consumer<? super DnsaddrInput> answer) {
-        Promise<DnsaddrInput> asked = loop.newPromise();
-        asked.addListener((Future<DnsaddrInput> done) -> {
+    Future<?> query(DnsaddrOutput.Lookup lookup, Consumer<? super LookupResult> answer) {
+        Promise<LookupResult> asked = loop.newPromise();
+        asked.addListener((Future<LookupResult> done) -> {
             if (done.isSuccess()) {
                 answer.accept(done.getNow());
             }
@@ -56,12 +58,12 @@ final class SystemResolver implements AutoCloseable {
         try {
             threads.execute(() -> asked.trySuccess(resolve(lookup)));
         } catch (RejectedExecutionException tooMany) {
-            asked.trySuccess(new DnsaddrInput.NoAnswer(lookup.lookup(), "too many names are looked up at once"));
+            asked.trySuccess(LookupResult.failed(lookup.lookup(), "too many names are looked up at once"));
         }
         return asked;
     }
 
-    private DnsaddrInput resolve(DnsaddrOutput.Lookup lookup) {
+    private LookupResult resolve(DnsaddrOutput.Lookup lookup) {
         boolean v4 = lookup.kind() == DnsaddrOutput.Kind.A;
         try {
             List<IpAddress> found = Arrays.stream(InetAddress.getAllByName(lookup.name()))
@@ -70,18 +72,14 @@ final class SystemResolver implements AutoCloseable {
                     .distinct()
                     .toList();
             return found.isEmpty()
-                    ? new DnsaddrInput.NoAnswer(lookup.lookup(), "it has no " + (v4 ? "IPv4" : "IPv6") + " address")
-                    : new DnsaddrInput.Addresses(lookup.lookup(), found);
+                    ? LookupResult.failed(lookup.lookup(), "it has no " + (v4 ? "IPv4" : "IPv6") + " address")
+                    : LookupResult.of(new DnsaddrInput.Addresses(lookup.lookup(), found), Duration.ZERO);
         } catch (UnknownHostException e) {
-            String text = String.valueOf(e.getMessage());
-            // These are the texts of EAI_AGAIN in glibc, Windows and musl.
-            boolean silent = text.equals(lookup.name())
-                    ? serversSilent
-                    : text.matches("(?is).*(temporary (failure|error)|try again).*");
+            boolean silent = lookup.name().equals(e.getMessage()) ? serversSilent : Errno.of(e) == Errno.EAI_AGAIN;
             serversSilent = silent;
-            return new DnsaddrInput.NoAnswer(
-                    lookup.lookup(),
-                    silent ? "the name servers do not answer" : "there is no such name, or it has no address");
+            return silent
+                    ? LookupResult.unanswered(lookup.lookup())
+                    : LookupResult.failed(lookup.lookup(), "there is no such name, or it has no address");
         }
     }
 

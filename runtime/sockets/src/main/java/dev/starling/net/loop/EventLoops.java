@@ -1,6 +1,6 @@
 package dev.starling.net.loop;
 
-import dev.starling.net.socket.BindErrors;
+import dev.starling.net.errno.Errno;
 import dev.starling.net.socket.Uninterruptibly;
 import dev.starling.net.udp.BufferedSecureRandom;
 import dev.starling.peer.PeerException;
@@ -58,7 +58,7 @@ public final class EventLoops implements AutoCloseable {
         } catch (RuntimeException e) {
             throw new PeerException(
                     PeerException.Code.CANNOT_BIND,
-                    "cannot start an event loop: " + BindErrors.reason(e)
+                    "cannot start an event loop: " + Errno.describe(e)
                             + "; a loop needs three file descriptors (see: ulimit -n)",
                     e);
         }

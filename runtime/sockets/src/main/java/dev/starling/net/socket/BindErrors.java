@@ -2,20 +2,18 @@ package dev.starling.net.socket;
 
 import dev.starling.core.Endpoint;
 import dev.starling.encoding.Multiaddr;
+import dev.starling.net.errno.Errno;
 import dev.starling.peer.PeerException;
-import java.nio.channels.UnsupportedAddressTypeException;
-import java.util.Locale;
 
 /** Translates a failed bind into an error that names the address, the reason and what to do. */
 public final class BindErrors {
-    private static final String IN_USE = "in use";
 
     private BindErrors() {}
 
     /** Translates the error of a plain UDP socket. */
     public static PeerException udp(Endpoint local, Exception cause) {
         String advice = advice(local, "ss -lunp", local.ip().v4() ? "0.0.0.0" : "[::]", cause);
-        return error("cannot bind UDP " + local, reason(cause), advice, cause);
+        return error("cannot bind UDP " + local, Errno.describe(cause), advice, cause);
     }
 
     /** Translates the error of a TCP or WebSocket listener. */
@@ -28,17 +26,6 @@ public final class BindErrors {
         return error("cannot listen on " + address, reason, advice(local, "ss -lunp", wildcard(local), cause), cause);
     }
 
-    /** Tests for EADDRINUSE, which the JDK reports only in the message. */
-    public static boolean isInUse(Throwable cause) {
-        return reason(cause).contains(IN_USE);
-    }
-
-    /** Returns the message of an exception, or its class if it has none. */
-    public static String reason(Throwable cause) {
-        String message = cause.getMessage();
-        return message == null ? cause.getClass().getSimpleName() : message;
-    }
-
     private static String wildcard(Endpoint local) {
         return local.ip().v4() ? "/ip4/0.0.0.0" : "/ip6/::";
     }
@@ -48,26 +35,24 @@ public final class BindErrors {
     }
 
     private static String advice(Endpoint local, String listCommand, String wildcard, Throwable cause) {
-        String reason = reason(cause).toLowerCase(Locale.ROOT);
-        if (reason.contains(IN_USE)) {
+        Errno errno = Errno.of(cause);
+        if (errno == Errno.EADDRINUSE) {
             return "another socket has this port (see: " + listCommand
                     + "); stop its program, or choose another port, 0 for any";
         }
-        if (reason.contains("assign") || reason.contains("not available")) {
+        if (errno == Errno.EADDRNOTAVAIL) {
             return "no interface of this machine has this address (see: ip addr); use one that has, or " + wildcard
                     + " for all";
         }
-        if (cause instanceof UnsupportedAddressTypeException
-                || reason.contains("address family")
-                || reason.contains("protocol family")) {
+        if (errno == Errno.EAFNOSUPPORT) {
             return "this machine does not support that address family";
         }
-        if (reason.contains("permission") || reason.contains("not permitted")) {
+        if (errno == Errno.EACCES || errno == Errno.EPERM) {
             return local.port() > 0 && local.port() < 1024
                     ? "ports below 1024 need privileges; choose a higher one"
                     : "the system forbids it; look at its firewall and sandbox rules";
         }
-        if (reason.contains("too many open files")) {
+        if (errno == Errno.EMFILE || errno == Errno.ENFILE) {
             return "this process may open no more files; raise the limit (ulimit -n) or open fewer peers";
         }
         return "use an address of this machine and a free port, 0 for any";

@@ -1,10 +1,10 @@
 package dev.starling.net.store;
 
+import dev.starling.net.errno.Errno;
 import java.io.IOException;
 import java.nio.charset.CharacterCodingException;
 import java.nio.file.AccessDeniedException;
 import java.nio.file.FileAlreadyExistsException;
-import java.nio.file.FileSystemException;
 import java.nio.file.NoSuchFileException;
 import java.nio.file.NotDirectoryException;
 
@@ -21,19 +21,18 @@ public final class FileErrors {
             case FileAlreadyExistsException there ->
                 "a file with that name already exists; move it, or choose another name";
             case NotDirectoryException file -> "a part of its path is a file, not a folder";
-            case FileSystemException other when other.getReason() != null -> describe(other.getReason());
-            default -> e.getMessage() == null ? e.getClass().getSimpleName() : describe(e.getMessage());
+            default -> describe(e);
         };
     }
 
-    private static String describe(String reason) {
-        return switch (reason) {
-            case "Is a directory" -> "it is a folder; name a file in it";
-            case "Not a directory" -> "a part of its path is a file, not a folder";
-            case "No space left on device", "Disk quota exceeded" ->
-                reason + "; free some space, or choose another folder";
-            case "Read-only file system" -> reason + "; choose a writable folder";
-            case "File name too long" -> reason + "; choose a shorter name";
+    private static String describe(IOException e) {
+        String reason = Errno.describe(e);
+        return switch (Errno.of(e)) {
+            case EISDIR -> "it is a folder; name a file in it";
+            case ENOTDIR -> "a part of its path is a file, not a folder";
+            case ENOSPC, EDQUOT -> reason + "; free some space, or choose another folder";
+            case EROFS -> reason + "; choose a writable folder";
+            case ENAMETOOLONG -> reason + "; choose a shorter name";
             default -> reason;
         };
     }

@@ -4,6 +4,7 @@ import dev.starling.identity.Identity;
 import dev.starling.identity.KeyFormat;
 import dev.starling.net.disk.FileSync;
 import dev.starling.net.disk.StagedFile;
+import dev.starling.net.errno.Errno;
 import dev.starling.peer.PeerException;
 import java.io.IOException;
 import java.nio.file.FileSystemException;
@@ -52,7 +53,7 @@ final class IdentityFile {
             return Optional.empty();
         } catch (FileSystemException e) {
             // A file is in the place of the folder, so there is no key.
-            if ("Not a directory".equals(e.getReason())) {
+            if (Errno.of(e) == Errno.ENOTDIR) {
                 return Optional.empty();
             }
             throw e;

@@ -1,8 +1,7 @@
 package dev.starling.net.store;
 
+import dev.starling.net.errno.Errno;
 import java.io.IOException;
-import java.nio.file.AccessDeniedException;
-import java.util.Locale;
 
 /** The category of a file system error, with advice for the user. */
 enum StorageProblem {
@@ -21,25 +20,15 @@ enum StorageProblem {
     }
 
     static StorageProblem of(IOException e) {
-        String text = reason(e).toLowerCase(Locale.ROOT);
-        if (text.contains("no space left")) {
-            return FULL;
-        }
-        if (text.contains("quota")) {
-            return QUOTA;
-        }
-        if (text.contains("read-only file system")) {
-            return READ_ONLY;
-        }
-        if (e instanceof AccessDeniedException
-                || text.contains("permission denied")
-                || text.contains("not permitted")) {
-            return DENIED;
-        }
-        if (text.contains("too many open files")) {
-            return DESCRIPTORS;
-        }
-        return text.contains("input/output error") ? MEDIUM : OTHER;
+        return switch (Errno.of(e)) {
+            case ENOSPC -> FULL;
+            case EDQUOT -> QUOTA;
+            case EROFS -> READ_ONLY;
+            case EACCES, EPERM -> DENIED;
+            case EMFILE, ENFILE -> DESCRIPTORS;
+            case EIO -> MEDIUM;
+            default -> OTHER;
+        };
     }
 
     /** Returns the operating system's reason. */

@@ -1,6 +1,8 @@
 package dev.starling.net.tcp;
 
+import dev.starling.net.errno.Errno;
 import dev.starling.net.tls.TlsFaults;
+import dev.starling.util.CloseCode;
 import io.netty.channel.ConnectTimeoutException;
 import io.netty.channel.unix.Errors;
 import java.io.IOException;
@@ -11,32 +13,31 @@ import java.net.UnknownHostException;
 import java.nio.channels.ClosedChannelException;
 import java.nio.channels.UnresolvedAddressException;
 import java.nio.channels.UnsupportedAddressTypeException;
-import java.util.Locale;
 import java.util.regex.Pattern;
 import org.jspecify.annotations.Nullable;
 
 /** The reason why a link closed or could not be established. The codes appear in events and in counter names. */
 public enum LinkFault {
     /** Both sides finished. */
-    FINISHED("finished"),
+    FINISHED(CloseCode.FINISHED.code),
     /** This side aborted the link. */
     ABORTED("aborted"),
     /** The remote peer or a middlebox reset the link. */
-    RESET("reset"),
+    RESET(CloseCode.RESET.code),
     /** The connection was refused. */
-    REFUSED("refused"),
+    REFUSED(CloseCode.REFUSED.code),
     /** There is no route to the address. */
-    UNREACHABLE("unreachable"),
-    TIMEOUT("timeout"),
+    UNREACHABLE(CloseCode.UNREACHABLE.code),
+    TIMEOUT(CloseCode.TIMEOUT.code),
     BAD_ADDRESS("bad-address"),
     /** The process has no file descriptors left. */
     NO_DESCRIPTOR("no-descriptor"),
     /** All local ports for that destination are in use. */
-    NO_PORT("no-port"),
+    NO_PORT(CloseCode.NO_PORT.code),
     /** The local firewall or sandbox forbids the connection. */
     FORBIDDEN("forbidden"),
     /** The TLS handshake of a secure WebSocket failed. */
-    TLS("tls"),
+    TLS(CloseCode.TLS.code),
     /** The server does not support WebSocket. */
     NOT_WEBSOCKET("not-websocket"),
     /** A frame violates RFC 6455 or the libp2p specification. */
@@ -53,10 +54,7 @@ public enum LinkFault {
         this.code = code;
     }
 
-    /**
-     * Classifies a socket exception. Netty's epoll transport and the JDK use different types, and only the messages are
-     * alike.
-     */
+    /** Classifies a socket exception of the JDK or of Netty. */
     public static LinkFault of(Throwable cause) {
         if (cause instanceof ConnectTimeoutException) {
             return TIMEOUT;
@@ -75,38 +73,22 @@ public enum LinkFault {
         if (cause instanceof ClosedChannelException) {
             return RESET;
         }
-        LinkFault classified = fromMessage(cause);
+        LinkFault classified = fromErrno(cause);
         Throwable inner = cause.getCause();
         return classified == FAILED && inner != null ? of(inner) : classified;
     }
 
-    private static LinkFault fromMessage(Throwable cause) {
-        String text = text(cause).toLowerCase(Locale.ROOT);
-        if (text.contains("refused")) {
-            return REFUSED;
-        }
-        if (text.contains("unreachable") || text.contains("no route")) {
-            return UNREACHABLE;
-        }
-        if (text.contains("timed out")) {
-            return TIMEOUT;
-        }
-        if (text.contains("reset") || text.contains("broken pipe") || text.contains("not connected")) {
-            return RESET;
-        }
-        if (text.contains("too many open files")) {
-            return NO_DESCRIPTOR;
-        }
-        if (text.contains("cannot assign")
-                || text.contains("not available")
-                || text.contains("already in use")
-                || cause instanceof BindException) {
-            return NO_PORT;
-        }
-        if (text.contains("not permitted") || text.contains("permission")) {
-            return FORBIDDEN;
-        }
-        return FAILED;
+    private static LinkFault fromErrno(Throwable cause) {
+        return switch (Errno.of(cause)) {
+            case ECONNREFUSED -> REFUSED;
+            case ENETUNREACH, EHOSTUNREACH -> UNREACHABLE;
+            case ETIMEDOUT -> TIMEOUT;
+            case ECONNRESET, EPIPE, ENOTCONN -> RESET;
+            case EMFILE, ENFILE -> NO_DESCRIPTOR;
+            case EADDRNOTAVAIL, EADDRINUSE -> NO_PORT;
+            case EPERM, EACCES -> cause instanceof BindException ? NO_PORT : FORBIDDEN;
+            default -> cause instanceof BindException ? NO_PORT : FAILED;
+        };
     }
 
     /** Tests whether an exception comes from a system call and not from a bug. */
@@ -142,8 +124,7 @@ public enum LinkFault {
         if (cause instanceof Errors.NativeIoException nativeCause && nativeCause.getMessage() == null) {
             return "error " + nativeCause.expectedErr();
         }
-        String message =
-                NETTY_DECORATION.matcher(String.valueOf(cause.getMessage())).replaceAll("");
-        return message.isEmpty() || message.equals("null") ? cause.getClass().getSimpleName() : message;
+        String message = NETTY_DECORATION.matcher(Errno.describe(cause)).replaceAll("");
+        return message.isEmpty() ? cause.getClass().getSimpleName() : message;
     }
 }

@@ -25,6 +25,7 @@ import dev.starling.peer.link.Listening;
 import dev.starling.peer.link.LocalDiscovery;
 import dev.starling.peer.link.Resolving;
 import dev.starling.peer.link.WebQuestion;
+import dev.starling.peer.names.TxtRecords;
 import dev.starling.peer.names.TxtResolver;
 import io.netty.channel.AdaptiveRecvByteBufAllocator;
 import io.netty.channel.Channel;
@@ -297,7 +298,7 @@ public final class SocketLinkDriver
     }
 
     @Override
-    public Resolving resolveTxt(String name, Consumer<List<String>> response) {
+    public Resolving resolveTxt(String name, Consumer<TxtRecords> response) {
         return loops.names().resolveTxt(name, response);
     }
 

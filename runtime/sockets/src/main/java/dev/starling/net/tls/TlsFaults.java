@@ -2,6 +2,7 @@ package dev.starling.net.tls;
 
 import io.netty.handler.ssl.NotSslRecordException;
 import java.security.cert.CertPathBuilderException;
+import java.security.cert.CertificateException;
 import java.security.cert.CertificateExpiredException;
 import java.security.cert.CertificateNotYetValidException;
 import java.util.Optional;
@@ -32,11 +33,12 @@ public final class TlsFaults {
             return Optional.of(
                     "its certificate was not issued by a trusted authority; if you trust it, add it to the trusted certificates");
         }
-        String text = String.valueOf(tls.getMessage());
-        if (text.contains("No name matching") || text.contains("No subject alternative")) {
+        // The JDK's check of the host name throws the base class, whereas its path validation throws subclasses.
+        CertificateException refusal = find(tls, CertificateException.class);
+        if (refusal != null && refusal.getClass() == CertificateException.class && refusal.getCause() == null) {
             return Optional.of("its certificate is for other names than the one that was dialed");
         }
-        return Optional.of("the TLS handshake failed: " + text);
+        return Optional.of("the TLS handshake failed: " + tls.getMessage());
     }
 
     private static <T> @Nullable T find(Throwable from, Class<T> kind) {

@@ -6,7 +6,7 @@ import dev.starling.core.Endpoint;
 import dev.starling.core.Env;
 import dev.starling.core.Machine;
 import dev.starling.core.Span;
-import dev.starling.net.socket.BindErrors;
+import dev.starling.net.errno.Errno;
 import java.io.IOException;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
@@ -123,7 +123,7 @@ final class MachineRunner<C, E> implements SocketTable.Sink {
             return new DatagramInput.SocketOpened<>(number, opening.open().local());
         } catch (IOException e) {
             counts.add(UdpCounter.SOCKET_FAILED);
-            return new DatagramInput.SocketFailed<>(number, BindErrors.reason(e));
+            return new DatagramInput.SocketFailed<>(number, Errno.describe(e));
         }
     }
 

@@ -1,12 +1,10 @@
 package dev.starling.net.udp;
 
 import dev.starling.core.Endpoint;
+import dev.starling.net.errno.Errno;
 import java.io.IOException;
 import java.net.BindException;
-import java.net.ConnectException;
 import java.net.InetSocketAddress;
-import java.net.NoRouteToHostException;
-import java.net.PortUnreachableException;
 import java.net.SocketException;
 import java.nio.ByteBuffer;
 import java.nio.channels.ClosedChannelException;
@@ -15,7 +13,6 @@ import java.nio.channels.Selector;
 import java.nio.channels.UnsupportedAddressTypeException;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.Locale;
 import java.util.concurrent.ConcurrentSkipListMap;
 import org.jspecify.annotations.Nullable;
 
@@ -177,11 +174,8 @@ final class SocketTable {
     }
 
     private static boolean unreachable(IOException e) {
-        return e instanceof NoRouteToHostException
-                || e instanceof ConnectException
-                || e instanceof PortUnreachableException
-                || (e.getMessage() != null
-                        && e.getMessage().toLowerCase(Locale.ROOT).contains("unreachable"));
+        Errno errno = Errno.of(e);
+        return errno == Errno.ENETUNREACH || errno == Errno.EHOSTUNREACH || errno == Errno.ECONNREFUSED;
     }
 
     /** Reads from a socket up to the limit for one iteration, and returns whether more may be waiting. */

@@ -1,9 +1,9 @@
 package dev.starling.net.websocket;
 
+import dev.starling.net.errno.Errno;
 import dev.starling.net.http.HttpUrl;
 import dev.starling.net.http.ProxySettings;
 import dev.starling.net.http.TcpConnector;
-import dev.starling.net.socket.BindErrors;
 import dev.starling.peer.PeerException;
 import dev.starling.peer.http.TimedHandler;
 import dev.starling.peer.link.TextLink;
@@ -108,7 +108,7 @@ public final class WebSocketTextLink implements TextLink {
     private static String describe(Exception failure) {
         return failure instanceof UnknownHostException
                 ? "the host name cannot be resolved: there is no such name, or the name servers do not answer"
-                : BindErrors.reason(failure);
+                : Errno.describe(failure);
     }
 
     private void end(String reason) {

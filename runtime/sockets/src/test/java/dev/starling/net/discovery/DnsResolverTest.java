@@ -7,6 +7,7 @@ import dev.starling.discovery.DnsaddrOutput;
 import dev.starling.encoding.Multiaddr;
 import dev.starling.encoding.PeerId;
 import dev.starling.identity.Identity;
+import dev.starling.peer.names.TxtRecords;
 import java.io.IOException;
 import java.util.List;
 import java.util.SplittableRandom;
@@ -169,13 +170,14 @@ final class DnsResolverTest {
     @Test
     void txt_records_are_queried_and_a_missing_name_has_none() throws Exception {
         server.record("TXT _dnslink.site.example", "dnslink=/ipfs/bafkqaaa", "other");
-        CompletableFuture<List<String>> found = new CompletableFuture<>();
-        CompletableFuture<List<String>> missing = new CompletableFuture<>();
+        CompletableFuture<TxtRecords> found = new CompletableFuture<>();
+        CompletableFuture<TxtRecords> missing = new CompletableFuture<>();
         try (DnsResolver resolver = DnsResolver.open(settings)) {
             resolver.resolveTxt("_dnslink.site.example", found::complete);
             resolver.resolveTxt("_dnslink.nowhere.example", missing::complete);
-            assertThat(found.get(30, TimeUnit.SECONDS)).containsExactlyInAnyOrder("dnslink=/ipfs/bafkqaaa", "other");
-            assertThat(missing.get(30, TimeUnit.SECONDS)).isEmpty();
+            assertThat(found.get(30, TimeUnit.SECONDS).ttl().toSeconds()).isBetween(30L, 60L);
+            assertThat(found.get().texts()).containsExactlyInAnyOrder("dnslink=/ipfs/bafkqaaa", "other");
+            assertThat(missing.get(30, TimeUnit.SECONDS).texts()).isEmpty();
         }
     }
 }

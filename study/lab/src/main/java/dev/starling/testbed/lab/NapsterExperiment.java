@@ -199,7 +199,7 @@ public record NapsterExperiment(
                     }
                 }
                 case NapsterEvent.Failed e -> {
-                    if (e.reason().equals("server busy")) {
+                    if (e.reason().equals(NapsterServer.BUSY)) {
                         refused++;
                     } else {
                         timedOut++;

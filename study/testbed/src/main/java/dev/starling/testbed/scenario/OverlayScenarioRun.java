@@ -38,7 +38,7 @@ public final class OverlayScenarioRun {
      */
     public static Result run(
             OverlayScenario scenario, World world, Progress progress, Runnable checking, Listener listener) {
-        boolean simulated = world.name().equals("simulated");
+        boolean simulated = world.isSimulated();
         try (OverlayJob job = new OverlayJob(world, scenario.settings(simulated), progress, checking)) {
             boolean started = job.start();
             List<OverlayRound> rounds = new ArrayList<>();

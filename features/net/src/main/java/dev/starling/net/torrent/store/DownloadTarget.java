@@ -6,6 +6,7 @@ import dev.starling.net.FileProblems;
 import dev.starling.net.files.DownloadFolder;
 import dev.starling.net.files.SeededFiles;
 import dev.starling.peer.PeerException;
+import dev.starling.peer.problems.Subcode;
 import dev.starling.transfer.Listing;
 import dev.starling.transfer.Store;
 import java.io.IOException;
@@ -39,7 +40,7 @@ public final class DownloadTarget {
             return;
         }
         if (Files.exists(folder)) {
-            throw new PeerException(
+            throw Subcode.UNUSABLE_TARGET.exception(
                     PeerException.Code.STORAGE, folder + " is not a folder; " + FileMessages.OTHER_PATH);
         }
         try {
@@ -72,13 +73,14 @@ public final class DownloadTarget {
         }
         if (to.exists()) {
             if (partial) {
-                throw new PeerException(PeerException.Code.STORAGE, to.target() + " exists" + FileMessages.ELSEWHERE);
+                throw Subcode.UNUSABLE_TARGET.exception(
+                        PeerException.Code.STORAGE, to.target() + " exists" + FileMessages.ELSEWHERE);
             }
             return existing(torrent, to.target(), files);
         }
         OptionalLong free = to.free();
         if (free.isPresent() && free.getAsLong() < listing.bytes() && !to.hasPartialDownload()) {
-            throw new PeerException(
+            throw Subcode.UNUSABLE_TARGET.exception(
                     PeerException.Code.STORAGE,
                     to.target() + " needs " + SizeText.of((double) listing.bytes()) + ", but only "
                             + SizeText.of((double) free.getAsLong()) + " are free there; free some space, or "
@@ -91,7 +93,7 @@ public final class DownloadTarget {
     private Store.Part existing(Metainfo torrent, Path target, TorrentListing files) {
         Listing listing = files.withoutLinks();
         if (Files.isDirectory(target) != listing.folder()) {
-            throw new PeerException(
+            throw Subcode.UNUSABLE_TARGET.exception(
                     PeerException.Code.STORAGE,
                     target + " exists, and the torrent is a " + (listing.folder() ? "folder" : "file")
                             + FileMessages.ELSEWHERE);
@@ -106,7 +108,7 @@ public final class DownloadTarget {
         try {
             return SeededFiles.of(target, listing, torrent.pieces());
         } catch (PeerException other) {
-            throw new PeerException(other.code(), other.getMessage() + FileMessages.ELSEWHERE, other);
+            throw Subcode.UNUSABLE_TARGET.exception(other.code(), other.getMessage() + FileMessages.ELSEWHERE, other);
         }
     }
 
@@ -114,7 +116,7 @@ public final class DownloadTarget {
     public void requireWritableOrValid(Metainfo torrent, BitSet valid) {
         Path existing = readOnly;
         if (existing != null && valid.cardinality() < torrent.pieces()) {
-            throw new PeerException(
+            throw Subcode.UNUSABLE_TARGET.exception(
                     PeerException.Code.STORAGE,
                     existing + " exists, and " + FileMessages.mismatch(torrent, valid) + FileMessages.ELSEWHERE);
         }

@@ -7,6 +7,7 @@ import dev.starling.bittorrent.PieceHash;
 import dev.starling.net.FileProblems;
 import dev.starling.net.disk.FileSync;
 import dev.starling.peer.PeerException;
+import dev.starling.peer.problems.Subcode;
 import dev.starling.transfer.Listing;
 import dev.starling.transfer.Store;
 import java.io.IOException;
@@ -128,7 +129,7 @@ public final class PartialDownloadStore implements Store.Part {
     private void refuseLinks(Path file) {
         for (Path at = file; at != null && at.startsWith(target); at = at.getParent()) {
             if (Files.isSymbolicLink(at)) {
-                throw new PeerException(
+                throw Subcode.UNUSABLE_TARGET.exception(
                         PeerException.Code.STORAGE,
                         at + " is a symbolic link, and nothing is written through one; remove the link, or "
                                 + FileMessages.OTHER_PATH);
@@ -137,7 +138,7 @@ public final class PartialDownloadStore implements Store.Part {
     }
 
     private static PeerException refusal(String reason) {
-        return new PeerException(PeerException.Code.STORAGE, reason + FileMessages.ELSEWHERE);
+        return Subcode.UNUSABLE_TARGET.exception(PeerException.Code.STORAGE, reason + FileMessages.ELSEWHERE);
     }
 
     private static PeerException failure(String verb, Path file, IOException e) {

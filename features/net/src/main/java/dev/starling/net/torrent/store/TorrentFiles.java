@@ -8,6 +8,7 @@ import dev.starling.peer.World;
 import dev.starling.peer.http.UrlText;
 import dev.starling.peer.link.LinkDriver;
 import dev.starling.peer.link.WebQuestion;
+import dev.starling.peer.problems.Subcode;
 import dev.starling.peer.runner.HostLookup;
 import java.io.IOException;
 import java.io.InputStream;
@@ -21,7 +22,7 @@ import java.util.Optional;
 /** Reads a {@code .torrent} file from the disk or from a web server. The methods block, and throw {@link PeerException}. */
 public final class TorrentFiles {
     /** The end of a message about a file that is not a usable torrent. */
-    public static final String ADVICE = "; specify a valid .torrent file";
+    private static final String ADVICE = "; specify a valid .torrent file";
 
     /** The size limit of a torrent file. A million pieces take 20 MB. */
     private static final int BYTES_MAX = 100 << 20;
@@ -30,7 +31,8 @@ public final class TorrentFiles {
 
     public static Metainfo read(Path file) {
         if (Files.isDirectory(file)) {
-            throw new PeerException(PeerException.Code.STORAGE, file + " is a folder, not a torrent file" + ADVICE);
+            throw Subcode.INVALID_TORRENT.exception(
+                    PeerException.Code.STORAGE, file + " is a folder, not a torrent file" + ADVICE);
         }
         try (InputStream in = Files.newInputStream(file)) {
             // The size comes first, so that a large file that is named by mistake is not read into memory.
@@ -54,13 +56,13 @@ public final class TorrentFiles {
                     "cannot read the torrent file \"" + file + "\": " + FileProblems.text(e),
                     e);
         } catch (IllegalArgumentException | ArithmeticException e) {
-            throw new PeerException(
+            throw Subcode.INVALID_TORRENT.exception(
                     PeerException.Code.PROTOCOL, "cannot use \"" + file + "\": " + e.getMessage() + ADVICE, e);
         }
     }
 
     private static PeerException tooLarge(Path file) {
-        return new PeerException(
+        return Subcode.INVALID_TORRENT.exception(
                 PeerException.Code.TOO_LARGE,
                 file + " is not a torrent file: it has more than " + (BYTES_MAX >> 20) + " MiB" + ADVICE);
     }

@@ -3,6 +3,9 @@ package dev.starling.peer.libp2p.cache;
 import dev.starling.encoding.Multiaddr;
 import dev.starling.encoding.MultiaddrProtocol;
 import dev.starling.encoding.PeerId;
+import dev.starling.swarm.SwarmInput;
+import dev.starling.swarm.SwarmOutput;
+import dev.starling.util.CloseCode;
 import java.util.List;
 import java.util.Optional;
 
@@ -12,6 +15,7 @@ import java.util.Optional;
  */
 public final class SecurityProtocolCache {
     private static final int CAPACITY = 512;
+    private static final String NOISE = "noise";
 
     private final List<String> ours;
     private final LruCache<Object, String> known = new LruCache<>(CAPACITY);
@@ -42,6 +46,35 @@ public final class SecurityProtocolCache {
                 .or(() -> holePunch || address.has(MultiaddrProtocol.P2P_CIRCUIT)
                         ? Optional.of(ours.getFirst())
                         : Optional.empty());
+    }
+
+    /** Returns the first proposal of a dial. See {@link #of}. */
+    public SecurityProposal propose(SwarmOutput.Dial dial, boolean holePunch) {
+        return new SecurityProposal(
+                dial.link(),
+                dial.address(),
+                dial.expected(),
+                of(dial.address(), dial.expected(), holePunch),
+                Optional.empty());
+    }
+
+    /**
+     * Returns the proposal with which a failed handshake is repeated, if any. If the peer has rejected the cached protocol, all are proposed. That
+     * rejection can be lost, because some systems discard data that precedes a reset; the next dial then proposes all. If a certificate is not
+     * valid by the local clock, Noise is proposed, which authenticates the same key without a clock.
+     */
+    public Optional<SecurityProposal> retry(SecurityProposal failed, SwarmInput.Gone cause) {
+        forget(failed.address(), failed.expected());
+        if (failed.tlsFailure().isPresent()) {
+            return Optional.empty();
+        }
+        if (ours.contains(NOISE)
+                && (CloseCode.CERTIFICATE_EARLY.is(cause.code()) || CloseCode.CERTIFICATE_EXPIRED.is(cause.code()))) {
+            return Optional.of(failed.next(Optional.of(NOISE), Optional.of(cause)));
+        }
+        return failed.only().isPresent() && cause.code().startsWith(CloseCode.SECURITY_PREFIX)
+                ? Optional.of(failed.next(Optional.empty(), Optional.empty()))
+                : Optional.empty();
     }
 
     /** Removes the entries after a failed handshake, so that the next dial proposes all protocols. */

@@ -17,6 +17,7 @@ import dev.starling.peer.link.LocalDiscovery;
 import dev.starling.peer.link.Resolving;
 import dev.starling.peer.link.TextLink;
 import dev.starling.peer.link.WebQuestion;
+import dev.starling.peer.names.TxtRecords;
 import dev.starling.peer.names.TxtResolver;
 import dev.starling.peer.proxy.ProxyDialer;
 import java.net.URI;
@@ -114,7 +115,7 @@ public record DelayedLinkDriver(LinkDriver links, PathDelay delay) implements Li
     }
 
     @Override
-    public Resolving resolveTxt(String name, Consumer<List<String>> response) {
+    public Resolving resolveTxt(String name, Consumer<TxtRecords> response) {
         return TxtResolver.of(links).resolveTxt(name, response);
     }
 
