@@ -8,12 +8,10 @@ import dev.starling.cli.frame.JsonLine;
 import dev.starling.cli.session.ProfileSession;
 import dev.starling.display.SizeText;
 import dev.starling.encoding.PeerId;
-import dev.starling.node.host.ContactNetwork;
 import dev.starling.node.inbox.Inbox;
 import dev.starling.node.profile.UserFolders;
 import dev.starling.peer.PeerException;
 import java.nio.file.Path;
-import java.util.List;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Option;
@@ -61,7 +59,7 @@ public final class InboxOptions {
                     folder,
                     limitBytes,
                     new Logged(session, console.json()));
-            session.serve(Inbox.SERVICE, List.of(ContactNetwork.ANY_CONTACT), inbox::serve);
+            inbox.serveContacts(session, session::contacts);
         } catch (PeerException e) {
             throw new CommandFailed("--inbox: " + e.getMessage());
         }

@@ -14,6 +14,7 @@ import java.util.LinkedHashMap;
 import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.SequencedSet;
 import java.util.concurrent.locks.Lock;
 import java.util.function.Consumer;
@@ -23,6 +24,9 @@ import java.util.function.Consumer;
  * This class is thread-safe, and its methods throw a {@link PeerException} with {@code STORAGE} if the disk fails.
  */
 final class ChatLog {
+    static final String FOLDER = "chats";
+    static final String SUFFIX = ".log";
+
     /** The limits for undelivered messages, and separately for unread ones. Neither kind is ever dropped. */
     static final int PENDING_MAX = 10_000;
 
@@ -76,7 +80,7 @@ final class ChatLog {
 
     ChatLog(World world, Path profileData, PeerId contact, Consumer<String> notes) {
         this.world = world;
-        file = profileData.resolve("chats").resolve(contact + ".log");
+        file = profileData.resolve(FOLDER).resolve(contact + SUFFIX);
         lock = world.newLock();
         journal = new LineJournal(world, file, new LineJournal.Reader() {
             @Override
@@ -86,7 +90,7 @@ final class ChatLog {
 
             @Override
             public boolean apply(String line) {
-                return parse(line);
+                return parse(state, line);
             }
 
             @Override
@@ -97,7 +101,19 @@ final class ChatLog {
         });
     }
 
-    private boolean parse(String line) {
+    /** Counts the waiting messages of a file without locking it. */
+    static ChatBacklog backlog(PeerId peer, Path file) {
+        State state = new State();
+        try {
+            LineJournal.readOnce(file, line -> parse(state, line));
+        } catch (IOException e) {
+            return new ChatBacklog(peer, file, 0, 0, false, Optional.of(FileProblems.text(e)));
+        }
+        boolean full = state.unread.count >= PENDING_MAX || state.unread.bytes >= PENDING_BYTES_MAX;
+        return new ChatBacklog(peer, file, state.unread.count, state.undelivered.count, full, Optional.empty());
+    }
+
+    private static boolean parse(State state, String line) {
         String[] fields = line.split(" ", 4);
         try {
             long id = HexFormat.fromHexDigitsToLong(fields[1]);

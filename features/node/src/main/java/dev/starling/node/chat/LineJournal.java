@@ -19,6 +19,8 @@ import java.time.Duration;
 import java.util.Arrays;
 import java.util.HexFormat;
 import java.util.List;
+import java.util.function.IntConsumer;
+import java.util.function.Predicate;
 import java.util.zip.CRC32C;
 
 /**
@@ -114,10 +116,7 @@ final class LineJournal {
             restart(new byte[0]);
         } else {
             try (FileChannel channel = FileChannel.open(file, StandardOpenOption.READ)) {
-                long size = channel.size();
-                if (size > FILE_BYTES_MAX) {
-                    throw new IOException("it is too large for a chat; move it away");
-                }
+                long size = checkedSize(channel);
                 byte[] first = read(channel, 0, Math.min(size, HEAD_BYTES));
                 if (size < end || !Arrays.equals(first, head)) {
                     restart(first);
@@ -128,13 +127,34 @@ final class LineJournal {
         version = now;
     }
 
-    private void restart(byte[] first) throws IOException {
+    /** Reads a file without the lock. A line that is being written is incomplete or has a wrong checksum, and is skipped. */
+    static void readOnce(Path file, Predicate<String> lines) throws IOException {
+        try (FileChannel channel = FileChannel.open(file, StandardOpenOption.READ)) {
+            long size = checkedSize(channel);
+            int start = headLength(read(channel, 0, Math.min(size, HEAD_BYTES)));
+            scan(read(channel, start, size - start), lines, damaged -> {});
+        }
+    }
+
+    private static long checkedSize(FileChannel channel) throws IOException {
+        long size = channel.size();
+        if (size > FILE_BYTES_MAX) {
+            throw new IOException("it is too large for a chat; move it away");
+        }
+        return size;
+    }
+
+    private static int headLength(byte[] first) throws IOException {
         String text = new String(first, UTF_8);
         if (text.startsWith(FORMAT) && !text.startsWith(VERSION)) {
             throw new IOException("a newer version of Starling has written it");
         }
+        return text.startsWith(VERSION) && text.endsWith("\n") ? first.length : 0;
+    }
+
+    private void restart(byte[] first) throws IOException {
+        end = headLength(first);
         head = first;
-        end = text.startsWith(VERSION) && text.endsWith("\n") ? first.length : 0;
         reader.reset();
     }
 
@@ -150,22 +170,27 @@ final class LineJournal {
 
     /** A last line without a line break is the remainder of an interrupted write, which the next append replaces. */
     private void applyLines(byte[] bytes) {
+        end += scan(bytes, reader::apply, reader::damaged);
+    }
+
+    /** Returns the length of the complete lines. */
+    private static int scan(byte[] bytes, Predicate<String> lines, IntConsumer onDamage) {
         int start = 0;
         int damaged = 0;
         for (int at = 0; at < bytes.length; at++) {
             if (bytes[at] == '\n') {
                 String line = new String(bytes, start, at - start, UTF_8);
                 String content = line.substring(Math.min(line.length(), CHECKSUM_CHARS));
-                if (!line.startsWith(checksum(content)) || !reader.apply(content)) {
+                if (!line.startsWith(checksum(content)) || !lines.test(content)) {
                     damaged++;
                 }
                 start = at + 1;
             }
         }
-        end += start;
         if (damaged > 0) {
-            reader.damaged(damaged);
+            onDamage.accept(damaged);
         }
+        return start;
     }
 
     private static String checksum(String content) {

@@ -4,9 +4,13 @@ import dev.starling.core.Bytes;
 import dev.starling.encoding.PeerId;
 import dev.starling.net.FileProblems;
 import dev.starling.net.files.DownloadFolder;
+import dev.starling.node.host.ContactNetwork;
+import dev.starling.node.host.Registration;
+import dev.starling.node.profile.Contacts;
 import dev.starling.peer.PeerException;
 import dev.starling.peer.Pending;
 import dev.starling.peer.Stream;
+import dev.starling.peer.Subscription;
 import dev.starling.peer.World;
 import dev.starling.transfer.Listing;
 import dev.starling.transfer.Progress;
@@ -17,10 +21,13 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.LinkedHashMap;
+import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.locks.Lock;
+import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -33,9 +40,7 @@ public final class Inbox {
 
     public static final long UNLIMITED = Long.MAX_VALUE;
 
-    /** The time after its last piece at which an unfinished transfer is removed. */
-    static final Duration PARTIAL_LIFETIME = Duration.ofDays(7);
-
+    private static final Duration CLEANUP_INTERVAL = Duration.ofSeconds(5);
     private static final int TRANSFERS_PER_SENDER_MAX = 4;
     private static final int STREAMS_PER_SENDER_MAX = 16;
     private static final Duration REPLACEMENT_WAIT = Duration.ofSeconds(10);
@@ -73,15 +78,15 @@ public final class Inbox {
             PeerId sender,
             Bytes id,
             Listing listing,
+            StagingArea staging,
             StagedTransfer staged,
             Stream stream,
             StreamTransfer transfer,
             Pending<Boolean> ended) {}
 
     private final World world;
-    private final Path folder;
+    private final InboxFolder folder;
     private final Receipts receipts;
-    private final InboxSpace space;
     private final Listener listener;
     private final Map<PeerId, Integer> streams = new ConcurrentHashMap<>();
 
@@ -93,6 +98,10 @@ public final class Inbox {
     private boolean single;
     private Optional<String> fixedName = Optional.empty();
     private boolean hasSaved;
+
+    /** While this is false, the periodic cleanup leaves the disk alone. */
+    private boolean mayHavePartials = true;
+
     private volatile @Nullable StreamTransfer latest;
 
     /**
@@ -107,16 +116,15 @@ public final class Inbox {
         this.listener = listener;
         lock = world.newLock();
         receipts = new Receipts(profileData);
+        this.folder = new InboxFolder(folder, profileData, bytesMax, listener::note);
         try {
-            this.folder = (Files.isDirectory(folder) ? folder : Files.createDirectories(folder)).toRealPath();
-            if (!Files.isWritable(this.folder)) {
-                throw new IOException("permission denied");
+            if (!Files.isDirectory(folder)) {
+                Files.createDirectories(folder);
             }
-            space = new InboxSpace(this.folder, bytesMax);
-            removeExpired();
-            if (bytesMax != UNLIMITED && space.used() >= bytesMax) {
+            this.folder.removeAbandoned(Set.of(), world.clock().instant(), sender -> true);
+            if (bytesMax != UNLIMITED && status().usedBytes() >= bytesMax) {
                 listener.note("the inbox " + folder + " is already full, because everything in it counts towards its"
-                        + " limit; move files out of it, or raise --inbox-limit");
+                        + " limit; move files out of it, or raise the limit with 'starling up --inbox-limit SIZE'");
             }
         } catch (IOException e) {
             String problem = Files.isRegularFile(folder) ? "it is a file" : FileProblems.text(e);
@@ -136,6 +144,45 @@ public final class Inbox {
         single = true;
         fixedName = name;
         return this;
+    }
+
+    /** Measures the folder, which blocks on the disk. A folder that cannot be used is reported in the result. */
+    public InboxStatus status() {
+        return folder.status(locked(() -> Set.copyOf(running.keySet())));
+    }
+
+    /**
+     * Receives from all contacts until the result is closed. Meanwhile, it removes the unfinished transfers that expire, and those
+     * of removed contacts.
+     *
+     * @param contacts returns the current contacts, and is called from any thread
+     * @throws PeerException with {@code UNSUPPORTED} if the profile already has an inbox
+     */
+    public Subscription serveContacts(ContactNetwork network, Supplier<Contacts> contacts) {
+        Subscription service = network.serve(SERVICE, List.of(ContactNetwork.ANY_CONTACT), this::serve);
+        Pending<Boolean> closed = world.pending();
+        world.spawn("inbox cleanup", () -> {
+            while (closed.await(CLEANUP_INTERVAL).isEmpty()) {
+                cleanUp(contacts.get());
+            }
+        });
+        return Registration.of(service::drain, () -> {
+            closed.complete(true);
+            service.close();
+        });
+    }
+
+    private void cleanUp(Contacts contacts) {
+        lock.lock();
+        try {
+            mayHavePartials = mayHavePartials
+                    && folder.removeAbandoned(
+                            running.keySet(), world.clock().instant(), sender -> contacts.nameOf(sender).isPresent());
+        } catch (IOException unavailable) {
+            // The status shows the problem, and the next round tries again.
+        } finally {
+            lock.unlock();
+        }
     }
 
     /** Returns the progress of the transfer that was accepted last. */
@@ -161,29 +208,32 @@ public final class Inbox {
 
     private void serve(PeerId sender, Stream stream, StreamTransfer transfer) {
         String name = "a transfer";
+        Path place = folder.path();
         try {
             Listing listing = transfer.awaitListing();
             name = listing.name();
-            StagedTransfer staged = StagedTransfer.of(folder, sender, listing);
-            receive(new Attempt(sender, transfer.awaitId(), listing, staged, stream, transfer, world.pending()));
+            StagingArea staging = locked(folder::open);
+            place = staging.inbox();
+            StagedTransfer staged = locked(() -> staging.stage(sender, listing));
+            receive(new Attempt(sender, transfer.awaitId(), listing, staging, staged, stream, transfer, world.pending()));
             if (transfer.confirm()) {
                 listener.confirmed(sender);
             }
         } catch (PeerException e) {
             String reason = String.valueOf(e.getMessage());
-            switch (e.code()) {
-                case BUSY -> transfer.refuse(/* later= */ true, reason);
-                case STORAGE, PROTOCOL, TOO_LARGE -> {
-                    // The sender does not learn local paths.
-                    transfer.refuse(
-                            /* later= */ false,
-                            e.getCause() instanceof IOException cause
-                                    ? "the transfer cannot be stored there: " + FileProblems.text(cause)
-                                    : reason.replace(folder.toString(), "INBOX"));
-                    listener.failed(sender, name, reason, /* resumable= */ false);
-                }
-                default -> listener.failed(sender, name, reason, /* resumable= */ true);
+            if (e.code() == PeerException.Code.BUSY) {
+                transfer.refuse(/* later= */ true, reason);
+                return;
             }
+            if (isFinal(e)) {
+                // The sender does not learn local paths.
+                transfer.refuse(
+                        /* later= */ false,
+                        e.getCause() instanceof IOException cause
+                                ? "the transfer cannot be stored there: " + FileProblems.text(cause)
+                                : reason.replace(place.toString(), "INBOX"));
+            }
+            listener.failed(sender, name, reason, /* resumable= */ !isFinal(e));
         }
     }
 
@@ -196,13 +246,36 @@ public final class Inbox {
             if (store.isPresent()) {
                 latest = attempt.transfer();
                 listener.accepted(attempt.sender(), attempt.listing());
-                attempt.transfer().save(store.get(), listener::note);
+                save(attempt, store.get());
                 locked(() -> commit(
                         attempt, attempt.id(), attempt.transfer().progress().kept()));
             }
         } finally {
             release(attempt);
         }
+    }
+
+    /** No sender returns by itself after a final failure, and its pieces may be outdated or may have filled the disk. */
+    private void save(Attempt attempt, Store store) {
+        StagedTransfer staged = attempt.staged();
+        try {
+            attempt.transfer().save(store, listener::note);
+        } catch (PeerException e) {
+            if (e.code() == PeerException.Code.STORAGE && Files.notExists(staged.folder())) {
+                throw new PeerException(PeerException.Code.BUSY, "its inbox was moved or emptied during the transfer", e);
+            }
+            if (isFinal(e) && locked(() -> !staged.hasCompleteData() && discard(staged))) {
+                listener.note("removed the received part of \"" + StagedTransfer.label(attempt.listing()) + "\"");
+            }
+            throw e;
+        }
+    }
+
+    private static boolean isFinal(PeerException failure) {
+        return switch (failure.code()) {
+            case STORAGE, PROTOCOL, TOO_LARGE -> true;
+            default -> false;
+        };
     }
 
     /** A sender reconnects as soon as it notices a failure, which may be before this side does. */
@@ -243,11 +316,13 @@ public final class Inbox {
             return Optional.empty();
         }
         requireCapacity();
-        removeExpired();
+        folder.removeAbandoned(running.keySet(), world.clock().instant(), sender -> true);
         long bytes = InboxSpace.sizeOf(attempt.listing());
-        space.require(staged, bytes, reserved);
+        var origin = new StagedTransfer.Origin(attempt.sender(), StagedTransfer.label(attempt.listing()));
+        folder.makeRoom(staged, origin, bytes, running.keySet(), reserved);
         reserved.put(staged, bytes);
-        return Optional.of(staged.begin(attempt.id()));
+        mayHavePartials = true;
+        return Optional.of(staged.begin(attempt.id(), attempt.staging().tag(), origin));
     }
 
     private void requireCapacity() {
@@ -258,10 +333,11 @@ public final class Inbox {
 
     private boolean commit(Attempt attempt, Bytes id, long kept) throws IOException {
         String offered = attempt.listing().name();
+        Path inbox = attempt.staging().inbox();
         Path path = attempt.staged()
                 .publish(fixedName
-                        .map(name -> DownloadFolder.at(folder.resolve(name)))
-                        .orElseGet(() -> DownloadFolder.of(folder, offered)));
+                        .map(name -> DownloadFolder.at(inbox.resolve(name)))
+                        .orElseGet(() -> DownloadFolder.of(inbox, offered)));
         reserved.remove(attempt.staged());
         receipts.add(attempt.sender(), id);
         hasSaved = true;
@@ -290,24 +366,13 @@ public final class Inbox {
         }
     }
 
-    private void removeExpired() throws IOException {
-        for (StagedTransfer staged : StagedTransfer.in(folder)) {
-            if (!running.containsKey(staged)
-                    && staged.lastUse()
-                            .plus(PARTIAL_LIFETIME)
-                            .isBefore(world.clock().instant())) {
-                listener.note("removing a transfer that has been unfinished for " + PARTIAL_LIFETIME.toDays()
-                        + " days: " + staged.folder());
-                discard(staged);
-            }
-        }
-    }
-
-    private void discard(StagedTransfer staged) {
+    private boolean discard(StagedTransfer staged) {
         try {
             staged.discard();
+            return true;
         } catch (IOException e) {
             listener.note("cannot remove " + staged.folder() + ": " + FileProblems.text(e));
+            return false;
         }
     }
 
@@ -322,7 +387,7 @@ public final class Inbox {
             return step.run();
         } catch (IOException e) {
             throw new PeerException(
-                    PeerException.Code.STORAGE, "cannot store files in " + folder + ": " + FileProblems.text(e), e);
+                    PeerException.Code.STORAGE, "cannot store files in " + folder.path() + ": " + FileProblems.text(e), e);
         } finally {
             lock.unlock();
         }

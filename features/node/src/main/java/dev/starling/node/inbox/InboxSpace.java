@@ -1,6 +1,7 @@
 package dev.starling.node.inbox;
 
 import dev.starling.display.SizeText;
+import dev.starling.encoding.PeerId;
 import dev.starling.peer.PeerException;
 import dev.starling.transfer.Listing;
 import java.io.IOException;
@@ -11,8 +12,12 @@ import java.nio.file.NoSuchFileException;
 import java.nio.file.Path;
 import java.nio.file.SimpleFileVisitor;
 import java.nio.file.attribute.BasicFileAttributes;
+import java.util.ArrayList;
+import java.util.HashMap;
 import java.util.HashSet;
+import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.Set;
 
 /** Decides whether a transfer fits into an inbox. Everything in the folder counts, and a running transfer counts with its final size. */
@@ -20,11 +25,11 @@ final class InboxSpace {
     /** The least that a file or a folder counts, because an empty one also takes space. */
     static final int ENTRY_BYTES_MIN = 4096;
 
-    private final Path folder;
+    private final StagingArea staging;
     private final long bytesMax;
 
-    InboxSpace(Path folder, long bytesMax) {
-        this.folder = folder;
+    InboxSpace(StagingArea staging, long bytesMax) {
+        this.staging = staging;
         this.bytesMax = bytesMax;
     }
 
@@ -55,39 +60,72 @@ final class InboxSpace {
      * Requires that a transfer fits within the limit and on the disk.
      *
      * @param running the final size of each other running transfer
-     * @throws PeerException with {@code STORAGE} if it does not
+     * @param partials the other unfinished transfers, the least recently used first
+     * @return those of them that must be removed first, because their senders exceed their share
+     * @throws PeerException with {@code STORAGE} if it does not fit
      */
-    void require(StagedTransfer staged, long bytes, Map<StagedTransfer, Long> running) throws IOException {
-        long reserved = 0;
+    List<PartialTransfer> require(
+            PeerId sender,
+            StagedTransfer staged,
+            long bytes,
+            Map<StagedTransfer, Long> running,
+            List<PartialTransfer> partials)
+            throws IOException {
+        long unfinished = 0;
         long unwritten = bytes - measure(staged.folder(), Set.of());
-        Set<Path> uncounted = new HashSet<>(Set.of(staged.folder()));
         for (Map.Entry<StagedTransfer, Long> other : running.entrySet()) {
-            uncounted.add(other.getKey().folder());
-            reserved += other.getValue();
+            unfinished += other.getValue();
             unwritten += Math.max(0, other.getValue() - measure(other.getKey().folder(), Set.of()));
         }
-        long used = bytesMax == Inbox.UNLIMITED ? 0 : reserved + measure(folder, uncounted);
-        if (bytes > bytesMax - used) {
-            long unfinished = reserved + measure(folder.resolve(StagedTransfer.PARENT), uncounted);
+        for (PartialTransfer partial : partials) {
+            unfinished += running.containsKey(new StagedTransfer(partial.folder())) ? 0 : partial.bytes();
+        }
+        long left = bytesMax == Inbox.UNLIMITED ? bytesMax : bytesMax - unfinished - finished();
+        List<PartialTransfer> evicted = beyondShare(sender, partials, bytes - left);
+        long freed = evicted.stream().mapToLong(PartialTransfer::bytes).sum();
+        String hidden = unfinished > 0 ? ", and unfinished transfers take " + text(unfinished) : "";
+        String remedy = unfinished > 0
+                ? ", or delete the unfinished transfers in " + staging.folders().getFirst()
+                : "";
+        if (bytes - freed > left) {
             throw new PeerException(
                     PeerException.Code.STORAGE,
-                    "the transfer needs " + text(bytes) + ", but the inbox has only "
-                            + text(Math.max(0, bytesMax - used))
-                            + " left of its limit of " + text(bytesMax)
-                            + (unfinished > 0 ? ", and unfinished transfers take " + text(unfinished) : "")
-                            + "; its owner can move files out of it, or raise --inbox-limit");
+                    "the transfer needs " + text(bytes) + ", but the inbox has only " + text(Math.max(0, left))
+                            + " left of its limit of " + text(bytesMax) + hidden
+                            + "; its owner can move files out of it" + remedy
+                            + ", or raise the limit with 'starling up --inbox-limit SIZE'");
         }
-        if (unwritten > Files.getFileStore(folder).getUsableSpace()) {
+        if (unwritten - freed > Files.getFileStore(staging.inbox()).getUsableSpace()) {
             throw new PeerException(
                     PeerException.Code.STORAGE,
-                    "the transfer needs " + text(bytes)
-                            + ", which the receiver's disk has no room for; free some space there");
+                    "the transfer needs " + text(bytes) + ", which the receiver's disk has no room for" + hidden
+                            + "; free some space there" + remedy);
         }
+        return evicted;
     }
 
-    /** Returns the size of everything in the inbox. */
-    long used() throws IOException {
-        return measure(folder, Set.of());
+    /** Selects interrupted transfers of other senders, each of which can keep a quarter of the limit when space is needed. */
+    private List<PartialTransfer> beyondShare(PeerId sender, List<PartialTransfer> partials, long neededBytes) {
+        List<PartialTransfer> idle = partials.stream()
+                .filter(partial -> !partial.running() && !partial.sender().equals(Optional.of(sender)))
+                .toList();
+        Map<Optional<PeerId>, Long> held = new HashMap<>();
+        idle.forEach(partial -> held.merge(partial.sender(), partial.bytes(), Long::sum));
+        List<PartialTransfer> selected = new ArrayList<>();
+        long freed = 0;
+        for (PartialTransfer partial : idle) {
+            if (freed < neededBytes && held.getOrDefault(partial.sender(), 0L) > bytesMax / 4) {
+                held.merge(partial.sender(), -partial.bytes(), Long::sum);
+                freed += partial.bytes();
+                selected.add(partial);
+            }
+        }
+        return selected;
+    }
+
+    /** Returns the size of everything in the inbox but the staging area. */
+    long finished() throws IOException {
+        return measure(staging.inbox(), Set.copyOf(staging.folders()));
     }
 
     private static String text(long bytes) {
@@ -95,8 +133,7 @@ final class InboxSpace {
     }
 
     /** Adds up what is below a folder, without following links. */
-    private long measure(Path top, Set<Path> uncounted) throws IOException {
-        Path staging = folder.resolve(StagedTransfer.PARENT);
+    static long measure(Path top, Set<Path> uncounted) throws IOException {
         long[] bytes = {0};
         Files.walkFileTree(top, new SimpleFileVisitor<>() {
             @Override
@@ -104,7 +141,7 @@ final class InboxSpace {
                 if (uncounted.contains(one)) {
                     return FileVisitResult.SKIP_SUBTREE;
                 }
-                bytes[0] += one.equals(top) || one.equals(staging) ? 0 : ENTRY_BYTES_MIN;
+                bytes[0] += one.equals(top) ? 0 : ENTRY_BYTES_MIN;
                 return FileVisitResult.CONTINUE;
             }
 

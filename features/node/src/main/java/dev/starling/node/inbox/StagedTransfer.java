@@ -28,20 +28,26 @@ import java.util.Optional;
  * @param folder is named after the sender and the listing, so that the pieces also serve a later delivery of the same files
  */
 record StagedTransfer(Path folder) {
-    /** The folder of all staged transfers. A sender cannot choose this name, because leading dots are removed. */
-    static final String PARENT = ".starling-partial";
-
     private static final int KEY_BYTES = 16;
+    private static final int LABEL_CHARS_MAX = 255;
 
     /** The content of the record. The name is empty until the data is complete. */
     private record State(Bytes id, String name) {}
 
-    static StagedTransfer of(Path inbox, PeerId sender, Listing listing) {
+    /** The sender of a transfer, and its name in the form of {@link #label}. */
+    record Origin(PeerId sender, String name) {}
+
+    static String key(PeerId sender, Listing listing) {
         Hashes.Running hash = new Hashes.Running();
         update(hash, sender + "\0" + listing.folder() + "\0" + listing.name());
         listing.entries().forEach(entry -> update(hash, entry.path() + "\0" + entry.folder() + "\0" + entry.bytes()));
-        return new StagedTransfer(
-                inbox.resolve(PARENT).resolve(hash.digest().slice(0, KEY_BYTES).hex()));
+        return hash.digest().slice(0, KEY_BYTES).hex();
+    }
+
+    /** Returns the beginning of a listing's name, whose length the sender chooses. */
+    static String label(Listing listing) {
+        int[] start = listing.name().codePoints().limit(LABEL_CHARS_MAX).toArray();
+        return new String(start, 0, start.length);
     }
 
     private static void update(Hashes.Running hash, String text) {
@@ -49,9 +55,9 @@ record StagedTransfer(Path folder) {
         hash.update(bytes, 0, bytes.length);
     }
 
-    /** Returns the staged transfers of an inbox. */
-    static List<StagedTransfer> in(Path inbox) throws IOException {
-        return RecordFolder.list(inbox.resolve(PARENT)).stream()
+    /** Returns the staged transfers in a folder of the {@link StagingArea}. */
+    static List<StagedTransfer> in(Path parent) throws IOException {
+        return RecordFolder.list(parent).stream()
                 .filter(path -> String.valueOf(path.getFileName()).matches("[0-9a-f]{32}")
                         && Files.isDirectory(path, LinkOption.NOFOLLOW_LINKS))
                 .map(StagedTransfer::new)
@@ -81,6 +87,18 @@ record StagedTransfer(Path folder) {
         StagedFile.replace(record(), (id.hex() + "\n" + name).getBytes(UTF_8), StagedFile.Access.OWNER_ONLY);
     }
 
+    /** Returns the origin, if the profile with this tag has begun the transfer. */
+    Optional<Origin> origin(String tag) throws IOException {
+        try {
+            String[] lines = new String(Files.readAllBytes(folder.resolve("origin")), UTF_8).split("\n", 3);
+            return lines.length == 3 && lines[0].equals(tag)
+                    ? Optional.of(new Origin(PeerId.parse(lines[1]), lines[2]))
+                    : Optional.empty();
+        } catch (NoSuchFileException | IllegalArgumentException missingOrDamaged) {
+            return Optional.empty();
+        }
+    }
+
     /** Returns the id of a delivery that has arrived completely, and whose remaining steps were interrupted. */
     Optional<Bytes> completeDelivery() throws IOException {
         boolean hasData = hasCompleteData();
@@ -92,11 +110,13 @@ record StagedTransfer(Path folder) {
     }
 
     /** Starts or continues a delivery, and returns the store for its pieces. */
-    Store begin(Bytes id) throws IOException {
+    Store begin(Bytes id, String tag, Origin origin) throws IOException {
         FileSync.createPrivateFolders(folder);
         // Complete data without a record belongs to no known delivery.
         FileTrees.delete(data());
         write(id, "");
+        // It is not synced, because a transfer without it still resumes and expires.
+        Files.write(folder.resolve("origin"), (tag + "\n" + origin.sender() + "\n" + origin.name()).getBytes(UTF_8));
         return DownloadFolder.at(data());
     }
 
