@@ -5,12 +5,14 @@ import dev.starling.cli.frame.CommandFailed;
 import dev.starling.cli.frame.Console;
 import dev.starling.cli.frame.JsonLine;
 import dev.starling.cli.frame.Output;
-import dev.starling.cli.frame.StopSignal;
+import dev.starling.cli.frame.TerminalText;
 import dev.starling.cli.session.HostSettings;
 import dev.starling.cli.session.ProfileSession;
+import dev.starling.display.SizeText;
 import dev.starling.encoding.PeerId;
 import dev.starling.node.contact.ContactLink;
 import dev.starling.node.inbox.Inbox;
+import dev.starling.node.inbox.PartialTransfer;
 import dev.starling.peer.PeerException;
 import dev.starling.transfer.Listing;
 import java.nio.file.Files;
@@ -63,6 +65,12 @@ final class ContactGet extends InboxReport {
             try (TransferProgressLine _ = TransferProgressLine.withContact(
                     command.shell(), quiet || console.json(), inbox::progress, "from " + from.name())) {
                 await(session, link, settings.explicitTimeout());
+            } finally {
+                if (!toStdout) {
+                    inbox.partials().stream()
+                            .filter(part -> !(part.running() && saved != null))
+                            .forEach(this::reportKept);
+                }
             }
             for (Duration waited = Duration.ZERO;
                     !confirmed
@@ -77,12 +85,13 @@ final class ContactGet extends InboxReport {
                             ? "another command is already waiting for files from " + from.name()
                                     + "; wait for it, or stop it"
                             : String.valueOf(e.getMessage()));
-        } catch (StopSignal.Stopped stopped) {
-            if (receiving && !toStdout) {
-                note("the received part is kept: run the same command to resume");
-            }
-            throw stopped;
         }
+    }
+
+    private void reportKept(PartialTransfer part) {
+        note("the received part is kept: run the same command to resume"
+                + (part.name().isEmpty() ? "" : " " + TerminalText.inline(part.name())) + ", or delete "
+                + part.folder() + ", which holds " + SizeText.of((double) part.bytes()));
     }
 
     private void requireNoFailure() {

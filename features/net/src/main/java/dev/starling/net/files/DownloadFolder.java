@@ -94,15 +94,24 @@ public final class DownloadFolder implements Store {
         return WorkingFiles.exist(target()) && !WorkingFiles.belongTo(target(), listing, listing.pieceBytes());
     }
 
-    /** Returns a store with the first free numbered name, such as {@code photo (2).jpg}. */
+    /** Returns a store with the first free numbered name, such as {@code photo (2).jpg}. If a folder has the name, the number comes last. */
     public DownloadFolder withUnusedName() {
         return withUnusedName(DownloadFolder::exists);
     }
 
     /** Returns the first numbered name that the caller does not regard as taken. */
     public DownloadFolder withUnusedName(Predicate<DownloadFolder> taken) {
+        return numbered(Files.isDirectory(target()), taken);
+    }
+
+    /** Like {@link #withUnusedName()}, but places the number according to whether the download itself is a folder. */
+    public DownloadFolder withUnusedNameFor(boolean isFolder) {
+        return numbered(isFolder, DownloadFolder::exists);
+    }
+
+    private DownloadFolder numbered(boolean isFolder, Predicate<DownloadFolder> taken) {
         for (int number = 2; ; number++) {
-            String numbered = SafeNames.numbered(name, number, SafeNames.TOP_LEVEL_BYTES_MAX);
+            String numbered = SafeNames.numbered(name, isFolder, number, SafeNames.TOP_LEVEL_BYTES_MAX);
             DownloadFolder next = new DownloadFolder(folder, numbered, offered, links);
             if (!taken.test(next)) {
                 return next;

@@ -1,5 +1,6 @@
 package dev.starling.net.files;
 
+import dev.starling.net.disk.OwnerOnly;
 import dev.starling.net.disk.TemporaryPath;
 import java.io.IOException;
 import java.nio.file.Files;
@@ -18,6 +19,7 @@ final class FilePermissions {
     private static final int ALL = 0777;
     private static final int OWNER = 0700;
     private static final int OWNER_READ_WRITE = 0600;
+    private static final int SET_GROUP_ID = 02000;
 
     private final int allowed;
 
@@ -95,9 +97,34 @@ final class FilePermissions {
                 : new FileAttribute<?>[] {PosixFilePermissions.asFileAttribute(permissions(OWNER_READ_WRITE))};
     }
 
+    /**
+     * Creates a folder that only the owner can enter, unless it exists. It inherits its parent's setgid bit, which the kernel would
+     * clear at a change of the mode if the user is not in the group. A private parent makes even the final change unnecessary.
+     */
+    void createPrivateFolder(Path folder) throws IOException {
+        Path parent = folder.resolveSibling(".");
+        if (allowed == 0 || (passesOnGroup(parent) && of(parent) == OWNER)) {
+            Files.createDirectories(folder);
+        } else {
+            Files.createDirectories(folder, OwnerOnly.folder());
+            makePrivate(folder);
+        }
+    }
+
+    private static boolean passesOnGroup(Path folder) throws IOException {
+        return folder.getFileSystem().supportedFileAttributeViews().contains("unix")
+                && Files.isDirectory(folder)
+                && Files.getAttribute(folder, "unix:mode") instanceof Integer mode
+                && (mode & SET_GROUP_ID) != 0;
+    }
+
     /** Restricts an existing file or folder to its owner. */
     void makePrivate(Path path) throws IOException {
-        set(path, Files.isDirectory(path) ? OWNER : OWNER_READ_WRITE);
+        if (Files.isDirectory(path)) {
+            setOnFolder(path, OWNER);
+        } else {
+            set(path, OWNER_READ_WRITE);
+        }
     }
 
     /**
@@ -117,7 +144,15 @@ final class FilePermissions {
      * @param mode the sender's permissions, or 0 for the default
      */
     void applyToFolder(Path folder, int mode) throws IOException {
-        set(folder, ((mode == 0 ? ALL : mode) & allowed) | OWNER);
+        setOnFolder(folder, ((mode == 0 ? ALL : mode) & allowed) | OWNER);
+    }
+
+    private void setOnFolder(Path folder, int mode) throws IOException {
+        if (allowed == 0 || !passesOnGroup(folder)) {
+            set(folder, mode);
+        } else if (of(folder) != mode) {
+            Files.setAttribute(folder, "unix:mode", mode | SET_GROUP_ID);
+        }
     }
 
     private void set(Path path, int mode) throws IOException {

@@ -204,7 +204,7 @@ public final class FolderContents implements Contents {
             String parent = folders.getOrDefault(file.getParent(), "");
             String free = parent + name(file);
             for (int number = 2; found.containsKey(free); number++) {
-                free = parent + SafeNames.numbered(name(file), number, Integer.MAX_VALUE);
+                free = parent + SafeNames.numbered(name(file), Files.isDirectory(file), number, Integer.MAX_VALUE);
             }
             return free;
         }
@@ -280,6 +280,14 @@ public final class FolderContents implements Contents {
 
     static boolean isRenamed(Listing.Entry entry) {
         return entry.path().indexOf('\uFFFD') >= 0;
+    }
+
+    /** Returns a sentence for each entry that is listed under a numbered name, because another one has the same name. */
+    public List<String> numberedEntries() {
+        return listing.entries().stream()
+                .filter(entry -> listing.folder() && !("/" + entry.path()).endsWith("/" + name(source(entry).path())))
+                .map(entry -> source(entry).path() + " is sent as \"" + entry.path() + "\", because its name is taken")
+                .toList();
     }
 
     /** Returns a human-readable description of each entry that was left out. */

@@ -19,7 +19,7 @@ final class FolderNames {
     }
 
     /** Returns the local name for one element of a remote peer's path. */
-    String claim(String element, NameRules rules) {
+    String claim(String element, boolean folder, NameRules rules) {
         String wanted = SafeNames.element(element, rules);
         String key = rules.key(wanted);
         Integer last = taken.putIfAbsent(key, 1);
@@ -27,7 +27,7 @@ final class FolderNames {
             return wanted;
         }
         for (int number = last + 1; ; number++) {
-            String name = SafeNames.numbered(wanted, number, SafeNames.LENGTH_MAX);
+            String name = SafeNames.numbered(wanted, folder, number, SafeNames.LENGTH_MAX);
             if (taken.putIfAbsent(rules.key(name), 1) == null) {
                 taken.put(key, number);
                 return name;

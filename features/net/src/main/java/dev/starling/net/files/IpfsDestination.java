@@ -275,7 +275,8 @@ final class IpfsDestination implements Destination {
             if (raw.isPresent() && names.claimRaw(raw.get())) {
                 return new DiskItem(this, name, name, raw.get());
             }
-            String local = names.claim(name, attempt().rules());
+            // The kind of an entry is not known before its block has arrived.
+            String local = names.claim(name, /* folder= */ false, attempt().rules());
             DiskItem child = new DiskItem(this, name, local.equals(name) ? name : local, null);
             if (!local.equals(name) || !RawNames.isText(bytes)) {
                 renamed.add(

@@ -95,7 +95,7 @@ final class LocalPaths {
                 parent = known;
                 continue;
             }
-            String name = parent.names.claim(element, rules);
+            String name = parent.names.claim(element, folder, rules);
             local.append(name);
             if (!name.equals(element)) {
                 renames.add(SafeNames.renamed(entry.path().substring(0, foreignEnd), local.toString()));

@@ -18,18 +18,23 @@ import java.util.Locale;
  * @param folds whether names that differ only in case or in Unicode normalization are the same name
  * @param windows whether the characters and device names that Windows reserves are refused
  * @param countsBytes whether the length limit counts UTF-8 bytes rather than UTF-16 units
+ * @param keepsBidi whether bidirectional controls stay, which is only for finding files that exist
  */
-record NameRules(boolean folds, boolean windows, boolean countsBytes) {
+record NameRules(boolean folds, boolean windows, boolean countsBytes, boolean keepsBidi) {
     /** A name that these rules leave unchanged is valid on every file system. */
     static final NameRules STRICTEST = new NameRules(true, true, true);
 
     private static final boolean ON_WINDOWS = File.separatorChar == '\\';
 
+    NameRules(boolean folds, boolean windows, boolean countsBytes) {
+        this(folds, windows, countsBytes, /* keepsBidi= */ false);
+    }
+
     /** Returns the combinations that can occur on this operating system, the strictest first. */
     static List<NameRules> all() {
         List<NameRules> all = new ArrayList<>();
-        for (int relaxed = 0; relaxed < 8; relaxed++) {
-            all.add(new NameRules((relaxed & 1) == 0, (relaxed & 2) == 0 || ON_WINDOWS, (relaxed & 4) == 0));
+        for (int relaxed = 0; relaxed < 16; relaxed++) {
+            all.add(new NameRules((relaxed & 1) == 0, (relaxed & 2) == 0 || ON_WINDOWS, (relaxed & 4) == 0, relaxed >= 8));
         }
         return all.stream().distinct().toList();
     }

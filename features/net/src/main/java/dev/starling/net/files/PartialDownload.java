@@ -89,9 +89,8 @@ final class PartialDownload implements Store.Part {
 
     private void prepare() throws IOException {
         if (listing.folder()) {
-            Files.createDirectories(top);
-        }
-        if (Files.exists(top)) {
+            modes.createPrivateFolder(top);
+        } else if (Files.exists(top)) {
             modes.makePrivate(top);
         }
         Path made = top;

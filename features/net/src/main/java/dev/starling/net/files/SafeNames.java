@@ -3,6 +3,7 @@ package dev.starling.net.files;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.InvalidPathException;
 import java.nio.file.Path;
+import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 
 /** Turns one name that a remote peer chose into a valid local name. {@link LocalPaths} does the same for a whole tree. */
@@ -22,6 +23,17 @@ final class SafeNames {
     /** It covers all that {@link String#strip} removes, because shortening a name strips it again. */
     private static final Pattern HIDING = Pattern.compile("^[.\\p{javaWhitespace}]+");
 
+    /** Unicode's Bidi_Control characters, with which a name can appear to have another extension. */
+    private static final Pattern BIDI_CONTROL = Pattern.compile("[\\u061c\\u200e\\u200f\\u202a-\\u202e\\u2066-\\u2069]");
+
+    /**
+     * An extension. One that wraps another file, such as that of a compressor, a signature or a volume, includes the one before it.
+     * A number alone is a part of a version or a date.
+     */
+    private static final Pattern EXTENSION = Pattern.compile("(?i)(?:(?:\\.pkg)?\\.tar(?:\\.\\w+)?"
+            + "|\\.(?:d\\.[cm]?ts|(?:min|user)\\.(?:js|css)|part\\d+\\.rar)|\\.\\d*\\p{L}[\\p{L}\\d+_~]*)"
+            + "(?:\\.(?:gz|bz2?|xz|zstd?|lz[4o]?|lzma|br|z|gpg|pgp|age|enc|asc|sig|sha\\d+|md5|map|\\d{3}))*\\z");
+
     private SafeNames() {}
 
     /**
@@ -31,12 +43,12 @@ final class SafeNames {
     static String topLevel(String offered, NameRules rules) {
         String last = lastElement(offered, WINDOWS_PATH.matcher(offered).lookingAt());
         String visible = HIDING.matcher(last).replaceFirst("");
-        return visible.isEmpty() ? "received" : fitted(element(visible, rules), "", TOP_LEVEL_BYTES_MAX, true);
+        return visible.isEmpty() ? "received" : shortened(element(visible, rules), TOP_LEVEL_BYTES_MAX, true);
     }
 
     /** Returns the name that earlier releases chose, under which they may have left a partial download. */
     static String formerTopLevel(String offered) {
-        return fitted(replaced(lastElement(offered, true), false), "", TOP_LEVEL_BYTES_MAX, true);
+        return workingName(replaced(lastElement(offered, true), false), TOP_LEVEL_BYTES_MAX);
     }
 
     private static String lastElement(String path, boolean backslashSeparates) {
@@ -49,16 +61,20 @@ final class SafeNames {
                 .strip();
     }
 
-    /** Returns one element of a path, changed only as far as the file system requires. */
+    /** Returns one element of a path, changed only as far as the rules require. */
     static String element(String name, NameRules rules) {
-        String valid = replaced(name, rules.windows());
+        String valid = replaced(rules.keepsBidi() ? name : BIDI_CONTROL.matcher(name).replaceAll("_"), rules.windows());
         if (rules.windows() && DEVICE.matcher(valid).matches()) {
             valid = "_" + valid;
         }
-        valid = fitted(valid, "", LENGTH_MAX, rules.countsBytes());
+        valid = shortened(valid, LENGTH_MAX, rules.countsBytes());
         // Windows drops a dot or a space at the end, which would make two names equal.
         boolean dropped = rules.windows() && (valid.endsWith(".") || valid.endsWith(" "));
         return dropped ? valid.substring(0, valid.length() - 1) + "_" : valid;
+    }
+
+    static boolean hasBidiControl(String name) {
+        return BIDI_CONTROL.matcher(name).find();
     }
 
     private static String replaced(String name, boolean windows) {
@@ -83,22 +99,34 @@ final class SafeNames {
         }
     }
 
-    /** Inserts a number before the extension, as in {@code photo (2).jpg}. */
-    static String numbered(String name, int number, int bytesMax) {
-        return fitted(name, " (" + number + ")", bytesMax, true);
+    /** Inserts a number before a file's extension, as in {@code backup (2).tar.gz}, or appends it to a folder's name. */
+    static String numbered(String name, boolean folder, int number, int bytesMax) {
+        return fitted(name, folder ? name.length() : extensionAt(name), " (" + number + ")", bytesMax, true);
     }
 
-    /** Shortens a name to a number of UTF-8 bytes, and keeps its extension. */
-    static String shortened(String name, int bytesMax) {
-        return fitted(name, "", bytesMax, true);
+    /** Shortens the name of a working file to a number of UTF-8 bytes. All releases agree on the result, so that downloads resume. */
+    static String workingName(String name, int bytesMax) {
+        int dot = name.lastIndexOf('.');
+        boolean hasExtension = dot > 0 && length(name.substring(dot), true) <= EXTENSION_BYTES_MAX;
+        return fitted(name, hasExtension ? dot : name.length(), "", bytesMax, true);
     }
 
-    private static String fitted(String name, String insertion, int lengthMax, boolean countsBytes) {
+    private static int extensionAt(String name) {
+        Matcher extension = EXTENSION.matcher(name);
+        return name.length() > 1 && extension.find(Math.max(1, name.length() - EXTENSION_BYTES_MAX))
+                ? extension.start()
+                : name.length();
+    }
+
+    private static String shortened(String name, int lengthMax, boolean countsBytes) {
+        return length(name, countsBytes) <= lengthMax ? name : fitted(name, extensionAt(name), "", lengthMax, countsBytes);
+    }
+
+    private static String fitted(String name, int stemEnd, String insertion, int lengthMax, boolean countsBytes) {
         if (insertion.isEmpty() && length(name, countsBytes) <= lengthMax) {
             return name;
         }
-        int dot = name.lastIndexOf('.');
-        int cut = dot > 0 && length(name.substring(dot), true) <= EXTENSION_BYTES_MAX ? dot : name.length();
+        int cut = stemEnd;
         String end = insertion + name.substring(cut);
         int room = lengthMax - length(end, countsBytes);
         cut = Math.min(cut, room);

@@ -79,7 +79,7 @@ final class WorkingFiles implements Closeable {
 
     private static Path sibling(Path target, String suffix) {
         String name = String.valueOf(target.getFileName());
-        return target.resolveSibling(SafeNames.shortened(name, SafeNames.LENGTH_MAX - RECORD.length()) + suffix);
+        return target.resolveSibling(SafeNames.workingName(name, SafeNames.LENGTH_MAX - RECORD.length()) + suffix);
     }
 
     private static PeerException foreign(Path path) {

@@ -64,7 +64,7 @@ final class ZippedPart implements Store.Part {
         try {
             // The wormhole protocol cannot resume.
             FileTrees.delete(working.data());
-            modes.makePrivate(Files.createDirectory(working.data()));
+            modes.createPrivateFolder(working.data());
             zip = FileChannel.open(
                     packed, StandardOpenOption.CREATE_NEW, StandardOpenOption.READ, StandardOpenOption.WRITE);
         } catch (IOException e) {
@@ -155,11 +155,17 @@ final class ZippedPart implements Store.Part {
             Listing.Entry entry = entries.get(number);
             Path to = layout.resolve(into, number);
             if (entry.folder()) {
-                modes.applyToFolder(Files.createDirectory(to), entry.mode());
+                Files.createDirectory(to);
             } else {
                 left = copy(all.get(number), to, left);
                 Files.setLastModifiedTime(to, Files.getLastModifiedTime(all.get(number)));
                 modes.applyToFile(to, entry.mode());
+            }
+        }
+        // A change of a folder's mode can clear its setgid bit, so it comes after the contents.
+        for (int number = 0; number < all.size(); number++) {
+            if (entries.get(number).folder()) {
+                modes.applyToFolder(layout.resolve(into, number), entries.get(number).mode());
             }
         }
     }

@@ -151,6 +151,15 @@ public final class Inbox {
         return folder.status(locked(() -> Set.copyOf(running.keySet())));
     }
 
+    /** Returns the unfinished transfers without measuring the rest of the folder, or none if it cannot be read. */
+    public List<PartialTransfer> partials() {
+        try {
+            return folder.locate().partials(locked(() -> Set.copyOf(running.keySet())));
+        } catch (IOException unavailable) {
+            return List.of();
+        }
+    }
+
     /**
      * Receives from all contacts until the result is closed. Meanwhile, it removes the unfinished transfers that expire, and those
      * of removed contacts.

@@ -57,7 +57,7 @@ final class InboxFolder {
         return Files.notExists(path, LinkOption.NOFOLLOW_LINKS) && Files.isWritable(path.resolveSibling("."));
     }
 
-    private StagingArea locate() throws IOException {
+    StagingArea locate() throws IOException {
         if (!Files.isDirectory(path)) {
             throw new IOException("the inbox is missing; its owner must restore that folder, or connect its disk");
         }

@@ -125,7 +125,7 @@ record StagedTransfer(Path folder) {
         State state = state().orElseThrow(() -> new NoSuchFileException(record().toString()));
         Path target = wanted.target().resolveSibling(state.name());
         if (hasCompleteData()) {
-            target = (wanted.exists() ? wanted.withUnusedName() : wanted).target();
+            target = (wanted.exists() ? wanted.withUnusedNameFor(Files.isDirectory(data())) : wanted).target();
             write(state.id(), String.valueOf(target.getFileName()));
             Files.move(data(), target);
         }
