@@ -33,6 +33,7 @@ module dev.starling.libp2p {
     exports dev.starling.resources;
     exports dev.starling.resume to
             dev.starling.host,
+            dev.starling.net,
             dev.starling.simulator;
     exports dev.starling.secure;
     exports dev.starling.swarm;

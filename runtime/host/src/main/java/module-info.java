@@ -55,6 +55,7 @@ module dev.starling.host {
     exports dev.starling.peer.listen to
             dev.starling.apps,
             dev.starling.junit,
+            dev.starling.net,
             dev.starling.seed,
             dev.starling.simulator,
             dev.starling.sockets,

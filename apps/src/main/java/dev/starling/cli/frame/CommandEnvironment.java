@@ -1,5 +1,6 @@
 package dev.starling.cli.frame;
 
+import dev.starling.cli.terminal.OutputKind;
 import dev.starling.core.IpAddress;
 import dev.starling.documents.BrowserRooms;
 import dev.starling.identity.Identity;
@@ -73,6 +74,11 @@ public interface CommandEnvironment {
     /** Returns whether stdin is an interactive terminal. */
     default boolean isInteractive() {
         return false;
+    }
+
+    /** Returns the destination of stdout. */
+    default OutputKind outputKind() {
+        return OutputKind.STREAM;
     }
 
     /** Forwards the first termination signal to {@code stop}. A second one ends the process. */

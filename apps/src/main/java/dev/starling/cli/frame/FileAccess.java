@@ -13,13 +13,14 @@ public interface FileAccess {
      * The files to send.
      *
      * @param leftOut descriptions of the entries that cannot be sent
+     * @param numbered a sentence for each entry whose name was taken by another
      */
-    record Offer(Contents contents, List<String> leftOut) {
+    record Offer(Contents contents, List<String> leftOut, List<String> numbered) {
         /** Returns warnings about entries that are skipped or renamed. */
         public List<String> notes() {
             Listing listing = contents.listing();
             return Stream.concat(
-                            leftOut.stream().map(one -> "left out: " + one),
+                            Stream.concat(leftOut.stream().map(one -> "left out: " + one), numbered.stream()),
                             Stream.concat(
                                             Stream.of(listing.name()),
                                             listing.entries().stream().map(Listing.Entry::path))

@@ -1,5 +1,6 @@
 package dev.starling.cli.frame;
 
+import dev.starling.cli.terminal.OutputKind;
 import dev.starling.cli.terminal.StandardDescriptor;
 import dev.starling.core.IpAddress;
 import dev.starling.documents.BrowserRooms;
@@ -129,6 +130,11 @@ public final class RealEnvironment implements CommandEnvironment {
     }
 
     @Override
+    public OutputKind outputKind() {
+        return OutputKind.ofProcess();
+    }
+
+    @Override
     public boolean isInteractive() {
         return StandardDescriptor.IN.isTerminal();
     }
@@ -195,13 +201,13 @@ public final class RealEnvironment implements CommandEnvironment {
             @Override
             public Offer offer(List<Path> paths) {
                 FolderContents contents = FolderContents.of(paths);
-                return new Offer(contents, contents.skippedEntries());
+                return new Offer(contents, contents.skippedEntries(), contents.numberedEntries());
             }
 
             @Override
             public Offer share(Path path) {
                 FolderContents contents = FolderContents.skippingUnreadable(path);
-                return new Offer(contents, contents.skippedEntries());
+                return new Offer(contents, contents.skippedEntries(), contents.numberedEntries());
             }
 
             @Override

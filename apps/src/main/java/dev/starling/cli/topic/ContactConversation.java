@@ -45,6 +45,7 @@ final class ContactConversation implements ChatInput.Handler, PrivateChat.Listen
     private volatile boolean reportedUndelivered;
 
     private volatile boolean leaving;
+    private final ChatAudience audience;
     private final AtomicLong deliveries = new AtomicLong();
     private boolean over;
     private int written;
@@ -63,6 +64,11 @@ final class ContactConversation implements ChatInput.Handler, PrivateChat.Listen
         this.contact = contact;
         this.ownName = ownName;
         this.commands = commands;
+        audience = new ChatAudience(
+                shell.outIsTerminal() || shell.worlds().isInteractive(),
+                shell.worlds().outputKind(),
+                console.json(),
+                session.world()::elapsed);
     }
 
     private PrivateChat chat() {
@@ -82,7 +88,9 @@ final class ContactConversation implements ChatInput.Handler, PrivateChat.Listen
         try (opened) {
             event(JsonLine.event("joined").with("with", contact.name()).with("undelivered", opened.undelivered()));
             session.world().spawn("undelivered messages", this::watchDelivery);
+            audience.inputOpened();
             new ChatInput(shell, console, session.world(), session.stop()).run(this);
+            audience.inputEnded(/* hadMessages= */ written > 0 || failed > 0);
             if (!over && written == 0 && failed == 0) {
                 session.stop().await();
             }
@@ -168,6 +176,11 @@ final class ContactConversation implements ChatInput.Handler, PrivateChat.Listen
             console.note((messages.size() - shown.size()) + " older messages are not shown; --json shows all");
         }
         return print(() -> shown.forEach(this::show));
+    }
+
+    @Override
+    public boolean hasReader() {
+        return audience.isReading();
     }
 
     private void show(ChatMessage message) {

@@ -11,8 +11,10 @@ import java.time.Duration;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.OptionalLong;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.atomic.AtomicBoolean;
+import java.util.function.Predicate;
 
 /** Keeps a peer's exposed services, answers {@link AccessRequest}s and remembers delegations. This class is thread-safe. */
 final class AccessServer implements HostProtocol {
@@ -22,6 +24,9 @@ final class AccessServer implements HostProtocol {
     private final Map<String, Exposure> services = new ConcurrentHashMap<>();
     /** The identity for which each caller acts, until its last connection closes. */
     private final Map<PeerId, PeerId> principals = new ConcurrentHashMap<>();
+
+    /** The members for each prefix of hidden services. */
+    private final Map<String, Predicate<? super PeerId>> hidden = new ConcurrentHashMap<>();
 
     private final AtomicBoolean started = new AtomicBoolean();
 
@@ -36,6 +41,22 @@ final class AccessServer implements HostProtocol {
                     PeerException.Code.UNSUPPORTED,
                     "this peer already exposes a service named " + name + "; choose another name");
         }
+        start();
+    }
+
+    /** Starts answering at once, because a later start would reveal the first hidden service. */
+    void hide(String prefix, Predicate<? super PeerId> members) {
+        hidden.put(prefix, members);
+        start();
+    }
+
+    /** Returns whether a service exists and allows a connected caller. */
+    boolean allows(String name, PeerId caller) {
+        Exposure service = services.get(name);
+        return service != null && service.allows(principalOf(caller));
+    }
+
+    private void start() {
         if (started.compareAndSet(false, true)) {
             ProtocolHost.of(peer).add(this);
             peer.handle(AccessRequest.PROTOCOL, this::answer);
@@ -83,13 +104,40 @@ final class AccessServer implements HostProtocol {
         stream.write(new AccessResponse(status, nearby, udp).encode());
     }
 
+    /** Returns the response for a hidden name that the caller may not use, which does not depend on the service's existence. */
+    private OptionalLong refuseIfHidden(String name, PeerId caller, Optional<PeerId> principal) {
+        for (Map.Entry<String, Predicate<? super PeerId>> rule : hidden.entrySet()) {
+            if (name.startsWith(rule.getKey())) {
+                boolean member = principal.filter(rule.getValue()).isPresent();
+                Exposure service = services.get(name);
+                if (service != null && principal.filter(service::allows).isPresent()) {
+                    break;
+                }
+                if (member) {
+                    return OptionalLong.of(AccessResponse.UNKNOWN_SERVICE);
+                }
+                // The caller has chosen the name, so the refusal is reported under that of a service.
+                services.entrySet().stream()
+                        .filter(one -> (name + "/").startsWith(one.getKey() + "/"))
+                        .findFirst()
+                        .ifPresent(one -> one.getValue().reportRefusal(principal.orElse(caller), Exposure.NOT_ALLOWED));
+                return OptionalLong.of(AccessResponse.DENIED);
+            }
+        }
+        return OptionalLong.empty();
+    }
+
     private long decide(AccessRequest request, Stream stream) {
+        PeerId caller = stream.connection().remote();
+        Optional<PeerId> principal = request.principal(caller, peer.peerId());
+        OptionalLong refusal = refuseIfHidden(request.name(), caller, principal);
+        if (refusal.isPresent()) {
+            return refusal.getAsLong();
+        }
         Exposure service = services.get(request.name());
         if (service == null) {
             return AccessResponse.UNKNOWN_SERVICE;
         }
-        PeerId caller = stream.connection().remote();
-        Optional<PeerId> principal = request.principal(caller, peer.peerId());
         if (principal.isEmpty()) {
             service.reportRefusal(caller, "its delegation is invalid");
             return AccessResponse.DENIED;

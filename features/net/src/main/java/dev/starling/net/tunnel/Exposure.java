@@ -25,6 +25,8 @@ import org.jspecify.annotations.Nullable;
 
 /** A local server that other peers can use under a name, from {@link Tunnels#expose}. This class is thread-safe. */
 public final class Exposure implements AutoCloseable {
+    static final String NOT_ALLOWED = "it is not among the allowed peers";
+
     private final String name;
 
     private final AccessServer access;
@@ -88,11 +90,15 @@ public final class Exposure implements AutoCloseable {
         }
     }
 
+    boolean allows(PeerId caller) {
+        return allowed.test(caller);
+    }
+
     /** Returns whether a caller has permission, and reports it if not. */
     boolean admits(PeerId caller) {
         boolean admitted = allowed.test(caller);
         if (!admitted) {
-            reportRefusal(caller, "it is not among the allowed peers");
+            reportRefusal(caller, NOT_ALLOWED);
         }
         return admitted;
     }

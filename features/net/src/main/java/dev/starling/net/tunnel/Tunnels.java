@@ -7,10 +7,12 @@ import dev.starling.peer.Peer;
 import dev.starling.peer.PeerException;
 import dev.starling.peer.PeerOptions;
 import dev.starling.peer.StreamHandler;
+import dev.starling.peer.listen.HiddenProtocols;
 import dev.starling.peer.protocol.HostProtocol;
 import dev.starling.peer.protocol.ProtocolHost;
 import dev.starling.reach.Ticket;
 import dev.starling.resumable.ResumableStreams;
+import dev.starling.resume.ResumeCodec;
 import java.time.Duration;
 import java.util.List;
 import java.util.Locale;
@@ -168,6 +170,25 @@ public final class Tunnels {
         Exposure exposure = newExposure(name, allowed);
         exposure.start(peer, handler);
         return exposure;
+    }
+
+    /**
+     * Hides the services whose names have a prefix, including those that are added later. Identify does not list them, and a peer
+     * that a service does not allow gets the same responses whether the service exists or not. This method does not block.
+     *
+     * @param prefix the beginning of a {@linkplain #protocol name}
+     * @param members selects the peers that are told that there is no such service; the others are told that access is denied. It is
+     *     called on the thread of a request
+     * @throws PeerException with {@code PROTOCOL} if the prefix is invalid
+     */
+    public Tunnels hideServices(String prefix, Predicate<? super PeerId> members) {
+        Objects.requireNonNull(members, "members");
+        for (String start : List.of(protocol(prefix), ResumeCodec.openProtocol(protocol(prefix)))) {
+            ((HiddenProtocols) host)
+                    .hide(start, (id, caller) -> access.allows(prefix + id.substring(start.length()), caller));
+        }
+        access.hide(prefix, members);
+        return this;
     }
 
     private Exposure newExposure(String name, Predicate<? super PeerId> allowed) {

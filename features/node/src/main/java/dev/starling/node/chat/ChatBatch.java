@@ -14,8 +14,9 @@ import java.util.List;
  * @param messages the oldest messages that the other side has not acknowledged
  * @param stored the ids of the messages in the other side's last batch that are now on this side's disk
  * @param full whether this side could not store all of them
+ * @param diskFailed whether the reason is the disk, and not the limit on unread messages
  */
-record ChatBatch(List<ChatMessage> messages, List<Long> stored, boolean full) {
+record ChatBatch(List<ChatMessage> messages, List<Long> stored, boolean full, boolean diskFailed) {
     static final int MESSAGES_MAX = 256;
 
     /** A batch is closed once its texts have reached this size. */
@@ -34,7 +35,8 @@ record ChatBatch(List<ChatMessage> messages, List<Long> stored, boolean full) {
                             .text(3, message.text()));
         }
         stored.forEach(id -> batch.fixed64(2, id));
-        byte[] body = batch.bool(3, full).toArray();
+        batch.bool(3, full);
+        byte[] body = (diskFailed ? batch.bool(4, true) : batch).toArray();
         stream.write(ByteBuffer.allocate(Integer.BYTES + body.length)
                 .putInt(body.length)
                 .put(body)
@@ -62,18 +64,20 @@ record ChatBatch(List<ChatMessage> messages, List<Long> stored, boolean full) {
         List<ChatMessage> messages = new ArrayList<>();
         List<Long> stored = new ArrayList<>();
         boolean full = false;
+        boolean diskFailed = false;
         while (reader.next()) {
             switch (reader.field()) {
                 case 1 -> messages.add(message(reader.message()));
                 case 2 -> stored.add(reader.fixed64());
                 case 3 -> full = reader.bool();
+                case 4 -> diskFailed = reader.bool();
                 default -> reader.skip();
             }
         }
         if (messages.size() > MESSAGES_MAX || stored.size() > MESSAGES_MAX) {
             throw new IllegalArgumentException("it has more than " + MESSAGES_MAX + " entries");
         }
-        return new ChatBatch(messages, stored, full);
+        return new ChatBatch(messages, stored, full, diskFailed);
     }
 
     private static ChatMessage message(ProtoReader reader) {

@@ -1,6 +1,7 @@
 package dev.starling.node.chat;
 
 import dev.starling.node.contact.ContactLink;
+import dev.starling.node.host.ContactServices;
 import dev.starling.peer.PeerException;
 import dev.starling.peer.Pending;
 import dev.starling.peer.Stream;
@@ -18,7 +19,7 @@ import java.util.function.Consumer;
  */
 final class ChatChannel {
     /** The service that receives from all contacts. */
-    static final String SERVICE = "starling/chat";
+    static final String SERVICE = ContactServices.CHAT;
 
     /** The pause of an idle caller. Its next batch fetches the other side's messages, and tests the connection. */
     private static final Duration POLL_INTERVAL = Duration.ofSeconds(2);
@@ -113,6 +114,10 @@ final class ChatChannel {
         private boolean full;
         private boolean contactIsFull;
         private boolean counted;
+        private boolean diskFailed;
+
+        /** The contact's acknowledgements that the log has not recorded yet. */
+        private List<Long> acknowledged = List.of();
 
         Turns(Stream stream) {
             this.stream = stream;
@@ -123,7 +128,8 @@ final class ChatChannel {
             link.requireContact();
             // A single message is enough to find out whether there is room again.
             int count = contactIsFull ? 1 : ChatBatch.MESSAGES_MAX;
-            new ChatBatch(log.undelivered(count, ChatBatch.TEXT_BYTES), stored, full).write(stream);
+            List<ChatMessage> messages = diskFailed ? List.of() : log.undelivered(count, ChatBatch.TEXT_BYTES);
+            new ChatBatch(messages, stored, full, full && diskFailed).write(stream);
         }
 
         /** Returns whether the batch has changed anything, so that the next one should follow at once. */
@@ -131,16 +137,39 @@ final class ChatChannel {
             ChatBatch batch = ChatBatch.read(stream);
             link.requireContact();
             setAcknowledging(!batch.messages().isEmpty());
-            stored = log.receive(batch.messages());
-            full = stored.size() < batch.messages().size();
             contactIsFull = batch.full();
-            log.settle(batch.stored(), /* own= */ true);
-            statuses.accept(new ChatStatus(contactIsFull ? ChatStatus.Kind.FULL : ChatStatus.Kind.CONNECTED, ""));
-            boolean changed = !stored.isEmpty() || !batch.stored().isEmpty();
+            statuses.accept(store(batch));
+            full = stored.size() < batch.messages().size();
+            boolean changed = !stored.isEmpty() || (!diskFailed && !batch.stored().isEmpty());
             if (changed) {
                 onChange.run();
             }
             return changed;
+        }
+
+        /** A failure of the disk does not end the stream, because the contact would take that for this side's absence. */
+        private ChatStatus store(ChatBatch batch) {
+            stored = List.of();
+            acknowledged = batch.stored().isEmpty() ? acknowledged : batch.stored();
+            try {
+                stored = log.receive(batch.messages());
+                log.settle(acknowledged, /* own= */ true);
+                acknowledged = List.of();
+                diskFailed = false;
+            } catch (PeerException e) {
+                if (e.code() != PeerException.Code.STORAGE) {
+                    throw e;
+                }
+                diskFailed = true;
+                return ChatStatus.of(e);
+            }
+            if (batch.diskFailed()) {
+                return new ChatStatus(
+                        ChatStatus.Kind.FAILED,
+                        link.name() + " is connected, but cannot store messages, because its disk is full or has"
+                                + " failed; yours wait until it can");
+            }
+            return new ChatStatus(batch.full() ? ChatStatus.Kind.FULL : ChatStatus.Kind.CONNECTED, "");
         }
 
         private void setAcknowledging(boolean value) {

@@ -17,7 +17,7 @@ public record ChatStatus(Kind kind, String detail) {
         AWAY,
         /** One side does not have the other as a contact. */
         REFUSED,
-        /** This side's disk has failed, or the contact has violated the protocol. */
+        /** Either side's disk has failed, or the contact has violated the protocol. */
         FAILED
     }
 

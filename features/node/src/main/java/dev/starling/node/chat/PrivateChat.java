@@ -32,9 +32,14 @@ public final class PrivateChat implements AutoCloseable {
         /**
          * Receives the stored messages first, and then those that are added.
          *
-         * @return whether the user has got them, so that the contact's messages count as read
+         * @return false if the output has failed
          */
         boolean messages(List<ChatMessage> messages);
+
+        /** Returns whether anyone reads the output. Until then, the contact's messages stay unread. */
+        default boolean hasReader() {
+            return true;
+        }
 
         /** Receives own messages that have reached the contact's disk, and the number of those that have not. */
         void delivered(List<ChatMessage> messages, int left);
@@ -151,7 +156,9 @@ public final class PrivateChat implements AutoCloseable {
         if (!delivered.isEmpty()) {
             listener.delivered(delivered, log.undeliveredCount());
         }
-        log.settle(unread, /* own= */ false);
+        if (listener.hasReader()) {
+            log.settle(unread, /* own= */ false);
+        }
     }
 
     private void onStatus(ChatStatus next) {

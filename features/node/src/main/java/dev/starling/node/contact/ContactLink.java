@@ -1,9 +1,8 @@
 package dev.starling.node.contact;
 
-import dev.starling.core.Bytes;
 import dev.starling.encoding.PeerId;
-import dev.starling.identity.Hashes;
 import dev.starling.node.host.ContactNetwork;
+import dev.starling.node.host.ContactServices;
 import dev.starling.node.profile.Contacts;
 import dev.starling.peer.PeerException;
 import dev.starling.peer.Stream;
@@ -24,7 +23,7 @@ public final class ContactLink {
     /** The time for one attempt. It is short, because the callers repeat it and tell the user meanwhile. */
     private static final Duration OPEN_TIMEOUT = Duration.ofSeconds(10);
 
-    private static final int CALLER_HASH_BYTES = 8;
+    
 
     private final ContactNetwork network;
     private final PeerId self;
@@ -44,13 +43,6 @@ public final class ContactLink {
         this.contacts = contacts;
         this.peer = peer;
         name = contacts.get().nameOf(peer).orElseGet(peer::toString);
-    }
-
-    /** Returns the name under which a service waits for one caller. */
-    private static String serviceFor(String service, PeerId caller) {
-        return service + "/"
-                + Bytes.of(Hashes.sha256(caller.bytes().backingArray()), 0, CALLER_HASH_BYTES)
-                        .hex();
     }
 
     public PeerId peer() {
@@ -82,7 +74,7 @@ public final class ContactLink {
         Ticket ticket = requireContact();
         try {
             try {
-                return network.open(ticket, serviceFor(service, self), OPEN_TIMEOUT);
+                return network.open(ticket, ContactServices.forCaller(service, self), OPEN_TIMEOUT);
             } catch (PeerException e) {
                 if (e.code() != PeerException.Code.NOT_FOUND) {
                     throw e;
@@ -101,7 +93,7 @@ public final class ContactLink {
      */
     public Subscription serve(String service, Consumer<Stream> handler) {
         // An allowed peer id would outlast the contact's removal, and a name can move to another peer.
-        return network.serve(serviceFor(service, peer), List.of(ContactNetwork.ANY_CONTACT), (caller, stream) -> {
+        return network.serve(ContactServices.forCaller(service, peer), List.of(ContactNetwork.ANY_CONTACT), (caller, stream) -> {
             if (caller.equals(peer)) {
                 handler.accept(stream);
             } else {

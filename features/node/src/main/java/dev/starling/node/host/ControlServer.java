@@ -185,9 +185,10 @@ final class ControlServer {
     }
 
     private static void open(ProfileHost host, Message request, ControlChannel channel) {
-        try (TunnelHost.OpenService open = host.open(ControlProtocol.service(request), noticesTo(channel, host));
+        ServiceRequest service = ControlProtocol.service(request);
+        try (TunnelHost.OpenService open = host.open(service, noticesTo(channel, host));
                 // The stream can finish before its last bytes have reached the client.
-                InFlight.Work _ = InFlight.of(ProtocolHost.of(host.peer())).hold()) {
+                InFlight.Work _ = InFlight.of(ProtocolHost.of(host.peer())).hold().idleWhile(() -> ContactServices.isSession(service.name()))) {
             carry(channel, open.stream(), open::awaitFinished);
         }
     }

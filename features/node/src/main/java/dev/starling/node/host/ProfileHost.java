@@ -15,6 +15,8 @@ import dev.starling.peer.Peer;
 import dev.starling.peer.PeerException;
 import dev.starling.peer.Stream;
 import dev.starling.peer.Subscription;
+import dev.starling.peer.protocol.ProtocolHost;
+import dev.starling.peer.serving.InFlight;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.LinkedHashMap;
@@ -99,6 +101,7 @@ public final class ProfileHost implements TunnelHost {
     synchronized Tunnels tunnels() {
         if (tunnels == null) {
             tunnels = Tunnels.on(peer).onEvent(event -> report(TunnelNotice.of(event)));
+            tunnels.hideServices(ContactNetwork.INTERNAL_PREFIX, caller -> refresh().nameOf(caller).isPresent());
         }
         return tunnels;
     }
@@ -128,7 +131,8 @@ public final class ProfileHost implements TunnelHost {
 
     @Override
     public synchronized Subscription serve(String service, List<String> allowed, Handler handler) {
-        Rule rule = contacts -> TunnelDeclaration.rule(allowed, contacts);
+        Rule rule = contacts -> TunnelDeclaration.rule(allowed, contacts).and(caller -> ContactServices.isFor(service, caller));
+        exemptFromDrain(service);
         Exposure exposure = tunnelsThatWait(Optional.empty())
                 .serve(
                         service,
@@ -142,6 +146,12 @@ public final class ProfileHost implements TunnelHost {
                         },
                         rule.under(refresh()));
         return add(service, new Offered(exposure, Optional.empty(), rule));
+    }
+
+    private void exemptFromDrain(String service) {
+        if (ContactServices.isSession(service)) {
+            InFlight.of(ProtocolHost.of(peer)).ignore(Tunnels.protocol(service));
+        }
     }
 
     private synchronized Optional<Exposure> exposureOf(String service) {
@@ -211,6 +221,7 @@ public final class ProfileHost implements TunnelHost {
         if (peer.isDraining()) {
             throw new PeerException(PeerException.Code.CLOSED, "the profile's host is shutting down");
         }
+        exemptFromDrain(service.name());
         Registration listener = listenTo(service, notices);
         Stream stream;
         try {

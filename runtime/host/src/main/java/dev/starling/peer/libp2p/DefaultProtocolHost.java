@@ -29,6 +29,7 @@ import dev.starling.peer.link.LinkLoop;
 import dev.starling.peer.link.Listening;
 import dev.starling.peer.link.Resolving;
 import dev.starling.peer.link.TextLink;
+import dev.starling.peer.listen.HiddenProtocols;
 import dev.starling.peer.listen.ProtocolWithdrawal;
 import dev.starling.peer.names.NameService;
 import dev.starling.peer.names.RepeatedLookup;
@@ -50,6 +51,7 @@ import java.net.URI;
 import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
+import java.util.function.BiPredicate;
 import java.util.function.Consumer;
 import java.util.function.Predicate;
 import java.util.function.ToIntFunction;
@@ -71,6 +73,7 @@ record DefaultProtocolHost(
                 HandlerFailures,
                 HandlerInterrupts,
                 HeapBudgets.Source,
+                HiddenProtocols,
                 InFlight.Source,
                 PeerObservers.Source,
                 ProblemLog.Source,
@@ -78,6 +81,12 @@ record DefaultProtocolHost(
     @Override
     public ProblemLog problems() {
         return swarm.bootstrap().log();
+    }
+
+    @Override
+    public void hide(String prefix, BiPredicate<String, PeerId> visible) {
+        host.protocols().hide(prefix, visible);
+        host.protocolsChanged();
     }
 
     @Override

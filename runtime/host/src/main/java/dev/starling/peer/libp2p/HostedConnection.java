@@ -95,8 +95,7 @@ final class HostedConnection implements HostConnection, LinkHandler, DatagramCar
         relayed = link.remoteAddress().has(MultiaddrProtocol.P2P_CIRCUIT);
         writer = new LinkWriter(link);
         DatagramFrames.countDrops(link, host::count);
-        ConnectionSetup own = new ConnectionSetup(
-                setup.dialer(), setup.security(), setup.supported(), setup.yamux(), setup.upgradeNs());
+        ConnectionSetup own = host.protocols().restrict(setup, this::remote);
         streams = new ConnectionStreams(this, later::add, () -> lifecycle.usageChanged(this));
         machine = link instanceof SecuredLink secure
                 ? secure.connection(own, streams.resources)

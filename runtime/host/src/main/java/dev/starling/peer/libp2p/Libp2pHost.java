@@ -332,7 +332,7 @@ public final class Libp2pHost implements AutoCloseable {
         };
     }
 
-    private void protocolsChanged() {
+    void protocolsChanged() {
         self.protocols(protocols.ids());
         links.hostLoop().execute(protocols::hostChanged);
     }

@@ -11,6 +11,7 @@ import dev.starling.peer.protocol.HostProtocol;
 import dev.starling.peer.protocol.PeerSearch;
 import dev.starling.peer.protocol.ProtocolHost;
 import dev.starling.peer.protocol.StreamService;
+import dev.starling.swarm.ConnectionSetup;
 import java.util.ArrayList;
 import java.util.Collection;
 import java.util.LinkedHashMap;
@@ -22,7 +23,10 @@ import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.function.BiConsumer;
+import java.util.function.BiPredicate;
 import java.util.function.Consumer;
+import java.util.function.Predicate;
+import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -31,6 +35,8 @@ import org.jspecify.annotations.Nullable;
  */
 final class ProtocolRegistry {
     private final Map<String, InboundStreamHandler> services = new ConcurrentHashMap<>();
+    /** The rules for hidden protocol ids, by their prefix. */
+    private final Map<String, BiPredicate<String, PeerId>> hidden = new ConcurrentHashMap<>();
     /** The protocols whose {@code begin} has been called. */
     private final List<HostProtocol> started = new CopyOnWriteArrayList<>();
     /** The protocols that were added and are waiting for {@code begin}. */
@@ -63,9 +69,36 @@ final class ProtocolRegistry {
         return services.containsKey(id);
     }
 
+    void hide(String prefix, BiPredicate<String, PeerId> visible) {
+        hidden.put(prefix, visible);
+    }
+
+    /** Returns a setup that negotiates a hidden protocol only if the connection's peer may see it. */
+    ConnectionSetup restrict(ConnectionSetup setup, Supplier<PeerId> remote) {
+        Predicate<String> supported = setup.supported().and(id -> isVisible(id, remote));
+        return new ConnectionSetup(setup.dialer(), setup.security(), supported, setup.yamux(), setup.upgradeNs());
+    }
+
+    private boolean isVisible(String id, Supplier<PeerId> remote) {
+        try {
+            for (Map.Entry<String, BiPredicate<String, PeerId>> rule : hidden.entrySet()) {
+                if (id.startsWith(rule.getKey()) && !rule.getValue().test(id, remote.get())) {
+                    return false;
+                }
+            }
+            return true;
+        } catch (RuntimeException e) {
+            failed.accept("the access rule of " + id, e);
+            return false;
+        }
+    }
+
     /** Returns the sorted protocol ids to advertise. */
     List<String> ids() {
-        return services.keySet().stream().sorted().toList();
+        return services.keySet().stream()
+                .filter(id -> hidden.keySet().stream().noneMatch(id::startsWith))
+                .sorted()
+                .toList();
     }
 
     /**

@@ -45,7 +45,7 @@ public final class InFlight {
     /** The asynchronous operations whose threads have started. */
     private final Map<Thread, Work> operations = new HashMap<>();
 
-    private Set<String> sessions = Set.of(PingResponder.PROTOCOL);
+    private volatile Set<String> sessions = Set.of(PingResponder.PROTOCOL);
     private DrainReport report = DrainReport.CLEAN;
     private @Nullable Pending<Boolean> nextChange;
     private volatile Set<PeerId> drainedTogether = Set.of();
@@ -252,8 +252,12 @@ public final class InFlight {
     private boolean isAwaited(Work work) {
         return !Thread.currentThread().equals(work.thread)
                 && (work.description == null
-                        || !sessions.contains(work.description.get().protocol()))
+                        || !isSession(work.description.get().protocol()))
                 && !work.idle.getAsBoolean();
+    }
+
+    private boolean isSession(String protocol) {
+        return sessions.contains(protocol) || (parent != null && parent.isSession(protocol));
     }
 
     void awaitSettled() {

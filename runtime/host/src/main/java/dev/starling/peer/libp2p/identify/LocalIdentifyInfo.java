@@ -85,9 +85,12 @@ public final class LocalIdentifyInfo {
         version.incrementAndGet();
     }
 
+    /** Sets the protocol ids. An equal list causes no push, which would reveal that a hidden protocol has changed. */
     public void protocols(List<String> now) {
-        protocols = List.copyOf(now);
-        version.incrementAndGet();
+        if (!now.equals(protocols)) {
+            protocols = List.copyOf(now);
+            version.incrementAndGet();
+        }
     }
 
     /** Returns the identify message for a connection with this remote address. */
