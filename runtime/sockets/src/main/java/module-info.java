@@ -26,6 +26,8 @@ module dev.starling.sockets {
     exports dev.starling.net.socket to
             dev.starling.net,
             dev.starling.seed;
+    exports dev.starling.net.udp to
+            dev.starling.net;
     exports dev.starling.net.websocket to
             dev.starling.net;
 }

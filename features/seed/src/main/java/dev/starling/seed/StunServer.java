@@ -12,6 +12,7 @@ import dev.starling.peer.PeerException;
 import dev.starling.peer.link.DatagramDriver;
 import dev.starling.peer.link.DatagramJob;
 import dev.starling.peer.link.DatagramRun;
+import dev.starling.peer.listen.DatagramServer;
 import dev.starling.peer.listen.DualStack;
 import dev.starling.stun.StunServerMachine;
 import dev.starling.turn.TurnLimits;
@@ -57,7 +58,7 @@ public final class StunServer {
                 sockets,
                 hasIpv6,
                 local -> datagrams.open(
-                        new DatagramJob<>("stun", server, local, DATAGRAM_BYTES_MAX, nothing -> {}, broken)));
+                        new DatagramJob<>("stun", new DatagramServer<>(server), local, DATAGRAM_BYTES_MAX, nothing -> {}, broken)));
         run.begin();
         bound = IntStream.range(0, sockets.size())
                 .mapToObj(run::local)

@@ -15,6 +15,7 @@ import dev.starling.peer.PeerException;
 import dev.starling.peer.link.DatagramJob;
 import dev.starling.peer.link.DatagramRun;
 import dev.starling.peer.link.LinkLoop;
+import dev.starling.peer.listen.DatagramServer;
 import dev.starling.peer.protocol.HostConnection;
 import dev.starling.peer.protocol.OpenedStream;
 import dev.starling.peer.protocol.ProtocolHost;
@@ -60,7 +61,7 @@ final class RelayAddressReflector {
         }
         Endpoint any = new Endpoint(IpAddress.ANY, 0);
         Machine<DatagramInput<Void>, DatagramOutput<Void>> machine =
-                new StunServerMachine(StunServerMachine.Config.DEFAULT);
+                new DatagramServer<>(new StunServerMachine(StunServerMachine.Config.DEFAULT));
         try {
             DatagramRun<Void> run = given.datagrams()
                     .open(new DatagramJob<>(

@@ -42,6 +42,10 @@ final class TargetAddresses {
         return addresses.get(index % addresses.size());
     }
 
+    synchronized int count() {
+        return addresses.size();
+    }
+
     synchronized void failed(SocketAddress address) {
         if (addresses.contains(address)) {
             index = addresses.indexOf(address) + 1;

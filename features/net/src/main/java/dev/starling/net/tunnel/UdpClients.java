@@ -1,6 +1,5 @@
 package dev.starling.net.tunnel;
 
-import java.net.SocketAddress;
 import java.util.HashMap;
 import java.util.LinkedHashMap;
 import java.util.List;
@@ -11,24 +10,24 @@ import org.jspecify.annotations.Nullable;
 /** The sessions of the local addresses that send to one forwarded UDP port. The least recently used one is replaced. Thread-safe. */
 final class UdpClients {
     private static final class Client {
-        final SocketAddress address;
+        final UdpPort.Flow address;
         /** The time of the last request or keep-alive. */
         long refreshedNs;
 
-        Client(SocketAddress address) {
+        Client(UdpPort.Flow address) {
             this.address = address;
         }
     }
 
     private final UdpTunnels tunnels;
-    private final SequencedMap<SocketAddress, Integer> sessions = new LinkedHashMap<>();
+    private final SequencedMap<UdpPort.Flow, Integer> sessions = new LinkedHashMap<>();
     private final Map<Integer, Client> clients = new HashMap<>();
 
     UdpClients(UdpTunnels tunnels) {
         this.tunnels = tunnels;
     }
 
-    synchronized int sessionOf(SocketAddress client) {
+    synchronized int sessionOf(UdpPort.Flow client) {
         Integer session = sessions.get(client);
         if (session == null) {
             if (sessions.size() == UdpTunnels.SESSIONS_PER_CALLER) {
@@ -41,7 +40,7 @@ final class UdpClients {
         return session;
     }
 
-    synchronized @Nullable SocketAddress addressOf(int session) {
+    synchronized @Nullable UdpPort.Flow addressOf(int session) {
         Client client = clients.get(session);
         if (client == null) {
             return null;

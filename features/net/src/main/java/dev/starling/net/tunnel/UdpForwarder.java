@@ -7,14 +7,11 @@ import dev.starling.encoding.PeerId;
 import dev.starling.peer.DrainReport;
 import dev.starling.peer.Peer;
 import dev.starling.peer.PeerException;
+import java.io.Closeable;
 import java.io.IOException;
-import java.net.DatagramPacket;
-import java.net.SocketAddress;
-import java.net.SocketTimeoutException;
 import java.nio.ByteBuffer;
 import java.nio.channels.DatagramChannel;
 import java.time.Duration;
-import java.util.Arrays;
 import java.util.concurrent.atomic.AtomicBoolean;
 import org.jspecify.annotations.Nullable;
 
@@ -29,8 +26,7 @@ final class UdpForwarder implements Forwarder {
     private final RemoteService service;
     private final UdpTunnels tunnels;
     private final TunnelContext context;
-    private final DatagramChannel channel;
-    private final TunnelAddress localAddress;
+    private final UdpPort port;
     private final Splices lifetime;
     private final UdpClients clients;
     private final AtomicBoolean checking = new AtomicBoolean();
@@ -51,12 +47,14 @@ final class UdpForwarder implements Forwarder {
                 MemoryShare.UNLIMITED,
                 DatagramDrop.EXPIRED,
                 reason -> tunnels.countDrop("not-connected"));
-        channel = LocalSockets.bindUdp(local);
+        DatagramChannel channel = LocalSockets.bindUdp(local);
+        Closeable opened = channel;
         try {
-            localAddress = TunnelAddress.of(channel.getLocalAddress()).asUdp();
+            port = new UdpPort(channel);
+            opened = port;
             lifetime = new Splices(peer, context.events(), this::close);
         } catch (IOException | PeerException e) {
-            LocalSockets.close(channel);
+            LocalSockets.close(opened);
             throw new PeerException(PeerException.Code.CLOSED, "cannot forward " + local + ": " + e.getMessage(), e);
         }
     }
@@ -64,7 +62,8 @@ final class UdpForwarder implements Forwarder {
     @Override
     public void start() {
         tunnels.add(this);
-        tunnels.host.spawn("forward " + service.name(), this::readRequests);
+        // A selector would occupy the carrier of a virtual thread.
+        Thread.ofPlatform().daemon().name("forward " + service.name()).start(() -> tunnels.runGuarded(this::readRequests));
     }
 
     boolean leadsTo(PeerId remote) {
@@ -72,27 +71,18 @@ final class UdpForwarder implements Forwarder {
     }
 
     private void readRequests() {
-        DatagramPacket packet = new DatagramPacket(new byte[UdpTunnels.BUFFER_BYTES], UdpTunnels.BUFFER_BYTES);
         try {
-            while (true) {
-                if (receive(packet)) {
-                    usedNs = tunnels.nowNs();
-                    ByteBuffer payload = ByteBuffer.wrap(Arrays.copyOf(packet.getData(), packet.getLength()));
-                    int session = clients.sessionOf(packet.getSocketAddress());
-                    held.add(
-                            new UdpPacket(UdpPacket.Type.REQUEST, session, service.name(), payload),
-                            packet.getLength(),
-                            usedNs + UdpTunnels.MAX_DELAY.toNanos());
-                    checkService();
-                }
+            while (port.isOpen()) {
+                long timeoutMs = connection == null ? 0 : Math.max(1, untilIdleMs());
+                port.receive(held.isEmpty() ? timeoutMs : HELD_POLL_MS, this::onRequest);
                 sendHeld();
                 if (untilIdleMs() <= 0) {
                     endConnection();
                 }
             }
         } catch (IOException e) {
-            if (channel.isOpen()) {
-                fail("cannot receive at " + localAddress + ": " + e.getMessage());
+            if (port.isOpen()) {
+                fail("cannot receive at " + port.address() + ": " + e.getMessage());
             }
         } finally {
             held.clear();
@@ -105,16 +95,14 @@ final class UdpForwarder implements Forwarder {
         return (usedNs + tunnels.sessionTimeoutNs() - tunnels.nowNs()) / 1_000_000;
     }
 
-    private boolean receive(DatagramPacket into) throws IOException {
-        int timeoutMs = connection == null ? 0 : (int) Math.max(1, untilIdleMs());
-        channel.socket().setSoTimeout(held.isEmpty() ? timeoutMs : HELD_POLL_MS);
-        try {
-            into.setLength(UdpTunnels.BUFFER_BYTES);
-            channel.socket().receive(into);
-            return true;
-        } catch (SocketTimeoutException e) {
-            return false;
-        }
+    private void onRequest(UdpPort.Flow flow, ByteBuffer payload) {
+        usedNs = tunnels.nowNs();
+        held.add(
+                new UdpPacket(UdpPacket.Type.REQUEST, clients.sessionOf(flow), service.name(), payload),
+                payload.remaining(),
+                usedNs + UdpTunnels.MAX_DELAY.toNanos());
+        checkService();
+        sendHeld();
     }
 
     /** The other side forgets a caller's access with its last connection, so a new connection needs a new access request. */
@@ -125,7 +113,7 @@ final class UdpForwarder implements Forwarder {
                 try {
                     service.connectForUdp();
                 } catch (PeerException e) {
-                    if (channel.isOpen()) {
+                    if (port.isOpen()) {
                         fail(String.valueOf(e.getMessage()));
                     }
                 } finally {
@@ -163,7 +151,7 @@ final class UdpForwarder implements Forwarder {
 
     /** Handles a packet from the service's peer, or returns false if its session is not one of this tunnel. */
     boolean onResponse(UdpPacket packet) {
-        SocketAddress client = clients.addressOf(packet.session());
+        UdpPort.Flow client = clients.addressOf(packet.session());
         UdpConnection current = connection;
         if (client == null || current == null) {
             return false;
@@ -175,9 +163,9 @@ final class UdpForwarder implements Forwarder {
                     checkService();
                     tunnels.signal(service.peerId(), UdpPacket.Type.KEEP_ALIVE, packet.session());
                 }
-                try {
-                    current.countReceived(channel.send(packet.payload(), client));
-                } catch (IOException e) {
+                if (port.send(packet.payload(), client)) {
+                    current.countReceived(packet.payload().remaining());
+                } else {
                     tunnels.countDrop("unsent");
                 }
             }
@@ -204,7 +192,7 @@ final class UdpForwarder implements Forwarder {
 
     @Override
     public TunnelAddress localAddress() {
-        return localAddress;
+        return port.address();
     }
 
     @Override
@@ -227,7 +215,7 @@ final class UdpForwarder implements Forwarder {
                 tunnels.signal(service.peerId(), UdpPacket.Type.CLOSE, session);
             }
         }
-        LocalSockets.close(channel);
+        port.close();
         lifetime.close();
     }
 }

@@ -1,9 +1,11 @@
 package dev.starling.net.tunnel;
 
 import dev.starling.encoding.PeerId;
+import dev.starling.net.tunnel.UnansweredRequests.Request;
 import dev.starling.peer.PeerException;
 import dev.starling.peer.Subscription;
 import java.io.IOException;
+import java.net.InetSocketAddress;
 import java.net.PortUnreachableException;
 import java.net.SocketAddress;
 import java.nio.ByteBuffer;
@@ -11,6 +13,7 @@ import java.nio.channels.ClosedSelectorException;
 import java.nio.channels.DatagramChannel;
 import java.nio.channels.SelectionKey;
 import java.nio.channels.Selector;
+import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.LinkedHashMap;
@@ -67,6 +70,7 @@ final class UdpTarget implements Subscription {
     /** The events that wait until the lock is released, because their listeners may call back. */
     private final List<Runnable> reports = new ArrayList<>();
 
+    private final UnansweredRequests<Session> unanswered = new UnansweredRequests<>();
     private int sessionCount;
 
     UdpTarget(String name, TunnelAddress target, UdpTunnels tunnels, TunnelContext context, Predicate<PeerId> allowed) {
@@ -108,7 +112,7 @@ final class UdpTarget implements Subscription {
         }
         locked(() -> {
             if (selector.isOpen()) {
-                write(caller(remote, principal), request);
+                write(caller(remote, principal), request.session(), List.of(new Request(request.payload(), tunnels.nowNs(), 0)));
             }
         });
         return true;
@@ -159,25 +163,44 @@ final class UdpTarget implements Subscription {
         return caller;
     }
 
-    private void write(Caller caller, UdpPacket request) {
-        Session session = caller.sessions().get(request.session());
+    private void write(Caller caller, int id, List<Request> requests) {
+        ArrayDeque<Request> due = new ArrayDeque<>(requests);
+        for (Request next = due.poll(); next != null; next = due.poll()) {
+            Session session = caller.sessions().get(id);
+            boolean used = session != null;
+            try {
+                session = session == null ? open(caller, id) : session;
+                send(session, next);
+            } catch (IOException e) {
+                // On a socket that has sent before, the error may be that of an earlier datagram.
+                if (used) {
+                    due.addFirst(next);
+                }
+                fail(caller, id, session, used ? List.of() : List.of(next), e).reversed().forEach(due::addFirst);
+            }
+        }
+    }
+
+    private void send(Session session, Request request) throws IOException {
         int bytes = request.payload().remaining();
-        try {
-            if (session == null) {
-                session = open(caller, request.session());
-            }
-            touch(session);
-            if (bytes == 0) {
-                // The JDK sends no empty datagram on a connected socket.
-                session.channel.disconnect();
-            }
-            if (session.channel.send(request.payload(), session.target) == bytes) {
-                caller.connection().countReceived(bytes);
-            } else {
-                tunnels.countDrop("unsent");
-            }
-        } catch (IOException e) {
-            fail(caller, request.session(), session, e);
+        touch(session);
+        if (bytes == 0) {
+            // The JDK sends no empty datagram on a connected socket.
+            session.channel.disconnect();
+        }
+        if (session.channel.send(request.payload().duplicate(), session.target) != bytes) {
+            tunnels.countDrop("unsent");
+            return;
+        }
+        if (request.refusals() == 0) {
+            session.caller.connection().countReceived(bytes);
+        }
+        if (session.target instanceof InetSocketAddress inet && inet.getAddress().isLoopbackAddress()) {
+            // Loopback refuses at once, so the earlier datagrams have arrived.
+            unanswered.remove(session);
+        }
+        if (addresses.count() > 1) {
+            unanswered.add(session, request);
         }
     }
 
@@ -215,12 +238,23 @@ final class UdpTarget implements Subscription {
         remove(caller.sessions().firstEntry().getValue());
     }
 
-    /** The next datagram of the session gets a new socket, and after a closed port also the target's next address. */
-    private void fail(Caller caller, int id, @Nullable Session session, IOException cause) {
+    /** Ends a session whose address has failed, and returns the datagrams that the target's next address should get. */
+    private List<Request> fail(Caller caller, int id, @Nullable Session session, List<Request> unsent, IOException cause) {
+        List<Request> refused = new ArrayList<>(unsent);
         if (session != null) {
+            refused.addAll(0, unanswered.remove(session));
             remove(session);
             addresses.failed(session.target);
         }
+        refused.removeIf(request -> tunnels.nowNs() - request.arrivedNs() > UdpTunnels.MAX_DELAY.toNanos());
+        refused.replaceAll(Request::refused);
+        if (refused.removeIf(request -> request.refusals() >= addresses.count()) || refused.isEmpty()) {
+            reportUnreachable(caller, id, cause);
+        }
+        return refused;
+    }
+
+    private void reportUnreachable(Caller caller, int id, IOException cause) {
         tunnels.countDrop("unreachable");
         tunnels.signal(caller.remote(), UdpPacket.Type.UNREACHABLE, id);
         String reason = cause instanceof PortUnreachableException ? "its port is closed" : cause.getMessage();
@@ -233,6 +267,7 @@ final class UdpTarget implements Subscription {
     private void remove(Session session) {
         if (session.caller.sessions().remove(session.id, session)) {
             sessionCount--;
+            unanswered.remove(session);
             LocalSockets.close(session.channel);
             // The descriptor is released at the next selection.
             selector.wakeup();
@@ -273,6 +308,7 @@ final class UdpTarget implements Subscription {
                 if (!session.target.equals(session.channel.receive(buffer.clear()))) {
                     return;
                 }
+                unanswered.remove(session);
                 if (!allowed.test(session.caller.connection().peer)) {
                     tunnels.countDrop("refused");
                     remove(session.caller, NO_LONGER_ALLOWED);
@@ -284,7 +320,7 @@ final class UdpTarget implements Subscription {
                 }
             }
         } catch (IOException e) {
-            fail(session.caller, session.id, session, e);
+            write(session.caller, session.id, fail(session.caller, session.id, session, List.of(), e));
         }
     }
 

@@ -17,6 +17,7 @@ import dev.starling.peer.link.DatagramDriver;
 import dev.starling.peer.link.DatagramJob;
 import dev.starling.peer.link.DatagramRun;
 import dev.starling.peer.link.LinkDriver;
+import dev.starling.peer.listen.DatagramServer;
 import dev.starling.peer.listen.DualStackListener;
 import dev.starling.peer.runner.ByteLink;
 import dev.starling.tables.RateTable;
@@ -65,7 +66,7 @@ public final class TrackerServer implements AutoCloseable {
             at = tcp.addresses().getFirst().endpoint().orElseThrow();
             udp = datagrams.open(new DatagramJob<>(
                     "tracker",
-                    new UdpTrackerServer(this::announce, Bytes.of(secret)),
+                    new DatagramServer<>(new UdpTrackerServer(this::announce, Bytes.of(secret))),
                     List.of(tcp.udpEndpoint()),
                     DATAGRAM_BYTES_MAX,
                     event -> {},

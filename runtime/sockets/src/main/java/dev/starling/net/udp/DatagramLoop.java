@@ -10,6 +10,7 @@ import dev.starling.core.Triage;
 import dev.starling.net.socket.BindErrors;
 import dev.starling.net.socket.Uninterruptibly;
 import dev.starling.peer.PeerException;
+import dev.starling.peer.listen.DatagramServer;
 import java.io.IOException;
 import java.nio.channels.SelectionKey;
 import java.nio.channels.Selector;
@@ -231,6 +232,9 @@ public final class DatagramLoop<C, E> implements AutoCloseable {
             MachineRunner<C, E> run = new MachineRunner<>(machine, events, sockets, base, options, counts, clock);
             running = run;
             backlog = machine instanceof Triage triage ? new ReceiveBacklog(triage, run, counts) : null;
+            if (machine instanceof DatagramServer) {
+                initialSockets.forEach(sockets::serveClients);
+            }
             for (UdpSocket socket : initialSockets) {
                 run.feed(new DatagramInput.SocketOpened<>(socket.number(), socket.local()));
             }

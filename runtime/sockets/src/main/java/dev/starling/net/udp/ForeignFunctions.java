@@ -30,6 +30,31 @@ final class ForeignFunctions {
      * @throws UnsupportedOperationException if the platform has no such function
      */
     static MethodHandle setsockopt(ByteBuffer value) throws ReflectiveOperationException {
+        MethodHandle handle =
+                link("setsockopt", signature("JAVA_INT", "JAVA_INT", "JAVA_INT", "JAVA_INT", "ADDRESS", "JAVA_INT"));
+        return MethodHandles.insertArguments(handle, 3, segmentOf(value), value.remaining());
+    }
+
+    /**
+     * Returns recvmsg(2) of a 64-bit system as a handle of the type {@code (int socket, int flags) long}.
+     *
+     * @param message a direct buffer that begins with the {@code struct msghdr}
+     * @throws UnsupportedOperationException if the platform has no such function
+     */
+    static MethodHandle recvmsg(ByteBuffer message) throws ReflectiveOperationException {
+        MethodHandle handle = link("recvmsg", signature("JAVA_LONG", "JAVA_INT", "ADDRESS", "JAVA_INT"));
+        return MethodHandles.insertArguments(handle, 1, segmentOf(message));
+    }
+
+    static long addressOf(ByteBuffer direct) throws ReflectiveOperationException {
+        return (long) type("MemorySegment").getMethod("address").invoke(segmentOf(direct));
+    }
+
+    private static Object segmentOf(ByteBuffer direct) throws ReflectiveOperationException {
+        return type("MemorySegment").getMethod("ofBuffer", Buffer.class).invoke(null, direct);
+    }
+
+    private static MethodHandle link(String name, Object signature) throws ReflectiveOperationException {
         Class<?> linkerType = type("Linker");
         Class<?> segmentType = type("MemorySegment");
         Class<?> descriptorType = type("FunctionDescriptor");
@@ -41,22 +66,16 @@ final class ForeignFunctions {
         }
         Object library = linkerType.getMethod("defaultLookup").invoke(linker);
         Optional<?> found = (Optional<?>)
-                type("SymbolLookup").getMethod("find", String.class).invoke(library, "setsockopt");
-        Object function = found.orElseThrow(() -> new UnsupportedOperationException("the C library has no setsockopt"));
+                type("SymbolLookup").getMethod("find", String.class).invoke(library, name);
+        Object function = found.orElseThrow(() -> new UnsupportedOperationException("the C library has no " + name));
         Object options = Array.newInstance(type("Linker$Option"), 0);
-        MethodHandle handle = (MethodHandle) linkerType
+        return (MethodHandle) linkerType
                 .getMethod("downcallHandle", segmentType, descriptorType, options.getClass())
-                .invoke(
-                        linker,
-                        function,
-                        intFunction("JAVA_INT", "JAVA_INT", "JAVA_INT", "ADDRESS", "JAVA_INT"),
-                        options);
-        Object segment = segmentType.getMethod("ofBuffer", Buffer.class).invoke(null, value);
-        return MethodHandles.insertArguments(handle, 3, segment, value.remaining());
+                .invoke(linker, function, signature, options);
     }
 
-    /** Returns the descriptor of a function that returns an int. The parameters are names of constants in {@code ValueLayout}. */
-    private static Object intFunction(String... parameters) throws ReflectiveOperationException {
+    /** Returns the descriptor of a function. The types are names of constants in {@code ValueLayout}. */
+    private static Object signature(String result, String... parameters) throws ReflectiveOperationException {
         Class<?> layoutType = type("MemoryLayout");
         Object layouts = Array.newInstance(layoutType, parameters.length);
         for (int i = 0; i < parameters.length; i++) {
@@ -64,7 +83,7 @@ final class ForeignFunctions {
         }
         return type("FunctionDescriptor")
                 .getMethod("of", layoutType, layouts.getClass())
-                .invoke(null, layout("JAVA_INT"), layouts);
+                .invoke(null, layout(result), layouts);
     }
 
     private static Object layout(String name) throws ReflectiveOperationException {

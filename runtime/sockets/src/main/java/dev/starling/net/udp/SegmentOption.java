@@ -1,16 +1,12 @@
 package dev.starling.net.udp;
 
 import dev.starling.core.Endpoint;
-import java.io.IOException;
 import java.lang.invoke.MethodHandle;
 import java.lang.invoke.MethodHandles;
 import java.nio.ByteBuffer;
 import java.nio.ByteOrder;
-import java.nio.file.DirectoryStream;
-import java.nio.file.Files;
-import java.nio.file.Path;
-import java.util.List;
 import java.util.Optional;
+import java.util.OptionalInt;
 
 /**
  * Sets Linux's {@code UDP_SEGMENT} option (udp(7), since 4.18) on one socket, which makes the kernel split each write
@@ -20,7 +16,7 @@ import java.util.Optional;
 final class SegmentOption {
     private static final int SOL_UDP = 17;
     private static final int UDP_SEGMENT = 103;
-    private static final int INODE_COLUMN = 9;
+    
 
     private final MethodHandle setsockopt;
     private final ByteBuffer value = ByteBuffer.allocateDirect(Integer.BYTES).order(ByteOrder.nativeOrder());
@@ -31,41 +27,15 @@ final class SegmentOption {
                 MethodHandles.insertArguments(ForeignFunctions.setsockopt(value), 0, descriptor, SOL_UDP, UDP_SEGMENT);
     }
 
-    /**
-     * Finds the socket that is bound to an endpoint, which takes up to 100 ms. Returns empty on other systems, on JDK
-     * 21, and without {@code --enable-native-access}.
-     */
+    /** Returns the option of the socket that is bound to an endpoint, if {@link SocketDescriptors#find} finds it. */
     static Optional<SegmentOption> of(Endpoint local) {
-        if (!ForeignFunctions.isAvailable()) {
+        OptionalInt descriptor = SocketDescriptors.find(local);
+        try {
+            return descriptor.isEmpty() ? Optional.empty() : Optional.of(new SegmentOption(descriptor.getAsInt()));
+        } catch (UnsupportedOperationException notThisSystem) {
             return Optional.empty();
-        }
-        String address = KernelDrops.hex(local);
-        try (DirectoryStream<Path> descriptors = Files.newDirectoryStream(Path.of("/proc/self/fd"))) {
-            List<String> bound =
-                    Files.readAllLines(Path.of("/proc/self/net", local.ip().v4() ? "udp" : "udp6")).stream()
-                            .map(line -> line.trim().split(" +"))
-                            .filter(columns -> columns.length > INODE_COLUMN && columns[1].equals(address))
-                            .map(columns -> "socket:[" + columns[INODE_COLUMN] + "]")
-                            .toList();
-            for (Path descriptor : descriptors) {
-                if (bound.equals(List.of(target(descriptor)))) {
-                    return Optional.of(new SegmentOption(
-                            Integer.parseInt(descriptor.getFileName().toString())));
-                }
-            }
-        } catch (IOException | UnsupportedOperationException notThisSystem) {
-            // Datagrams are then sent singly.
         } catch (ReflectiveOperationException changed) {
             throw new LinkageError("the foreign function API of this JDK is not that of JDK 22", changed);
-        }
-        return Optional.empty();
-    }
-
-    private static String target(Path descriptor) {
-        try {
-            return Files.readSymbolicLink(descriptor).toString();
-        } catch (IOException closedMeanwhile) {
-            return "";
         }
     }
 

@@ -1,6 +1,8 @@
 package dev.starling.net.udp;
 
 import dev.starling.core.Endpoint;
+import dev.starling.core.IpAddress;
+import dev.starling.util.BoundedMap;
 import java.io.IOException;
 import java.net.BindException;
 import java.net.ConnectException;
@@ -16,6 +18,9 @@ import java.nio.channels.UnsupportedAddressTypeException;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Locale;
+import java.util.Map;
+import java.util.Optional;
+import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.ConcurrentSkipListMap;
 import org.jspecify.annotations.Nullable;
 
@@ -36,17 +41,25 @@ final class SocketTable {
     private static final int BUSY_ROUNDS = 200;
 
     private static final int BUSY_DATAGRAMS = 16;
+    private static final int CLIENTS_MAX = 16_384;
 
     private final Selector selector;
     private final LoopOptions options;
     private final UdpCounters counts;
     private final ConcurrentSkipListMap<Integer, UdpSocket> open = new ConcurrentSkipListMap<>();
+    /** The wildcard sockets that answer clients, by their numbers. */
+    private final Map<Integer, ReplySockets> servers = new ConcurrentHashMap<>();
+    /** The local address that each client has used last. The sockets share it, because STUN also responds from another port. */
+    private final Map<Endpoint, IpAddress> destinations = BoundedMap.lru(CLIENTS_MAX);
+
     private final EndpointCache cache = new EndpointCache();
     private final ByteBuffer receiveBuffer;
     private final ByteBuffer sendBuffer;
     private int sentInRound;
     private long busyRounds;
 
+    /** The socket through which the main port has sent last. */
+    private @Nullable UdpSocket lastMain;
     /** The batcher of the main socket, once it has been busy. */
     private volatile @Nullable DatagramBatcher batches;
 
@@ -71,6 +84,17 @@ final class SocketTable {
         return watched(MulticastSocket.join(number, interfaceName, group, options.otherBufferBytes()));
     }
 
+    /** Makes a socket send to each client from the address that the client has used. */
+    void serveClients(UdpSocket socket) {
+        if (socket.local().ip().isWildcard()) {
+            servers.put(
+                    socket.number(),
+                    new ReplySockets(
+                            socket.channel(),
+                            channel -> channel.register(selector, SelectionKey.OP_READ, socket.through(channel))));
+        }
+    }
+
     private void refuseIfOpen(int number) throws IOException {
         if (open.containsKey(number)) {
             throw new BindException("socket " + number + " is open already");
@@ -93,6 +117,7 @@ final class SocketTable {
 
     void close(int number) {
         flush();
+        Optional.ofNullable(servers.remove(number)).ifPresent(ReplySockets::close);
         UdpSocket socket = open.remove(number);
         if (socket != null) {
             close(socket);
@@ -110,6 +135,7 @@ final class SocketTable {
 
     void closeAll() {
         flush();
+        servers.values().forEach(ReplySockets::close);
         open.values().forEach(SocketTable::close);
         open.clear();
     }
@@ -118,6 +144,7 @@ final class SocketTable {
     List<Endpoint> locals() {
         List<Endpoint> locals = new ArrayList<>();
         open.values().forEach(socket -> locals.add(socket.local()));
+        servers.values().forEach(server -> locals.addAll(server.locals()));
         return locals;
     }
 
@@ -127,6 +154,13 @@ final class SocketTable {
         if (socket == null) {
             counts.add(UdpCounter.SEND_NO_SOCKET);
             return;
+        }
+        ReplySockets server = servers.get(number);
+        if (server != null) {
+            socket = socket.through(server.from(destinations.getOrDefault(to, socket.local().ip())));
+        }
+        if (number == DatagramLoop.MAIN) {
+            lastMain = socket;
         }
         DatagramBatcher busy = batches;
         if (++sentInRound > AT_ONCE && busy != null && busy.socket.equals(socket)) {
@@ -142,13 +176,13 @@ final class SocketTable {
         if (busy != null) {
             busy.flush();
         } else if (sentInRound >= BUSY_DATAGRAMS && ++busyRounds == BUSY_ROUNDS) {
-            Thread.ofPlatform().daemon().name("starling-batches").start(this::setUpBatches);
+            UdpSocket main = lastMain == null ? open.get(DatagramLoop.MAIN) : lastMain;
+            Thread.ofPlatform().daemon().name("starling-batches").start(() -> setUpBatches(main));
         }
         sentInRound = 0;
     }
 
-    private void setUpBatches() {
-        UdpSocket main = open.get(DatagramLoop.MAIN);
+    private void setUpBatches(@Nullable UdpSocket main) {
         if (main != null) {
             batches = SegmentOption.of(main.local())
                     .map(option -> new DatagramBatcher(main, option, cache, counts, (to, data) -> send(main, to, data)))
@@ -186,9 +220,15 @@ final class SocketTable {
 
     /** Reads from a socket up to the limit for one iteration, and returns whether more may be waiting. */
     boolean receive(UdpSocket socket, Sink sink) {
+        ReplySockets server = servers.get(socket.number());
+        if (server != null) {
+            // Receiving can close the socket of an address that has gone, which must not have a batch left.
+            flush();
+        }
         for (int i = 0;
                 i < options.datagramsPerSocketAndRound() && socket.channel().isOpen();
                 i++) {
+            IpAddress destination = server == null ? null : server.nextDestination(socket.channel());
             InetSocketAddress from;
             try {
                 from = (InetSocketAddress) socket.channel().receive(receiveBuffer.clear());
@@ -211,7 +251,11 @@ final class SocketTable {
             receiveBuffer.get(data);
             counts.add(UdpCounter.RECEIVED);
             counts.add(UdpCounter.RECEIVED_BYTES, data.length);
-            sink.received(socket.number(), cache.endpoint(from), data);
+            Endpoint client = cache.endpoint(from);
+            if (destination != null) {
+                destinations.put(client, destination);
+            }
+            sink.received(socket.number(), client, data);
         }
         return socket.channel().isOpen();
     }

@@ -32,6 +32,14 @@ record UdpSocket(int number, DatagramChannel channel, Endpoint local) {
         }
     }
 
+    /** Returns another socket that the state machine knows by the same number. */
+    UdpSocket through(DatagramChannel other) {
+        return other.equals(channel)
+                ? this
+                : new UdpSocket(
+                        number, other, EndpointCache.endpointOf((InetSocketAddress) other.socket().getLocalSocketAddress()));
+    }
+
     private static void trySet(DatagramChannel channel, SocketOption<Integer> option, int value) {
         try {
             channel.setOption(option, value);

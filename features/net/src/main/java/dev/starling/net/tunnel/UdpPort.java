@@ -1,0 +1,91 @@
+package dev.starling.net.tunnel;
+
+import dev.starling.core.IpAddress;
+import dev.starling.net.udp.ReplySockets;
+import java.io.Closeable;
+import java.io.IOException;
+import java.net.SocketAddress;
+import java.nio.ByteBuffer;
+import java.nio.channels.CancelledKeyException;
+import java.nio.channels.ClosedChannelException;
+import java.nio.channels.ClosedSelectorException;
+import java.nio.channels.DatagramChannel;
+import java.nio.channels.SelectionKey;
+import java.nio.channels.Selector;
+import java.util.ArrayList;
+import java.util.Arrays;
+import java.util.List;
+import java.util.function.BiConsumer;
+
+/** The local port of a UDP tunnel. One thread receives, and any thread may send or close. */
+final class UdpPort implements Closeable {
+    /** The number of datagrams that are read from one socket before the others have their turn. */
+    private static final int TURN_DATAGRAMS = 64;
+
+    /** A client's socket, and the local address to which it sends. */
+    record Flow(SocketAddress client, IpAddress destination) {}
+
+    private final TunnelAddress address;
+    private final Selector selector;
+    private final ReplySockets sockets;
+    private final ByteBuffer buffer = ByteBuffer.allocate(UdpTunnels.BUFFER_BYTES);
+
+    /** Takes over a bound socket. */
+    UdpPort(DatagramChannel channel) throws IOException {
+        address = TunnelAddress.of(channel.getLocalAddress()).asUdp();
+        channel.configureBlocking(false);
+        selector = Selector.open();
+        channel.register(selector, SelectionKey.OP_READ);
+        sockets = new ReplySockets(channel, added -> {
+            added.register(selector, SelectionKey.OP_READ);
+            selector.wakeup();
+        });
+    }
+
+    TunnelAddress address() {
+        return address;
+    }
+
+    /** Waits for datagrams, without a limit if the timeout is 0, and passes on those that have arrived. */
+    void receive(long timeoutMs, BiConsumer<Flow, ByteBuffer> sink) throws IOException {
+        List<DatagramChannel> ready = new ArrayList<>();
+        try {
+            selector.select(key -> ready.add((DatagramChannel) key.channel()), timeoutMs);
+            for (DatagramChannel channel : ready) {
+                read(channel, sink);
+            }
+        } catch (ClosedSelectorException | ClosedChannelException | CancelledKeyException closed) {
+            // The port has been closed, which ends the caller's loop.
+        }
+    }
+
+    private void read(DatagramChannel channel, BiConsumer<Flow, ByteBuffer> sink) throws IOException {
+        for (int turn = 0; turn < TURN_DATAGRAMS; turn++) {
+            IpAddress destination = sockets.nextDestination(channel);
+            SocketAddress client = channel.receive(buffer.clear());
+            if (client == null) {
+                return;
+            }
+            sink.accept(new Flow(client, destination), ByteBuffer.wrap(Arrays.copyOf(buffer.array(), buffer.position())));
+        }
+    }
+
+    /** Sends a datagram without blocking, and returns false if it was dropped. */
+    boolean send(ByteBuffer payload, Flow to) {
+        try {
+            return sockets.from(to.destination()).send(payload.duplicate(), to.client()) == payload.remaining();
+        } catch (IOException e) {
+            return false;
+        }
+    }
+
+    boolean isOpen() {
+        return selector.isOpen();
+    }
+
+    @Override
+    public void close() {
+        sockets.close();
+        LocalSockets.close(selector);
+    }
+}
