@@ -1,5 +1,6 @@
 package dev.starling.cli;
 
+import java.util.function.Consumer;
 import dev.starling.cli.address.NamedBootstrapPeers;
 import dev.starling.cli.frame.BuildInfo;
 import dev.starling.cli.frame.CliCommand;
@@ -134,7 +135,7 @@ final class CommandDispatcher {
         CliCommand command = line.getCommand();
         if (!(command instanceof RootCommand)) {
             try {
-                configuration = configure(line, arguments).configuration();
+                configuration = configure(line, arguments, /* reload= */ false, console::note).configuration();
             } catch (CommandFailed | PeerException e) {
                 // Like a wrong flag, a wrong setting is not cured by running the command again.
                 failure(String.valueOf(e.getMessage()));
@@ -149,13 +150,13 @@ final class CommandDispatcher {
     }
 
     /** Applies the environment and the configuration file to a command whose flags have been parsed. */
-    private CliCommand configure(CommandLine line, List<String> arguments) {
+    private CliCommand configure(CommandLine line, List<String> arguments, boolean reload, Consumer<String> warnings) {
         CliCommand command = line.getCommand();
-        command.configured(new ConfigurationLoader(shell, line).apply(arguments), () -> {
+        command.configured(new ConfigurationLoader(shell, line).apply(arguments, reload, warnings), () -> {
             CommandLine again = CommandModel.again(line, shell);
             try {
                 parsed(again, arguments);
-                return configure(again, arguments);
+                return configure(again, arguments, /* reload= */ true, warnings);
             } catch (PeerException e) {
                 throw new CommandFailed(String.valueOf(e.getMessage()));
             }

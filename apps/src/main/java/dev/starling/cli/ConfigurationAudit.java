@@ -1,5 +1,7 @@
 package dev.starling.cli;
 
+import java.nio.file.Files;
+import dev.starling.node.profile.Mistake;
 import dev.starling.cli.frame.CliCommand;
 import dev.starling.cli.frame.CommandFailed;
 import dev.starling.cli.frame.Commands;
@@ -40,7 +42,15 @@ final class ConfigurationAudit {
         return audit.problems;
     }
 
-    private void visit(String parent, Commands commands) {
+    /** Returns the settings of the file that one command would refuse. */
+static List<Mistake> ofCommand(Shell shell, Configuration configuration, CommandLine model) {
+ConfigurationAudit audit = new ConfigurationAudit(shell, configuration);
+audit.checkOptions(model);
+return audit.problems.entrySet().stream().filter(one -> one.getKey().source() == Setting.Source.FILE)
+.map(one -> Mistake.of(one.getKey(), one.getKey().origin() + ": " + one.getValue())).toList();
+}
+
+private void visit(String parent, Commands commands) {
         for (Commands.Entry entry : commands.entries()) {
             String name = parent + " " + entry.name();
             CliCommand command = entry.make().apply(shell);
@@ -117,7 +127,9 @@ final class ConfigurationAudit {
                 shell.worlds().keys().read(file, false);
             } else if (option.longestName().endsWith("-secret-file")) {
                 SecretFile.read(file, command);
-            }
+            } else if (option.longestName().equals("--trust") && !Files.isReadable(file)) {
+throw new CommandFailed("--trust: cannot read " + file + "; check the path and the permissions");
+}
         }
     }
 }

@@ -1,5 +1,8 @@
 package dev.starling.cli;
 
+import java.util.ArrayList;
+import dev.starling.node.profile.Mistake;
+import dev.starling.peer.PeerException;
 import dev.starling.cli.address.NamedBootstrapPeers;
 import dev.starling.cli.frame.CliCommand;
 import dev.starling.cli.frame.CommandFailed;
@@ -18,7 +21,7 @@ import picocli.CommandLine;
 import picocli.CommandLine.Model.OptionSpec;
 import picocli.CommandLine.ParameterException;
 
-/** Rejects unknown tables, unknown keys and invalid values anywhere in the configuration file, whichever command runs. */
+/** Finds unknown tables, unknown keys and invalid values anywhere in the configuration file. */
 final class ConfigurationCheck {
     private final Shell shell;
     private final Map<List<String>, CommandLine> models = new HashMap<>();
@@ -27,22 +30,33 @@ final class ConfigurationCheck {
         this.shell = shell;
     }
 
-    /** Throws {@link CommandFailed} with the line of the first invalid setting. */
-    void check(List<Setting> settings) {
-        for (Setting setting : settings) {
-            List<String> table = setting.table();
-            if (table.isEmpty()) {
-                checkShared(setting);
-            } else if (DeclaredTunnels.keysOf(table).isEmpty()) {
-                checkOption(setting);
-            } else if (!setting.key().isEmpty()
-                    && !DeclaredTunnels.keysOf(table).contains(setting.key())) {
-                throw unknown(setting, DeclaredTunnels.keysOf(table));
-            }
-        }
-    }
+    /** Returns a mistake for each invalid setting. */
+List<Mistake> mistakes(List<Setting> settings) {
+List<Mistake> all = new ArrayList<>();
+for (Setting setting : settings) {
+try {
+check(setting);
+} catch (CommandFailed e) {
+all.add(Mistake.of(setting, String.valueOf(e.getMessage())));
+} catch (PeerException e) {
+all.add(Mistake.of(setting, setting.origin() + ": " + e.getMessage()));
+}
+}
+return all;
+}
 
-    private static void checkShared(Setting setting) {
+private void check(Setting setting) {
+List<String> table = setting.table();
+if (table.isEmpty()) {
+checkShared(setting);
+} else if (DeclaredTunnels.keysOf(table).isEmpty()) {
+checkOption(setting);
+} else if (!setting.key().isEmpty() && !DeclaredTunnels.keysOf(table).contains(setting.key())) {
+throw unknown(setting, DeclaredTunnels.keysOf(table));
+}
+}
+
+private static void checkShared(Setting setting) {
         SharedKey key = SharedKey.named(setting.key())
                 .orElseThrow(() -> unknown(
                         setting,
@@ -77,7 +91,12 @@ final class ConfigurationCheck {
     }
 
     private CommandLine model(Setting setting) {
-        Commands known = CommandTable.COMMANDS;
+        List<String> table = setting.table();
+if (table.size() > 2 && !DeclaredTunnels.keysOf(table.subList(0, 2)).isEmpty()) {
+throw new CommandFailed(setting.origin() + ": unknown table [" + String.join(".", table) + "]; a name with a dot needs quotes: ["
++ table.getFirst() + ".\"" + String.join(".", table.subList(1, table.size())) + "\"]");
+}
+Commands known = CommandTable.COMMANDS;
         CliCommand command = null;
         for (String name : setting.table()) {
             Commands.Entry entry = known.find(name);

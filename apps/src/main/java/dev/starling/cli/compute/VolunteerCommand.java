@@ -1,5 +1,6 @@
 package dev.starling.cli.compute;
 
+import dev.starling.node.profile.IdentityUse;
 import dev.starling.cli.frame.ByteSize;
 import dev.starling.cli.frame.CliCommand;
 import dev.starling.cli.frame.Console;
@@ -80,7 +81,7 @@ public final class VolunteerCommand extends CliCommand {
     private final DiscoveryOptions company = new DiscoveryOptions();
 
     @Mixin
-    private final HostSettings settings = new HostSettings();
+    private final HostSettings settings = new HostSettings().as(IdentityUse.MEMBER);
 
     public VolunteerCommand(Shell shell) {
         super(shell);

@@ -1,5 +1,6 @@
 package dev.starling.cli.frame;
 
+import dev.starling.cli.profile.Strictness;
 import dev.starling.cli.profile.Configuration;
 import java.nio.file.Path;
 import java.util.List;
@@ -48,7 +49,12 @@ public abstract class CliCommand {
      */
     public void checkValues() {}
 
-    /** Returns the subcommands. Most commands have none. */
+    /** Returns which mistakes in the configuration file stop this command. */
+public Strictness strictness() {
+return Strictness.USED_SETTINGS;
+}
+
+/** Returns the subcommands. Most commands have none. */
     public Commands subcommands() {
         return Commands.NONE;
     }
@@ -102,7 +108,7 @@ public abstract class CliCommand {
     /**
      * Returns a new instance of this command, with the same flags and environment and the file's current content.
      *
-     * @throws CommandFailed if the file is invalid
+     * @throws CommandFailed if the file has a mistake that stops this command
      */
     public final CliCommand reread() {
         return rereader.get();

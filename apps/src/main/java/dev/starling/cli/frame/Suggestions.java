@@ -59,7 +59,7 @@ public final class Suggestions {
      * Returns the names that start with the typed text, or else the nearest ones within an edit distance of a third of
      * its length.
      */
-    static List<String> near(String typed, Collection<String> names) {
+    public static List<String> near(String typed, Collection<String> names) {
         String lower = typed.toLowerCase(Locale.ROOT);
         int best = Math.max(1, lower.length() / 3);
         List<String> near = new ArrayList<>();

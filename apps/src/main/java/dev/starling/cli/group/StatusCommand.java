@@ -1,5 +1,7 @@
 package dev.starling.cli.group;
 
+import dev.starling.cli.profile.Strictness;
+import dev.starling.cli.tunnel.TunnelTables;
 import dev.starling.cli.frame.CliCommand;
 import dev.starling.cli.frame.CommandFailed;
 import dev.starling.cli.frame.Console;
@@ -24,13 +26,13 @@ import tools.jackson.databind.JsonNode;
 @Command(
         header = "Show your contacts, tunnels, hosts and seeds on this machine.",
         description = {
-            "Shows one line for each contact and each tunnel, and then the addresses and connections of each 'up', 'expose',"
+            "Shows one line for each contact, tunnel and problem, the unread messages and the inbox, and then the addresses and connections of each 'up', 'expose',"
                     + " 'host' and 'seed' that you run. Exits with 1 if none is running or one does not respond.",
             "",
             "With --json one line each: {\"event\":\"status\",\"command\",\"pid\",\"uptimeS\",\"peerId\",\"libp2pPeerId\",\"addrs\",\"reached\","
                     + "\"nat\",\"natType\",\"links\",\"connections\":[{\"peerId\",\"address\",\"direction\",\"path\",\"method\","
                     + "\"streams\"}],\"counters\"}. Then {\"event\":\"contact\",\"name\",\"path\":\"direct|relayed|none\",…} and"
-                    + " {\"event\":\"tunnel\",\"name\",\"role\",…}."
+                    + " {\"event\":\"tunnel\",\"name\",\"role\",…}, and the events \"problem\", \"inbox\" and \"messages\"."
         },
         footer = {"  starling status", "  starling status --json", "  starling status --state /var/lib/starling"})
 public final class StatusCommand extends CliCommand {
@@ -57,11 +59,17 @@ public final class StatusCommand extends CliCommand {
     }
 
     @Override
+public Strictness strictness() {
+return Strictness.IDENTITY_ONLY;
+}
+
+@Override
     public int run(Console console) {
         StatusSurvey survey = StatusSurvey.take(shell(), state, timeout);
-        List<String> overview =
-                console.json() ? survey.overview().json() : survey.overview().text(console.paint());
-        // Programs written before these events existed expect a host in the first line.
+        TunnelTables.of(configuration()).mistakes().forEach(survey.notices()::addProblem);
+List<String> overview = new ArrayList<>(console.json() ? survey.overview().json() : survey.overview().text(console.paint()));
+overview.addAll(console.json() ? survey.notices().json() : survey.notices().text());
+// Programs written before these events existed expect a host in the first line.
         if (!console.json() && !overview.isEmpty()) {
             console.out().lineNow(String.join("\n", overview) + (survey.hosts().isEmpty() ? "" : "\n"));
         }

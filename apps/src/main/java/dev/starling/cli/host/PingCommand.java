@@ -1,5 +1,9 @@
 package dev.starling.cli.host;
 
+import dev.starling.node.host.ControlClient;
+import java.util.Optional;
+import dev.starling.cli.session.RunningUp;
+import dev.starling.reach.Ticket;
 import static dev.starling.util.Nanos.MS;
 
 import dev.starling.cli.address.NamedPeer;
@@ -35,7 +39,8 @@ import picocli.CommandLine.Parameters;
         header = "Measure the round-trip time to a libp2p host.",
         description = {
             "Connects and sends 32 random bytes per ping, which the host echoes. Exits with 0 if every ping"
-                    + " was answered, otherwise with 1. Ctrl-C prints the summary so far.",
+                    + " was answered, otherwise with 1. Ctrl-C prints the summary so far. For a contact, it measures"
+ + " the connection of 'starling up' if that runs.",
             "",
             "With --json each answer is {\"event\":\"pong\",\"seq\",\"rttMs\"}, a ping without answer"
                     + " {\"event\":\"lost\",\"seq\",\"reason\"}, and the last line {\"event\":\"summary\",\"peerId\",\"sent\","
@@ -94,26 +99,47 @@ public final class PingCommand extends CliCommand {
     @Override
     public int run(Console console) {
         checkValues();
-        Multiaddr to = meeting.required(address, this);
-        try (HostSession session = meeting.open(shell(), console, settings, to)) {
-            PathWatch paths = new PathWatch(session);
-            HostSession.TimedConnection reached = paths.first(session.connect(to, settings));
-            Tally tally = new Tally();
-            try {
-                String broken = pings(session, paths, reached.connection(), tally, console);
-                summary(reached, paths, tally, console);
-                if (broken != null) {
-                    throw new CommandFailed(broken);
-                }
-            } catch (StopSignal.Stopped e) {
-                summary(reached, paths, tally, console);
-                throw e;
-            }
-            return tally.rttsMs.size() == tally.sent ? ExitCode.DONE : ExitCode.FAILED;
-        }
-    }
+        NamedPeer peer = address;
+Optional<ControlClient> up = peer == null ? Optional.empty() : RunningUp.forContact(this, settings, peer, console);
+Optional<PeerException> tooOld = up.flatMap(ControlClient::pingUnsupported);
+if (peer != null && up.isPresent() && tooOld.isEmpty()) {
+return runThrough(up.get(), peer, console);
+}
+tooOld.ifPresent(e -> console.note("measuring a separate connection, because " + e.getMessage()));
+Multiaddr to = meeting.required(peer, this);
+try (HostSession session = meeting.open(shell(), console, settings, to)) {
+PathWatch paths = new PathWatch(session);
+return measure(new OwnPingPath(session, paths, paths.first(session.connect(to, settings)), settings.timeout), session.stop(), console);
+}
+}
 
-    /** The results of the pings so far. */
+private int runThrough(ControlClient up, NamedPeer peer, Console console) {
+StopSignal stop = new StopSignal();
+shell().worlds().signalsTo(stop);
+try (up) {
+Ticket contact = peer.ticket().orElseGet(() -> Ticket.parse(peer.label()));
+return measure(new SharedPingPath(up, contact, settings, stop), stop, console);
+} catch (PeerException e) {
+throw new CommandFailed(peer.offline(e).orElse(String.valueOf(e.getMessage())));
+}
+}
+
+private int measure(PingPath path, StopSignal stop, Console console) {
+Tally tally = new Tally();
+try {
+String broken = pings(path, stop, tally, console);
+summary(path, tally, console);
+if (broken != null) {
+throw new CommandFailed(broken);
+}
+} catch (StopSignal.Stopped e) {
+summary(path, tally, console);
+throw e;
+}
+return tally.rttsMs.size() == tally.sent ? ExitCode.DONE : ExitCode.FAILED;
+}
+
+/** The results of the pings so far. */
     private static final class Tally {
         private final List<Double> rttsMs = new ArrayList<>();
         private int sent;
@@ -125,18 +151,17 @@ public final class PingCommand extends CliCommand {
 
     /** Sends the pings. Returns null, or the reason why it stopped early. */
     private @Nullable String pings(
-            HostSession session, PathWatch paths, Connection first, Tally tally, Console console) {
-        Duration next = session.world().elapsed();
+            PingPath path, StopSignal stop, Tally tally, Console console) {
+        Duration next = Duration.ofNanos(System.nanoTime());
         while (true) {
             tally.sent++;
-            Connection connection = paths.best(first);
             try {
-                ping(session, connection, tally, console);
+ping(path, tally, console);
             } catch (PeerException e) {
                 String reason = String.valueOf(e.getMessage());
                 lost(tally.sent, reason, console);
                 if (e.code() == PeerException.Code.PROTOCOL
-                        || !paths.best(first).isOpen()) {
+                        || !path.isOpen()) {
                     return reason;
                 }
             }
@@ -144,19 +169,19 @@ public final class PingCommand extends CliCommand {
                 return null;
             }
             next = next.plus(interval);
-            Duration left = next.minus(session.world().elapsed());
-            session.stop().within(left.isNegative() ? Duration.ZERO : left);
-            session.stop().check();
+            Duration left = next.minus(Duration.ofNanos(System.nanoTime()));
+            stop.within(left.isNegative() ? Duration.ZERO : left);
+            stop.check();
         }
     }
 
-    private void ping(HostSession session, Connection connection, Tally tally, Console console) {
+    private static void ping(PingPath path, Tally tally, Console console) {
         int sequence = tally.sent;
-        double rttMs = ms(session.await("ping", () -> connection.ping(settings.timeout)));
+        double rttMs = ms(path.ping());
         tally.rttsMs.add(rttMs);
         console.result(
                 () -> JsonLine.event("pong").with("seq", sequence).with("rttMs", rttMs),
-                () -> "pong " + sequence + " from " + connection.remote() + ": " + Decimals.text(rttMs, 3) + " ms");
+                () -> "pong " + sequence + " from " + path.remote() + ": " + Decimals.text(rttMs, 3) + " ms");
     }
 
     private static void lost(int sequence, String reason, Console console) {
@@ -165,32 +190,30 @@ public final class PingCommand extends CliCommand {
                 () -> console.paint().bad("lost " + sequence + ": ") + TerminalText.inline(reason));
     }
 
-    private static void summary(HostSession.TimedConnection reached, PathWatch paths, Tally tally, Console console) {
+    private static void summary(PingPath path, Tally tally, Console console) {
         double min = tally.rtts().min().orElse(Double.NaN);
         double mean = tally.rtts().average().orElse(Double.NaN);
         double max = tally.rtts().max().orElse(Double.NaN);
         int received = tally.rttsMs.size();
         console.result(
-                () -> paths.fields(
+                () -> path.fields(
                         JsonLine.event("summary")
-                                .with("peerId", reached.connection().remote().toString())
+                                .with("peerId", path.remote().toString())
                                 .with("sent", tally.sent)
                                 .with("received", received)
                                 .with("minMs", min)
                                 .with("meanMs", mean)
                                 .with("maxMs", max)
-                                .with("connectMs", ms(reached.took())),
-                        reached.connection()),
+                                .with("connectMs", ms(path.connectTime()))),
                 () -> received + " of " + tally.sent + " answered"
                         + (received == 0
                                 ? ""
                                 : ", min/mean/max " + Decimals.text(min, 3) + "/" + Decimals.text(mean, 3) + "/"
                                         + Decimals.text(max, 3) + " ms")
-                        + ", connected in " + Decimals.text(ms(reached.took()), 1) + " ms"
-                        + paths.text(reached.connection()));
-    }
+                        + ", " + path.text());
+}
 
-    private static double ms(Duration time) {
+    static double ms(Duration time) {
         return time.toNanos() / (double) MS;
     }
 }

@@ -1,5 +1,6 @@
 package dev.starling.cli.identity;
 
+import dev.starling.cli.profile.Strictness;
 import dev.starling.cli.address.StreamAddressConverter;
 import dev.starling.cli.frame.CliCommand;
 import dev.starling.cli.frame.Console;
@@ -34,7 +35,8 @@ import picocli.CommandLine.Option;
             "A flag takes precedence over the environment, the environment over the configuration file, and the file over"
                     + " the default. The option --NAME of a command is the key NAME in its table, such as [seed], and the"
                     + " variable STARLING_COMMAND_NAME. The keys that this command always lists apply to all commands that have"
-                    + " the option, and their variables are STARLING_NAME. Passwords are hidden, and values that a command would refuse are marked.",
+                    + " the option, and their variables are STARLING_NAME. Passwords are hidden, and values that a command would refuse are marked."
+ + " Exits with 2 if the file has any mistake.",
             "",
             "With --json {\"event\":\"profile\",\"config\",\"identity\",\"contacts\"}, and then for each value"
                     + " {\"event\":\"setting\",\"name\",\"values\",\"source\":\"flag|environment|file|default\",\"origin\"},"
@@ -79,6 +81,11 @@ public final class ConfigCommand extends CliCommand {
     }
 
     @Override
+public Strictness strictness() {
+return Strictness.WHOLE_FILE;
+}
+
+@Override
     public int run(Console console) {
         printFiles(console);
         Map<String, Setting> all = new LinkedHashMap<>();
@@ -104,12 +111,17 @@ public final class ConfigCommand extends CliCommand {
         }
         weakestFirst.stream().filter(one -> !one.key().isEmpty()).forEach(one -> all.put(one.name(), one));
         Map<String, String> problems = new HashMap<>();
-        audit.apply(configuration()).forEach((refused, error) -> {
+        Map<Setting, String> refusals = audit.apply(configuration());
+refusals.forEach((refused, error) -> {
             all.putIfAbsent(refused.name(), refused);
             problems.putIfAbsent(refused.name(), withoutPasswords(refused, error));
         });
         all.values().forEach(setting -> print(setting, problems.get(setting.name()), console));
-        return ExitCode.DONE;
+        if (refusals.keySet().stream().anyMatch(setting -> setting.source() == Source.FILE)) {
+console.note("the configuration file has values that a command would refuse; correct the marked lines");
+return ExitCode.USAGE;
+}
+return ExitCode.DONE;
     }
 
     private void printFiles(Console console) {

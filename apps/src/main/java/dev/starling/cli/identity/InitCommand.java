@@ -110,7 +110,7 @@ public final class InitCommand extends CliCommand {
                     console.note("the earlier settings are saved in " + earlier.backUp());
                 }
             }
-            UserFolders.create(file.toAbsolutePath().resolve("..").normalize());
+            folders.create(file.toAbsolutePath().resolve("..").normalize());
             config.write(settings.hasPassword() ? StagedFile.Access.OWNER_ONLY : StagedFile.Access.DEFAULT);
         }
         List<String> bootstrap = settings.values(SharedKey.BOOTSTRAP);
@@ -168,7 +168,7 @@ public final class InitCommand extends CliCommand {
     private Identity identity(UserFolders folders, Identity fresh, Console console) {
         Path key = folders.identityFile();
         if (!folders.hasIdentity() || isEmptyFile(key)) {
-            UserFolders.create(folders.data());
+            folders.create(folders.data());
             folders.whileLocked("identity", () -> {
                 boolean empty = isEmptyFile(key);
                 if (empty || !folders.hasIdentity()) {

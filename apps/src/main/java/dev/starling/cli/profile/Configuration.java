@@ -1,5 +1,7 @@
 package dev.starling.cli.profile;
 
+import dev.starling.node.profile.Mistake;
+import dev.starling.node.profile.TomlContent;
 import dev.starling.node.profile.Setting;
 import java.nio.file.Path;
 import java.util.List;
@@ -10,11 +12,11 @@ import java.util.Optional;
  * The configuration of one run of a command.
  *
  * @param file the configuration file, if there is one
- * @param inFile all settings of that file
+ * @param content the settings and the mistakes of that file
  * @param applied the settings that became options of this command, by the option's longest name
- * @param blank whether the file has nothing but white space
+ * @param skipped the mistakes that concern this command's options, and that it has tolerated
  */
-public record Configuration(Optional<Path> file, List<Setting> inFile, Map<String, Setting> applied, boolean blank) {
+public record Configuration(Optional<Path> file, TomlContent content, Map<String, Setting> applied, List<Mistake> skipped) {
     public static final Configuration NONE = new Configuration(Optional.empty(), List.of(), Map.of());
 
     /** The bootstrap peers of the public IPFS network, which a profile without a seed uses. */
@@ -23,10 +25,20 @@ public record Configuration(Optional<Path> file, List<Setting> inFile, Map<Strin
     /** The delegated router that a new profile for the public network uses. It searches the DHT and the network's indexers. */
     public static final String PUBLIC_ROUTER = "https://delegated-ipfs.dev";
 
-    /** Creates a configuration whose file is not blank. */
+    /** Creates a configuration whose file is valid and not blank. */
     public Configuration(Optional<Path> file, List<Setting> inFile, Map<String, Setting> applied) {
-        this(file, inFile, applied, /* blank= */ false);
-    }
+        this(file, new TomlContent(inFile, List.of(), /* blank= */ false), applied, List.of());
+}
+
+/** Returns the valid settings of the file. */
+public List<Setting> inFile() {
+return content.valid();
+}
+
+/** Returns whether the file has nothing but white space. */
+public boolean blank() {
+return content.blank();
+}
 
     /** Returns whether an option's value comes from the environment or the file, and not from the command line. */
     public boolean provides(String option) {

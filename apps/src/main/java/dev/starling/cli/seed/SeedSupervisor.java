@@ -1,5 +1,7 @@
 package dev.starling.cli.seed;
 
+import dev.starling.cli.frame.CliCommand;
+import dev.starling.cli.session.DrainOptions;
 import dev.starling.cli.frame.CommandFailed;
 import dev.starling.cli.frame.Shell;
 import dev.starling.cli.frame.StopSignal;
@@ -69,8 +71,8 @@ final class SeedSupervisor implements AutoCloseable {
     }
 
     /** Makes SIGHUP reload a configuration file. */
-    void reloadOnHangup(Path file, Supplier<Reloaded> reader, RunningServices services) {
-        if (!shell.worlds().hangupTo(() -> reload(file, reader, services))) {
+    void reloadOnHangup(CliCommand seed, Path file, Supplier<Reloaded> reader, RunningServices services) {
+        if (!shell.worlds().hangupTo(() -> reload(seed, file, reader, services))) {
             log.log(
                     LogLevel.WARN,
                     LOGGER,
@@ -80,7 +82,7 @@ final class SeedSupervisor implements AutoCloseable {
     }
 
     /** Each signal arrives on its own thread. */
-    private synchronized void reload(Path file, Supplier<Reloaded> reader, RunningServices services) {
+    private synchronized void reload(CliCommand seed, Path file, Supplier<Reloaded> reader, RunningServices services) {
         notifier.reloading();
         try {
             Reloaded next = reader.get();
@@ -93,11 +95,13 @@ final class SeedSupervisor implements AutoCloseable {
             metrics.reloads.incrementAndGet();
             log.log(LogLevel.INFO, LOGGER, "reloaded the configuration", "file", file.toString());
         } catch (CommandFailed | ParameterException | PeerException invalid) {
-            metrics.failedReloads.incrementAndGet();
+            settings.narrow(NamedClients.read(seed, file), services::configure);
+metrics.failedReloads.incrementAndGet();
             log.log(
                     LogLevel.ERROR,
                     LOGGER,
-                    "cannot reload the configuration, so the previous settings remain; correct the file and reload again",
+                    "cannot reload the configuration, so the previous settings remain, except that clients which"
+ + " its allow-lists no longer name are refused; correct the file and reload again",
                     "file",
                     file.toString(),
                     "error",
@@ -141,7 +145,12 @@ final class SeedSupervisor implements AutoCloseable {
         log.log(LogLevel.INFO, LOGGER, "stopping");
     }
 
-    /** Only a healthy seed resets the watchdog, so that systemd restarts one whose event loop has stalled. */
+    /** Runs a drain, during which a removed contact still loses its access. */
+void drain(RunningServices services, Runnable drain) {
+DrainOptions.whilePolling(WatchedContacts.POLL_INTERVAL, () -> settings.followContacts(services::configure), drain);
+}
+
+/** Only a healthy seed resets the watchdog, so that systemd restarts one whose event loop has stalled. */
     private void feedWatchdog(RunningServices services, StopSignal stop, Duration interval) {
         do {
             List<String> stalled;

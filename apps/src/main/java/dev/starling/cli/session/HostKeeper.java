@@ -32,6 +32,7 @@ final class HostKeeper {
     private final CountDownLatch stopped = new CountDownLatch(1);
     private @Nullable ProfileProcess process;
     private boolean started;
+private volatile boolean draining;
     private long polls;
     private String lastProblem = "";
 
@@ -68,7 +69,7 @@ final class HostKeeper {
         process = publisher;
         polls = 0;
         refresh();
-        if (listens && !started) {
+        if ((listens || publisher != null) && !started) {
             started = true;
             Thread.ofVirtual().name("profile").start(this::run);
         }
@@ -122,18 +123,28 @@ final class HostKeeper {
                 kept.host().refresh();
             }
         }
-        // Addresses change mostly at the start, so an idle host lists them less often.
-        if (process != null && (polls++ < POLLS_AT_START || polls % POLLS_PER_PUBLICATION == 0)) {
+        if (process == null || draining) {
+return;
+}
+// Addresses change mostly at the start, so an idle host lists them less often.
+        if (polls++ < POLLS_AT_START || polls % POLLS_PER_PUBLICATION == 0) {
             process.showAddresses(
                     hosts.stream()
                             .filter(Kept::listens)
                             .flatMap(kept -> kept.host().peer().addresses().stream())
                             .toList(),
                     fixedAddresses);
-        }
+        } else {
+process.publish();
+}
     }
 
-    void stop() {
+    /** Stops publishing. Changes of the contacts apply until {@link #stop}. */
+void beginDrain() {
+draining = true;
+}
+
+void stop() {
         stopped.countDown();
     }
 }

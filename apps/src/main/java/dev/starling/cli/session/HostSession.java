@@ -1,5 +1,7 @@
 package dev.starling.cli.session;
 
+import dev.starling.node.profile.IdentityUse;
+import dev.starling.node.profile.RunningCommands;
 import dev.starling.cli.address.NamedPeer;
 import dev.starling.cli.frame.CommandEnvironment;
 import dev.starling.cli.frame.CommandFailed;
@@ -40,13 +42,16 @@ public final class HostSession implements AutoCloseable {
     /** Phrases in an error message that already give a remedy. */
     private static final List<String> REMEDY_PHRASES = List.of("--bootstrap", "bootstrap peer");
 
-    private final Shell shell;
+    private static final String DERIVED_ROLE = "participant";
+
+private final Shell shell;
     private final Console console;
     private final HostSettings settings;
     private final StopSignal stop;
     private final AtomicBoolean closing = new AtomicBoolean();
     private final CommandEnvironment.@Nullable State state;
     private final @Nullable ProfileShare share;
+private final @Nullable RunningCommands derivedClaim;
     private final World world;
     private final Peer peer;
     private Optional<NamedPeer> named = Optional.empty();
@@ -65,13 +70,13 @@ public final class HostSession implements AutoCloseable {
         this.settings = settings;
         this.stop = stop;
         state = settings.state == null ? null : shell.worlds().state(settings.state, console::note);
-        share = settings.identity == null && settings.key == null && state == null
-                ? ProfileShare.acquire(shell, console, settings)
-                : null;
-        world = openWorld(shell, console, files, serves, stop, closing);
+        boolean usesProfile = settings.identity == null && settings.key == null && state == null;
+share = usesProfile ? ProfileShare.acquire(shell, console, settings) : null;
+derivedClaim = usesProfile && settings.use() == IdentityUse.DERIVED ? ProfileIdentity.claim(shell, console, DERIVED_ROLE) : null;
+world = openWorld(shell, console, files, serves, stop, closing);
         try {
             peer = world.peer(
-                    identity(shell, settings, state, share, world),
+                    derivedClaim == null ? identity(shell, settings, state, share, world) : ProfileIdentity.stored(shell).map(own -> ProfileIdentity.derive(own, DERIVED_ROLE)).orElseGet(world::newIdentity),
                     configure(shell, console, settings, state, share, more));
             if (share != null) {
                 share.start(peer);
@@ -199,7 +204,7 @@ public final class HostSession implements AutoCloseable {
 
     /** Returns whether the peer has the same id in the next run. */
     public boolean hasLastingIdentity() {
-        return share != null || settings.key != null || state != null;
+        return share != null || derivedClaim != null || settings.key != null || state != null;
     }
 
     /** Lets {@link #connect} use a ticket's addresses for that peer. */
@@ -322,8 +327,7 @@ public final class HostSession implements AutoCloseable {
 
     @Override
     public void close() {
-        try (state;
-                share) {
+        try (state; share; derivedClaim) {
             beginClosing();
             drainIfRequested();
             world.close();

@@ -1,5 +1,7 @@
 package dev.starling.cli.session;
 
+import java.util.function.Consumer;
+import dev.starling.cli.frame.JsonLine;
 import dev.starling.cli.frame.CommandEnvironment;
 import dev.starling.cli.frame.Shell;
 import dev.starling.node.host.HostStatus;
@@ -14,6 +16,7 @@ public final class HostStatusServer {
      * Answers on the profile's control socket, which does not depend on the environment, and on the user's status socket.
      *
      * @param name the value of the field {@code command}
+     * @param details adds the contacts, the tunnels and the problems
      */
     public static CommandEnvironment.StatusRegistration start(
             Shell shell,
@@ -21,13 +24,17 @@ public final class HostStatusServer {
             ProfileSession session,
             String name,
             ListeningHost host,
-            Supplier<List<HostStatus>> survey) {
+            Consumer<JsonLine> details) {
         PeerStatusLine line = new PeerStatusLine(name, host.world(), host.peer());
         Supplier<String> complete =
-                () -> ProfileStatusFields.add(line.json(), survey.get()).end();
+                () -> {
+JsonLine json = line.json();
+details.accept(json);
+return json.end();
+};
         session.process().ifPresent(process -> process.showStatus(() -> List.of(complete.get())));
         return shell.worlds()
                 .serveStatus(
-                        shell.environment(), settings.state(), session.process().isPresent() ? line::text : complete);
+                        shell.environment(), settings.state(), () -> session.process().filter(process -> process.problem().isEmpty()).isPresent() ? line.text() : complete.get());
     }
 }

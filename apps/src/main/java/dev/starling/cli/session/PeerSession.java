@@ -101,12 +101,12 @@ public final class PeerSession implements AutoCloseable {
         World world = shell.worlds().open(problems, () -> stop.because(broken()), TlsFiles.NONE);
         // Two seeds, or two peers of a group, cannot share an identity.
         RunningCommands claim =
-                network.key != null || state != null ? null : claimProfile(shell, console, serves ? "seed" : "group");
+                network.key != null || state != null ? null : ProfileIdentity.claim(shell, console, serves ? "seed" : "group");
         try {
             Identity identity = claim == null
                     ? shell.worlds().identity(network.key, state, world)
                     : ProfileIdentity.stored(shell)
-                            .map(own -> serves ? seedIdentity(own) : own)
+                            .map(own -> serves ? ProfileIdentity.derive(own, "seed") : own)
                             .orElseGet(world::newIdentity);
             Peer peer = factory.open(
                     world,
@@ -126,30 +126,6 @@ public final class PeerSession implements AutoCloseable {
                 close(world, state);
             }
             throw e;
-        }
-    }
-
-    /**
-     * Derives a seed's lasting identity from the profile's. The two must differ, because the profile's other commands
-     * connect to that seed, and a host refuses its own id.
-     */
-    private static Identity seedIdentity(Identity profile) {
-        byte[] label = Bytes.utf8("starling seed identity").toArray();
-        return Identity.ofSeed(Bytes.wrap(Hashes.hmacSha256(profile.seed().toArray(), label)));
-    }
-
-    /** Returns the exclusive right to use the profile's identity in this role, or null. */
-    private static @Nullable RunningCommands claimProfile(Shell shell, Console console, String role) {
-        try {
-            return UserFolders.of(shell.environment())
-                    .filter(UserFolders::hasIdentity)
-                    .map(RunningCommands::new)
-                    .filter(running -> running.claim(role))
-                    .orElse(null);
-        } catch (PeerException readOnly) {
-            console.note(readOnly.getMessage()
-                    + "; this run has a temporary identity, because another process may be using the profile's");
-            return null;
         }
     }
 

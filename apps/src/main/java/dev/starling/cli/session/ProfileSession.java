@@ -48,10 +48,6 @@ import org.jspecify.annotations.Nullable;
  * host of its own. When that changes, it moves the command's services. This class is thread-safe.
  */
 public final class ProfileSession implements ContactNetwork, AutoCloseable {
-    /** The options that only a host in the command's own process can follow. */
-    private static final List<String> HOST_OPTIONS =
-            List.of("--listen", "--mdns", "--private", "--map-ports", "--security", "--trust");
-
     private static final Duration CLAIM_INTERVAL = Duration.ofMillis(100);
 
     /** The time for another host to start or to hand over, after which the wait is reported. */
@@ -110,7 +106,7 @@ public final class ProfileSession implements ContactNetwork, AutoCloseable {
         keeper = new HostKeeper(shell, console, network.hasListenAddress());
         services = new MovableServices(keeper::note);
         process = UserFolders.of(shell.environment())
-                .filter(folders -> !settings.hasKey() && settings.state() == null && folders.hasIdentity())
+                .filter(folders -> !settings.hasKey() && settings.state() == null && folders.hasIdentity()).map(UserFolders::owned)
                 .map(folders ->
                         new ProfileProcess(folders, settings.commandName(), rank, network.bootstrap(), keeper::note));
     }
@@ -243,25 +239,13 @@ public final class ProfileSession implements ContactNetwork, AutoCloseable {
 
     /** A host refuses its own id, and at an address without an id it might meet itself. */
     private Optional<RunningCommand> upForDialing() {
-        return process.filter(_ -> !hasHostOptions())
-                .flatMap(own -> own.findUp(usesProfileNetwork()))
+        return process.filter(_ -> !RunningUp.hasHostOptions(command))
+                .flatMap(own -> own.findUp(RunningUp.usesProfileNetwork(command)))
                 .filter(up -> targets.stream()
                         .map(target -> target.address().peerId())
                         .allMatch(id -> id.isPresent()
                                 && up.addresses().stream()
                                         .noneMatch(address -> address.peerId().equals(id))));
-    }
-
-    private boolean hasHostOptions() {
-        return !Collections.disjoint(command.given(), HOST_OPTIONS);
-    }
-
-    /** Returns whether the user has not asked for particular bootstrap peers in this run. */
-    private boolean usesProfileNetwork() {
-        Setting bootstrap = command.configuration().applied().get("--bootstrap");
-        return !command.given().contains("--bootstrap")
-                && command.namedConfigurationFile().isEmpty()
-                && (bootstrap == null || bootstrap.source() == Setting.Source.FILE);
     }
 
     private Optional<ControlClient> clientOf(RunningCommand other) {
@@ -349,7 +333,7 @@ public final class ProfileSession implements ContactNetwork, AutoCloseable {
             return host();
         }
         ProfileProcess self = process.get();
-        Optional<RunningCommand> other = self.findUp(usesProfileNetwork() && !hasHostOptions())
+        Optional<RunningCommand> other = self.findUp(RunningUp.usesProfileNetwork(command) && !RunningUp.hasHostOptions(command))
                 .or(self::findHost)
                 .filter(host -> rank != Rank.UP && host.rank().compareTo(rank) >= 0);
         if (other.isPresent()) {
@@ -465,8 +449,8 @@ public final class ProfileSession implements ContactNetwork, AutoCloseable {
             return;
         }
         closed = true;
-        keeper.stop();
-        List<Function<Duration, DrainReport>> parts = new ArrayList<>();
+        keeper.beginDrain();
+List<Function<Duration, DrainReport>> parts = new ArrayList<>();
         synchronized (this) {
             if (current instanceof ControlClient other) {
                 services.runningOn(other).forEach(service -> parts.add(service::drain));

@@ -17,7 +17,7 @@ import dev.starling.peer.PeerOptions;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The share in the profile's identity of a command that needs a peer of its own, such as {@code chat} or {@code host}. If it listens and
+ * The share in the profile's identity of a command that needs a peer of its own, such as {@code compute} or {@code host}. If it listens and
  * comes first, it is the profile's host until a command of a higher rank starts.
  */
 public final class ProfileShare implements AutoCloseable {
@@ -41,7 +41,7 @@ public final class ProfileShare implements AutoCloseable {
 
     /** Returns this process's share, or null if it must use another identity. */
     static @Nullable ProfileShare acquire(Shell shell, Console console, HostSettings settings) {
-        Identity identity = settings.use() == IdentityUse.NONE
+        Identity identity = settings.use() == IdentityUse.NONE || settings.use() == IdentityUse.DERIVED
                 ? null
                 : ProfileIdentity.stored(shell).orElse(null);
         if (identity == null) {
@@ -101,7 +101,7 @@ public final class ProfileShare implements AutoCloseable {
         withdrawal.fromContacts(peer, id -> contacts.nameOf(id).isPresent(), settings.hasListenAddress());
         process.resign();
         keeper.note("another starling command has taken over this profile's identity, so peers can no longer call this"
-                + " command through a relay; it keeps working, and gets "
+                + " command through a relay; it keeps its other connections, and gets "
                 + (settings.use() == IdentityUse.MEMBER
                         ? "an identity of its own if you start it again"
                         : "an identity of its own with --state DIR"));

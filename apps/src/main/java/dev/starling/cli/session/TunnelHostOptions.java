@@ -66,7 +66,19 @@ public final class TunnelHostOptions {
         return bootstrap;
     }
 
-    public boolean usesMdns() {
+    /** Replaces the bootstrap peers, before a session uses them. */
+public void bootstrap(List<Multiaddr> peers) {
+bootstrap = peers;
+}
+
+/** Returns the listen addresses, and makes later hosts listen at free ports instead. */
+public List<Multiaddr> takeListenAddresses() {
+List<Multiaddr> taken = listen;
+listen = List.of();
+return taken;
+}
+
+public boolean usesMdns() {
         return mdns;
     }
 

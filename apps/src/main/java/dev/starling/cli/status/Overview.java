@@ -1,5 +1,7 @@
 package dev.starling.cli.status;
 
+import java.util.stream.Collectors;
+import java.util.regex.Pattern;
 import dev.starling.cli.frame.JsonLine;
 import dev.starling.cli.frame.TerminalText;
 import dev.starling.cli.frame.TextStyle;
@@ -19,7 +21,8 @@ import tools.jackson.databind.node.ObjectNode;
 /** One line for each contact and each tunnel, added up over the user's processes. */
 public final class Overview {
     private static final List<String> PATHS_BEST_FIRST = List.of("direct", "relayed", "none");
-    private static final List<String> SUMS = List.of("connections", "waitingConnections", "sentBytes", "receivedBytes");
+    private static final Pattern WRAPPED_LINE = Pattern.compile("\\S.{0,79}(?= |$)|\\S+");
+private static final List<String> SUMS = List.of("connections", "waitingConnections", "sentBytes", "receivedBytes");
 
     private final Map<String, ObjectNode> contacts = new TreeMap<>();
     private final Map<String, ObjectNode> tunnels = new LinkedHashMap<>();
@@ -71,11 +74,19 @@ public final class Overview {
         int width = all().mapToInt(one -> text(one, "name").length()).max().orElse(0);
         return all().map(one -> paint.strong(TerminalText.inline(text(one, "name")))
                         + " ".repeat(width - text(one, "name").length() + 2)
-                        + TerminalText.inline(String.join("; ", one.has("role") ? tunnel(one) : contact(one))))
+                        + TerminalText.inline(String.join("; ", one.has("role") ? tunnel(one) : contact(one))) + whyRelayed(one, width + 2))
                 .toList();
     }
 
-    private static List<String> contact(JsonNode contact) {
+    /** Returns the reason for a relayed path on indented lines. A tunnel does not repeat that of its contact. */
+private String whyRelayed(JsonNode event, int indent) {
+if (!text(event, "path").equals("relayed") || texts(event, "peers").stream().anyMatch(contacts::containsKey)) {
+return "";
+}
+return WRAPPED_LINE.matcher(TerminalText.inline(text(event, "reason"))).results().map(line -> "\n" + " ".repeat(indent) + line.group().strip()).collect(Collectors.joining());
+}
+
+private static List<String> contact(JsonNode contact) {
         List<String> parts = new ArrayList<>(List.of(path(contact)));
         if (text(contact, "path").equals("none") && contact.has("lastSeenMs")) {
             parts.add(
@@ -113,9 +124,8 @@ public final class Overview {
         if (path.equals("none")) {
             return "not connected";
         }
-        String why = text(event, event.has("reason") ? "reason" : "method");
-        return path + " (" + why + "), "
-                + (event.has("rttMs")
+        return path + (path.equals("direct") ? " (" + text(event, "method") + "), " : ", ")
++ (event.has("rttMs")
                         ? String.format(
                                 Locale.ROOT, "%.1f ms", event.path("rttMs").asDouble())
                         : "not responding");

@@ -26,7 +26,7 @@ import tools.jackson.databind.node.ObjectNode;
  * @param hosts the events {@code status}
  * @param problems one sentence for each process that did not respond
  */
-public record StatusSurvey(List<JsonNode> hosts, Overview overview, List<String> problems) {
+public record StatusSurvey(List<JsonNode> hosts, Overview overview, Notices notices, List<String> problems) {
     /** @param state the state folder of the only process to ask, or null for all */
     public static StatusSurvey take(Shell shell, @Nullable Path state, Duration timeout) {
         List<CompletableFuture<CommandEnvironment.Statuses>> pending = new ArrayList<>();
@@ -43,7 +43,11 @@ public record StatusSurvey(List<JsonNode> hosts, Overview overview, List<String>
                     .forEach(problems::add);
         }
         answers.addAll(others.answers());
-        return merge(answers, problems);
+        StatusSurvey survey = merge(answers, problems);
+if (state == null) {
+UserFolders.of(shell.environment()).ifPresent(survey.notices()::addProfile);
+}
+return survey;
     }
 
     /** A process may be silent on both kinds of sockets. */
@@ -81,6 +85,7 @@ public record StatusSurvey(List<JsonNode> hosts, Overview overview, List<String>
         JsonMapper json = new JsonMapper();
         Map<String, JsonNode> hosts = new LinkedHashMap<>();
         Overview overview = new Overview();
+Notices notices = new Notices();
         for (String answer : answers) {
             ObjectNode line = (ObjectNode) json.readTree(answer);
             boolean repeated = !line.path("event").asString("").equals(ProfileStatusFields.ACTIVITY)
@@ -91,9 +96,10 @@ public record StatusSurvey(List<JsonNode> hosts, Overview overview, List<String>
                             != null;
             if (!repeated) {
                 overview.add(line.path(ProfileStatusFields.CONTACTS), line.path(ProfileStatusFields.TUNNELS));
-                line.remove(List.of(ProfileStatusFields.CONTACTS, ProfileStatusFields.TUNNELS));
+                notices.add(line);
+line.remove(List.of(ProfileStatusFields.PROBLEMS, ProfileStatusFields.INBOX, ProfileStatusFields.CONTACTS, ProfileStatusFields.TUNNELS));
             }
         }
-        return new StatusSurvey(List.copyOf(hosts.values()), overview, problems);
+        return new StatusSurvey(List.copyOf(hosts.values()), overview, notices, problems);
     }
 }

@@ -1,5 +1,11 @@
 package dev.starling.cli.transfer;
 
+import java.util.function.Consumer;
+import java.util.List;
+import java.util.Optional;
+import dev.starling.node.host.OptionalParts;
+import dev.starling.node.host.Registration;
+import dev.starling.peer.Subscription;
 import dev.starling.cli.frame.ByteSize;
 import dev.starling.cli.frame.CliCommand;
 import dev.starling.cli.frame.CommandFailed;
@@ -47,26 +53,25 @@ public final class InboxOptions {
         }
     }
 
-    /** Receives files from all contacts until the session is closed, if a folder is named. */
-    public void serve(CliCommand command, Console console, ProfileSession session) {
-        if (folder == null) {
-            return;
-        }
-        try {
-            Inbox inbox = new Inbox(
-                    session.world(),
-                    UserFolders.required(command.shell().environment()).data(),
-                    folder,
-                    limitBytes,
-                    new Logged(session, console.json()));
-            inbox.serveContacts(session, session::contacts);
-        } catch (PeerException e) {
-            throw new CommandFailed("--inbox: " + e.getMessage());
-        }
-        console.note("files from your contacts are saved in " + folder + ", up to " + SizeText.of((double) limitBytes));
-    }
+    /**
+ * Returns the part of {@code up} that receives files from all contacts, if a folder is named.
+ *
+ * @param current receives the inbox when it opens, and an empty value when it closes
+ */
+public Optional<OptionalParts.Part> part(CliCommand command, Console console, ProfileSession session, Consumer<Optional<Inbox>> current) {
+return Optional.ofNullable(folder).map(path -> new OptionalParts.Part("the inbox", List.of(path, limitBytes), () -> {
+Inbox inbox = new Inbox(session.world(), UserFolders.required(command.shell().environment()).data(), path, limitBytes, new Logged(session, console.json()));
+Subscription service = inbox.serveContacts(session, session::contacts);
+current.accept(Optional.of(inbox));
+session.log().note("files from your contacts are saved in " + path + ", up to " + SizeText.of((double) limitBytes));
+return Registration.of(service::drain, () -> {
+service.close();
+current.accept(Optional.empty());
+});
+}));
+}
 
-    /** Prints through the session's log, so that an output that is not read holds up no transfer. */
+/** Prints through the session's log, so that an output that is not read holds up no transfer. */
     private static final class Logged extends InboxReport {
         private final ProfileSession session;
 

@@ -1,5 +1,8 @@
 package dev.starling.cli.tunnel;
 
+import dev.starling.cli.frame.CliCommand;
+import dev.starling.node.profile.Mistake;
+import dev.starling.node.profile.TomlContent;
 import dev.starling.cli.address.PeerAddressConverter;
 import dev.starling.cli.frame.CommandFailed;
 import dev.starling.cli.profile.Configuration;
@@ -35,11 +38,11 @@ public final class DeclaredTunnels {
     /** Returns the tunnels that the file declares for a command, in order. */
     static List<Table> of(Configuration configuration, String command) {
         Map<String, Table> tables = new LinkedHashMap<>();
-        for (Setting setting : configuration.inFile()) {
+        for (Setting setting : configuration.content().settings()) {
             if (!keysOf(setting.table()).isEmpty() && setting.table().getFirst().equals(command)) {
                 tables.computeIfAbsent(
                                 setting.table().getLast(),
-                                name -> new Table(command, name, setting.origin(), new LinkedHashMap<>()))
+                                name -> new Table(command, name, setting.origin(), new LinkedHashMap<>(), configuration.content()))
                         .settings()
                         .put(setting.key(), setting);
             }
@@ -52,15 +55,12 @@ public final class DeclaredTunnels {
         return of(configuration, "expose").stream().map(DeclaredTunnels::expose).toList();
     }
 
-    /** Returns the {@code [forward.NAME]} tables like {@link #exposes}. A contact's name need not be known yet. */
-    public static List<ForwardDeclaration> forwards(Configuration configuration) {
-        return of(configuration, "forward").stream()
-                .map(table ->
-                        new ForwardDeclaration(table.name(), peerOf(table), serviceOf(table), table.address("local")))
-                .toList();
-    }
+    /** A contact's name need not be known yet. */
+static ForwardDeclaration forward(Table table) {
+return new ForwardDeclaration(table.name(), peerOf(table), serviceOf(table), table.address("local"));
+}
 
-    private static String peerOf(Table table) {
+private static String peerOf(Table table) {
         try {
             return table.required("peer", text -> {
                 if (Contacts.isName(text)) {
@@ -92,9 +92,9 @@ public final class DeclaredTunnels {
 
     static TunnelDeclaration expose(Table table) {
         TunnelAddress server = table.address("target");
-        if (table.list("allow").isEmpty() != table.flag("public")) {
+        if (table.flag("public") && !table.list("allow").isEmpty()) {
             throw table.invalid(
-                    "allow", "set either allow = [\"PEER\"] or public = true, to say which peers may connect");
+                    "allow", "set either allow = [\"PEER\"] or public = true, but not both");
         }
         try {
             return declaration(table.name(), server, table.list("allow"), table.flag("public"));
@@ -110,18 +110,46 @@ public final class DeclaredTunnels {
                     PeerException.Code.BAD_ADDRESS,
                     "the target " + server + " has port 0; give the port on which that server listens");
         }
-        List<String> allow = new ArrayList<>();
-        for (String peer : peers) {
-            allow.add(
-                    Contacts.isName(peer)
-                            ? Contacts.checkedName(peer)
-                            : Ticket.parse(peer).peerId().toString());
-        }
-        return new TunnelDeclaration(service, server, List.copyOf(allow), open);
-    }
+        return new TunnelDeclaration(service, server, peers.stream().map(DeclaredTunnels::allowEntry).toList(), open);
+}
 
-    /** One declaration. Its methods throw {@link CommandFailed} with the line of a missing or invalid value. */
-    record Table(String command, String name, String origin, Map<String, Setting> settings) {
+/** Returns a contact's name or a peer id. */
+static String allowEntry(String peer) {
+if (Contacts.isName(peer)) {
+return Contacts.checkedName(peer);
+}
+List<String> several = wordsOf(peer);
+if (several.size() > 1) {
+throw new PeerException(PeerException.Code.BAD_ADDRESS, "\"" + peer + "\" names several peers; in the configuration file, write a list: [\"" + String.join("\", \"", several) + "\"]");
+}
+return Ticket.parse(peer).peerId().toString();
+}
+
+/** Divides an entry that names several peers. A ticket may contain white space. */
+static List<String> wordsOf(String entry) {
+return List.of(entry.strip().split(Ticket.isTicket(entry) ? "\\s*[,;]\\s*" : "[,;\\s]+"));
+}
+
+/** One declaration. Its methods throw {@link CommandFailed} with the line of a missing or invalid value. */
+    record Table(String command, String name, String origin, Map<String, Setting> settings, TomlContent file) {
+/** Returns the first syntax error, unknown key or contradiction. */
+Optional<Mistake> malformation() {
+return file.mistakes().stream().filter(one -> one.invalidates(List.of(command, name))).findFirst();
+}
+
+Table requireWellFormed(CliCommand user) {
+malformation().ifPresent(mistake -> {
+throw user.usage(mistake.message());
+});
+return this;
+}
+
+/** Returns a table for each value of a key, which an invalid table may repeat. */
+List<Table> occurrences(String key) {
+return file.settings().stream().filter(one -> one.path().equals(List.of(command, name, key)))
+.map(one -> new Table(command, name, origin, Map.of(key, one), file)).toList();
+}
+
         List<String> list(String key) {
             Setting setting = settings.get(key);
             return setting == null ? List.of() : setting.values();

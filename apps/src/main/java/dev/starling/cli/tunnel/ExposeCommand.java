@@ -1,5 +1,8 @@
 package dev.starling.cli.tunnel;
 
+import java.nio.file.Files;
+import java.util.Map;
+import dev.starling.peer.Subscription;
 import dev.starling.cli.frame.CliCommand;
 import dev.starling.cli.frame.Console;
 import dev.starling.cli.frame.ExitCode;
@@ -101,11 +104,13 @@ public final class ExposeCommand extends CliCommand {
         List<TunnelDeclaration> tunnels = declarations(console);
         try (ProfileSession session = new ProfileSession(this, console, settings, network, Rank.LASTING);
                 ExposeRun run = new ExposeRun(shell(), console, settings, network, session)) {
-            run.start(tunnels, resume.timeout());
+            Map<TunnelDeclaration, Subscription> started = run.start(tunnels, resume.timeout());
             if (session.process().isEmpty() && !settings.hasKey() && settings.state() == null) {
                 console.note("this peer id is new in each run; to keep one, run 'starling init' once");
             }
-            session.serve(drain);
+            configurationFile().filter(file -> target == null && Files.isRegularFile(file))
+.map(file -> new TableWatch(file, session, started, tunnel -> run.offer(tunnel, resume.timeout())))
+.ifPresentOrElse(tables -> DrainOptions.whilePolling(TableWatch.POLL_INTERVAL, tables::poll, () -> session.serve(drain)), () -> session.serve(drain));
             return ExitCode.DONE;
         }
     }
@@ -122,15 +127,14 @@ public final class ExposeCommand extends CliCommand {
         }
         List<TunnelDeclaration> declared = DeclaredTunnels.of(configuration(), "expose").stream()
                 .filter(table -> name == null || table.name().equals(name))
-                .map(DeclaredTunnels::expose)
+                .map(table -> DeclaredTunnels.expose(table.requireWellFormed(this)))
                 .toList();
         if (declared.isEmpty() || !allowed.isEmpty() || everyone) {
             throw usage("missing argument TARGET: specify the server to offer, such as 127.0.0.1:22");
         }
         Contacts contacts = Contacts.readOrNone(shell().environment());
         for (TunnelDeclaration tunnel : declared) {
-            contacts.warningsFor("[expose." + tunnel.name() + "]", tunnel.allowed())
-                    .forEach(console::note);
+            tunnel.warnings(contacts).forEach(console::note);
         }
         return declared;
     }

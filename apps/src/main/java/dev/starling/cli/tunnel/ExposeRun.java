@@ -1,5 +1,9 @@
 package dev.starling.cli.tunnel;
 
+import java.util.LinkedHashMap;
+import java.util.Map;
+import dev.starling.peer.Subscription;
+import dev.starling.cli.session.ProfileStatusFields;
 import dev.starling.cli.frame.CommandEnvironment;
 import dev.starling.cli.frame.CommandFailed;
 import dev.starling.cli.frame.Console;
@@ -47,21 +51,27 @@ final class ExposeRun implements ProfileSession.Listener, AutoCloseable {
     }
 
     /** Starts the tunnels and prints the {@code listening} event. */
-    void start(List<TunnelDeclaration> tunnels, Optional<Duration> resumeTimeout) {
-        session.listen(this);
-        for (TunnelDeclaration tunnel : tunnels) {
-            try {
-                session.offer(host -> host.expose(tunnel, resumeTimeout, session.log()));
-            } catch (PeerException e) {
-                throw e.code() == PeerException.Code.UNSUPPORTED ? nameInUse(tunnel, e) : e;
-            }
-        }
-        print(tunnels);
-        session.log().beVerbose();
-        releaseReports();
-    }
+    Map<TunnelDeclaration, Subscription> start(List<TunnelDeclaration> tunnels, Optional<Duration> resumeTimeout) {
+session.listen(this);
+Map<TunnelDeclaration, Subscription> started = new LinkedHashMap<>();
+for (TunnelDeclaration tunnel : tunnels) {
+try {
+started.put(tunnel, offer(tunnel, resumeTimeout));
+} catch (PeerException e) {
+throw e.code() == PeerException.Code.UNSUPPORTED ? nameInUse(tunnel, e) : e;
+}
+}
+print(tunnels);
+session.log().beVerbose();
+releaseReports();
+return started;
+}
 
-    private synchronized RuntimeException nameInUse(TunnelDeclaration tunnel, PeerException cause) {
+Subscription offer(TunnelDeclaration tunnel, Optional<Duration> resumeTimeout) {
+return session.offer(host -> host.expose(tunnel, resumeTimeout, session.log()));
+}
+
+private synchronized RuntimeException nameInUse(TunnelDeclaration tunnel, PeerException cause) {
         return delegate.<RuntimeException>map(host -> new CommandFailed(host.command()
                         + " already exposes a service named " + tunnel.name()
                         + ", for itself or for another command; end that service, or choose another --name"))
@@ -117,7 +127,7 @@ final class ExposeRun implements ProfileSession.Listener, AutoCloseable {
         delegate = Optional.empty();
         hosting = true;
         status.close();
-        status = HostStatusServer.start(shell, settings, session, "host", host, session::survey);
+        status = HostStatusServer.start(shell, settings, session, "host", host, line -> ProfileStatusFields.add(line, session.survey()));
         report(() -> ReachabilityReport.start(host, network.bootstrap(), session.log()));
     }
 

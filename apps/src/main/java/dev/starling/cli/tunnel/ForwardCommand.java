@@ -77,6 +77,9 @@ public final class ForwardCommand extends CliCommand {
                     "With --stdio, keep the connection open when stdin ends, and exit when the peer stops sending. Use it if the peer runs Kubo, which would otherwise close both directions.")
     private boolean keepOpen;
 
+@Option(names = {"-q", "--quiet"}, order = 4, description = "Do not report connecting, outages or the use of a relay. Failures are still reported.")
+private boolean quiet;
+
     @Mixin
     private final DrainOptions drain = new DrainOptions();
 
@@ -105,7 +108,7 @@ public final class ForwardCommand extends CliCommand {
         List<Route> routes = peer == null ? declared() : List.of(fromArguments(named(peer)));
         try (ProfileSession session = new ProfileSession(this, console, settings, network, Rank.CLIENT)) {
             routes.forEach(route -> requireLocatable(route.peer(), session));
-            ForwardRun run = new ForwardRun(shell(), console, session, routes, resume.timeout());
+            ForwardRun run = new ForwardRun(shell(), console, session, routes, resume.timeout(), quiet);
             return stdio ? run.pipe(keepOpen) : run.listen(drain);
         }
     }
@@ -167,11 +170,12 @@ public final class ForwardCommand extends CliCommand {
         if (tables.isEmpty() || stdio || local != null) {
             throw usage("missing arguments PEER and NAME: specify the peer and its service, such as desktop ssh");
         }
-        return tables.stream().map(this::fromTable).toList();
+        tables.forEach(table -> table.requireWellFormed(this));
+return tables.stream().map(this::fromTable).toList();
     }
 
     private Route fromTable(DeclaredTunnels.Table table) {
-        try {
+try {
             return new Route(
                     table.required("peer", converter()::convert),
                     DeclaredTunnels.serviceOf(table),

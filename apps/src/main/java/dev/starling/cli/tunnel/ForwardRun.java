@@ -38,6 +38,7 @@ final class ForwardRun implements ProfileSession.Listener {
     private final ProfileSession session;
     private final List<Route> routes;
     private final Duration timeout;
+private final boolean quiet;
     private final Optional<Duration> resumeTimeout;
     private volatile Optional<RunningCommand> delegate = Optional.empty();
 
@@ -46,7 +47,8 @@ final class ForwardRun implements ProfileSession.Listener {
             Console console,
             ProfileSession session,
             List<Route> routes,
-            Optional<Duration> resumeTimeout) {
+            Optional<Duration> resumeTimeout, boolean quiet) {
+this.quiet = quiet;
         this.shell = shell;
         this.console = console;
         this.session = session;
@@ -78,7 +80,10 @@ final class ForwardRun implements ProfileSession.Listener {
 
     /** Runs an attempt to connect, and prints one line if it takes long. */
     private <T> T connecting(Route route, Supplier<T> attempt) {
-        CompletableFuture<Boolean> slow = new CompletableFuture<>();
+        if (quiet) {
+return attempt.get();
+}
+CompletableFuture<Boolean> slow = new CompletableFuture<>();
         var _ = slow.completeOnTimeout(true, SLOW_CONNECTION.toMillis(), TimeUnit.MILLISECONDS)
                 .thenRun(
                         () -> session.log().note("connecting to " + route.peer().label() + " …"));
@@ -92,8 +97,8 @@ final class ForwardRun implements ProfileSession.Listener {
     /** On a terminal, the line is shown at once, and removed afterwards. */
     private TunnelHost.OpenService open(Route route) {
         Supplier<TunnelHost.OpenService> attempt =
-                () -> session.await("connect", () -> session.dial(host -> host.open(request(route), session.log())));
-        if (!shell.errIsTerminal()) {
+                () -> session.await("connect", () -> session.dial(host -> host.open(request(route), this::report)));
+        if (quiet || !shell.errIsTerminal()) {
             return connecting(route, attempt);
         }
         Console.write(shell, "connecting to " + TerminalText.inline(route.peer().label()) + " …");
@@ -104,21 +109,36 @@ final class ForwardRun implements ProfileSession.Listener {
         }
     }
 
-    /** Connects stdin and stdout to the service, until both directions have ended. */
+    private void report(TunnelNotice notice) {
+boolean aboutPath = switch (notice.kind()) {
+case WAITING, RESUMED, RELAYED -> true;
+case OPENED, CLOSED, FAILED, REFUSED -> false;
+};
+if (!quiet || !aboutPath) {
+session.log().accept(notice);
+}
+}
+
+/** SSH puts the terminal into raw mode, in which a line feed does not return the cursor. */
+private void beginNotesWith(String prefix) {
+if (shell.errIsTerminal()) {
+console.notesTo(note -> Console.write(shell, prefix + "starling forward: " + TerminalText.inline(note) + "\r\n"));
+}
+}
+
+/** Connects stdin and stdout to the service, until both directions have ended. */
     int pipe(boolean keepOpen) {
         Route route = routes.getFirst();
-        if (shell.errIsTerminal()) {
-            // SSH puts the terminal into raw mode, in which a line feed does not return the cursor.
-            console.notesTo(note ->
-                    Console.write(shell, Progress.CLEAR + "starling forward: " + TerminalText.inline(note) + "\r\n"));
-        }
-        TunnelHost.OpenService service;
+        beginNotesWith(Progress.CLEAR);
+TunnelHost.OpenService service;
         try {
             service = open(route);
         } catch (PeerException e) {
             throw new CommandFailed(unreachable(route, e));
         }
-        StreamPipe pipe = new StreamPipe(session.stop(), Tunnels.protocol(route.name()), keepOpen);
+        // The current line now belongs to the other program, and may hold a prompt.
+beginNotesWith("\r\n");
+StreamPipe pipe = new StreamPipe(session.stop(), Tunnels.protocol(route.name()), keepOpen);
         try (service) {
             pipe.run(service.stream(), shell.in(), shell.outForRemoteBytes(), service::awaitFinished);
             service.stream().close();
@@ -171,7 +191,7 @@ final class ForwardRun implements ProfileSession.Listener {
     /** A host passes a service's notices to every route to that service, so only the first one prints them. */
     private Consumer<TunnelNotice> noticesOf(int index) {
         boolean repeated = routes.subList(0, index).stream().anyMatch(routes.get(index)::hasSameService);
-        return repeated ? notice -> {} : session.log();
+        return repeated ? notice -> {} : this::report;
     }
 
     @Override

@@ -1,5 +1,6 @@
 package dev.starling.cli.up;
 
+import dev.starling.cli.tunnel.TunnelTables;
 import dev.starling.cli.frame.ActionsCommand;
 import dev.starling.cli.frame.CliCommand;
 import dev.starling.cli.frame.CommandFailed;
@@ -66,7 +67,9 @@ public final class ServiceCommand extends ActionsCommand {
 
         @Override
         public int run(Console console) {
-            String content = manager.content(command(), variables());
+            ServiceEnvironment environment = ServiceEnvironment.of(shell());
+environment.omitted().forEach(name -> console.note("the service does not get the variable " + name + ", because it has a password; if it is needed, set it in the service manager"));
+String content = manager.content(command(), environment.variables());
             if (print) {
                 console.result(
                         () -> JsonLine.event("service")
@@ -79,9 +82,8 @@ public final class ServiceCommand extends ActionsCommand {
                 throw new CommandFailed("this user has no identity yet; create one with 'starling init'");
             }
             // An invalid table would otherwise be reported only in the service's log.
-            DeclaredTunnels.exposes(configuration());
-            DeclaredTunnels.forwards(configuration());
-            ServiceInstaller installer = new ServiceInstaller(shell(), manager);
+            TunnelTables.of(configuration()).mistakes().forEach(mistake -> console.note("the service starts only the valid parts of the configuration: " + mistake));
+ServiceInstaller installer = new ServiceInstaller(shell(), manager);
             installer.write(content);
             if (!noStart) {
                 installer.start();
@@ -119,24 +121,9 @@ public final class ServiceCommand extends ActionsCommand {
                     : Path.of(named).toAbsolutePath();
         }
 
-        /** A service does not have the variables of a login shell, and must find the same profile and the same Java. */
-        private Map<String, String> variables() {
-            Map<String, String> variables = new TreeMap<>(Map.of("STARLING_NO_BUILD", "1"));
-            for (String name : List.of("XDG_CONFIG_HOME", "XDG_DATA_HOME", "JAVA_HOME", "STARLING_JAVA_OPTS")) {
-                if (!shell().variable(name).isEmpty()) {
-                    variables.put(name, shell().variable(name));
-                }
-            }
-            if (!shell().variable(UserFolders.HOME_VARIABLE).isEmpty()) {
-                variables.put(
-                        UserFolders.HOME_VARIABLE,
-                        UserFolders.required(shell().environment()).data().toString());
-            }
-            return variables;
         }
-    }
 
-    /** {@code starling service uninstall}. */
+/** {@code starling service uninstall}. */
     @Command(
             header = "Stop the service, and remove its file.",
             description = "The profile stays. With --json one line {\"event\":\"uninstalled\",\"file\",\"existed\"}.",

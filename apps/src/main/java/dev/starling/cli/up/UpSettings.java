@@ -1,5 +1,10 @@
 package dev.starling.cli.up;
 
+import dev.starling.cli.transfer.InboxOptions;
+import dev.starling.encoding.Multiaddr;
+import java.util.Set;
+import dev.starling.cli.frame.Suggestions;
+import dev.starling.cli.tunnel.TunnelTables;
 import dev.starling.cli.profile.Configuration;
 import dev.starling.node.host.ForwardDeclaration;
 import dev.starling.node.profile.Setting;
@@ -11,19 +16,27 @@ import java.util.stream.Stream;
 
 /** What {@code starling up} has read from the configuration. */
 record UpSettings(
-        List<TunnelDeclaration> exposes,
-        List<ForwardDeclaration> forwards,
+        TunnelTables tables, InboxOptions inbox, List<Multiaddr> bootstrap,
         Optional<Duration> resumeTimeout,
         Configuration configuration) {
+private static final Set<String> RELOADABLE = Set.of("--resume-timeout", "--inbox", "--inbox-limit");
+
+/** Returns whether a mistake may have removed the inbox's limit, without which it must not run. */
+boolean hasInboxMistake() {
+return configuration.skipped().stream().anyMatch(mistake -> !Suggestions.near(mistake.key(), List.of("inbox-limit")).isEmpty());
+}
+
     /** Returns the options whose values differ from those at the start, and that a running host cannot change. */
     List<String> needRestart(UpSettings initial) {
         return Stream.of(this, initial)
                 .flatMap(one -> one.configuration.applied().keySet().stream())
                 .distinct()
                 .filter(option ->
-                        !option.equals("--resume-timeout") && !valuesOf(option).equals(initial.valuesOf(option)))
+                        !RELOADABLE.contains(option) && !valuesOf(option).equals(initial.valuesOf(option)))
+.filter(option -> !option.equals("--bootstrap") || !bootstrap.equals(initial.bootstrap))
                 .map(option -> option.replaceFirst("^--", ""))
-                .sorted()
+                .filter(key -> configuration.skipped().stream().noneMatch(mistake -> mistake.key().equals(key)))
+.sorted()
                 .toList();
     }
 

@@ -92,6 +92,8 @@ class ProfileCommandsTest {
             '[ping];count = [1, 2]'           | line 2: count takes one value, not a list
             '[host];echo = "maybe"'           | line 2: echo must be true or false
             '[expose.ssh];taget = 22'         | line 2: unknown key "taget" in [expose.ssh]; did you mean target?
+            '[expose.my.site];target = 80'    | [expose."my.site"]
+            '[expose.a];target=1;allow="a, b"'| ["a", "b"]
             '[[expose]];name = "ssh"'         | with single brackets
             ';;key = “a”'                     | line 3: this is not valid TOML
             'key = "C:\\Users\\ann"'          | use single quotes
@@ -99,9 +101,9 @@ class ProfileCommandsTest {
             """)
     void a_mistake_anywhere_in_the_file_is_reported_with_its_line(String lines, String message) throws IOException {
         configure(lines.replace(';', '\n'));
-        Cli.Result result = run("id");
-        assertThat(result.exitCode()).isEqualTo(2);
-        assertThat(result.err()).contains("config.toml", message);
+        Cli.Result result = run("config");
+assertThat(result.exitCode()).isEqualTo(2);
+assertThat(result.err() + result.out()).contains("config.toml", message);
     }
 
     @Test
@@ -230,8 +232,8 @@ class ProfileCommandsTest {
                 """);
         environment.put("STARLING_PERF_RUNS", "many");
         Cli.Result result = run("config", "--json");
-        assertThat(result.exitCode()).isZero();
-        assertThat(result.out()).doesNotContain("s3cret");
+        assertThat(result.exitCode()).isEqualTo(2);
+assertThat(result.out()).doesNotContain("s3cret");
         assertThat(result.lines())
                 .map(Json::object)
                 .filteredOn(line -> line.containsKey("problem"))

@@ -1,5 +1,6 @@
 package dev.starling.admission;
 
+import java.util.stream.Stream;
 import dev.starling.core.IpAddress;
 import dev.starling.core.Subnet;
 import dev.starling.encoding.PeerId;
@@ -62,7 +63,21 @@ public final class AllowList {
         return new Subnet(ip, slash < 0 ? (ip.v4() ? 32 : 128) : Integer.parseInt(text.substring(slash + 1)));
     }
 
-    /** Returns the peer ids in the list. */
+    /** Returns the peer ids and the networks that both lists allow. A peer that one allows by id and the other by address is left out. */
+public AllowList intersect(AllowList other) {
+if (open || other.open) {
+return open ? other : this;
+}
+Set<PeerId> common = new HashSet<>(peers);
+common.retainAll(other.peers);
+return new AllowList(common, Stream.concat(networks.stream().filter(other::covers), other.networks.stream().filter(this::covers)).distinct().toList(), /* open= */ false);
+}
+
+private boolean covers(Subnet inner) {
+return networks.stream().anyMatch(outer -> outer.prefixBits() <= inner.prefixBits() && outer.contains(inner.own()));
+}
+
+/** Returns the peer ids in the list. */
     public Set<PeerId> peers() {
         return peers;
     }

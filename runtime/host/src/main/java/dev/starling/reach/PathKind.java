@@ -8,7 +8,7 @@ import java.util.Locale;
 public enum PathKind {
     /** The connection goes through a relay. */
     RELAYED,
-    /** One peer dialed the other directly, without NAT traversal. */
+    /** An ordinary dial succeeded, because there is no NAT or because the NAT was already open. */
     DIALED,
     /** TCP simultaneous open: both peers dialed at the same time through their NATs. */
     TCP_OPEN,

@@ -1,5 +1,7 @@
 package dev.starling.net.tunnel;
 
+import java.util.List;
+import dev.starling.peer.flow.StreamUsage;
 import dev.starling.encoding.PeerId;
 import dev.starling.identity.Identity;
 import dev.starling.peer.Connection;
@@ -36,11 +38,17 @@ public final class RemoteService {
 
     private static final Duration TEST_TIMEOUT = Duration.ofSeconds(3);
 
-    private final Peer peer;
+    /** A new connection can close at once, for example if both peers have dialed and one connection is redundant. */
+private static final int ATTEMPTS_ON_CLOSING = 4;
+
+private static final Duration CLOSING_PAUSE = Duration.ofMillis(50);
+
+private final Peer peer;
     private final ProtocolHost host;
     private final BiFunction<Peer, Duration, Connection> dial;
     private final String name;
     private final TunnelContext context;
+private final TunnelStreams ownStreams;
     private volatile @Nullable PeerId remote;
     private volatile Duration timeout = TIMEOUT;
     private volatile @Nullable Delegation delegation;
@@ -75,6 +83,7 @@ public final class RemoteService {
         dialer = peer;
         host = ProtocolHost.of(peer);
         mutex = new HostMutex(host);
+ownStreams = new TunnelStreams(host, context.events());
     }
 
     private long nowNs() {
@@ -97,7 +106,12 @@ public final class RemoteService {
         return name;
     }
 
-    /** Sets the time limit for finding the peer, and for each later step of opening a stream. The default is 30 seconds. */
+    /** Returns the part of {@link Tunnels#usage} that the streams of this instance have caused. Does not block. */
+public List<TunnelUsage> usage() {
+return ownStreams.usage();
+}
+
+/** Sets the time limit for finding the peer, and for each later step of opening a stream. The default is 30 seconds. */
     public RemoteService timeout(Duration value) {
         timeout = value;
         return this;
@@ -125,6 +139,23 @@ public final class RemoteService {
      *     {@link PeerException#ACCESS_DENIED} if it refuses access, or the codes of {@link Peer#connect(java.util.List, Duration)}
      */
     public Connection connect() {
+return retryIfClosing(this::connectOnce);
+}
+
+private <T> T retryIfClosing(Supplier<T> operation) {
+for (int attempt = 1; ; attempt++) {
+try {
+return operation.get();
+} catch (PeerException e) {
+if (e.code() != PeerException.Code.CLOSED || attempt == ATTEMPTS_ON_CLOSING) {
+throw e;
+}
+}
+host.pending().await(CLOSING_PAUSE.multipliedBy(attempt));
+}
+}
+
+private Connection connectOnce() {
         long earlierAttempts = attempts.get();
         return mutex.locked(() -> {
             // An attempt that began before this call may have failed for a reason that no longer holds.
@@ -222,7 +253,7 @@ public final class RemoteService {
             starling = granted.isPresent();
             udpGrant = granted.filter(AccessResponse::udp).isPresent() ? first : null;
         } catch (PeerException e) {
-            // A connection that fell silent is replaced. One that the peer closed at once would only be closed again.
+            // A connection that fell silent is replaced. One that the peer closed at once gets only a few attempts.
             long nowNs = nowNs();
             if (first.isOpen()
                     || nowNs - requestedNs < TEST_TIMEOUT.toNanos()
@@ -290,8 +321,11 @@ public final class RemoteService {
      * @throws PeerException with the codes of {@link #connect} and {@link Connection#open(String...)}
      */
     public Stream open() {
-        for (int attempt = 1; ; attempt++) {
-            Connection connection = connect();
+        return retryIfClosing(this::openOnce);
+}
+
+private Stream openOnce() {
+Connection connection = connectOnce();
             if (udpGrant != null) {
                 throw new PeerException(
                         PeerException.Code.PROTOCOL,
@@ -301,17 +335,18 @@ public final class RemoteService {
             try {
                 Stream stream = ResumableStreams.on(dialer)
                         .open(connection, Tunnels.protocol(name), context.resumeTimeout(), timeout);
-                context.streams().add(new TunnelStreams.Key(name, peerId(), false), stream, () -> onResumed(stream));
-                return stream;
-            } catch (PeerException e) {
-                if (e.code() != PeerException.Code.CLOSED || attempt > 1) {
-                    throw e.code() == PeerException.Code.PROTOCOL ? AccessClient.unknownService(name) : e;
-                }
-            }
-        }
-    }
+                TunnelStreams.Key key = new TunnelStreams.Key(name, peerId(), false);
+context.streams().add(key, stream, () -> onResumed(stream));
+if (stream instanceof StreamUsage.Source source) {
+ownStreams.add(key, source);
+}
+return stream;
+} catch (PeerException e) {
+throw e.code() == PeerException.Code.PROTOCOL ? AccessClient.unknownService(name) : e;
+}
+}
 
-    /** The two machines may now be in one local network, which an access request discovers. */
+/** The two machines may now be in one local network, which an access request discovers. */
     private void onResumed(Stream stream) {
         if (stream.connection().relayed() && refreshing.compareAndSet(false, true)) {
             host.spawn("tunnel " + name, () -> {

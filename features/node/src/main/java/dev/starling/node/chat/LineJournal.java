@@ -1,5 +1,6 @@
 package dev.starling.node.chat;
 
+import dev.starling.node.profile.ProfileFiles;
 import static java.nio.charset.StandardCharsets.UTF_8;
 
 import dev.starling.net.disk.FileSync;
@@ -104,7 +105,7 @@ final class LineJournal {
 
     private static boolean tryLock(FileChannel channel) throws IOException {
         try {
-            return channel.tryLock() != null;
+            return ProfileFiles.tryLock(channel);
         } catch (OverlappingFileLockException heldByThisProcess) {
             return false;
         }

@@ -20,7 +20,10 @@ public interface ContactNetwork {
     /** The beginning of the names of Starling's own services, which are not shown as tunnels. */
     String INTERNAL_PREFIX = "starling/";
 
-    /** Serves one stream on a thread of its own. The stream is closed on return, and reset after an exception. */
+    /** The subcode of a failure for which the contact is not to blame: the profile's own host is suspended or incompatible. */
+String LOCAL_HOST = "local-host";
+
+/** Serves one stream on a thread of its own. The stream is closed on return, and reset after an exception. */
     interface Handler {
         void serve(PeerId caller, Stream stream) throws Exception;
     }

@@ -1,5 +1,6 @@
 package dev.starling.node.host;
 
+import dev.starling.reach.Ticket;
 import dev.starling.encoding.PeerId;
 import dev.starling.net.control.ControlChannel;
 import dev.starling.net.control.ControlFrame.Message;
@@ -46,7 +47,10 @@ public final class ControlClient implements TunnelHost, AutoCloseable {
     private static final DrainReport UNANSWERED =
             new DrainReport(List.of(new CutOff("service of an unresponsive host", Optional.empty(), false)), 0);
 
-    private final RunningCommand process;
+    private static final DrainReport HOST_ENDED =
+new DrainReport(List.of(new CutOff("service of a host that has ended", Optional.empty(), false)), 0);
+
+private final RunningCommand process;
     private final Path socket;
     private final Consumer<String> problems;
     private final Set<ControlChannel> registrations = ConcurrentHashMap.newKeySet();
@@ -68,16 +72,16 @@ public final class ControlClient implements TunnelHost, AutoCloseable {
 
     /** Sends a request on a new connection. Events can overtake the response. */
     private Exchange send(Message request, Duration timeout, Consumer<Message> events) {
-        ControlChannel channel = ControlChannel.connect(socket);
+        Message versioned = ControlProtocol.wrap(request, Math.min(ControlProtocol.VERSION, process.protocol()));
+ControlChannel channel = ControlChannel.connect(socket);
         try {
-            return new Exchange(channel, channel.request(request, ControlProtocol.OK, events, timeout));
+            return new Exchange(channel, channel.request(versioned, ControlProtocol.OK, events, timeout));
         } catch (PeerException e) {
             boolean silent = e.code() == PeerException.Code.TIMEOUT && !channel.isOpen();
             channel.close();
             throw silent
-                    ? new PeerException(
-                            e.code(), process.command() + " does not answer; it may be suspended or overloaded", e)
-                    : e;
+                    ? PeerException.withSubcode(e.code(), LOCAL_HOST, process.command() + " on this machine does not answer; it may be suspended or overloaded")
+: e;
         }
     }
 
@@ -120,9 +124,8 @@ public final class ControlClient implements TunnelHost, AutoCloseable {
                             events.accept(message);
                         }
                     },
-                    // A host that has ended has reported its own losses.
-                    () -> drained.complete(DrainReport.CLEAN));
-        }
+                    () -> drained.complete(HOST_ENDED));
+}
 
         /** Only the response to a forward has an address. */
         @Override
@@ -155,7 +158,18 @@ public final class ControlClient implements TunnelHost, AutoCloseable {
         return call(Message.of(ControlProtocol.STATUS), timeout).arguments();
     }
 
-    /** Blocks until the process has given up the identity. */
+    /** Returns what to restart if the process is too old for {@link #ping}. */
+public Optional<PeerException> pingUnsupported() {
+return process.protocol() < ControlProtocol.PING_SINCE
+? Optional.of(ControlProtocol.mismatch(process.command(), process.protocol(), ControlProtocol.PING_SINCE)) : Optional.empty();
+}
+
+/** Pings a peer on the connection that tunnels use. It connects first if necessary, and throws if that fails. */
+public HostStatus.Route ping(Ticket peer, Duration connectTimeout, Duration timeout) {
+return ControlProtocol.route(call(ControlProtocol.ping(peer, connectTimeout, timeout), connectTimeout.plus(timeout).plus(LOCAL_TIMEOUT)));
+}
+
+/** Blocks until the process has given up the identity. */
     void requestHandOver() {
         call(Message.of(ControlProtocol.HAND_OVER), LOCAL_TIMEOUT);
     }

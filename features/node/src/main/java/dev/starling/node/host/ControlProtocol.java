@@ -1,5 +1,8 @@
 package dev.starling.node.host;
 
+import dev.starling.peer.PeerException;
+import dev.starling.node.profile.RunningCommand;
+import dev.starling.reach.Ticket;
 import dev.starling.encoding.PeerId;
 import dev.starling.net.control.ControlFrame.Message;
 import dev.starling.net.tunnel.TunnelAddress;
@@ -18,6 +21,20 @@ import java.util.Optional;
  * request has set up lasts until its connection closes, so a killed client leaves nothing behind.
  */
 final class ControlProtocol {
+    /**
+     * The newest version. Any change of a request's arguments needs a new one, because some requests end with an allow-list. A client
+     * uses the lower of its own version and the one in the server's record.
+     */
+    static final int VERSION = 2;
+
+    /** Wraps a request, as its version, its verb and its arguments. A server without versions refuses it as an unknown request. */
+    static final String VERSIONED = "versioned";
+
+    /** Pings a peer on the connection that tunnels use. */
+    static final String PING = "ping";
+
+    static final int PING_SINCE = 2;
+
     /** Responds with the process's status. */
     static final String STATUS = "status";
 
@@ -58,6 +75,45 @@ final class ControlProtocol {
     private static final int CUT_OFF_ARGUMENTS = 3;
 
     private ControlProtocol() {}
+
+static Message wrap(Message request, int version) {
+return version == RunningCommand.UNVERSIONED ? request : message(VERSIONED, List.of(String.valueOf(version), request.verb()), request.arguments());
+}
+
+/**
+ * Returns the request in a message, and refuses an unknown version before any argument is interpreted.
+ *
+ * @param server the name of this process, for the error
+ */
+static Message unwrap(Message message, String server) {
+if (!message.is(VERSIONED)) {
+return message;
+}
+int version = Integer.parseInt(message.argument(0));
+if (version < RunningCommand.UNVERSIONED || version > VERSION) {
+throw mismatch(server, VERSION, version);
+}
+return new Message(message.argument(1), message.argumentsFrom(2));
+}
+
+static PeerException mismatch(String server, int known, int needed) {
+return PeerException.withSubcode(PeerException.Code.PROTOCOL, ContactNetwork.LOCAL_HOST,
+server + " belongs to another release: it has version " + known + " of the control protocol, and this command needs version " + needed
++ "; restart that process, or run 'starling service install' again if it is a service");
+}
+
+static Message ping(Ticket peer, Duration connectTimeout, Duration timeout) {
+return Message.of(PING, peer.toString(), text(connectTimeout), text(timeout));
+}
+
+static Message pong(HostStatus.Route route) {
+return Message.of(OK, route.type().name(), route.method(), route.reason(), route.roundTrip().map(Duration::toString).orElse(""));
+}
+
+static HostStatus.Route route(Message pong) {
+return new HostStatus.Route(HostStatus.PathType.valueOf(pong.argument(0)), pong.argument(1), pong.argument(2),
+Optional.of(pong.argument(3)).filter(time -> !time.isEmpty()).map(Duration::parse));
+}
 
     static Message message(String verb, List<String> fixed, List<String> more) {
         List<String> arguments = new ArrayList<>(fixed);

@@ -1,5 +1,6 @@
 package dev.starling.node.host;
 
+import dev.starling.reach.Ticket;
 import dev.starling.encoding.Multiaddr;
 import dev.starling.encoding.PeerId;
 import dev.starling.net.control.ControlChannel;
@@ -44,11 +45,17 @@ final class ControlServer {
     /** The connections that end when this process stops being the host. Open streams are not among them. */
     private final Set<ControlChannel> registrations = new HashSet<>();
 
-    private @Nullable ProfileHost host;
+    private final String name;
+private @Nullable ProfileHost host;
     private volatile Runnable handOver = () -> {};
     private volatile Supplier<List<String>> status = List::of;
 
-    void status(Supplier<List<String>> lines) {
+    /** @param name the name of this process, for messages */
+ControlServer(String name) {
+this.name = name;
+}
+
+void status(Supplier<List<String>> lines) {
         status = lines;
     }
 
@@ -82,7 +89,7 @@ final class ControlServer {
                             "the profile's host already serves " + CONNECTIONS_MAX
                                     + " connections of other commands; end some of them");
                 }
-                answer(request, channel);
+                answer(ControlProtocol.unwrap(request, name), channel);
             } catch (PeerException e) {
                 channel.send(Message.failure(e));
             } catch (IllegalArgumentException e) {
@@ -130,7 +137,9 @@ final class ControlServer {
                 host().check(ControlProtocol.service(request));
                 channel.send(Message.of(ControlProtocol.OK));
             }
-            case ControlProtocol.OPEN -> open(host(), request, channel);
+            case ControlProtocol.PING -> channel.send(ControlProtocol.pong(host().ping(Ticket.parse(request.argument(0)),
+Duration.ofMillis(Long.parseLong(request.argument(1))), Duration.ofMillis(Long.parseLong(request.argument(2))))));
+case ControlProtocol.OPEN -> open(host(), request, channel);
             case ControlProtocol.FORWARD -> forward(register(channel), request, channel);
             case ControlProtocol.EXPOSE -> expose(register(channel), request, channel);
             case ControlProtocol.SERVE -> serveService(register(channel), request, channel);

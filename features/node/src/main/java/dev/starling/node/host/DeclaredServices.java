@@ -61,14 +61,13 @@ public final class DeclaredServices implements AutoCloseable {
         List<String> problems = new ArrayList<>();
         for (TunnelDeclaration tunnel : exposes) {
             String table = "[expose." + tunnel.name() + "]";
-            problems.addAll(contacts.warningsFor(table, tunnel.allowed()));
-            attempt(() -> expose(tunnel), reason -> {
+            OptionalParts.attempt(() -> expose(tunnel), reason -> {
                 failed.add(new Failure(tunnel.name(), true, tunnel.target(), "", reason));
                 problems.add(table + " is not running yet: " + reason);
             });
         }
         for (ForwardDeclaration tunnel : forwards) {
-            attempt(() -> forward(tunnel, contacts), reason -> {
+            OptionalParts.attempt(() -> forward(tunnel, contacts), reason -> {
                 failed.add(new Failure(tunnel.service(), false, tunnel.local(), tunnel.peer(), reason));
                 problems.add("[forward." + tunnel.table() + "] is not running yet: " + reason);
             });
@@ -76,14 +75,6 @@ public final class DeclaredServices implements AutoCloseable {
         problems.stream().filter(problem -> !reported.contains(problem)).forEach(listener::problem);
         reported = problems;
         failures = List.copyOf(failed);
-    }
-
-    private static void attempt(Runnable start, Consumer<String> failure) {
-        try {
-            start.run();
-        } catch (PeerException e) {
-            failure.accept(String.valueOf(e.getMessage()));
-        }
     }
 
     private void removeOutdated(List<TunnelDeclaration> exposes, List<ForwardDeclaration> forwards, Contacts contacts) {
@@ -144,11 +135,16 @@ public final class DeclaredServices implements AutoCloseable {
     }
 
     /** Returns whether a declared tunnel is not running. */
-    public synchronized boolean hasFailures() {
-        return !failures.isEmpty();
-    }
+public synchronized boolean hasFailures() {
+return !failures.isEmpty();
+}
 
-    synchronized List<Failure> failures() {
+/** Returns whether exactly this tunnel is running. */
+public synchronized boolean runs(ForwardDeclaration tunnel) {
+return forwarded.values().stream().anyMatch(one -> one.declaration().equals(tunnel));
+}
+
+synchronized List<Failure> failures() {
         return failures;
     }
 

@@ -1,5 +1,7 @@
 package dev.starling.node.host;
 
+import dev.starling.peer.Peer;
+import dev.starling.net.tunnel.TunnelAddress;
 import dev.starling.encoding.PeerId;
 import dev.starling.net.tunnel.TunnelUsage;
 import dev.starling.node.profile.Contacts;
@@ -36,7 +38,23 @@ public record HostStatus(List<Contact> contacts, List<Tunnel> tunnels) {
      * @param reason why it is not direct, if that is known
      * @param roundTrip empty if the peer did not answer a ping
      */
-    public record Route(PathType type, String method, String reason, Optional<Duration> roundTrip) {}
+    public record Route(PathType type, String method, String reason, Optional<Duration> roundTrip) {
+static Route measure(Peer peer, Connection connection, Duration timeout) {
+            Optional<Duration> roundTrip;
+            try {
+                roundTrip = Optional.of(connection.ping(timeout));
+            } catch (PeerException silent) {
+                roundTrip = Optional.empty();
+            }
+            return new Route(
+                    connection.relayed() ? PathType.RELAYED : PathType.DIRECT,
+                    Connectivity.pathKind(peer, connection).code(),
+                    connection.relayed()
+                            ? Connectivity.whyRelayed(peer, connection).orElse("hole punching has not succeeded")
+                            : "",
+                    roundTrip);
+        }
+    }
 
     /** The connections of tunnels, of which {@code waiting} wait to resume, and their bytes since the host started. */
     public record Traffic(long connections, long waiting, long sentBytes, long receivedBytes) {
@@ -47,6 +65,11 @@ public record HostStatus(List<Contact> contacts, List<Tunnel> tunnels) {
                     usage.stream().mapToLong(TunnelUsage::sentBytes).sum(),
                     usage.stream().mapToLong(TunnelUsage::receivedBytes).sum());
         }
+
+/** The two snapshots are taken a moment apart, so a difference can be negative. */
+Traffic minus(Traffic part) {
+return new Traffic(Math.max(0, connections - part.connections), Math.max(0, waiting - part.waiting), Math.max(0, sentBytes - part.sentBytes), Math.max(0, receivedBytes - part.receivedBytes));
+}
     }
 
     /** @param services the names of the tunnels that have open connections with this contact */
@@ -137,27 +160,25 @@ public record HostStatus(List<Contact> contacts, List<Tunnel> tunnels) {
             host.offered()
                     .forEach((name, service) ->
                             service.target().ifPresent(target -> all.add(exposure(name, target.toString()))));
-            List<TunnelUsage> unlisted = new ArrayList<>(usage(one -> !one.exposed()));
-            for (ProfileHost.Forwarded forward : host.forwarded()) {
-                List<TunnelUsage> own = unlisted.stream()
-                        .filter(one -> one.name().equals(forward.name())
-                                && forward.peer().map(one.peer()::equals).orElse(true))
-                        .toList();
-                unlisted.removeAll(own);
-                all.add(forward(
-                        forward.name(),
-                        forward.forwarding().localAddress().toString(),
-                        forward.peer()
-                                .or(() -> own.stream().map(TunnelUsage::peer).findFirst()),
-                        own));
-            }
-            unlisted.stream()
-                    .filter(one -> one.connections() > 0)
-                    .forEach(one -> all.add(forward(one.name(), "", Optional.of(one.peer()), List.of(one))));
-            return all;
-        }
+            List<TunnelUsage> atPorts = new ArrayList<>();
+for (ProfileHost.Forwarded forward : host.forwarded()) {
+TunnelAddress local = forward.forwarding().localAddress();
+List<TunnelUsage> own = local.isUdp()
+? usage(one -> !one.exposed() && !atPorts.contains(one) && one.name().equals(forward.name()) && forward.peer().map(one.peer()::equals).orElse(true))
+: forward.service().usage();
+atPorts.addAll(own);
+all.add(forward(forward.name(), local.toString(), forward.peer().or(() -> own.stream().map(TunnelUsage::peer).findFirst()), Traffic.of(own)));
+}
+for (TunnelUsage total : usage(one -> !one.exposed())) {
+Traffic onStdio = Traffic.of(List.of(total)).minus(Traffic.of(atPorts.stream().filter(one -> one.name().equals(total.name()) && one.peer().equals(total.peer())).toList()));
+if (onStdio.connections() > 0) {
+all.add(forward(total.name(), "", Optional.of(total.peer()), onStdio));
+}
+}
+return all;
+}
 
-        private Tunnel exposure(String name, String target) {
+private Tunnel exposure(String name, String target) {
             List<TunnelUsage> own = usage(one -> one.exposed() && one.name().equals(name));
             List<String> callers = own.stream()
                     .filter(one -> one.connections() > 0)
@@ -166,14 +187,13 @@ public record HostStatus(List<Contact> contacts, List<Tunnel> tunnels) {
             return new Tunnel(name, true, target, callers, Optional.empty(), Traffic.of(own), "");
         }
 
-        private Tunnel forward(String name, String local, Optional<PeerId> peer, List<TunnelUsage> own) {
+        private Tunnel forward(String name, String local, Optional<PeerId> peer, Traffic traffic) {
             return new Tunnel(
                     name,
                     false,
                     local,
                     peer.map(this::label).stream().toList(),
-                    peer.map(this::routeTo),
-                    Traffic.of(own),
+                    peer.map(this::routeTo), traffic,
                     "");
         }
 
@@ -196,7 +216,7 @@ public record HostStatus(List<Contact> contacts, List<Tunnel> tunnels) {
                         .sorted(Comparator.comparing(Connection::relayed))
                         .toList()) {
                     Pending<Route> measured = protocols.pending();
-                    protocols.spawn("status", () -> measured.complete(measure(connection)));
+                    protocols.spawn("status", () -> measured.complete(Route.measure(host.peer(), connection, PING_TIMEOUT)));
                     bestFirst.add(measured);
                 }
                 if (bestFirst.isEmpty()) {
@@ -222,20 +242,5 @@ public record HostStatus(List<Contact> contacts, List<Tunnel> tunnels) {
             return first;
         }
 
-        private Route measure(Connection connection) {
-            Optional<Duration> roundTrip;
-            try {
-                roundTrip = Optional.of(connection.ping(PING_TIMEOUT));
-            } catch (PeerException silent) {
-                roundTrip = Optional.empty();
-            }
-            return new Route(
-                    connection.relayed() ? PathType.RELAYED : PathType.DIRECT,
-                    Connectivity.pathKind(host.peer(), connection).code(),
-                    connection.relayed()
-                            ? Connectivity.whyRelayed(host.peer(), connection).orElse("hole punching has not succeeded")
-                            : "",
-                    roundTrip);
         }
-    }
 }

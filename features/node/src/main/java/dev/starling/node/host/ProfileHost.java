@@ -1,5 +1,7 @@
 package dev.starling.node.host;
 
+import dev.starling.peer.Connection;
+import dev.starling.reach.Ticket;
 import dev.starling.encoding.Multiaddr;
 import dev.starling.encoding.PeerId;
 import dev.starling.net.tunnel.Exposure;
@@ -37,7 +39,7 @@ public final class ProfileHost implements TunnelHost {
     record Offered(Exposure exposure, Optional<TunnelAddress> target, Rule rule) {}
 
     /** A local address that leads to a service. */
-    record Forwarded(String name, Optional<PeerId> peer, Forwarding forwarding) {}
+    record Forwarded(String name, Optional<PeerId> peer, RemoteService service, Forwarding forwarding) {}
 
     private interface Rule {
         Predicate<PeerId> under(Contacts contacts);
@@ -239,9 +241,10 @@ public final class ProfileHost implements TunnelHost {
 
     @Override
     public OpenForward forward(ServiceRequest service, TunnelAddress local, Consumer<TunnelNotice> notices) {
-        Forwarding forwarding = tunnels().forward(remote(service), local);
+        RemoteService remote = remote(service);
+Forwarding forwarding = tunnels().forward(remote, local);
         Registration listener = listenTo(service, notices);
-        Forwarded entry = new Forwarded(service.name(), service.peerId(), forwarding);
+        Forwarded entry = new Forwarded(service.name(), service.peerId(), remote, forwarding);
         synchronized (this) {
             forwarded.add(entry);
         }
@@ -270,6 +273,14 @@ public final class ProfileHost implements TunnelHost {
     }
 
     // ---- for the status
+
+/** Pings a peer on its newest direct connection, which tunnels prefer too, or else on the one that a dial returns. */
+HostStatus.Route ping(Ticket remote, Duration connectTimeout, Duration timeout) {
+Connection connection = peer.connections().reversed().stream()
+.filter(one -> one.remote().equals(remote.peerId()) && one.isOpen() && !one.relayed())
+.findFirst().orElseGet(() -> remote.connect(peer, connectTimeout));
+return HostStatus.Route.measure(peer, connection, timeout);
+}
 
     synchronized Map<String, Offered> offered() {
         return new LinkedHashMap<>(offered);

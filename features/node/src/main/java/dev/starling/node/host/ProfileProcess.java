@@ -1,5 +1,7 @@
 package dev.starling.node.host;
 
+import java.util.function.BooleanSupplier;
+import java.nio.file.Path;
 import dev.starling.core.Bytes;
 import dev.starling.encoding.Multiaddr;
 import dev.starling.identity.Hashes;
@@ -22,12 +24,13 @@ import org.jspecify.annotations.Nullable;
  */
 public final class ProfileProcess implements AutoCloseable {
     private static final String UP_ROLE = "up";
+private static final String HOST_ROLE = "primary-";
 
     private final RunningCommands running;
     private final String command;
     private final List<Multiaddr> bootstrap;
     private final Consumer<String> warnings;
-    private final ControlServer server = new ControlServer();
+    private final ControlServer server;
     private volatile Rank rank;
     private @Nullable String network;
     private @Nullable ControlSocket socket;
@@ -36,7 +39,7 @@ public final class ProfileProcess implements AutoCloseable {
     private boolean closed;
     private List<Multiaddr> addresses = List.of();
     private boolean fixed;
-    private String lastProblem = "";
+    private Optional<String> folderProblem = Optional.empty();
 
     /**
      * Creates an instance, which other processes cannot see until it publishes something.
@@ -48,7 +51,8 @@ public final class ProfileProcess implements AutoCloseable {
             UserFolders folders, String commandName, Rank rank, List<Multiaddr> bootstrap, Consumer<String> warnings) {
         running = new RunningCommands(folders);
         command = "'" + commandName + "' (process " + ProcessHandle.current().pid() + ")";
-        this.rank = rank;
+        server = new ControlServer(command);
+this.rank = rank;
         this.bootstrap = bootstrap;
         this.warnings = warnings;
     }
@@ -67,7 +71,7 @@ public final class ProfileProcess implements AutoCloseable {
     }
 
     private String hostRole() {
-        return "primary-" + network();
+        return HOST_ROLE + network();
     }
 
     private boolean isInSameNetwork(RunningCommand other) {
@@ -113,32 +117,31 @@ public final class ProfileProcess implements AutoCloseable {
         return findHost().map(RunningCommand::command).orElse("another starling command");
     }
 
-    /**
-     * Takes the role of the profile's only {@code starling up}, and returns false if another process has it.
-     *
-     * @throws PeerException with {@code STORAGE} if the profile's folder cannot be used
-     */
+    /** Takes the role of the profile's only {@code starling up}, like {@link #claim}. */
     public boolean claimUp() {
-        return running.claim(UP_ROLE);
-    }
-
-    /** Takes another exclusive role like {@link #claimUp}. */
-    public boolean claim(String role) {
-        return running.claim(role);
+        return claimOrWarn(() -> running.claimTwice(UP_ROLE));
     }
 
     /**
-     * Tries once to become the host, and blocks while a host of a lower rank hands over. If the profile's folder cannot be used, it warns
-     * and succeeds, because the command can work without the other processes.
+     * Takes an exclusive role, and returns false if another process has it. If the profile's folder cannot be used, it warns and
+     * succeeds, because the command can work without the other processes.
      */
-    public boolean claimHost() {
-        boolean claimed;
+    public boolean claim(String role) {
+        return claimOrWarn(() -> running.claim(role));
+    }
+
+    private boolean claimOrWarn(BooleanSupplier claim) {
         try {
-            claimed = network().isEmpty() || lockHostRole();
-        } catch (PeerException readOnly) {
-            warn(readOnly.getMessage() + "; other starling commands of this user may disturb this one");
-            claimed = true;
+            return claim.getAsBoolean();
+        } catch (PeerException unusable) {
+            warn(unusable);
+            return true;
         }
+    }
+
+    /** Tries once to become the host, like {@link #claim}, and blocks while a host of a lower rank hands over. */
+    public boolean claimHost() {
+        boolean claimed = network().isEmpty() || claimOrWarn(this::lockHostRole);
         synchronized (this) {
             hasRole = claimed;
         }
@@ -153,6 +156,7 @@ public final class ProfileProcess implements AutoCloseable {
             return false;
         }
         if (running.claim(hostRole())) {
+running.removeUnclaimed(HOST_ROLE);
             return true;
         }
         try {
@@ -213,35 +217,47 @@ public final class ProfileProcess implements AutoCloseable {
         publish();
     }
 
-    private synchronized void publish() {
+    /** Makes this process visible to the others. It also restores the locks, the socket and the record if they have been deleted. */
+    public synchronized void publish() {
         if (closed) {
             return;
         }
-        String problem = "";
         try {
-            if (socket == null) {
-                socket = ControlSocket.listen(running.ownSocket(), server::serve);
+            running.restore();
+            Path file = running.ownSocket();
+            try {
+                listen(file);
+            } finally {
+                String name = socket == null ? "" : String.valueOf(file.getFileName());
+                running.publish(new RunningCommand(command, network(), rank, serving, addresses, fixed, name, ControlProtocol.VERSION));
             }
+            folderProblem = Optional.empty();
         } catch (PeerException e) {
-            problem = String.valueOf(e.getMessage());
-        }
-        try {
-            String socketName =
-                    socket == null ? "" : String.valueOf(running.ownSocket().getFileName());
-            running.publish(new RunningCommand(command, network(), rank, serving, addresses, fixed, socketName));
-        } catch (PeerException e) {
-            problem = String.valueOf(e.getMessage());
-        }
-        if (!problem.isEmpty()) {
-            warn(problem + ". This command works, but your other starling commands cannot use it until then");
+            warn(e);
         }
     }
 
-    private synchronized void warn(String problem) {
-        if (!problem.equals(lastProblem)) {
-            warnings.accept(problem);
+    private void listen(Path file) {
+        if (socket != null && !socket.isReachable()) {
+            socket.close();
+            socket = null;
         }
-        lastProblem = problem;
+        if (socket == null) {
+            socket = ControlSocket.listen(file, server::serve);
+        }
+    }
+
+    /** One cause makes many files fail, so only the first failure is reported. */
+    private synchronized void warn(PeerException cause) {
+        if (folderProblem.isEmpty()) {
+            folderProblem = Optional.of("your other starling commands cannot use this one, and may disturb it: " + cause.getMessage());
+            folderProblem.ifPresent(warnings);
+        }
+    }
+
+    /** Returns why the other processes cannot use this one. */
+    public synchronized Optional<String> problem() {
+        return folderProblem;
     }
 
     /** Stops serving the other processes. Call this before closing the host, so that no client starts to use it. */

@@ -23,7 +23,7 @@ public final class SharedIdentity {
             return false;
         }
         return switch (use) {
-            case MEMBER -> others.isEmpty() && claimMembership(process);
+            case MEMBER -> others.isEmpty() && process.claim("member");
             // A contact's host would send its streams over this command's connection, and DHT nodes would store its
             // addresses.
             case CLIENT ->
@@ -31,17 +31,8 @@ public final class SharedIdentity {
                         .noneMatch(other -> other.rank() == RunningCommand.Rank.UP
                                 || (other.primary() && !other.network().isEmpty()));
             case SERVER, SHORT_SERVER, AUTHENTICATED_CLIENT -> true;
-            case NONE -> false;
+            case DERIVED, NONE -> false;
         };
-    }
-
-    private static boolean claimMembership(ProfileProcess process) {
-        try {
-            return process.claim("member");
-        } catch (PeerException readOnly) {
-            // Claiming the host's role fails in the same way, and warns.
-            return true;
-        }
     }
 
     private static boolean leadsTo(PeerId id, Multiaddr address, List<RunningCommand> others) {

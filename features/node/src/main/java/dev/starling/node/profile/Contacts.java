@@ -1,5 +1,6 @@
 package dev.starling.node.profile;
 
+import java.nio.file.Files;
 import dev.starling.encoding.PeerId;
 import dev.starling.net.disk.StagedFile;
 import dev.starling.peer.PeerException;
@@ -45,7 +46,7 @@ public final class Contacts {
     /**
      * Reads the contacts of the user that the environment describes. There are none without a file.
      *
-     * @throws PeerException with {@code STORAGE} if the file is unreadable or is not valid TOML
+     * @throws PeerException with {@code STORAGE} if the file is unreadable
      */
     public static Contacts read(Map<String, String> environment) {
         return UserFolders.of(environment)
@@ -56,7 +57,7 @@ public final class Contacts {
 
     /** Like {@link #read}, with a given file. */
     public static Contacts readFile(Path file) {
-        return ProfileFiles.mayExist(file) ? of(TomlFile.read(file)) : NONE;
+        return ProfileFiles.mayExist(file) ? of(TomlContent.read(file)) : NONE;
     }
 
     /** Reads the contacts, or returns none if that fails. The caller's {@link WatchedContacts} reports the failure. */
@@ -75,10 +76,15 @@ public final class Contacts {
         return new Contacts(all, Map.of());
     }
 
-    private static Contacts of(TomlFile file) {
+    private static Contacts of(TomlContent file) {
         SortedMap<String, Ticket> all = new TreeMap<>();
         Map<String, String> damaged = new LinkedHashMap<>();
-        for (Setting entry : file.settings()) {
+        for (Mistake mistake : file.mistakes()) {
+            if (mistake.kind() == Mistake.Kind.INVALID) {
+                damaged.putIfAbsent(normalize(mistake.key()), mistake.message() + "; a damaged entry has no access");
+            }
+        }
+        for (Setting entry : file.valid()) {
             String name = normalize(entry.name());
             try {
                 if (all.remove(name) != null || damaged.containsKey(name)) {
@@ -190,8 +196,9 @@ public final class Contacts {
      * @throws PeerException with {@code STORAGE} if the name belongs to another peer and may not move
      */
     public static void add(UserFolders folders, String name, Ticket ticket, boolean replace) {
-        change(folders, file -> {
-            Optional<PeerId> before = of(file).named(name).map(Ticket::peerId);
+        change(folders, () -> {
+TomlFile file = TomlFile.readOr(folders.contactsFile(), HEADER);
+Optional<PeerId> before = readFile(folders.contactsFile()).named(name).map(Ticket::peerId);
             if (!replace && before.isPresent() && !before.get().equals(ticket.peerId())) {
                 throw new PeerException(
                         PeerException.Code.STORAGE,
@@ -201,19 +208,19 @@ public final class Contacts {
             List<String> keys = keysIn(file, name);
             keys.stream().skip(1).forEach(file::remove);
             file.set(keys.isEmpty() ? checkedName(name) : keys.getFirst(), ticket.toString());
+file.write(StagedFile.Access.DEFAULT);
         });
     }
 
-    /** Removes a contact, or throws with {@code NOT_FOUND}. */
+    /** Removes a contact, also from a file that is not valid TOML, or throws with {@code NOT_FOUND}. */
     public static void remove(UserFolders folders, String name) {
-        change(folders, file -> {
-            List<String> keys = keysIn(file, name);
-            if (keys.isEmpty()) {
-                throw new PeerException(
+        change(folders, () -> {
+Path file = folders.contactsFile();
+if (Files.notExists(file) || !new TomlRecovery(file, TomlFile.bytesOf(file)).remove(key -> normalize(key).equals(normalize(name)))) {
+throw new PeerException(
                         PeerException.Code.NOT_FOUND,
                         "there is no contact \"" + name + "\"; 'starling contacts list' shows the names");
             }
-            keys.forEach(file::remove);
         });
     }
 
@@ -226,12 +233,8 @@ public final class Contacts {
                 .toList();
     }
 
-    private static void change(UserFolders folders, Consumer<TomlFile> edit) {
-        UserFolders.create(folders.config());
-        folders.whileLocked("contacts", () -> {
-            TomlFile file = TomlFile.readOr(folders.contactsFile(), HEADER);
-            edit.accept(file);
-            file.write(StagedFile.Access.DEFAULT);
-        });
-    }
+    private static void change(UserFolders folders, Runnable edit) {
+folders.create(folders.config());
+folders.whileLocked("contacts", edit);
+}
 }

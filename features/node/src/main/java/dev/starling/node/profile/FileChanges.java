@@ -12,20 +12,28 @@ public final class FileChanges {
     private Optional<ProfileFiles.Version> polled = Optional.empty();
 
     /** The caller has read the file a moment earlier, so the first stable version is reported too. */
-    private Optional<ProfileFiles.Version> reported = Optional.empty();
+    private boolean pending = true;
 
-    public FileChanges(Optional<Path> file) {
+public FileChanges(Optional<Path> file) {
         this.file = file;
     }
 
-    /** Returns whether the file should be read again. */
+    /** Returns whether the file should be read again. A version is reported until it has been {@linkplain #applied applied}. */
     public boolean poll() {
         Optional<ProfileFiles.Version> before = polled;
         polled = file.flatMap(ProfileFiles::version);
-        if (!polled.equals(before) || polled.equals(reported)) {
-            return false;
-        }
-        reported = polled;
-        return true;
+        boolean stable = polled.equals(before);
+        pending |= !stable;
+        return stable && pending;
+    }
+
+    /** Reports the current version again. */
+    public void repeat() {
+        pending = true;
+    }
+
+    /** Records that the version of the last poll is in force. */
+    public void applied() {
+        pending = false;
     }
 }

@@ -24,11 +24,18 @@ final class LockFile implements AutoCloseable {
 
     private final Path file;
     private final FileChannel channel;
+private final Optional<Object> identity;
 
     private LockFile(Path file, FileChannel channel) {
         this.file = file;
         this.channel = channel;
-    }
+identity = ProfileFiles.identity(file);
+}
+
+/** Returns whether the locked file still has its name. The lock of a deleted file excludes no other process. */
+boolean isIntact() {
+return channel.isOpen() && identity.isPresent() && identity.equals(ProfileFiles.identity(file));
+}
 
     /** Takes the lock, or returns empty if it is held. */
     static Optional<LockFile> tryLock(Path file) {
@@ -39,7 +46,7 @@ final class LockFile implements AutoCloseable {
             try {
                 FileChannel channel = FileChannel.open(file, StandardOpenOption.CREATE, StandardOpenOption.WRITE);
                 try {
-                    if (channel.tryLock() != null) {
+                    if (ProfileFiles.tryLock(channel)) {
                         HELD.add(file);
                         return Optional.of(new LockFile(file, channel));
                     }
@@ -50,7 +57,7 @@ final class LockFile implements AutoCloseable {
                     }
                 }
             } catch (IOException e) {
-                throw problem("cannot lock " + file + ": " + FileProblems.text(e));
+                throw problem("cannot lock " + file + ": " + ProfileOwner.obstacle(file).orElseGet(() -> FileProblems.text(e)));
             }
         }
     }
@@ -72,12 +79,13 @@ final class LockFile implements AutoCloseable {
     }
 
     /**
-     * Observes a lock that is taken only once. It keeps its file descriptor, so it also notices the end of the holder while this process
+     * Observes a lock that only one process ever takes. It keeps its file descriptor, so it also notices the end of the holder while this process
      * cannot open files.
      */
     static final class Probe implements AutoCloseable {
         private final Path file;
         private @Nullable FileChannel channel;
+private Optional<Object> identity = Optional.empty();
 
         Probe(Path file) {
             this.file = file;
@@ -89,7 +97,14 @@ final class LockFile implements AutoCloseable {
                 if (HELD.contains(file)) {
                     return true;
                 }
-                try {
+                Optional<Object> current = ProfileFiles.identity(file);
+if (current.isPresent() && !current.equals(identity)) {
+// The holder has restored a deleted file.
+close();
+channel = null;
+identity = current;
+}
+try {
                     if (channel == null) {
                         channel = FileChannel.open(file, StandardOpenOption.READ);
                     }

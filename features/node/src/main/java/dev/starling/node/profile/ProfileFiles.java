@@ -1,5 +1,8 @@
 package dev.starling.node.profile;
 
+import java.nio.channels.ClosedChannelException;
+import java.nio.channels.FileChannel;
+import java.util.Objects;
 import java.io.IOException;
 import java.nio.file.AccessDeniedException;
 import java.nio.file.Files;
@@ -51,6 +54,24 @@ public final class ProfileFiles {
             return Optional.of(new Version(attributes.fileKey(), attributes.lastModifiedTime(), attributes.size()));
         } catch (IOException missingOrUnknown) {
             return Optional.empty();
+        }
+    }
+
+    /** Returns a value that changes when a file is deleted or replaced. */
+    static Optional<Object> identity(Path file) {
+        return version(file).map(version -> Objects.requireNonNullElse(version.key(), file));
+    }
+
+    /** Tries to lock a file of the profile. A failure, as on NFS without a lock service, says what to do. */
+    public static boolean tryLock(FileChannel channel) throws IOException {
+        try {
+            return channel.tryLock() != null;
+        } catch (ClosedChannelException interrupted) {
+            throw interrupted;
+        } catch (IOException e) {
+            throw new IOException(
+                    "the file system has no working locks (" + e.getMessage() + "); move the profile to a folder on a local disk,"
+                            + " and set " + UserFolders.HOME_VARIABLE + " to it", e);
         }
     }
 

@@ -22,11 +22,13 @@ import java.util.List;
 public final class RememberedPeersFile {
     private static final long BYTES_MAX = 1 << 16;
 
-    private final Path folder;
+    private final UserFolders folders;
+private final Path folder;
     private final Path file;
 
     public RememberedPeersFile(UserFolders folders, List<Multiaddr> bootstrap) {
-        String list = bootstrap.stream().map(Multiaddr::toString).sorted().collect(joining(" "));
+        this.folders = folders;
+String list = bootstrap.stream().map(Multiaddr::toString).sorted().collect(joining(" "));
         folder = folders.data().resolve("bootstrap.d");
         file = folder.resolve(HexFormat.of().formatHex(Hashes.sha256(list.getBytes(UTF_8)), 0, 8));
     }
@@ -50,7 +52,7 @@ public final class RememberedPeersFile {
     /** Replaces the file, or throws with {@code STORAGE}. */
     public void write(List<Multiaddr> addresses) {
         String text = addresses.stream().map(address -> address + "\n").collect(joining());
-        UserFolders.create(folder);
+        folders.create(folder);
         try {
             StagedFile.replace(file, text.getBytes(UTF_8), StagedFile.Access.OWNER_ONLY);
         } catch (IOException e) {

@@ -18,6 +18,7 @@ import java.util.stream.Collectors;
  * @param addresses its current addresses
  * @param fixed whether the user chose its listen addresses, so that they will probably be valid again
  * @param socket the file name of its control socket, or an empty string if it has none
+ * @param protocol the newest version of the control protocol that it knows
  */
 public record RunningCommand(
         String command,
@@ -26,7 +27,10 @@ public record RunningCommand(
         boolean primary,
         List<Multiaddr> addresses,
         boolean fixed,
-        String socket) {
+        String socket, int protocol) {
+/** The version of the control protocol of a release that does not state one. */
+public static final int UNVERSIONED = 1;
+
     /** A process's claim to be the host, in ascending order. */
     public enum Rank {
         /** It only dials. */
@@ -49,6 +53,7 @@ public record RunningCommand(
                 "addresses", addresses.stream().map(Multiaddr::toString).collect(Collectors.joining(" ")));
         fields.setProperty("fixed", String.valueOf(fixed));
         fields.setProperty("socket", socket);
+fields.setProperty("protocol", String.valueOf(protocol));
         StringWriter text = new StringWriter();
         fields.store(text, null);
         return text.toString();
@@ -68,6 +73,6 @@ public record RunningCommand(
                         .map(Multiaddr::parse)
                         .toList(),
                 Boolean.parseBoolean(fields.getProperty("fixed")),
-                fields.getProperty("socket", ""));
+                fields.getProperty("socket", ""), Integer.parseInt(fields.getProperty("protocol", String.valueOf(UNVERSIONED))));
     }
 }

@@ -1,5 +1,7 @@
 package dev.starling.node.profile;
 
+import java.util.LinkedHashSet;
+import java.util.Set;
 import dev.starling.net.FileProblems;
 import dev.starling.peer.PeerException;
 import java.io.IOException;
@@ -29,38 +31,98 @@ public final class RunningCommands implements AutoCloseable {
     private static final String ALIVE = ".alive";
     private static final String SOCKET = ".sock";
     private static final String NEXT = ".new";
+private static final String LOCK = ".lock";
 
     /** A process creates its lock file a moment before it holds the lock. */
     private static final Duration LOCKED_WITHIN = Duration.ofMinutes(1);
 
-    private final Path folder;
-    private final Map<String, LockFile> locks = new HashMap<>();
+    private final UserFolders folders;
+private final Path folder;
+private final Map<Path, LockFile> locks = new HashMap<>();
+
+/** The locks that this process acts as the holder of, including those that it has failed to take or has lost. */
+private final Set<Path> claimed = new LinkedHashSet<>();
+
     private final Map<String, LockFile.Probe> probes = new HashMap<>();
     private final Map<String, RunningCommand> records = new TreeMap<>();
-    private @Nullable String ownName;
+    private final String ownName = Long.toHexString(ThreadLocalRandom.current().nextLong()) + "-" + ProcessHandle.current().pid();
     private @Nullable RunningCommand published;
     private boolean closed;
 
     public RunningCommands(UserFolders folders) {
-        folder = folders.running();
+        this.folders = folders;
+folder = folders.running();
     }
 
-    /** Takes a role that only one process can have, and returns false if another has it. */
+    /**
+     * Takes a role that only one process can have, and returns false if another has it.
+     *
+     * @throws PeerException with {@code STORAGE} if the folder cannot be used; {@link #restore} then tries again
+     */
     public synchronized boolean claim(String role) {
-        if (closed) {
-            return false;
+        return claim(folder.resolve(role + LOCK));
+    }
+
+    private boolean claim(Path file) {
+        claimed.add(file);
+        boolean held = !closed && hold(file);
+        if (!held) {
+            claimed.remove(file);
         }
-        UserFolders.create(folder);
-        Optional<LockFile> lock = LockFile.tryLock(folder.resolve(role + ".lock"));
-        lock.ifPresent(held -> locks.put(role, held));
-        return lock.isPresent();
+        return held;
+    }
+
+    /** Takes a role with a second lock outside the folder, so that deleting either file does not free the role. */
+    public synchronized boolean claimTwice(String role) {
+        return claim(folders.data().resolve(role + LOCK)) && claim(role);
+    }
+
+    private boolean hold(Path file) {
+        LockFile before = locks.get(file);
+        if (before != null && before.isIntact()) {
+            return true;
+        }
+        unlock(file);
+        folders.create(folder);
+        LockFile.tryLock(file).ifPresent(lock -> locks.put(file, lock));
+        return locks.containsKey(file);
+    }
+
+    private void unlock(Path file) {
+        Optional.ofNullable(locks.remove(file)).ifPresent(LockFile::close);
     }
 
     /** Gives up a role. */
     public synchronized void release(String role) {
-        LockFile lock = locks.remove(role);
-        if (lock != null) {
-            lock.close();
+        claimed.remove(folder.resolve(role + LOCK));
+        unlock(folder.resolve(role + LOCK));
+    }
+
+    /** Takes the locks again whose files have been deleted, or throws with {@code STORAGE}. */
+    public synchronized void restore() {
+        if (!claimed.isEmpty() && !Files.isDirectory(folders.data())) {
+            throw new PeerException(PeerException.Code.STORAGE, "the folder " + folders.data() + " is missing; restore it");
+        }
+        for (Path file : claimed) {
+            if (!hold(file)) {
+                throw new PeerException(PeerException.Code.STORAGE,
+                        "another starling command has taken the lock " + file + " from this one; end one of the two");
+            }
+        }
+    }
+
+    /** Deletes the lock files of the roles with this prefix that no process has. */
+    public synchronized void removeUnclaimed(String prefix) {
+        try (DirectoryStream<Path> files = Files.newDirectoryStream(folder, prefix + "*" + LOCK)) {
+            for (Path file : files) {
+                try (LockFile free = isOld(file) ? LockFile.tryLock(file).orElse(null) : null) {
+                    if (free != null) {
+                        Files.delete(file);
+                    }
+                }
+            }
+        } catch (IOException | DirectoryIteratorException | PeerException e) {
+            // A file without a lock excludes no process, and the next call tries again.
         }
     }
 
@@ -75,14 +137,11 @@ public final class RunningCommands implements AutoCloseable {
     }
 
     private String ownName() {
-        if (ownName == null) {
-            UserFolders.create(folder);
-            String name = Long.toHexString(ThreadLocalRandom.current().nextLong()) + "-"
-                    + ProcessHandle.current().pid();
-            locks.put(ALIVE, LockFile.lock(folder.resolve(name + ALIVE)));
-            ownName = name;
-        }
-        return ownName;
+        Path alive = folder.resolve(ownName + ALIVE);
+if (!claimed.contains(alive)) {
+claim(alive);
+}
+return ownName;
     }
 
     /** Returns the records of the other live processes, and removes those of dead ones. After an I/O error, a live process keeps its last record. */
@@ -102,7 +161,7 @@ public final class RunningCommands implements AutoCloseable {
     }
 
     private void discover() {
-        try (DirectoryStream<Path> files = Files.newDirectoryStream(folder, "*{" + RECORD + "," + ALIVE + "}")) {
+        try (DirectoryStream<Path> files = Files.newDirectoryStream(folder, "*{" + String.join(",", RECORD, ALIVE, SOCKET) + "}")) {
             for (Path file : files) {
                 String fileName = String.valueOf(file.getFileName());
                 String name = fileName.substring(0, fileName.lastIndexOf('.'));
@@ -129,9 +188,9 @@ public final class RunningCommands implements AutoCloseable {
         }
     }
 
-    /** Writes this process's record, if it has changed. */
+    /** Writes this process's record, if it has changed or has been deleted. */
     public synchronized void publish(RunningCommand record) {
-        if (closed || record.equals(published)) {
+        if (closed || (record.equals(published) && Files.exists(folder.resolve(ownName + RECORD)))) {
             return;
         }
         String name = ownName();
@@ -163,8 +222,9 @@ public final class RunningCommands implements AutoCloseable {
         probes.values().forEach(LockFile.Probe::close);
         probes.clear();
         records.clear();
-        if (ownName != null) {
-            delete(ownName);
-        }
+        if (claimed.contains(folder.resolve(ownName + ALIVE))) {
+delete(ownName);
+}
+claimed.clear();
     }
 }

@@ -35,11 +35,12 @@ public final class TomlFile {
 
     private final Path file;
     private final TomlParseResult root;
-    private final boolean blank;
+    private final int linesBefore;
 
-    private TomlFile(Path file, String text) {
+    /** @param linesBefore the number of the file's lines that precede the text */
+    TomlFile(Path file, String text, int linesBefore) {
         this.file = file;
-        blank = text.isBlank();
+        this.linesBefore = linesBefore;
         root = Toml.parse(text);
         if (root.hasErrors()) {
             TomlParseError first = root.errors().getFirst();
@@ -81,17 +82,27 @@ public final class TomlFile {
     }
 
     public static TomlFile read(Path file) {
+        return new TomlFile(file, decode(file, bytesOf(file)), 0);
+    }
+
+    static byte[] bytesOf(Path file) {
         try (InputStream in = Files.newInputStream(file)) {
             byte[] content = in.readNBytes(BYTES_MAX + 1);
             if (content.length > BYTES_MAX) {
                 throw problem(file + " is larger than 4 MiB, so it is not a Starling TOML file; move it away");
             }
-            return new TomlFile(file, Texts.decode(content).replaceAll("\r(?!\n)", "\n"));
-        } catch (IOException e) {
+            return content;
+} catch (IOException e) {
             String reason = e instanceof NoSuchFileException && ProfileFiles.mayExist(file)
                     ? "a symbolic link in its path leads nowhere; restore the link's target, or remove the link"
                     : FileProblems.text(e);
             throw new PeerException(PeerException.Code.STORAGE, "cannot read " + file + ": " + reason, e);
+        }
+    }
+
+    static String decode(Path file, byte[] content) {
+        try {
+            return Texts.decode(content).replaceAll("\r(?!\n)", "\n");
         } catch (IllegalArgumentException e) {
             throw problem("cannot read " + file + ": " + e.getMessage());
         }
@@ -99,12 +110,7 @@ public final class TomlFile {
 
     /** Reads a file, or starts from {@code text} if it does not exist. */
     public static TomlFile readOr(Path file, String text) {
-        return Files.notExists(file) ? new TomlFile(file, text) : read(file);
-    }
-
-    /** Returns whether the file had nothing but white space, not even a comment. */
-    public boolean isBlank() {
-        return blank;
+        return Files.notExists(file) ? new TomlFile(file, text, 0) : read(file);
     }
 
     /** Returns all values in the order of their lines. An empty table is listed with the key "". */
@@ -160,7 +166,7 @@ public final class TomlFile {
     }
 
     private String place(@Nullable TomlPosition position) {
-        return file + (position == null ? "" : ", line " + position.line());
+        return file + (position == null ? "" : ", line " + (linesBefore + position.line()));
     }
 
     /** Sets a top-level key to a text, a boolean or a list of texts. */
@@ -181,8 +187,12 @@ public final class TomlFile {
 
     /** Replaces the file atomically. */
     public void write(StagedFile.Access access) {
+write(file, root.toToml(), access);
+}
+
+static void write(Path file, String text, StagedFile.Access access) {
         try {
-            StagedFile.replaceTarget(file, root.toToml().getBytes(StandardCharsets.UTF_8), access);
+            StagedFile.replaceTarget(file, text.getBytes(StandardCharsets.UTF_8), access);
         } catch (IOException e) {
             throw problem("cannot write " + file + ": " + FileProblems.text(e));
         }

@@ -24,16 +24,23 @@ public record TunnelDeclaration(String name, TunnelAddress target, List<String> 
         return everyone ? any -> true : rule(allowed, contacts);
     }
 
-    /** Returns the rule of an allow-list. */
-    public static Predicate<PeerId> rule(List<String> allowed, Contacts contacts) {
-        Set<PeerId> ids = allowed.stream()
-                .flatMap(one -> peersOf(one, contacts))
-                .map(Ticket::peerId)
-                .collect(Collectors.toUnmodifiableSet());
-        return ids::contains;
-    }
+    /** Returns a warning for each entry that admits no peer, or for an empty list. */
+public List<String> warnings(Contacts contacts) {
+String table = "[expose." + name + "]";
+return allowed.isEmpty() && !everyone ? List.of(table + " admits no peer; to admit one, set allow = [\"PEER\"]") : contacts.warningsFor(table, allowed);
+}
 
-    private static Stream<Ticket> peersOf(String entry, Contacts contacts) {
+/** Returns the rule of an allow-list. */
+    public static Predicate<PeerId> rule(List<String> allowed, Contacts contacts) {
+        return idsOf(allowed, contacts).collect(Collectors.toUnmodifiableSet())::contains;
+}
+
+/** Returns the peers that an allow-list names. */
+public static Stream<PeerId> idsOf(List<String> allowed, Contacts contacts) {
+return allowed.stream().flatMap(one -> peersOf(one, contacts)).map(Ticket::peerId);
+}
+
+private static Stream<Ticket> peersOf(String entry, Contacts contacts) {
         if (entry.equals(ANY_CONTACT)) {
             return contacts.all().values().stream();
         }

@@ -1,5 +1,8 @@
 package dev.starling.node.profile;
 
+import java.util.List;
+import java.util.stream.Stream;
+import java.io.UncheckedIOException;
 import dev.starling.net.FileProblems;
 import dev.starling.net.disk.HomeFolder;
 import dev.starling.net.disk.OwnerOnly;
@@ -51,10 +54,9 @@ public record UserFolders(Path config, Path data) {
         return config.flatMap(first -> data.map(second -> new UserFolders(first, second)));
     }
 
-    /** Returns the folders, or throws with {@code STORAGE} if there is no home folder. */
+    /** Returns the folders for writing, or throws with {@code STORAGE} if there is no home folder or {@link #owned} fails. */
     public static UserFolders required(Map<String, String> environment) {
-        return of(environment)
-                .orElseThrow(() -> new PeerException(
+        return of(environment).map(UserFolders::owned).orElseThrow(() -> new PeerException(
                         PeerException.Code.STORAGE,
                         "there is no folder for the profile (your identity, contacts and configuration),"
                                 + " because HOME is not set or the locale cannot encode it; set HOME or "
@@ -73,6 +75,21 @@ public record UserFolders(Path config, Path data) {
         return HomeFolder.variable(environment, "HOME")
                 .map(home -> home.resolve(
                         system.startsWith("mac") ? "Library/Application Support/Starling" : belowHome + "/starling"));
+    }
+
+    /** Returns these folders, or throws with {@code STORAGE} if this process runs as root and they are another user's. */
+    public UserFolders owned() {
+        ProfileOwner.requireNoSudo(this);
+        return this;
+    }
+
+    /** Describes each entry of the data folder that is unusable because it belongs to another user. */
+    public List<String> foreignFiles() {
+        try (Stream<Path> entries = Files.list(data)) {
+            return entries.sorted().filter(Files::exists).flatMap(entry -> ProfileOwner.obstacle(entry).stream()).toList();
+        } catch (IOException | UncheckedIOException missingOrUnreadable) {
+            return Files.exists(data) ? ProfileOwner.obstacle(data).stream().toList() : List.of();
+        }
     }
 
     public Path configFile() {
@@ -105,8 +122,9 @@ public record UserFolders(Path config, Path data) {
         }
     }
 
-    /** Creates a folder that only its owner can use, unless it exists. */
-    public static void create(Path folder) {
+    /** Creates a folder that only its owner can use, unless it exists. It first checks the profile like {@link #owned}. */
+    public void create(Path folder) {
+ProfileOwner.requireNoSudo(this);
         try {
             if (Files.isDirectory(folder)) {
                 return;

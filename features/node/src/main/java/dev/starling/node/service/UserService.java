@@ -114,8 +114,6 @@ public enum UserService {
                 ExecReload=/bin/sh -c 'kill -HUP "$$MAINPID"'
                 Restart=always
                 RestartSec=5
-                # Exit code 2 means invalid settings, which a restart cannot correct.
-                RestartPreventExitStatus=2
                 SuccessExitStatus=143
 
                 [Install]

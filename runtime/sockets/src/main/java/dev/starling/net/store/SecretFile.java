@@ -1,5 +1,6 @@
 package dev.starling.net.store;
 
+import dev.starling.net.disk.FileOwner;
 import dev.starling.peer.PeerException;
 import java.io.IOException;
 import java.nio.file.Files;

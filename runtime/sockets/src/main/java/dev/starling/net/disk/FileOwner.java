@@ -1,4 +1,4 @@
-package dev.starling.net.store;
+package dev.starling.net.disk;
 
 import dev.starling.peer.disk.VirtualDisk;
 import java.io.IOException;
@@ -11,12 +11,17 @@ import java.nio.file.attribute.UserPrincipal;
  *
  * @param isMe whether the owner is the user of this process
  */
-record FileOwner(String name, boolean isMe) {
+public record FileOwner(String name, boolean isMe) {
     private static final Path SELF = Path.of("/proc/self");
 
-    static FileOwner of(Path file) throws IOException {
+    public static FileOwner of(Path file) throws IOException {
         UserPrincipal owner = Files.getOwner(file);
         return new FileOwner(owner.getName(), file.getFileSystem() instanceof VirtualDisk || owner.equals(me()));
+    }
+
+    /** Returns whether this process runs as root. */
+    public static boolean amRoot() throws IOException {
+        return me().getName().equals("root");
     }
 
     /**

@@ -1,0 +1,45 @@
+package dev.starling.node.profile;
+
+import java.util.List;
+import java.util.Optional;
+import java.nio.file.Path;
+import dev.starling.peer.PeerException;
+import java.util.stream.Stream;
+
+/**
+ * The content of a TOML file that may have mistakes.
+ *
+ * @param settings all settings, including those that a mistake invalidates; the values of a malformed one are the words in it
+ * @param blank whether the file has nothing but white space, not even a comment
+ */
+public record TomlContent(List<Setting> settings, List<Mistake> mistakes, boolean blank) {
+    public static final TomlContent NONE = new TomlContent(List.of(), List.of(), /* blank= */ false);
+
+    /** Reads as much of a file as possible, or throws with {@code STORAGE} if that is nothing. */
+    public static TomlContent read(Path file) {
+        byte[] bytes = TomlFile.bytesOf(file);
+        try {
+            String text = TomlFile.decode(file, bytes);
+            return new TomlContent(new TomlFile(file, text, 0).settings(), List.of(), text.isBlank());
+        } catch (PeerException invalid) {
+            return new TomlRecovery(file, bytes).read(invalid);
+        }
+    }
+
+    /** Returns the settings that no mistake invalidates. */
+    public List<Setting> valid() {
+        return settings.stream()
+                .filter(setting -> mistakes.stream().noneMatch(mistake -> mistake.invalidates(setting)))
+                .toList();
+    }
+
+    /** Returns this content with further mistakes. */
+    public TomlContent with(List<Mistake> more) {
+        return new TomlContent(settings, Stream.concat(mistakes.stream(), more.stream()).toList(), blank);
+    }
+
+    /** Returns why the file could not be read at all. */
+    public Optional<Mistake> unreadable() {
+        return mistakes.stream().filter(mistake -> mistake.kind() == Mistake.Kind.UNREADABLE).findFirst();
+    }
+}
