@@ -1,6 +1,7 @@
 package dev.starling.cli;
 
 import java.util.function.Consumer;
+import dev.starling.display.SettingHint;
 import dev.starling.cli.address.NamedBootstrapPeers;
 import dev.starling.cli.frame.BuildInfo;
 import dev.starling.cli.frame.CliCommand;
@@ -40,6 +41,7 @@ final class CommandDispatcher {
 
     private final Shell shell;
     private String commandName = CommandModel.PROGRAM;
+    private Set<String> optionNames = Set.of();
     private boolean json;
     private Configuration configuration = Configuration.NONE;
     /** Whether {@code starling help} was used, which prints the unabridged help. */
@@ -131,7 +133,8 @@ final class CommandDispatcher {
             return version(common.json);
         }
         commandName = line.getCommandName();
-        Console console = new Console(shell, commandName, common.json, common.color);
+        optionNames = line.getCommandSpec().optionsMap().keySet();
+        Console console = new Console(shell, commandName, common.json, common.color, optionNames);
         CliCommand command = line.getCommand();
         if (!(command instanceof RootCommand)) {
             try {
@@ -204,7 +207,8 @@ final class CommandDispatcher {
         return ExitCode.USAGE;
     }
 
-    private int failure(String sentence) {
+    private int failure(String message) {
+        String sentence = SettingHint.forCommand(message, optionNames::contains);
         Console.write(shell, TerminalText.inline(commandName + ": " + sentence) + "\n");
         printJsonError(sentence);
         return ExitCode.FAILED;
