@@ -1,5 +1,6 @@
 package dev.starling.node.chat;
 
+import dev.starling.node.host.ContactNetwork;
 import dev.starling.peer.PeerException;
 
 /**
@@ -17,7 +18,7 @@ public record ChatStatus(Kind kind, String detail) {
         AWAY,
         /** One side does not have the other as a contact. */
         REFUSED,
-        /** Either side's disk has failed, or the contact has violated the protocol. */
+        /** Either side's disk or this side's host has failed, or the contact has violated the protocol. */
         FAILED
     }
 
@@ -25,7 +26,7 @@ public record ChatStatus(Kind kind, String detail) {
         Kind kind = switch (failure.code()) {
             case UNKNOWN_PEER -> Kind.REFUSED;
             case STORAGE, PROTOCOL -> Kind.FAILED;
-            default -> Kind.AWAY;
+            default -> ContactNetwork.isLocal(failure) ? Kind.FAILED : Kind.AWAY;
         };
         return new ChatStatus(kind, String.valueOf(failure.getMessage()));
     }

@@ -68,7 +68,7 @@ public final class ContactLink {
      * Makes one attempt to open a stream to a service, and blocks meanwhile.
      *
      * @throws PeerException with {@code UNKNOWN_PEER} if either side does not have the other as a contact, {@code NOT_FOUND} if the
-     *     contact is online without this service, or {@code UNREACHABLE}
+     *     contact is online without this service, or {@code UNREACHABLE}. A {@linkplain ContactNetwork#isLocal local} failure keeps its code
      */
     public Stream open(String service) {
         Ticket ticket = requireContact();
@@ -103,6 +103,9 @@ public final class ContactLink {
     }
 
     private PeerException translated(PeerException failure) {
+if (ContactNetwork.isLocal(failure)) {
+return failure;
+}
         if (PeerException.ACCESS_DENIED.equals(failure.subcode().orElse(null))) {
             return new PeerException(
                     PeerException.Code.UNKNOWN_PEER,

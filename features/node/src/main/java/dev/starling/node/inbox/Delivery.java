@@ -1,5 +1,6 @@
 package dev.starling.node.inbox;
 
+import dev.starling.node.host.ContactNetwork;
 import dev.starling.node.contact.ContactLink;
 import dev.starling.peer.PeerException;
 import dev.starling.peer.World;
@@ -26,7 +27,7 @@ public final class Delivery {
         OFFLINE,
         /** The contact is online, but has no inbox for this sender. */
         NOT_RECEIVING,
-        /** The contact's inbox is occupied with other transfers. */
+        /** The contact's inbox is occupied with other transfers, or this profile's host does not respond. */
         BUSY,
         /** The connection has broken during the transfer. */
         INTERRUPTED
@@ -155,7 +156,7 @@ public final class Delivery {
                                 + " without limits, such as 'starling seed --all'",
                         failure);
             case UNKNOWN_PEER, PROTOCOL, TOO_LARGE, INTERRUPTED -> throw failure;
-            default -> attempt == null ? Wait.OFFLINE : Wait.INTERRUPTED;
+            default -> ContactNetwork.isLocal(failure) ? Wait.BUSY : attempt == null ? Wait.OFFLINE : Wait.INTERRUPTED;
         };
     }
 
