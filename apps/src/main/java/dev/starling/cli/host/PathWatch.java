@@ -1,5 +1,6 @@
 package dev.starling.cli.host;
 
+import dev.starling.cli.frame.Console;
 import static dev.starling.util.Nanos.MS;
 
 import dev.starling.cli.frame.JsonLine;
@@ -20,11 +21,13 @@ import java.util.concurrent.ConcurrentHashMap;
  */
 final class PathWatch {
     private final HostSession session;
-    private final Duration began;
+    private final Console console;
+private final Duration began;
     private final Map<PeerId, Duration> relayed = new ConcurrentHashMap<>();
     private final Map<PeerId, Duration> direct = new ConcurrentHashMap<>();
 
-    PathWatch(HostSession session) {
+    PathWatch(HostSession session, Console console) {
+this.console = console;
         this.session = session;
         began = session.world().elapsed();
         session.peer().onConnection(this::onEvent);

@@ -108,7 +108,7 @@ return runThrough(up.get(), peer, console);
 tooOld.ifPresent(e -> console.note("measuring a separate connection, because " + e.getMessage()));
 Multiaddr to = meeting.required(peer, this);
 try (HostSession session = meeting.open(shell(), console, settings, to)) {
-PathWatch paths = new PathWatch(session);
+PathWatch paths = new PathWatch(session, console);
 return measure(new OwnPingPath(session, paths, paths.first(session.connect(to, settings)), settings.timeout), session.stop(), console);
 }
 }
@@ -118,7 +118,7 @@ StopSignal stop = new StopSignal();
 shell().worlds().signalsTo(stop);
 try (up) {
 Ticket contact = peer.ticket().orElseGet(() -> Ticket.parse(peer.label()));
-return measure(new SharedPingPath(up, contact, settings, stop), stop, console);
+return measure(new SharedPingPath(up, contact, settings, stop, console), stop, console);
 } catch (PeerException e) {
 throw new CommandFailed(peer.offline(e).orElse(String.valueOf(e.getMessage())));
 }
@@ -210,7 +210,7 @@ ping(path, tally, console);
                                 ? ""
                                 : ", min/mean/max " + Decimals.text(min, 3) + "/" + Decimals.text(mean, 3) + "/"
                                         + Decimals.text(max, 3) + " ms")
-                        + ", " + path.text());
+                        + ", " + console.withOptions(path.text()));
 }
 
     static double ms(Duration time) {

@@ -1,5 +1,6 @@
 package dev.starling.cli.host;
 
+import dev.starling.cli.frame.Console;
 import dev.starling.node.host.ControlClient;
 import java.time.Duration;
 import dev.starling.cli.frame.Durations;
@@ -17,6 +18,7 @@ import dev.starling.reach.Ticket;
 /** The connection of {@code starling up} to a contact, which its tunnels use. */
 final class SharedPingPath implements PingPath {
 private final Ticket contact;
+private final Console console;
 private final Duration timeout;
 private final Supplier<HostStatus.Route> probe;
 private final Duration connectTime;
@@ -25,7 +27,8 @@ private boolean first = true;
 private boolean open = true;
 
 /** Blocks until {@code up} is connected and has sent the first ping. */
-SharedPingPath(ControlClient up, Ticket contact, HostSettings settings, StopSignal stop) {
+SharedPingPath(ControlClient up, Ticket contact, HostSettings settings, StopSignal stop, Console console) {
+this.console = console;
 this.contact = contact;
 timeout = settings.timeout();
 probe = () -> StoppableCall.of(Thread.ofVirtual().name("ping")::start, stop, () -> up.ping(contact, settings.joinTimeout(), timeout));
@@ -56,7 +59,7 @@ private boolean isRelayed() { return route.type() == HostStatus.PathType.RELAYED
 @Override public JsonLine fields(JsonLine summary) {
 summary.with("path", isRelayed() ? "relayed" : "direct").with("method", route.method());
 return isRelayed()
-? summary.with("whyRelayed", route.reason()).with("relayedMs", PingCommand.ms(connectTime)).withNull("directMs")
+? summary.with("whyRelayed", console.withOptions(route.reason())).with("relayedMs", PingCommand.ms(connectTime)).withNull("directMs")
 : summary.withNull("relayedMs").with("directMs", PingCommand.ms(connectTime));
 }
 

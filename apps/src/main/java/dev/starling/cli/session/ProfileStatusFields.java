@@ -1,5 +1,6 @@
 package dev.starling.cli.session;
 
+import dev.starling.display.SettingHint;
 import dev.starling.node.profile.Contacts;
 import dev.starling.node.inbox.InboxStatus;
 import dev.starling.node.inbox.PartialTransfer;
@@ -76,7 +77,7 @@ private static void contact(JsonLine line, HostStatus.Contact contact) {
             line.with("method", route.method());
         }
         if (!route.reason().isEmpty()) {
-            line.with("reason", route.reason());
+            line.with("reason", SettingHint.forCommand(route.reason(), option -> false));
         }
         route.roundTrip().ifPresent(time -> line.with("rttMs", Math.rint(time.toNanos() / 1e3) / MICROS_PER_MILLI));
     }

@@ -1,5 +1,10 @@
 package dev.starling.net.tunnel;
 
+import java.util.concurrent.atomic.AtomicInteger;
+import dev.starling.peer.Connection;
+import java.time.Duration;
+import java.util.Optional;
+import dev.starling.peer.protocol.ProtocolHost;
 import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatExceptionOfType;
@@ -410,4 +415,19 @@ class TunnelsTest {
             passOneByte(near, far);
         }
     }
+
+@Test
+void a_connection_that_closes_right_after_the_dial_is_replaced() {
+AtomicInteger dials = new AtomicInteger();
+TunnelContext context = new TunnelContext(event -> {}, new TunnelStreams(ProtocolHost.of(client), event -> {}), Duration.ZERO);
+RemoteService service = new RemoteService(client, (from, timeout) -> {
+Connection connection = Ticket.of(server).connect(from, timeout);
+if (dials.incrementAndGet() <= 2) {
+connection.close();
+}
+return connection;
+}, Optional.of(server.peerId()), "app", context);
+service.open().reset();
+assertThat(dials).hasValueGreaterThan(2);
+}
 }
