@@ -1,5 +1,6 @@
 package dev.starling.cli;
 
+import dev.starling.net.web.RoomServer;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.starling.cli.ProgramTexts.Method;
@@ -122,7 +123,7 @@ class AdviceTest {
 
     @Test
     void each_hint_names_a_java_method_and_becomes_an_option_only_for_a_command_that_has_it() {
-        List<String> methods = Stream.of(PeerOptions.class, TorrentOptions.class, KeyFile.class)
+        List<String> methods = Stream.of(PeerOptions.class, TorrentOptions.class, KeyFile.class, RoomServer.Settings.class)
                 .flatMap(type -> Stream.of(type.getMethods()).map(method -> type.getSimpleName() + "." + method.getName()))
                 .toList();
         for (SettingHint hint : SettingHint.values()) {

@@ -65,8 +65,7 @@ public final class CursorsCommand extends CliCommand {
     private static final int RECENT_NOTES_MAX = 100;
     private static final Pattern SITE =
             Pattern.compile("(?i)https?://(?:[a-z0-9.-]{1,114}|\\[[0-9a-f:.]{2,45}])(?::([1-9][0-9]{0,4}))?/?");
-    private static final Pattern FOREIGN_ORIGIN =
-            Pattern.compile("a page of (https?://[\\w.:\\[\\]-]+) tried to connect.*");
+    
 
     /** The messages that were printed recently, to suppress repetitions. */
     private final Set<String> recentNotes = new HashSet<>();
@@ -169,7 +168,7 @@ public final class CursorsCommand extends CliCommand {
                                             host,
                                             port,
                                             allowed(),
-                                            why -> refused(why, console),
+                                            why -> noteOnce("refused a browser: " + why, console),
                                             at -> reachedAt(at).getFirst(),
                                             given -> isAuthorized(given, password) ? webRtc.iceJson(ice) : "",
                                             QrCodeRenderer::svg))) {
@@ -216,13 +215,7 @@ public final class CursorsCommand extends CliCommand {
                         Bytes.utf8(given).toArray(), Bytes.utf8(password).toArray());
     }
 
-    private void refused(String why, Console console) {
-        Matcher foreignOrigin = FOREIGN_ORIGIN.matcher(why);
-        noteOnce(
-                "refused a browser: " + why
-                        + (foreignOrigin.matches() ? "; --origin " + foreignOrigin.group(1) + " allows it" : ""),
-                console);
-    }
+    
 
     /** Prints each message at most once a minute, because browsers retry constantly. */
     private synchronized void noteOnce(String sentence, Console console) {

@@ -10,6 +10,7 @@ public enum SettingHint {
     BOOTSTRAP("PeerOptions.bootstrap", "--bootstrap"),
     MAP_PORTS("PeerOptions.mapPorts", "--map-ports"),
     MDNS("PeerOptions.mdns", "--mdns"),
+    ORIGINS("Settings.origins", "--origin"),
     PRIVATE_ADDRESSES("TorrentOptions.privateAddresses", "--private"),
     REPLACE_KEY("KeyFile.write with replace", "--force");
 

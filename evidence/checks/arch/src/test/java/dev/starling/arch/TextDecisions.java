@@ -107,7 +107,7 @@ final class TextDecisions extends TreeScanner<Void, Void> {
         if (COMPARISONS.contains(method)) {
             return compares(receiver, argument) || compares(argument, receiver);
         }
-        return method.equals("matcher") && isMessage(argument);
+        return method.equals("matcher") ? isMessage(argument) : method.equals("replaceFirst") && isMessage(receiver);
     }
 
     /** Two messages may be compared with each other, so that a log does not repeat itself. */

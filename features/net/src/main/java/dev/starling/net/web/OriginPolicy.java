@@ -1,5 +1,6 @@
 package dev.starling.net.web;
 
+import dev.starling.display.SettingHint;
 import dev.starling.net.http.HttpExchange;
 import dev.starling.net.http.RequestGuard;
 import dev.starling.net.http.RequestTarget;
@@ -40,6 +41,6 @@ final class OriginPolicy {
         }
         return origin.equals("null") || origin.equals("file://")
                 ? "a page without a site, such as a file, tried to connect; serve it by HTTP and allow that origin"
-                : "a page of " + origin + " tried to connect, but that origin is not allowed";
+                : SettingHint.ORIGINS.after("a page of " + origin + " tried to connect, but that origin is not allowed");
     }
 }

@@ -146,7 +146,7 @@ class WebDoorTest {
                 .withCauseInstanceOf(WebSocketHandshakeException.class);
         assertThat(refused)
                 .containsExactly(
-                        "a page of https://elsewhere.example tried to connect, but that origin is not allowed");
+                        "a page of https://elsewhere.example tried to connect, but that origin is not allowed (Settings.origins)");
         connect("/plan", new Client(), "Origin", "https://example.org").abort();
         connect("/plan", new Client(), "Origin", "http://127.0.0.1:" + door.port())
                 .abort();
