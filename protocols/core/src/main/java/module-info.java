@@ -19,6 +19,12 @@ module dev.starling.core {
             dev.starling.sockets;
     exports dev.starling.encoding;
     exports dev.starling.gnutella.head;
+    exports dev.starling.hostname to
+            dev.starling.apps,
+            dev.starling.host,
+            dev.starling.ipfs,
+            dev.starling.net,
+            dev.starling.sockets;
     exports dev.starling.identity;
     exports dev.starling.identity.simulation to
             dev.starling.documents,

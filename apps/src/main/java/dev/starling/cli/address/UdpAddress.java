@@ -3,10 +3,11 @@ package dev.starling.cli.address;
 import dev.starling.cli.frame.CommandEnvironment;
 import dev.starling.cli.frame.CommandFailed;
 import dev.starling.core.Endpoint;
+import dev.starling.hostname.HostNames;
 import dev.starling.peer.Addresses;
 import dev.starling.peer.PeerException;
 import dev.starling.text.Texts;
-import java.net.IDN;
+import dev.starling.util.Ports;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import org.jspecify.annotations.Nullable;
@@ -31,13 +32,7 @@ public record UdpAddress(String text, @Nullable Endpoint known, String host, int
     private static final Pattern TCP_MULTIADDR =
             Pattern.compile("(?i)(/(?:ip[46]|dns[46]?)/[^/]+)/tcp/([0-9]{1,5})(?:/(?:p2p|ipfs)/[^/]+)?/?");
     private static final Pattern HOST_PORT_NAME = Pattern.compile("([^:/\\[\\]]+):([0-9]{1,5})");
-    /**
-     * A host name (RFC 1123 §2.1), also with underscores, which container names have, and a trailing dot. It must
-     * contain a letter, so that 1.2.3 counts as a mistyped IP address.
-     */
-    private static final Pattern NAME = Pattern.compile(
-            "(?=.*[A-Za-z])[A-Za-z0-9_]([A-Za-z0-9_-]*[A-Za-z0-9_])?(\\.[A-Za-z0-9_]([A-Za-z0-9_-]*[A-Za-z0-9_])?)*\\.?");
-
+    
     /** Parses an option's value. */
     public static final class Converter implements ITypeConverter<UdpAddress> {
         public Converter() {}
@@ -63,11 +58,13 @@ public record UdpAddress(String text, @Nullable Endpoint known, String host, int
         if (!name.matches()) {
             name = HOST_PORT_NAME.matcher(text);
         }
-        if (name.matches()) {
-            String host = ascii(name.group(1));
-            int port = Integer.parseInt(name.group(2));
-            if (port <= 65535 && NAME.matcher(host).matches()) {
-                return new UdpAddress(text, null, host, port);
+        // Digits and dots alone are an IP address, perhaps a mistyped one.
+        if (name.matches() && !name.group(1).matches("[0-9.]+")) {
+            try {
+                return new UdpAddress(text, null, HostNames.parseName(name.group(1)), Ports.parse(name.group(2)));
+            } catch (IllegalArgumentException e) {
+                throw new PeerException(
+                        PeerException.Code.BAD_ADDRESS, "cannot use the address \"" + text + "\": " + e.getMessage(), e);
             }
         }
         return new UdpAddress(text, Addresses.parseUdp(text), "", 0);
@@ -81,15 +78,6 @@ public record UdpAddress(String text, @Nullable Endpoint known, String host, int
     public static UdpAddress parseSeed(String given) {
         Matcher tcp = TCP_MULTIADDR.matcher(Texts.pasted(given));
         return parse(tcp.matches() ? tcp.group(1) + "/udp/" + tcp.group(2) : given);
-    }
-
-    /** Converts an internationalized name to its ASCII form. */
-    private static String ascii(String name) {
-        try {
-            return IDN.toASCII(name);
-        } catch (IllegalArgumentException none) {
-            return name;
-        }
     }
 
     /** Returns whether {@link #parseSeed} accepts the text. */

@@ -1,5 +1,6 @@
 package dev.starling.cli.bench;
 
+import dev.starling.cli.address.PortConverter;
 import dev.starling.cli.frame.CliCommand;
 import dev.starling.cli.frame.Console;
 import dev.starling.cli.frame.ExitCode;
@@ -27,7 +28,6 @@ import picocli.CommandLine.Option;
         },
         footer = {"  starling bench srp", "  starling bench srp --only relay --beside 9001"})
 final class SrpBenchCommand extends CliCommand {
-    private static final int PORT_MAX = 65_535;
 
     @Option(
             names = "--only",
@@ -40,6 +40,7 @@ final class SrpBenchCommand extends CliCommand {
     @Option(
             names = "--beside",
             paramLabel = "PORT",
+            converter = PortConverter.Remote.class,
             description =
                     "For comparison, also benchmark another Stream Relay Protocol server, which you have just started at 127.0.0.1:PORT. In Starling's source tree, evidence/interop/srp/bench does this with the protocol's reference implementation.")
     private @Nullable Integer beside;
@@ -50,9 +51,6 @@ final class SrpBenchCommand extends CliCommand {
 
     @Override
     public void checkValues() {
-        if (beside != null && (beside < 1 || beside > PORT_MAX)) {
-            throw usage("--beside takes a port from 1 to " + PORT_MAX + ", not " + beside);
-        }
         parts();
     }
 

@@ -1,11 +1,11 @@
 package dev.starling.cli.interop;
 
 import dev.starling.cli.frame.CommandFailed;
+import dev.starling.hostname.HostAndPort;
 import java.time.Duration;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
-import java.util.regex.Pattern;
 
 /**
  * The environment variables of libp2p's interoperability tests (libp2p/unified-testing,
@@ -37,7 +37,6 @@ public record InteropSettings(
         Load load) {
     private static final String QUIC = "quic-v1";
     private static final String LISTENER = "_listener_multiaddr";
-    private static final Pattern HOST_PORT = Pattern.compile("(.+):([0-9]{1,5})");
 
     /**
      * The workload of the perf test.
@@ -55,8 +54,10 @@ public record InteropSettings(
         Variables variables = new Variables(environment);
         boolean legacy = !variables.has("IS_DIALER") && variables.has("is_dialer");
         String redis = variables.text(legacy ? "redis_addr" : "REDIS_ADDR", "redis:6379");
-        var hostPort = HOST_PORT.matcher(redis);
-        if (!hostPort.matches() || Integer.parseInt(hostPort.group(2)) > 65535) {
+        HostAndPort hostPort;
+        try {
+            hostPort = HostAndPort.parse(redis);
+        } catch (IllegalArgumentException e) {
             throw Variables.wrong(legacy ? "redis_addr" : "REDIS_ADDR", redis, "HOST:PORT");
         }
         String transport = variables.oneOf(legacy ? "transport" : "TRANSPORT", List.of("tcp", "ws", QUIC));
@@ -68,8 +69,8 @@ public record InteropSettings(
         return new InteropSettings(
                 variables.flag(legacy ? "is_dialer" : "IS_DIALER"),
                 legacy,
-                hostPort.group(1),
-                Integer.parseInt(hostPort.group(2)),
+                hostPort.host(),
+                hostPort.port(),
                 legacy ? "listenerAddr" : variables.required("TEST_KEY") + LISTENER,
                 transport,
                 quic ? "tls" : variables.oneOf(legacy ? "security" : "SECURE_CHANNEL", List.of("noise", "tls")),

@@ -1,5 +1,6 @@
 package dev.starling.cli.ipfs;
 
+import dev.starling.cli.address.PortConverter;
 import dev.starling.cli.frame.CommandFailed;
 import dev.starling.cli.frame.Console;
 import dev.starling.cli.frame.ExitCode;
@@ -32,6 +33,7 @@ public final class GatewayCommand extends IpfsAction {
     @Option(
             names = "--port",
             paramLabel = "PORT",
+            converter = PortConverter.class,
             order = 1,
             description = "TCP port for HTTP; 0 picks a free port. Default: 8080.")
     private int port = 8080;
@@ -71,9 +73,6 @@ public final class GatewayCommand extends IpfsAction {
 
     @Override
     public void checkValues() {
-        if (port < 0 || port > 65_535) {
-            throw usage("--port must be between 0 and 65535, not " + port);
-        }
         address();
         for (String origin : origins) {
             if (!origin.matches("\\*|https?://[^/]+")) {

@@ -3,16 +3,14 @@ package dev.starling.cli.seed;
 import dev.starling.cli.frame.CliCommand;
 import dev.starling.cli.frame.CommandFailed;
 import dev.starling.core.IpAddress;
+import dev.starling.hostname.HostNames;
 import dev.starling.text.Texts;
 import java.util.Optional;
-import java.util.regex.Pattern;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Option;
 
 /** The public address of a seed that does not have it on an interface, such as a cloud machine behind a 1:1 NAT. */
 final class AnnounceOption {
-    private static final Pattern DNS_NAME = Pattern.compile("(?=.*\\p{L})[\\p{L}\\p{N}._-]+");
-
     @Option(
             names = "--announce",
             paramLabel = "HOST",
@@ -28,21 +26,15 @@ final class AnnounceOption {
         if (host == null) {
             return Optional.empty();
         }
-        String text = Texts.pasted(host);
-        if (DNS_NAME.matcher(text).matches()) {
+        String text = parse(command, host);
+        if (!HostNames.isAddress(text)) {
             return Optional.of(command.shell()
                     .worlds()
                     .lookUp(text)
                     .orElseThrow(() -> new CommandFailed("--announce: cannot resolve the name \"" + text
                             + "\"; check its spelling and the network, or give an IP address")));
         }
-        IpAddress ip;
-        try {
-            ip = IpAddress.parse(text.replaceFirst("^\\[(.*)]$", "$1"));
-        } catch (IllegalArgumentException invalid) {
-            throw command.usage(
-                    "--announce takes an IP address or a name without a port, such as 192.0.2.7, not \"" + host + "\"");
-        }
+        IpAddress ip = IpAddress.parse(text);
         if (ip.isWildcard() || ip.isMulticastOrReserved()) {
             throw command.usage(
                     "--announce cannot advertise \"" + host + "\", which is a wildcard, multicast or reserved address;"
@@ -51,9 +43,19 @@ final class AnnounceOption {
         return Optional.of(ip);
     }
 
+    private static String parse(CliCommand command, String given) {
+        String text = Texts.pasted(given).replaceFirst("^\\[(.*)]$", "$1");
+        try {
+            return HostNames.isAddress(text) ? IpAddress.parse(text).toString() : HostNames.parseName(text);
+        } catch (IllegalArgumentException e) {
+            throw command.usage("--announce takes an IP address or a name without a port, such as 192.0.2.7, not \""
+                    + given + "\" (" + e.getMessage() + ")");
+        }
+    }
+
     /** Validates the value without resolving a name. */
     void check(CliCommand command) {
-        if (host != null && !DNS_NAME.matcher(Texts.pasted(host)).matches()) {
+        if (host != null && HostNames.isAddress(parse(command, host))) {
             address(command);
         }
     }

@@ -1,9 +1,11 @@
 package dev.starling.cli.seed;
 
+import dev.starling.cli.address.PortConverter;
 import dev.starling.cli.frame.ByteSize;
 import dev.starling.cli.frame.CliCommand;
 import dev.starling.seed.SeedOptions;
 import dev.starling.seed.SeedService;
+import java.util.Objects;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Option;
 
@@ -12,8 +14,6 @@ final class RelayOptions {
     /** The default number of reservations, and of connected peers. */
     static final int PEERS = SeedOptions.RELAY_LIMITS.reservations();
 
-    private static final int PORT_MAX = 65_535;
-    private static final String OFF = "off";
 
     @Option(
             names = "--relay",
@@ -34,9 +34,10 @@ final class RelayOptions {
     @Option(
             names = "--relay-quic",
             paramLabel = "PORT",
+            converter = PortConverter.OrOff.class,
             order = 21,
             description = "UDP port on which --relay accepts QUIC, or off. Default: the port of --listen plus 1000.")
-    private @Nullable String quic;
+    private @Nullable Integer quic;
 
     RelayOptions() {}
 
@@ -59,9 +60,6 @@ final class RelayOptions {
         if (!relay) {
             throw command.usage("--relay-quic requires --relay or --all; add one of them, or remove --relay-quic");
         }
-        if (!quic.equals(OFF) && !(quic.matches("[0-9]{1,5}") && Integer.parseInt(quic) <= PORT_MAX)) {
-            throw command.usage("--relay-quic takes a port from 0 to " + PORT_MAX + ", or off, not \"" + quic + "\"");
-        }
     }
 
     boolean enabled() {
@@ -77,9 +75,9 @@ final class RelayOptions {
     }
 
     void apply(SeedOptions seed) {
-        seed.service(SeedService.QUIC, !OFF.equals(quic));
-        if (quic != null && !quic.equals(OFF)) {
-            seed.port(SeedService.QUIC, Integer.parseInt(quic));
+        seed.service(SeedService.QUIC, !Objects.equals(quic, PortConverter.OFF));
+        if (quic != null && !quic == PortConverter.OFF) {
+            seed.port(SeedService.QUIC, quic);
         }
     }
 }

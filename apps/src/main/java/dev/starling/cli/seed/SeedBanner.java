@@ -115,6 +115,10 @@ record SeedBanner(
             text.append("\nsend files with: starling send FILE").append(flags);
         }
         metricsUrl().ifPresent(url -> text.append("\nmetrics at ").append(url));
+        if (seed.endpoints().stream().filter(each -> !each.ip().isLoopback()).count() > 1) {
+            text.append("\nthis machine has several addresses, and UDP ports other than those of STUN and TURN may respond")
+                    .append(" from another than the client has used; name one with --listen if clients get no response");
+        }
         return text.toString();
     }
 

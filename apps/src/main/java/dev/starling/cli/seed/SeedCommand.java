@@ -188,7 +188,6 @@ public final class SeedCommand extends CliCommand {
     private ServiceSettings settings() {
         network.check(this);
         relay.check(this, turn.wanted(all) || wormhole.relays());
-        wormhole.check(this);
         turn.check(this, all);
         browsers.check(this, all || relay.enabled());
         if (all) {

@@ -4,6 +4,7 @@ import dev.starling.cli.address.UdpAddress;
 import dev.starling.cli.frame.CliCommand;
 import dev.starling.cli.frame.CommandEnvironment;
 import dev.starling.core.Endpoint;
+import dev.starling.util.Ports;
 import java.util.ArrayList;
 import java.util.List;
 import picocli.CommandLine.Option;
@@ -11,7 +12,6 @@ import picocli.CommandLine.Option;
 /** The options of a seed's STUN server, which listens on two consecutive ports of one or two addresses. */
 public final class StunOptions {
     public static final int PORT = 3478;
-    private static final int PORT_MAX = 65_535;
 
     @Option(
             names = "--stun",
@@ -46,7 +46,7 @@ public final class StunOptions {
                 ? List.of(new Endpoint(seed.ip(), PORT))
                 : listen.stream().map(address -> address.endpoint(worlds)).toList();
         Endpoint first = all.getFirst();
-        if (first.port() == PORT_MAX) {
+        if (first.port() == Ports.MAX) {
             throw command.usage(
                     "--stun-listen also needs the next port, so its port cannot be 65535; choose a lower one, such as "
                             + PORT);

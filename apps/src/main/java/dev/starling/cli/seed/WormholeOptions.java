@@ -1,6 +1,6 @@
 package dev.starling.cli.seed;
 
-import dev.starling.cli.frame.CliCommand;
+import dev.starling.cli.address.PortConverter;
 import dev.starling.seed.SeedOptions;
 import dev.starling.seed.SeedService;
 import org.jspecify.annotations.Nullable;
@@ -12,11 +12,11 @@ final class WormholeOptions {
     private static final String MAILBOX_PORT = "4000";
 
     private static final String TRANSIT_PORT = "4001";
-    private static final int PORT_MAX = 65_535;
 
     @Option(
             names = "--mailbox",
             paramLabel = "PORT",
+            converter = PortConverter.class,
             arity = "0..1",
             fallbackValue = MAILBOX_PORT,
             order = 24,
@@ -28,6 +28,7 @@ final class WormholeOptions {
     @Option(
             names = "--transit",
             paramLabel = "PORT",
+            converter = PortConverter.class,
             arity = "0..1",
             fallbackValue = TRANSIT_PORT,
             order = 24,
@@ -37,19 +38,6 @@ final class WormholeOptions {
     private @Nullable Integer transit;
 
     WormholeOptions() {}
-
-    /** Validates the port numbers. */
-    void check(CliCommand command) {
-        checkPort(command, "--mailbox", mailbox);
-        checkPort(command, "--transit", transit);
-    }
-
-    private static void checkPort(CliCommand command, String option, @Nullable Integer port) {
-        if (port != null && (port < 0 || port > PORT_MAX)) {
-            throw command.usage("the port of " + option + " must be from 0 to " + PORT_MAX + ", not " + port
-                    + "; 0 picks a free port");
-        }
-    }
 
     boolean hasMailbox() {
         return mailbox != null;

@@ -6,6 +6,8 @@ import dev.starling.cli.frame.Shell;
 import dev.starling.cli.transfer.Destination;
 import dev.starling.core.Endpoint;
 import dev.starling.encoding.Multiaddr;
+import dev.starling.hostname.HostAndPort;
+import dev.starling.hostname.HostNames;
 import dev.starling.text.Texts;
 import java.nio.file.Path;
 import org.jspecify.annotations.Nullable;
@@ -78,24 +80,22 @@ final class SharingOptions {
     /** Parses and resolves a remote address. */
     static Endpoint remoteEndpoint(CliCommand command, Shell shell, String option, String pasted) {
         String text = Texts.pasted(pasted);
-        int colon = text.lastIndexOf(':');
-        if (colon < 1 || !text.substring(colon + 1).matches("[0-9]{1,5}")) {
-            throw command.usage(option + " must be HOST:PORT, not \"" + text + "\"");
+        HostAndPort server;
+        try {
+            server = HostAndPort.parse(text);
+        } catch (IllegalArgumentException e) {
+            throw command.usage(option + ": " + e.getMessage());
         }
-        if (text.substring(0, colon).matches("[0-9.]+") || text.startsWith("[")) {
+        if (HostNames.isAddress(server.host())) {
             return endpoint(command, option, text);
         }
-        int port = Integer.parseInt(text.substring(colon + 1));
-        if (port > 65_535) {
-            throw command.usage(option + " must have a port of at most 65535, not " + port);
-        }
         return shell.worlds()
-                .lookUp(text.substring(0, colon))
+                .lookUp(server.host())
                 .filter(ip -> ip.v4())
-                .map(ip -> new Endpoint(ip, port))
+                .map(ip -> new Endpoint(ip, server.port()))
                 .orElseThrow(
                         () -> new CommandFailed(
-                                option + ": " + text.substring(0, colon)
+                                option + ": " + server.host()
                                         + " cannot be resolved to an IPv4 address; check its spelling and the network, or give an IP address"));
     }
 

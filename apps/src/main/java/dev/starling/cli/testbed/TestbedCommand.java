@@ -1,5 +1,6 @@
 package dev.starling.cli.testbed;
 
+import dev.starling.cli.address.PortConverter;
 import dev.starling.cli.frame.ActionHelp;
 import dev.starling.cli.frame.CliCommand;
 import dev.starling.cli.frame.Console;
@@ -225,6 +226,7 @@ public final class TestbedCommand extends CliCommand {
     @Option(
             names = "--port",
             paramLabel = "N",
+            converter = PortConverter.class,
             description = "Local TCP port of the web page, 0 for any free port. Default: 8700, or the next free one.")
     private int port = -1;
 
@@ -252,7 +254,6 @@ public final class TestbedCommand extends CliCommand {
         if (!overlays.checkValues(this, peers, seed)) {
             checkMainJob();
         }
-        port();
         shape();
         transport();
     }
@@ -263,14 +264,13 @@ public final class TestbedCommand extends CliCommand {
             throw usage("--peers takes 2 to " + most + (simulated ? "" : ", or up to 10000 with --simulated") + ", not "
                     + peers);
         }
-        port();
         tracing.check(this, record);
     }
 
     @Override
     public int run(Console console) {
         Optional<OverlayOptions.Run> overlay = overlays.check(
-                this, action, peers, seed, simulated, once, noPage ? Optional.empty() : Optional.of(port()));
+                this, action, peers, seed, simulated, once, noPage ? Optional.empty() : Optional.of(port));
         if (overlay.isPresent()) {
             return new TestbedOverlay(shell(), console, overlay.get()).run();
         }
@@ -294,13 +294,6 @@ public final class TestbedCommand extends CliCommand {
                 throw usage("there is no action \"" + action
                         + "\"; choose one of run, replay, scenarios, compare, snapshot, trace");
         };
-    }
-
-    private int port() {
-        if (port < -1 || port > 65_535) {
-            throw usage("--port takes 0 to 65535, not " + port);
-        }
-        return port;
     }
 
     /** Rejects options that the action would ignore. */

@@ -309,7 +309,7 @@ final class TestbedScenarios {
     }
 
     private String scenario(String name) {
-        if (!name.contains("/") && !name.contains(".") && !Files.exists(Path.of(name))) {
+        if (!name.contains("/") && !name.contains(".") && !Files.exists(shell.path(name))) {
             throw new CommandFailed("there is no scenario and no file \"" + name
                     + "\"; starling testbed scenarios lists the built-in ones");
         }

@@ -1,6 +1,7 @@
 package dev.starling.cli.topic;
 
 import dev.starling.chat.browser.WebRtcRoom;
+import dev.starling.cli.address.PortConverter;
 import dev.starling.cli.frame.CliCommand;
 import dev.starling.cli.frame.Console;
 import dev.starling.cli.frame.ExitCode;
@@ -21,6 +22,7 @@ import dev.starling.documents.Documents;
 import dev.starling.documents.OpenDocument;
 import dev.starling.documents.Presence;
 import dev.starling.peer.flow.HeapBudgets;
+import dev.starling.util.Ports;
 import java.net.URLEncoder;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
@@ -79,6 +81,7 @@ public final class CursorsCommand extends CliCommand {
     @Option(
             names = "--port",
             paramLabel = "PORT",
+            converter = PortConverter.class,
             order = 1,
             description = "TCP port of the web page; 0 picks a free port. Default: 8800.")
     private int port = PORT;
@@ -184,9 +187,6 @@ public final class CursorsCommand extends CliCommand {
             throw usage("a room's name must have 1 to " + ROOM_CHARS_MAX
                     + " characters, and must not begin with -/, but it is \"" + room + "\"");
         }
-        if (port < 0 || port > 65_535) {
-            throw usage("--port must be from 0 to 65535, not " + port);
-        }
         try {
             IpAddress.parse(host);
         } catch (IllegalArgumentException e) {
@@ -237,7 +237,7 @@ public final class CursorsCommand extends CliCommand {
 
     private static boolean isSite(String url) {
         Matcher site = SITE.matcher(url);
-        return site.matches() && (site.group(1) == null || Integer.parseInt(site.group(1)) <= 65_535);
+        return site.matches() && (site.group(1) == null || Ports.isPort(site.group(1)));
     }
 
     /** Normalizes a URL as browsers send an origin: in lower case, without the default port. */

@@ -1,5 +1,6 @@
 package dev.starling.cli.torrent;
 
+import dev.starling.cli.address.PortConverter;
 import dev.starling.cli.address.UdpAddress;
 import dev.starling.cli.frame.ByteSize;
 import dev.starling.cli.frame.CliCommand;
@@ -14,11 +15,11 @@ import picocli.CommandLine.Option;
 
 /** The network options of the torrent commands. */
 final class NetworkOptions {
-    private static final int PORT_MAX = 65_535;
 
     @Option(
             names = "--port",
             paramLabel = "PORT",
+            converter = PortConverter.class,
             order = 10,
             description = "Port to listen on. Default: 6881, or any free port if it is taken.")
     private @Nullable Integer port;
@@ -70,9 +71,6 @@ final class NetworkOptions {
     NetworkOptions() {}
 
     void check(CliCommand command) {
-        if (port != null && (port < 0 || port > PORT_MAX)) {
-            throw command.usage("--port must be from 0 to 65535, not " + port);
-        }
         if (uploadLimit != 0 && uploadLimit < 1024) {
             throw command.usage("--upload-limit must be at least 1KiB, not " + uploadLimit + " bytes");
         }

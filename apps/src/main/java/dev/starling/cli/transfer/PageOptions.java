@@ -1,5 +1,6 @@
 package dev.starling.cli.transfer;
 
+import dev.starling.cli.address.PortConverter;
 import dev.starling.cli.frame.CliCommand;
 import dev.starling.cli.frame.Console;
 import dev.starling.cli.frame.ExitCode;
@@ -10,6 +11,7 @@ import dev.starling.cli.frame.StopSignal;
 import dev.starling.cli.frame.TerminalText;
 import dev.starling.cli.terminal.QrCodeRenderer;
 import dev.starling.display.SizeText;
+import dev.starling.hostname.HostNames;
 import dev.starling.transfer.Contents;
 import dev.starling.transfer.Listing;
 import dev.starling.wormhole.Code;
@@ -22,6 +24,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Set;
 import java.util.concurrent.atomic.AtomicInteger;
+import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Option;
 
@@ -43,6 +46,7 @@ final class PageOptions {
     @Option(
             names = "--port",
             paramLabel = "PORT",
+            converter = PortConverter.class,
             order = 6,
             description = "TCP port for --page; 0 picks a free port. Default: " + PORT + ".")
     private @Nullable Integer port;
@@ -76,14 +80,10 @@ final class PageOptions {
         if (!wanted && !hostNames.isEmpty()) {
             throw command.usage("--allow-host requires --page; add --page, or leave out --allow-host");
         }
-        for (String name : hostNames) {
-            if (!name.matches("[\\w-][\\w.-]{0,253}")) {
-                throw command.usage("--allow-host takes an ASCII DNS name without a scheme or port, such as"
-                        + " files.example.org, not \"" + name + "\"");
-            }
-        }
-        if (port != null && (port < 0 || port > 65_535)) {
-            throw command.usage("--port must be from 0 to 65535, not " + port);
+        try {
+            hostNames = hostNames.stream().map(HostNames::parse).collect(Collectors.toCollection(ArrayList::new));
+        } catch (IllegalArgumentException e) {
+            throw command.usage("--allow-host takes a DNS name without a scheme or port, but " + e.getMessage());
         }
         if (into != null && !Files.isDirectory(into)) {
             throw command.usage("--into: there is no folder \"" + into + "\"; make it first");

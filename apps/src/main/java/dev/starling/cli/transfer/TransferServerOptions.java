@@ -7,6 +7,7 @@ import dev.starling.cli.frame.OpenDefault;
 import dev.starling.cli.frame.Shell;
 import dev.starling.cli.session.HostSettings;
 import dev.starling.encoding.Multiaddr;
+import dev.starling.hostname.HostAndPort;
 import dev.starling.peer.PeerOptions;
 import dev.starling.peer.listen.DualStack;
 import dev.starling.text.Texts;
@@ -152,20 +153,18 @@ final class TransferServerOptions {
     }
 
     private static Hints.Place place(String helper, CliCommand command) {
-        String[] parts = helper.split(":", 2);
-        int colon = helper.lastIndexOf(':');
-        if (parts.length == 2
-                && parts[0].equals("tcp")
-                && colon > 4
-                && helper.substring(colon + 1).matches("[0-9]{1,5}")) {
-            int port = Integer.parseInt(helper.substring(colon + 1));
-            String host = helper.substring(4, colon).replaceAll("[\\[\\]]", "");
-            if (port > 0 && port < 65_536) {
-                return new Hints.Place(host, port);
+        String reason = "";
+        if (helper.startsWith("tcp:")) {
+            try {
+                // The port is never left out here, so an IPv6 address needs no brackets.
+                HostAndPort relay = HostAndPort.parse(helper.substring(4).replaceFirst("^([^\\[]*:.*)(:[^:]*)$", "[$1]$2"));
+                return new Hints.Place(relay.host(), relay.port());
+            } catch (IllegalArgumentException e) {
+                reason = " (" + e.getMessage() + ")";
             }
         }
-        throw command.usage("\"" + helper
-                + "\" is not a valid transit relay; expected e.g. tcp:192.0.2.7:4001 in --transit-helper or "
+        throw command.usage("\"" + helper + "\" is not a valid transit relay" + reason
+                + "; expected e.g. tcp:192.0.2.7:4001 in --transit-helper or "
                 + RELAY_VARIABLE);
     }
 }

@@ -145,7 +145,7 @@ class TestbedCommandsTest {
     void a_port_that_is_none_is_refused() {
         Result result = Cli.run("testbed", "--peers", "2", "--simulated", "--port", "70000");
         assertThat(result.exitCode()).isEqualTo(2);
-        assertThat(result.err()).contains("--port takes 0 to 65535, not 70000");
+        assertThat(result.err()).contains("--port", "\"70000\" is not a port from 0 to 65535");
     }
 
     @Test

@@ -3,9 +3,9 @@ package dev.starling.ipfs;
 import dev.starling.core.Bytes;
 import dev.starling.encoding.Cid;
 import dev.starling.encoding.PeerId;
+import dev.starling.hostname.HostNames;
 import dev.starling.kad.value.IpnsName;
 import java.io.ByteArrayOutputStream;
-import java.net.IDN;
 import java.util.ArrayList;
 import java.util.HexFormat;
 import java.util.List;
@@ -62,12 +62,7 @@ public final class IpfsPath {
      * @throws IllegalArgumentException if the text is not a domain name with at least two labels
      */
     public static IpfsPath ofDomain(String domain) {
-        String ascii;
-        try {
-            ascii = IDN.toASCII(domain).toLowerCase(Locale.ROOT).replaceFirst("\\.$", "");
-        } catch (IllegalArgumentException malformed) {
-            ascii = "";
-        }
+        String ascii = HostNames.parseName(domain).toLowerCase(Locale.ROOT).replaceFirst("\\.$", "");
         if (ascii.length() > DOMAIN_CHARS_MAX || !DOMAIN.matcher(ascii).matches()) {
             throw new IllegalArgumentException("\"" + domain + "\" is not a domain name such as docs.example.org");
         }

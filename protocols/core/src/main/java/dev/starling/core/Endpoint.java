@@ -1,5 +1,7 @@
 package dev.starling.core;
 
+import dev.starling.util.Ports;
+
 /**
  * An IP address and a port.
  *
@@ -38,13 +40,8 @@ public record Endpoint(IpAddress ip, int port) implements Comparable<Endpoint> {
     }
 
     private static int parsePort(String digits, String whole) {
-        int port = digits.isEmpty() || digits.length() > 5 ? -1 : 0;
-        for (int i = 0; i < digits.length() && port >= 0; i++) {
-            int digit = digits.charAt(i) - '0'; // Character.digit is not used because it also accepts non-ASCII digits.
-            port = digit < 0 || digit > 9 ? -1 : port * 10 + digit;
-        }
-        if (port >= 0 && port <= 65535) {
-            return port;
+        if (Ports.isPort(digits)) {
+            return Ports.parse(digits);
         }
         throw new IllegalArgumentException("not a port: \"" + digits + "\" in \"" + whole + "\"; expected 0…65535");
     }

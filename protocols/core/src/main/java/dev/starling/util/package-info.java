@@ -1,4 +1,4 @@
-/** Time units, a bounded map and descriptive statistics that all modules share. This package is not public API. */
+/** Time units, ports, a bounded map and descriptive statistics that all modules share. This package is not public API. */
 @NullMarked
 package dev.starling.util;
 

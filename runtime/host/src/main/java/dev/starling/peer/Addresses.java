@@ -6,6 +6,7 @@ import dev.starling.encoding.Multiaddr;
 import dev.starling.encoding.Multiaddr.Component;
 import dev.starling.encoding.MultiaddrProtocol;
 import dev.starling.encoding.PeerId;
+import dev.starling.hostname.HostNames;
 import dev.starling.text.Texts;
 import java.util.List;
 import java.util.Locale;
@@ -103,13 +104,20 @@ public final class Addresses {
             }
             Multiaddr parsed = plain.matches() ? tcp(plain.group(1), plain.group(2)) : Multiaddr.parse(bare);
             if (namesTransport(parsed)) {
-                return parsed;
+                return Multiaddr.of(parsed.components().stream().map(Addresses::withAsciiName).toList());
             }
             throw new IllegalArgumentException(
                     isHostOnly(parsed) ? "it has no port" : "it is not a TCP, WebSocket or QUIC address");
         } catch (IllegalArgumentException e) {
             throw invalid(address, e, "/ip4/192.0.2.7/tcp/4001 or /ip4/192.0.2.7/tcp/4001/ws/p2p/12D3Koo…");
         }
+    }
+
+    private static Component withAsciiName(Component component) {
+        return switch (component.protocol()) {
+            case DNS, DNS4, DNS6, DNSADDR, SNI -> Component.parse(component.protocol(), HostNames.parse(component.text()));
+            default -> component;
+        };
     }
 
     private static void refusePortAlone(String address) {

@@ -1,6 +1,7 @@
 package dev.starling.net;
 
 import dev.starling.core.IpAddress;
+import dev.starling.hostname.HostNames;
 import dev.starling.net.socket.InterfaceAddresses;
 import dev.starling.net.socket.SocketAddresses;
 import java.io.IOException;
@@ -38,11 +39,11 @@ public final class HostAddresses {
 
     private static List<IpAddress> of(String host) {
         try {
-            return Arrays.stream(InetAddress.getAllByName(host))
+            return Arrays.stream(InetAddress.getAllByName(HostNames.parse(host)))
                     .map(address -> IpAddress.of(address.getAddress()))
                     .distinct()
                     .toList();
-        } catch (UnknownHostException e) {
+        } catch (UnknownHostException | IllegalArgumentException e) {
             return List.of();
         }
     }

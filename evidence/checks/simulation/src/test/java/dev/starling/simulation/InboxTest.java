@@ -8,7 +8,9 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import dev.starling.core.Bytes;
 import dev.starling.encoding.PeerId;
+import dev.starling.node.host.ProfileHost;
 import dev.starling.node.inbox.Inbox;
+import dev.starling.node.profile.Contacts;
 import dev.starling.peer.Peer;
 import dev.starling.peer.PeerException;
 import dev.starling.sim.SimulatedWorld;
@@ -28,7 +30,11 @@ import java.util.stream.IntStream;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.condition.EnabledOnOs;
+import org.junit.jupiter.api.condition.OS;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 
 /** The rules of an inbox, with a sender that lists whatever the test wants. */
 class InboxTest {
@@ -41,12 +47,14 @@ class InboxTest {
     private final Arrivals arrivals = new Arrivals();
     private final Path top;
     private final Path folder;
+    private final Inbox inbox;
+    private PeerId caller = sender.peerId();
 
     InboxTest(@TempDir Path top) {
         this.top = top;
         folder = top.resolve("inbox");
-        Inbox inbox = new Inbox(world, top.resolve("profile"), folder, 10 * MIB, arrivals);
-        receiver.handle(PROTOCOL, stream -> inbox.serve(sender.peerId(), stream));
+        inbox = new Inbox(world, top.resolve("profile"), folder, 10 * MIB, arrivals);
+        receiver.handle(PROTOCOL, stream -> inbox.serve(caller, stream));
     }
 
     @AfterEach
@@ -228,6 +236,102 @@ class InboxTest {
         assertThat(send(1, file("a", 1))).isFalse();
         assertThat(namesIn(folder)).containsExactly("a");
         assertThat(arrivals.all).hasSize(1);
+    }
+
+    @Test
+    void a_transfer_whose_files_change_leaves_nothing() {
+        assertThatThrownBy(() -> send(1, file("log", 6 * MIB), position -> {
+                    if (position > MIB) {
+                        throw new PeerException(PeerException.Code.STORAGE, "it is shorter than it was");
+                    }
+                }))
+                .hasMessageContaining("changed");
+        assertThat(folder).isEmptyDirectory();
+    }
+
+    @Test
+    void another_version_replaces_a_partial_transfer_and_the_status_shows_it() {
+        sendAndBreakAt(MIB, 1, file("log", 2 * MIB));
+        sendAndBreakAt(MIB, 2, file("log", 3 * MIB));
+        assertThat(inbox.status().partials()).singleElement().satisfies(partial -> {
+            assertThat(partial.name()).isEqualTo("log");
+            assertThat(partial.sender()).contains(caller);
+            assertThat(partial.bytes()).isGreaterThan(MIB).isEqualTo(inbox.status().usedBytes());
+        });
+    }
+
+    @Test
+    void a_sender_keeps_at_most_sixteen_partial_transfers() {
+        for (int id = 0; id < 18; id++) {
+            sendAndBreakAt(0, id, new Listing("f" + id, true, file("a", 1).entries()));
+        }
+        assertThat(inbox.status().partials()).hasSize(16);
+    }
+
+    @Test
+    void partial_transfers_beyond_a_share_do_not_block_another_sender() {
+        sendAndBreakAt(3 * MIB, 1, file("first", 8 * MIB));
+        caller = receiver.peerId();
+        assertThat(send(2, file("second", 8 * MIB))).isTrue();
+        assertThat(inbox.status().partials()).isEmpty();
+    }
+
+    @Test
+    void the_partial_transfers_of_a_removed_contact_are_deleted() {
+        sendAndBreakAt(MIB, 1, file("first", 2 * MIB));
+        inbox.serveContacts(new ProfileHost(receiver, () -> Contacts.NONE, notice -> {}), () -> Contacts.NONE);
+        world.sleep(ofSeconds(6));
+        assertThat(folder).isEmptyDirectory();
+    }
+
+    @Test
+    void a_deleted_inbox_is_created_again_and_an_absent_one_is_named_as_the_cause() throws IOException {
+        Files.delete(folder);
+        Files.createSymbolicLink(folder, top.resolve("unplugged"));
+        assertThatThrownBy(() -> send(1, file("a", 1))).hasMessageContaining("the inbox is missing");
+        assertThat(inbox.status().problem()).isPresent();
+        Files.delete(folder);
+        send(1, file("a", 1));
+        assertThat(namesIn(folder)).containsExactly("a");
+    }
+
+    @Test
+    void a_staging_folder_that_cannot_be_used_blocks_nothing() throws IOException {
+        Files.createFile(folder.resolve(".starling-partial"));
+        send(1, file("a", 1));
+        assertThat(namesIn(folder)).containsExactly(".starling-partial", "a");
+    }
+
+    @ParameterizedTest
+    @CsvSource({
+        "backup.tar.gz, false, backup (2).tar.gz",
+        "dump.sql.xz.gpg, false, dump (2).sql.xz.gpg",
+        "app-3.4.zip, false, app-3.4 (2).zip",
+        "my.notes.txt, false, my.notes (2).txt",
+        "app-3.4, false, app-3.4 (2)",
+        "my.photos, true, my.photos (2)"
+    })
+    void a_number_splits_no_extension_and_no_version(String name, boolean isFolder, String numbered) throws IOException {
+        Files.createFile(folder.resolve(name));
+        send(1, isFolder ? new Listing(name, true, List.of()) : file(name, 1));
+        assertThat(folder.resolve(numbered)).exists();
+    }
+
+    @Test
+    void a_bidirectional_control_cannot_disguise_an_extension() {
+        String name = "a" + Character.toString(0x202e) + "gpj.exe";
+        send(1, new Listing(name, true, file(name, 1).entries()));
+        assertThat(folder.resolve("a_gpj.exe/a_gpj.exe")).exists();
+    }
+
+    @Test
+    @EnabledOnOs(OS.LINUX)
+    void received_folders_inherit_the_setgid_bit() throws IOException {
+        Files.setAttribute(folder, "unix:mode", 02775);
+        send(1, new Listing("project", true, List.of(new Listing.Entry("src", true, 0, 0700, 1))));
+        for (String path : List.of("project", "project/src")) {
+            assertThat((int) Files.getAttribute(folder.resolve(path), "unix:mode") & 02000).isNotZero();
+        }
     }
 
     private static void block(Path path) {

@@ -10,18 +10,22 @@ import java.util.List;
 import java.util.concurrent.ThreadLocalRandom;
 
 /** Binds and connects Unix sockets whose paths may be too long for {@code sockaddr_un}. */
-final class SocketPaths {
+public final class SocketPaths {
     /** {@code sun_path} has 104 bytes on macOS and 108 on Linux and Windows, and the JDK reserves two. */
-    private static final int PATH_BYTES_MAX = 100;
+    private static final int PATH_BYTES_MAX = System.getProperty("os.name", "").matches("Linux|Windows.*") ? 106 : 102;
 
-    interface Operation {
+    /** The longest name of a socket that fits behind the link to its folder. */
+    public static final int NAME_BYTES_MAX = 64;
+
+    /** A bind or a connect. */
+    public interface Operation {
         void apply(UnixDomainSocketAddress address) throws IOException;
     }
 
     private SocketPaths() {}
 
     /** Runs the operation. A long path is reached through a link to its folder, which exists only meanwhile. */
-    static void use(Path socket, Operation operation) throws IOException {
+    public static void use(Path socket, Operation operation) throws IOException {
         Path folder = socket.toAbsolutePath().getParent();
         if (fits(socket) || folder == null) {
             operation.apply(UnixDomainSocketAddress.of(socket));
@@ -36,6 +40,11 @@ final class SocketPaths {
             Files.deleteIfExists(link);
             Files.delete(temporary);
         }
+    }
+
+    /** Returns whether {@link #use} can reach a path. */
+    public static boolean isUsable(Path socket) {
+        return fits(socket) || String.valueOf(socket.getFileName()).getBytes(StandardCharsets.UTF_8).length <= NAME_BYTES_MAX;
     }
 
     private static boolean fits(Path path) {

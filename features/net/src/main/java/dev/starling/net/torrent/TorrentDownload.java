@@ -4,6 +4,7 @@ import dev.starling.bittorrent.Magnet;
 import dev.starling.bittorrent.Metainfo;
 import dev.starling.core.Endpoint;
 import dev.starling.display.SizeText;
+import dev.starling.hostname.HostAndPort;
 import dev.starling.net.torrent.store.DownloadTarget;
 import dev.starling.net.torrent.store.FileSelection;
 import dev.starling.net.torrent.store.TorrentFiles;

@@ -5,6 +5,7 @@ import dev.starling.bittorrent.swarm.TorrentConfig;
 import dev.starling.core.Endpoint;
 import dev.starling.core.IpAddress;
 import dev.starling.encoding.Multiaddr;
+import dev.starling.hostname.HostAndPort;
 import dev.starling.peer.PeerException;
 import dev.starling.peer.World;
 import dev.starling.programs.bittorrent.TorrentClient;

@@ -1,5 +1,6 @@
 package dev.starling.net.tunnel;
 
+import dev.starling.net.control.SocketPaths;
 import dev.starling.net.disk.StagedFile;
 import dev.starling.net.socket.BindErrors;
 import dev.starling.peer.PeerException;
@@ -59,12 +60,15 @@ final class LocalSockets {
     }
 
     private static SocketChannel connect(SocketAddress address) throws IOException {
-        if (address instanceof UnixDomainSocketAddress) {
-            return SocketChannel.open(address);
-        }
-        SocketChannel channel = SocketChannel.open();
+        SocketChannel channel = address instanceof UnixDomainSocketAddress
+                ? SocketChannel.open(StandardProtocolFamily.UNIX)
+                : SocketChannel.open();
         try {
-            channel.socket().connect(address, CONNECT_TIMEOUT_MS);
+            if (address instanceof UnixDomainSocketAddress unix) {
+                SocketPaths.use(unix.getPath(), channel::connect);
+            } else {
+                channel.socket().connect(address, CONNECT_TIMEOUT_MS);
+            }
             return channel;
         } catch (IOException e) {
             close(channel);

@@ -40,7 +40,7 @@ final class UdpClients {
         return session;
     }
 
-    synchronized @Nullable UdpPort.Flow addressOf(int session) {
+    synchronized UdpPort.@Nullable Flow addressOf(int session) {
         Client client = clients.get(session);
         if (client == null) {
             return null;

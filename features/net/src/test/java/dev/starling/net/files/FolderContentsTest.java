@@ -124,4 +124,13 @@ class FolderContentsTest {
         }
         assertThat(IpfsFiles.file(virtual).bytes()).isEqualTo(content.length());
     }
+
+    @Test
+    void a_file_that_is_numbered_for_sending_is_reported(@TempDir Path top) throws IOException {
+        Path first = Files.createFile(top.resolve("a.txt"));
+        Path second = Files.createFile(Files.createDirectory(top.resolve("y")).resolve("a.txt"));
+        try (FolderContents contents = FolderContents.of(List.of(first, second))) {
+            assertThat(contents.numberedEntries()).singleElement().asString().contains(second.toString(), "a (2).txt");
+        }
+    }
 }

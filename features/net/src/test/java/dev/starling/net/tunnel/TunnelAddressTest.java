@@ -2,15 +2,23 @@ package dev.starling.net.tunnel;
 
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatExceptionOfType;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import dev.starling.net.control.SocketPaths;
 import dev.starling.net.disk.HomeFolder;
 import dev.starling.peer.PeerException;
 import java.io.IOException;
 import java.net.InetSocketAddress;
+import java.net.StandardProtocolFamily;
+import java.nio.channels.ServerSocketChannel;
+import java.nio.channels.SocketChannel;
+import java.nio.file.Files;
+import java.nio.file.Path;
 import org.jspecify.annotations.NullMarked;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.condition.DisabledOnOs;
 import org.junit.jupiter.api.condition.OS;
+import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
@@ -61,6 +69,22 @@ class TunnelAddressTest {
         "/tcp, it has no port",
         "127.0.0.1:/udp, it has no port",
         "nas/, it has no port",
+        "8000-8010/udp, exactly one port",
+        "nas:8000-8010, exactly one port",
+        "'80,443/tcp', exactly one port",
+        "8080:80, exactly one port",
+        "udp:53, write 53/udp",
+        "TCP:22, write 22",
+        "nas:domain/udp, as HOST:PORT/udp",
+        "dns/udp, as HOST:PORT/udp",
+        "53 /udp, as HOST:PORT/udp",
+        "nas/22, only the host and the port",
+        "/8080, only the host and the port",
+        "*:80, the host or the port is invalid",
+        "$HOST:80, the host or the port is invalid",
+        "fuß.example:80, xn--",
+        "unix:$XDG_RUNTIME_DIR/app.sock, variables are not expanded",
+        "unix:@app, abstract sockets",
         "/ip4/127.0.0.1/tcp/80/ws, not a plain TCP address"
     })
     void an_invalid_address_is_refused_with_its_reason(String text, String reason) {
@@ -88,5 +112,18 @@ class TunnelAddressTest {
         assertThat(TunnelAddress.parse("5173").resolve())
                 .containsExactly(new InetSocketAddress("127.0.0.1", 5173), new InetSocketAddress("::1", 5173));
         assertThat(TunnelAddress.parse("127.0.0.1:5173").resolve()).hasSize(1);
+    }
+
+    @Test
+    @DisabledOnOs(value = OS.WINDOWS, disabledReason = "links need a privilege")
+    void a_socket_with_a_long_path_is_reached_unless_its_own_name_is_too_long(@TempDir Path top) throws IOException {
+        Path folder = Files.createDirectory(top.resolve("x".repeat(120)));
+        try (ServerSocketChannel server = ServerSocketChannel.open(StandardProtocolFamily.UNIX)) {
+            SocketPaths.use(folder.resolve("app.sock"), server::bind);
+            try (SocketChannel client = LocalSockets.connect(TunnelAddress.parse("unix:app.sock", folder))) {
+                assertThat(client.isConnected()).isTrue();
+            }
+        }
+        assertThatThrownBy(() -> TunnelAddress.parse("unix:" + folder)).hasMessageContaining("too long");
     }
 }

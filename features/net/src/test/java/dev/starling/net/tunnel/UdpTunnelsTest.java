@@ -306,4 +306,27 @@ class UdpTunnelsTest {
         sockets.add(new DatagramSocket(
                 new InetSocketAddress("127.0.0.1", forwarding.localAddress().port())));
     }
+
+    @Test
+    void a_datagram_reaches_a_target_that_has_restarted_at_its_other_address() throws IOException {
+        DatagramSocket stopped = socket();
+        int port = stopped.getLocalPort();
+        stopped.close();
+        Tunnels.on(server).expose("log", TunnelAddress.parse(port + "/udp"), any -> true);
+        RemoteService service = Tunnels.on(client).service(Ticket.of(server), "log");
+        service.connect();
+        Forwarding log = Tunnels.on(client).forward(service, ANY_PORT);
+        DatagramSocket caller = socket();
+        for (String host : List.of("::1", "127.0.0.1", "::1")) {
+            try (DatagramSocket restarted = new DatagramSocket(new InetSocketAddress(host, port))) {
+                restarted.setSoTimeout((int) SOON.toMillis());
+                for (int length = 1; length <= 3; length++) {
+                    send(caller, log, new byte[length]);
+                }
+                for (int length = 1; length <= 3; length++) {
+                    assertThat(receive(restarted).getLength()).isEqualTo(length);
+                }
+            }
+        }
+    }
 }

@@ -3,10 +3,10 @@ package dev.starling.peer.runner;
 import dev.starling.core.Endpoint;
 import dev.starling.core.IpAddress;
 import dev.starling.encoding.Multiaddr;
+import dev.starling.hostname.HostNames;
 import dev.starling.peer.Pending;
 import dev.starling.peer.World;
 import dev.starling.peer.link.LinkDriver;
-import java.net.IDN;
 import java.time.Duration;
 import java.util.List;
 
@@ -28,7 +28,7 @@ public final class HostLookup {
         }
         try {
             links.resolve(
-                    Multiaddr.parse("/dns/" + IDN.toASCII(name) + "/udp/" + port),
+                    Multiaddr.parse("/dns/" + HostNames.parseName(name) + "/udp/" + port),
                     done -> found.complete(done.addresses().stream()
                             .flatMap(address -> address.endpoint().stream())
                             .toList()));

@@ -1,7 +1,7 @@
 package dev.starling.net.http;
 
+import dev.starling.hostname.HostNames;
 import dev.starling.peer.http.UrlText;
-import java.net.IDN;
 import java.net.URI;
 import java.net.URLDecoder;
 import java.nio.charset.StandardCharsets;
@@ -53,16 +53,17 @@ public record HttpUrl(String scheme, String credentials, String host, int port, 
     }
 
     private static String asciiName(String escaped, String url) {
-        String name;
         try {
-            name = IDN.toASCII(decode(escaped), IDN.ALLOW_UNASSIGNED);
+            return HostNames.isAddress(escaped) ? escaped : HostNames.parseName(decode(escaped));
         } catch (IllegalArgumentException e) {
-            name = "";
+            // The reason would quote the host, which in a malformed URL can be a part of the password.
+            throw UrlText.invalid(
+                    url,
+                    "its host is neither a name nor an IP address"
+                            + (escaped.contains("%") || escaped.chars().anyMatch(c -> c > 0x7f)
+                                    ? "; write an international name in its xn-- form"
+                                    : ""));
         }
-        if (!name.matches("[A-Za-z0-9._-]{1,254}")) {
-            throw UrlText.invalid(url, "its host is neither a name nor an IP address");
-        }
-        return name;
     }
 
     private static String decode(String escaped) {

@@ -6,9 +6,9 @@ import dev.starling.core.IpAddress;
 import dev.starling.encoding.Multiaddr;
 import dev.starling.encoding.Multiaddr.Component;
 import dev.starling.encoding.MultiaddrProtocol;
+import dev.starling.hostname.HostNames;
 import dev.starling.net.socket.SocketAddresses;
 import io.netty.channel.socket.SocketProtocolFamily;
-import java.net.IDN;
 import java.net.InetSocketAddress;
 import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
@@ -76,12 +76,7 @@ record TcpAddress(IpAddress ip, String zone, int port, Kind kind, String server,
 
     /** Returns a name as TLS and HTTP carry it: in Punycode and without a trailing dot. */
     private static String ascii(String name) {
-        String whole = name.endsWith(".") ? name.substring(0, name.length() - 1) : name;
-        try {
-            return IDN.toASCII(whole);
-        } catch (IllegalArgumentException none) {
-            return whole;
-        }
+        return HostNames.parse(name.endsWith(".") ? name.substring(0, name.length() - 1) : name);
     }
 
     private static Optional<IpAddress> ip(Component first) {

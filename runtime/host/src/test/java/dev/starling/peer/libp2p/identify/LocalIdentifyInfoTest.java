@@ -2,6 +2,7 @@ package dev.starling.peer.libp2p.identify;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import dev.starling.core.Bytes;
 import dev.starling.encoding.Multiaddr;
 import dev.starling.identify.IdentifyMessage;
 import dev.starling.identify.PeerRecord;
@@ -53,5 +54,14 @@ class LocalIdentifyInfoTest {
         self.addresses(List.of(LAN, LOOPBACK, far, here), 1000);
         tells("/ip4/127.0.0.1/tcp/4001" + relay, far);
         tells("/ip4/127.0.0.1/tcp/50000", LAN, LOOPBACK, far, here);
+    }
+
+    @Test
+    void an_unchanged_list_of_protocols_causes_no_push() {
+        LocalIdentifyInfo own = new LocalIdentifyInfo(Identity.ofSeed(Bytes.wrap(new byte[32])), "test");
+        own.protocols(List.of("/a"));
+        int version = own.version();
+        own.protocols(List.of("/a"));
+        assertThat(own.version()).isEqualTo(version);
     }
 }
