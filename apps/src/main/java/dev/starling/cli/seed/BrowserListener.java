@@ -32,8 +32,8 @@ final class BrowserListener {
     }
 
     void apply(SeedOptions seed, boolean all) {
-        seed.service(SeedService.WEBRTC, port == null ? all : !port == PortConverter.OFF);
-        if (port != null && !port == PortConverter.OFF) {
+        seed.service(SeedService.WEBRTC, port == null ? all : port != PortConverter.OFF);
+        if (port != null && port != PortConverter.OFF) {
             seed.port(SeedService.WEBRTC, port);
         }
     }

@@ -76,7 +76,7 @@ final class RelayOptions {
 
     void apply(SeedOptions seed) {
         seed.service(SeedService.QUIC, !Objects.equals(quic, PortConverter.OFF));
-        if (quic != null && !quic == PortConverter.OFF) {
+        if (quic != null && quic != PortConverter.OFF) {
             seed.port(SeedService.QUIC, quic);
         }
     }
