@@ -1,23 +1,21 @@
 package dev.starling.cli;
 
-import java.util.function.Consumer;
-import dev.starling.node.profile.Mistake;
-import dev.starling.peer.PeerException;
-import java.util.function.Predicate;
-import dev.starling.cli.profile.Strictness;
-import dev.starling.node.profile.TomlContent;
 import dev.starling.cli.address.NamedBootstrapPeers;
 import dev.starling.cli.frame.CliCommand;
 import dev.starling.cli.frame.CommandFailed;
 import dev.starling.cli.frame.Shell;
 import dev.starling.cli.profile.Configuration;
 import dev.starling.cli.profile.SharedKey;
+import dev.starling.cli.profile.Strictness;
 import dev.starling.net.disk.HomeFolder;
+import dev.starling.node.profile.Mistake;
 import dev.starling.node.profile.ProfileFiles;
 import dev.starling.node.profile.Setting;
-import dev.starling.node.profile.TomlFile;
+import dev.starling.node.profile.TomlContent;
 import dev.starling.node.profile.UserFolders;
+import dev.starling.peer.PeerException;
 import java.nio.file.Files;
+import java.nio.file.InvalidPathException;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.LinkedHashMap;
@@ -26,6 +24,8 @@ import java.util.Locale;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
+import java.util.function.Consumer;
+import java.util.function.Predicate;
 import java.util.stream.Stream;
 import picocli.CommandLine;
 import picocli.CommandLine.Model.OptionSpec;
@@ -268,11 +268,15 @@ private Optional<Path> file() {
 
     /** A relative path in the file refers to the file's folder, because commands run in any folder. */
     private static String besideFile(String path, Setting setting) {
-        return path.isEmpty() || HomeFolder.isNamedBy(path) || path.contains("\0")
-                ? path
-                : setting.folder()
-                        .map(folder -> folder.resolve(path).toString())
-                        .orElse(path);
+        if (path.isEmpty() || HomeFolder.isNamedBy(path) || setting.folder().isEmpty()) {
+            return path;
+        }
+        try {
+            return HomeFolder.expand(path, Map.of(), setting.folder().get()).toString();
+        } catch (InvalidPathException e) {
+            throw new CommandFailed(
+                    setting.origin() + ": " + setting.key() + ": \"" + path + "\" is not a valid path: " + e.getReason());
+        }
     }
 
     /** Returns the environment variables that set an option of one command. This builds the model of every command. */

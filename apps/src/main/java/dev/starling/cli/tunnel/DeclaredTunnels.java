@@ -1,21 +1,20 @@
 package dev.starling.cli.tunnel;
 
-import dev.starling.cli.frame.CliCommand;
-import dev.starling.node.profile.Mistake;
-import dev.starling.node.profile.TomlContent;
 import dev.starling.cli.address.PeerAddressConverter;
+import dev.starling.cli.frame.CliCommand;
 import dev.starling.cli.frame.CommandFailed;
 import dev.starling.cli.profile.Configuration;
-import dev.starling.net.disk.HomeFolder;
 import dev.starling.net.tunnel.TunnelAddress;
 import dev.starling.net.tunnel.Tunnels;
 import dev.starling.node.host.ForwardDeclaration;
 import dev.starling.node.profile.Contacts;
+import dev.starling.node.profile.Mistake;
 import dev.starling.node.profile.Setting;
+import dev.starling.node.profile.TomlContent;
 import dev.starling.node.profile.TunnelDeclaration;
 import dev.starling.peer.PeerException;
 import dev.starling.reach.Ticket;
-import java.util.ArrayList;
+import java.nio.file.Path;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
@@ -174,17 +173,8 @@ return file.settings().stream().filter(one -> one.path().equals(List.of(command,
 
         /** Returns an address. A relative socket path refers to the file's folder, because commands run in any folder. */
         TunnelAddress address(String key) {
-            return required(key, text -> {
-                TunnelAddress address = TunnelAddress.parse(text);
-                Setting setting = settings.get(key);
-                if (setting == null || address.path().isEmpty() || text.matches("(unix:)?(/|[A-Za-z]:).*")) {
-                    return address;
-                }
-                String path = text.strip().replaceFirst("^unix:", "");
-                return HomeFolder.isNamedBy(path)
-                        ? address
-                        : TunnelAddress.unix(setting.folder().orElseThrow().resolve(path));
-            });
+            Path folder = Optional.ofNullable(settings.get(key)).flatMap(Setting::folder).orElse(Path.of(""));
+            return required(key, text -> TunnelAddress.parse(text, folder));
         }
 
         boolean flag(String key) {

@@ -21,13 +21,13 @@ final class ParsersTest {
         LOOKUP("HostNames", "", "InetAddress\\.get(All)?ByName\\((?!HostNames|\")", "InetAddress.getByName(host)",
                 "TunnelAddress SystemResolver TcpConnector FreePort ListeningSocket"),
         HOST_AND_PORT("HostAndPort", "apps", "lastIndexOf\\(':'\\)", "text.lastIndexOf(':')", ""),
-        PORT("Ports", "apps", "[<>=] 65_?53[56]\\b|parseInt\\(\\w*[pP]ort\\)", "port > 65_535", ""),
+        PORT("Ports", "apps", "[<>=] 65_?535\\b|[<>]=? 65_?536\\b|parseInt\\(\\w*[pP]ort\\)", "port > 65_535", ""),
         PORT_OPTION("PortConverter", "apps",
                 "(paramLabel = \"PORT\"|names = \"--([\\w-]+-)?port\")(?![^;]*PortConverter)", "names = \"--port\") int port;", ""),
         TARGET("TunnelAddress.parse", "apps", "TunnelAddress\\.(tcp|udp|unix)\\(", "TunnelAddress.unix(path)", ""),
-        // These get their paths from the launcher, or from the name of a local file.
-        PATH("HomeFolder.expand", "apps", "\\bPath\\.of\\((?!\"|System\\.)|\\bPath::of|\\bPaths\\.get|new File\\(", "Path.of(text)",
-                "Starling ServiceCommand CreateTorrentCommand");
+        // These get their paths from the launcher, from PATH, or from the name of a local file.
+        PATH("HomeFolder.expand", "apps", "\\bPath\\.of\\((?!\"|System\\.)|\\bPath::of|\\bPaths\\.get|new File\\((?!\\w+\\)\\.exists)", "Path.of(text)",
+                "Starling ServiceCommand ServiceInstaller CreateTorrentCommand");
 
         private final String parser;
         private final String folder;

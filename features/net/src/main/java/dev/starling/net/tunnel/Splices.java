@@ -72,7 +72,7 @@ final class Splices {
         open.add(splice);
         TunnelEvent outcome;
         // The stream can finish before its last bytes have reached the local socket.
-        try (InFlight.Work unused = InFlight.of(host).hold()) {
+        try (InFlight.Work unused = InFlight.of(host).hold(Tunnels.protocol(opened.name()))) {
             if (closed || !permitted.test(splice)) {
                 splice.abort("the tunnel was closed");
             }

@@ -1,18 +1,19 @@
 package dev.starling.node.host;
 
-import dev.starling.reach.Ticket;
 import dev.starling.encoding.Multiaddr;
 import dev.starling.encoding.PeerId;
 import dev.starling.net.control.ControlChannel;
 import dev.starling.net.control.ControlFrame.Message;
 import dev.starling.net.control.StreamBridge;
 import dev.starling.net.tunnel.TunnelAddress;
+import dev.starling.net.tunnel.Tunnels;
 import dev.starling.peer.Peer;
 import dev.starling.peer.PeerException;
 import dev.starling.peer.Stream;
 import dev.starling.peer.Subscription;
 import dev.starling.peer.protocol.ProtocolHost;
 import dev.starling.peer.serving.InFlight;
+import dev.starling.reach.Ticket;
 import java.time.Duration;
 import java.util.HashSet;
 import java.util.List;
@@ -197,7 +198,7 @@ case ControlProtocol.OPEN -> open(host(), request, channel);
         ServiceRequest service = ControlProtocol.service(request);
         try (TunnelHost.OpenService open = host.open(service, noticesTo(channel, host));
                 // The stream can finish before its last bytes have reached the client.
-                InFlight.Work _ = InFlight.of(ProtocolHost.of(host.peer())).hold().idleWhile(() -> ContactServices.isSession(service.name()))) {
+                InFlight.Work _ = InFlight.of(ProtocolHost.of(host.peer())).hold(Tunnels.protocol(service.name()))) {
             carry(channel, open.stream(), open::awaitFinished);
         }
     }

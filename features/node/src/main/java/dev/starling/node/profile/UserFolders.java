@@ -1,19 +1,19 @@
 package dev.starling.node.profile;
 
-import java.util.List;
-import java.util.stream.Stream;
-import java.io.UncheckedIOException;
 import dev.starling.net.FileProblems;
 import dev.starling.net.disk.HomeFolder;
 import dev.starling.net.disk.OwnerOnly;
 import dev.starling.peer.PeerException;
 import java.io.IOException;
+import java.io.UncheckedIOException;
 import java.nio.file.Files;
 import java.nio.file.InvalidPathException;
 import java.nio.file.Path;
+import java.util.List;
 import java.util.Locale;
 import java.util.Map;
 import java.util.Optional;
+import java.util.stream.Stream;
 
 /**
  * The folders of a user's profile. The private key is kept apart from the configuration, which people synchronize
@@ -56,6 +56,15 @@ public record UserFolders(Path config, Path data) {
 
     /** Returns the folders for writing, or throws with {@code STORAGE} if there is no home folder or {@link #owned} fails. */
     public static UserFolders required(Map<String, String> environment) {
+        String own = environment.getOrDefault(HOME_VARIABLE, "");
+        try {
+            if (!own.isEmpty() && of(environment).isEmpty()) {
+                HomeFolder.expand(own, environment);
+            }
+        } catch (InvalidPathException e) {
+            throw new PeerException(
+                    PeerException.Code.STORAGE, HOME_VARIABLE + ": \"" + own + "\" is not a valid path: " + e.getReason(), e);
+        }
         return of(environment).map(UserFolders::owned).orElseThrow(() -> new PeerException(
                         PeerException.Code.STORAGE,
                         "there is no folder for the profile (your identity, contacts and configuration),"

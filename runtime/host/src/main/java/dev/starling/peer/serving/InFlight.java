@@ -146,6 +146,11 @@ public final class InFlight {
         return add(new Work(null, () -> {}));
     }
 
+    /** Like {@link #hold()}, for the work around a stream. It is idle if the stream's protocol is {@linkplain #ignore ignored}. */
+    public Work hold(String protocol) {
+        return hold().idleWhile(() -> isSession(protocol));
+    }
+
     /** Begins an asynchronous operation. A drain reports it unless its result is done, or a reported stream stands for it. */
     public synchronized Work operation(Pending<?> result) {
         Work work = begin(OPERATION, () -> {});
