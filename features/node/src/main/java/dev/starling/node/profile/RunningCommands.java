@@ -1,5 +1,6 @@
 package dev.starling.node.profile;
 
+import java.util.Objects;
 import java.util.LinkedHashSet;
 import java.util.Set;
 import dev.starling.net.FileProblems;
@@ -74,7 +75,15 @@ folder = folders.running();
 
     /** Takes a role with a second lock outside the folder, so that deleting either file does not free the role. */
     public synchronized boolean claimTwice(String role) {
-        return claim(folders.data().resolve(role + LOCK)) && claim(role);
+        Path outer = folders.data().resolve(role + LOCK);
+claimed.add(folder.resolve(role + LOCK));
+if (claim(outer) && claim(role)) {
+return true;
+}
+release(role);
+claimed.remove(outer);
+unlock(outer);
+return false;
     }
 
     private boolean hold(Path file) {
@@ -83,7 +92,7 @@ folder = folders.running();
             return true;
         }
         unlock(file);
-        folders.create(folder);
+        folders.create(Objects.requireNonNull(file.getParent()));
         LockFile.tryLock(file).ifPresent(lock -> locks.put(file, lock));
         return locks.containsKey(file);
     }
