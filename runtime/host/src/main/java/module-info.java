@@ -55,6 +55,7 @@ module dev.starling.host {
     exports dev.starling.peer.listen to
             dev.starling.apps,
             dev.starling.junit,
+            dev.starling.net,
             dev.starling.seed,
             dev.starling.simulator,
             dev.starling.sockets,
@@ -72,7 +73,10 @@ module dev.starling.host {
             dev.starling.inspector,
             dev.starling.testbed;
     exports dev.starling.peer.problems to
-            dev.starling.apps;
+            dev.starling.apps,
+            dev.starling.ipfs,
+            dev.starling.net,
+            dev.starling.sockets;
     exports dev.starling.peer.protocol;
     exports dev.starling.peer.proxy to
             dev.starling.sockets,

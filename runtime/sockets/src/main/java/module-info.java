@@ -21,11 +21,17 @@ module dev.starling.sockets {
             dev.starling.apps,
             dev.starling.net,
             dev.starling.node;
+    exports dev.starling.net.errno to
+            dev.starling.apps,
+            dev.starling.net,
+            dev.starling.node;
     exports dev.starling.net.http to
             dev.starling.net;
     exports dev.starling.net.socket to
             dev.starling.net,
             dev.starling.seed;
+    exports dev.starling.net.udp to
+            dev.starling.net;
     exports dev.starling.net.websocket to
             dev.starling.net;
 }

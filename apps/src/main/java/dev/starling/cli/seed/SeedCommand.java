@@ -188,7 +188,6 @@ public final class SeedCommand extends CliCommand {
     private ServiceSettings settings() {
         network.check(this);
         relay.check(this, turn.wanted(all) || wormhole.relays());
-        wormhole.check(this);
         turn.check(this, all);
         browsers.check(this, all || relay.enabled());
         if (all) {
@@ -283,12 +282,12 @@ public final class SeedCommand extends CliCommand {
             try (CommandEnvironment.StatusRegistration _ =
                     shell().worlds().serveStatus(shell().environment(), network.state, status::text)) {
                 configurationFile()
-                        .ifPresent(file -> supervisor.reloadOnHangup(file, () -> reload(plan.fixedOptions), services));
+                        .ifPresent(file -> supervisor.reloadOnHangup(this, file, () -> reload(plan.fixedOptions), services));
                 supervisor.monitor(services);
                 announceStart(console, log, banner);
                 supervisor.run(services, session.stop());
                 if (session.stop().isSigterm()) {
-                    drain.drain(session.stop(), console, List.of(session.world()::drain));
+                    supervisor.drain(services, () -> drain.drain(session.stop(), console, List.of(session.world()::drain)));
                 }
                 session.stop().check();
             }

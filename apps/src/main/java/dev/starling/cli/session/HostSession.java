@@ -1,5 +1,7 @@
 package dev.starling.cli.session;
 
+import dev.starling.node.profile.IdentityUse;
+import dev.starling.node.profile.RunningCommands;
 import dev.starling.cli.address.NamedPeer;
 import dev.starling.cli.frame.CommandEnvironment;
 import dev.starling.cli.frame.CommandFailed;
@@ -23,6 +25,7 @@ import dev.starling.peer.PeerException;
 import dev.starling.peer.PeerOptions;
 import dev.starling.peer.World;
 import dev.starling.peer.bootstrap.RememberedPeers;
+import dev.starling.peer.problems.Subcode;
 import dev.starling.reach.Ticket;
 import java.time.Duration;
 import java.util.List;
@@ -34,19 +37,17 @@ import org.jspecify.annotations.Nullable;
 
 /** A command's libp2p host, with waits that Ctrl-C ends. Closing it shuts streams and connections down gracefully. */
 public final class HostSession implements AutoCloseable {
-    /** Phrases in an error message that indicate a timeout. */
-    private static final List<String> TIMEOUT_PHRASES = List.of("in time", "too long", " yet");
 
-    /** Phrases in an error message that already give a remedy. */
-    private static final List<String> REMEDY_PHRASES = List.of("--bootstrap", "bootstrap peer");
+    private static final String DERIVED_ROLE = "participant";
 
-    private final Shell shell;
+private final Shell shell;
     private final Console console;
     private final HostSettings settings;
     private final StopSignal stop;
     private final AtomicBoolean closing = new AtomicBoolean();
     private final CommandEnvironment.@Nullable State state;
     private final @Nullable ProfileShare share;
+private final @Nullable RunningCommands derivedClaim;
     private final World world;
     private final Peer peer;
     private Optional<NamedPeer> named = Optional.empty();
@@ -65,13 +66,13 @@ public final class HostSession implements AutoCloseable {
         this.settings = settings;
         this.stop = stop;
         state = settings.state == null ? null : shell.worlds().state(settings.state, console::note);
-        share = settings.identity == null && settings.key == null && state == null
-                ? ProfileShare.acquire(shell, console, settings)
-                : null;
-        world = openWorld(shell, console, files, serves, stop, closing);
+        boolean usesProfile = settings.identity == null && settings.key == null && state == null;
+share = usesProfile ? ProfileShare.acquire(shell, console, settings) : null;
+derivedClaim = usesProfile && settings.use() == IdentityUse.DERIVED ? ProfileIdentity.claim(shell, console, DERIVED_ROLE) : null;
+world = openWorld(shell, console, files, serves, stop, closing);
         try {
             peer = world.peer(
-                    identity(shell, settings, state, share, world),
+                    derivedClaim == null ? identity(shell, settings, state, share, world) : ProfileIdentity.stored(shell).map(own -> ProfileIdentity.derive(own, DERIVED_ROLE)).orElseGet(world::newIdentity),
                     configure(shell, console, settings, state, share, more));
             if (share != null) {
                 share.start(peer);
@@ -199,7 +200,7 @@ public final class HostSession implements AutoCloseable {
 
     /** Returns whether the peer has the same id in the next run. */
     public boolean hasLastingIdentity() {
-        return share != null || settings.key != null || state != null;
+        return share != null || derivedClaim != null || settings.key != null || state != null;
     }
 
     /** Lets {@link #connect} use a ticket's addresses for that peer. */
@@ -244,7 +245,7 @@ public final class HostSession implements AutoCloseable {
             }
             String reason = String.valueOf(e.getMessage());
             throw new CommandFailed(named.flatMap(remote -> remote.offline(e))
-                    .orElseGet(() -> reason + advice(reason, settings.connectTimeout())));
+                    .orElseGet(() -> reason + advice(e, settings.connectTimeout())));
         }
     }
 
@@ -262,14 +263,11 @@ public final class HostSession implements AutoCloseable {
     }
 
     /** Returns a remedy, unless the reason already contains one. */
-    private static String advice(String reason, Duration limit) {
-        if (REMEDY_PHRASES.stream().anyMatch(reason::contains)) {
-            return "";
-        }
-        if (TIMEOUT_PHRASES.stream().anyMatch(reason::contains)) {
+    private static String advice(PeerException failure, Duration limit) {
+        if (Subcode.NO_RESPONSE.is(failure) || Subcode.DNS_TIMEOUT.is(failure)) {
             return "; wait longer than " + Durations.text(limit) + " with --timeout";
         }
-        return reason.contains("refused: nothing") ? "; check the address, and that the host runs" : "";
+        return Subcode.CONNECTION_REFUSED.is(failure) ? "; check the address, and that the host runs" : "";
     }
 
     /**
@@ -322,8 +320,7 @@ public final class HostSession implements AutoCloseable {
 
     @Override
     public void close() {
-        try (state;
-                share) {
+        try (state; share; derivedClaim) {
             beginClosing();
             drainIfRequested();
             world.close();

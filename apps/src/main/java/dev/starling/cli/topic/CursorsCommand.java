@@ -1,6 +1,7 @@
 package dev.starling.cli.topic;
 
 import dev.starling.chat.browser.WebRtcRoom;
+import dev.starling.cli.address.PortConverter;
 import dev.starling.cli.frame.CliCommand;
 import dev.starling.cli.frame.Console;
 import dev.starling.cli.frame.ExitCode;
@@ -21,6 +22,7 @@ import dev.starling.documents.Documents;
 import dev.starling.documents.OpenDocument;
 import dev.starling.documents.Presence;
 import dev.starling.peer.flow.HeapBudgets;
+import dev.starling.util.Ports;
 import java.net.URLEncoder;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
@@ -65,8 +67,7 @@ public final class CursorsCommand extends CliCommand {
     private static final int RECENT_NOTES_MAX = 100;
     private static final Pattern SITE =
             Pattern.compile("(?i)https?://(?:[a-z0-9.-]{1,114}|\\[[0-9a-f:.]{2,45}])(?::([1-9][0-9]{0,4}))?/?");
-    private static final Pattern FOREIGN_ORIGIN =
-            Pattern.compile("a page of (https?://[\\w.:\\[\\]-]+) tried to connect.*");
+    
 
     /** The messages that were printed recently, to suppress repetitions. */
     private final Set<String> recentNotes = new HashSet<>();
@@ -79,6 +80,7 @@ public final class CursorsCommand extends CliCommand {
     @Option(
             names = "--port",
             paramLabel = "PORT",
+            converter = PortConverter.class,
             order = 1,
             description = "TCP port of the web page; 0 picks a free port. Default: 8800.")
     private int port = PORT;
@@ -169,7 +171,7 @@ public final class CursorsCommand extends CliCommand {
                                             host,
                                             port,
                                             allowed(),
-                                            why -> refused(why, console),
+                                            why -> noteOnce("refused a browser: " + why, console),
                                             at -> reachedAt(at).getFirst(),
                                             given -> isAuthorized(given, password) ? webRtc.iceJson(ice) : "",
                                             QrCodeRenderer::svg))) {
@@ -183,9 +185,6 @@ public final class CursorsCommand extends CliCommand {
         if (room.isBlank() || room.length() > ROOM_CHARS_MAX || room.startsWith("-/")) {
             throw usage("a room's name must have 1 to " + ROOM_CHARS_MAX
                     + " characters, and must not begin with -/, but it is \"" + room + "\"");
-        }
-        if (port < 0 || port > 65_535) {
-            throw usage("--port must be from 0 to 65535, not " + port);
         }
         try {
             IpAddress.parse(host);
@@ -216,13 +215,7 @@ public final class CursorsCommand extends CliCommand {
                         Bytes.utf8(given).toArray(), Bytes.utf8(password).toArray());
     }
 
-    private void refused(String why, Console console) {
-        Matcher foreignOrigin = FOREIGN_ORIGIN.matcher(why);
-        noteOnce(
-                "refused a browser: " + why
-                        + (foreignOrigin.matches() ? "; --origin " + foreignOrigin.group(1) + " allows it" : ""),
-                console);
-    }
+    
 
     /** Prints each message at most once a minute, because browsers retry constantly. */
     private synchronized void noteOnce(String sentence, Console console) {
@@ -237,7 +230,7 @@ public final class CursorsCommand extends CliCommand {
 
     private static boolean isSite(String url) {
         Matcher site = SITE.matcher(url);
-        return site.matches() && (site.group(1) == null || Integer.parseInt(site.group(1)) <= 65_535);
+        return site.matches() && (site.group(1) == null || Ports.isPort(site.group(1)));
     }
 
     /** Normalizes a URL as browsers send an origin: in lower case, without the default port. */

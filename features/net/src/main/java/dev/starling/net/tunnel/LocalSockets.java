@@ -1,7 +1,8 @@
 package dev.starling.net.tunnel;
 
+import dev.starling.net.control.SocketPaths;
 import dev.starling.net.disk.StagedFile;
-import dev.starling.net.socket.BindErrors;
+import dev.starling.net.errno.Errno;
 import dev.starling.peer.PeerException;
 import java.io.Closeable;
 import java.io.IOException;
@@ -59,12 +60,15 @@ final class LocalSockets {
     }
 
     private static SocketChannel connect(SocketAddress address) throws IOException {
-        if (address instanceof UnixDomainSocketAddress) {
-            return SocketChannel.open(address);
-        }
-        SocketChannel channel = SocketChannel.open();
+        SocketChannel channel = address instanceof UnixDomainSocketAddress
+                ? SocketChannel.open(StandardProtocolFamily.UNIX)
+                : SocketChannel.open();
         try {
-            channel.socket().connect(address, CONNECT_TIMEOUT_MS);
+            if (address instanceof UnixDomainSocketAddress unix) {
+                SocketPaths.use(unix.getPath(), channel::connect);
+            } else {
+                channel.socket().connect(address, CONNECT_TIMEOUT_MS);
+            }
             return channel;
         } catch (IOException e) {
             close(channel);
@@ -135,7 +139,7 @@ final class LocalSockets {
     private static PeerException cannotBind(TunnelAddress local, IOException e) {
         return new PeerException(
                 PeerException.Code.CANNOT_BIND,
-                "cannot listen on " + local + ": " + BindErrors.reason(e)
+                "cannot listen on " + local + ": " + Errno.describe(e)
                         + (local.path().isEmpty()
                                 ? "; choose another address, or port 0 for any free port"
                                 : "; choose another path"),

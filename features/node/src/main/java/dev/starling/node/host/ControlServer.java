@@ -6,12 +6,14 @@ import dev.starling.net.control.ControlChannel;
 import dev.starling.net.control.ControlFrame.Message;
 import dev.starling.net.control.StreamBridge;
 import dev.starling.net.tunnel.TunnelAddress;
+import dev.starling.net.tunnel.Tunnels;
 import dev.starling.peer.Peer;
 import dev.starling.peer.PeerException;
 import dev.starling.peer.Stream;
 import dev.starling.peer.Subscription;
 import dev.starling.peer.protocol.ProtocolHost;
 import dev.starling.peer.serving.InFlight;
+import dev.starling.reach.Ticket;
 import java.time.Duration;
 import java.util.HashSet;
 import java.util.List;
@@ -44,11 +46,17 @@ final class ControlServer {
     /** The connections that end when this process stops being the host. Open streams are not among them. */
     private final Set<ControlChannel> registrations = new HashSet<>();
 
-    private @Nullable ProfileHost host;
+    private final String name;
+private @Nullable ProfileHost host;
     private volatile Runnable handOver = () -> {};
     private volatile Supplier<List<String>> status = List::of;
 
-    void status(Supplier<List<String>> lines) {
+    /** @param name the name of this process, for messages */
+ControlServer(String name) {
+this.name = name;
+}
+
+void status(Supplier<List<String>> lines) {
         status = lines;
     }
 
@@ -82,7 +90,7 @@ final class ControlServer {
                             "the profile's host already serves " + CONNECTIONS_MAX
                                     + " connections of other commands; end some of them");
                 }
-                answer(request, channel);
+                answer(ControlProtocol.unwrap(request, name), channel);
             } catch (PeerException e) {
                 channel.send(Message.failure(e));
             } catch (IllegalArgumentException e) {
@@ -130,7 +138,9 @@ final class ControlServer {
                 host().check(ControlProtocol.service(request));
                 channel.send(Message.of(ControlProtocol.OK));
             }
-            case ControlProtocol.OPEN -> open(host(), request, channel);
+            case ControlProtocol.PING -> channel.send(ControlProtocol.pong(host().ping(Ticket.parse(request.argument(0)),
+Duration.ofMillis(Long.parseLong(request.argument(1))), Duration.ofMillis(Long.parseLong(request.argument(2))))));
+case ControlProtocol.OPEN -> open(host(), request, channel);
             case ControlProtocol.FORWARD -> forward(register(channel), request, channel);
             case ControlProtocol.EXPOSE -> expose(register(channel), request, channel);
             case ControlProtocol.SERVE -> serveService(register(channel), request, channel);
@@ -185,9 +195,10 @@ final class ControlServer {
     }
 
     private static void open(ProfileHost host, Message request, ControlChannel channel) {
-        try (TunnelHost.OpenService open = host.open(ControlProtocol.service(request), noticesTo(channel, host));
+        ServiceRequest service = ControlProtocol.service(request);
+        try (TunnelHost.OpenService open = host.open(service, noticesTo(channel, host));
                 // The stream can finish before its last bytes have reached the client.
-                InFlight.Work _ = InFlight.of(ProtocolHost.of(host.peer())).hold()) {
+                InFlight.Work _ = InFlight.of(ProtocolHost.of(host.peer())).hold(Tunnels.protocol(service.name()))) {
             carry(channel, open.stream(), open::awaitFinished);
         }
     }

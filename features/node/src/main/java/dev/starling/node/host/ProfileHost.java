@@ -1,5 +1,7 @@
 package dev.starling.node.host;
 
+import dev.starling.peer.Connection;
+import dev.starling.reach.Ticket;
 import dev.starling.encoding.Multiaddr;
 import dev.starling.encoding.PeerId;
 import dev.starling.net.tunnel.Exposure;
@@ -15,6 +17,8 @@ import dev.starling.peer.Peer;
 import dev.starling.peer.PeerException;
 import dev.starling.peer.Stream;
 import dev.starling.peer.Subscription;
+import dev.starling.peer.protocol.ProtocolHost;
+import dev.starling.peer.serving.InFlight;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.LinkedHashMap;
@@ -37,7 +41,7 @@ public final class ProfileHost implements TunnelHost {
     record Offered(Exposure exposure, Optional<TunnelAddress> target, Rule rule) {}
 
     /** A local address that leads to a service. */
-    record Forwarded(String name, Optional<PeerId> peer, Forwarding forwarding) {}
+    record Forwarded(String name, Optional<PeerId> peer, RemoteService service, Forwarding forwarding) {}
 
     private interface Rule {
         Predicate<PeerId> under(Contacts contacts);
@@ -99,6 +103,7 @@ public final class ProfileHost implements TunnelHost {
     synchronized Tunnels tunnels() {
         if (tunnels == null) {
             tunnels = Tunnels.on(peer).onEvent(event -> report(TunnelNotice.of(event)));
+            tunnels.hideServices(ContactNetwork.INTERNAL_PREFIX, caller -> refresh().nameOf(caller).isPresent());
         }
         return tunnels;
     }
@@ -128,7 +133,8 @@ public final class ProfileHost implements TunnelHost {
 
     @Override
     public synchronized Subscription serve(String service, List<String> allowed, Handler handler) {
-        Rule rule = contacts -> TunnelDeclaration.rule(allowed, contacts);
+        Rule rule = contacts -> TunnelDeclaration.rule(allowed, contacts).and(caller -> ContactServices.isFor(service, caller));
+        exemptFromDrain(service);
         Exposure exposure = tunnelsThatWait(Optional.empty())
                 .serve(
                         service,
@@ -142,6 +148,12 @@ public final class ProfileHost implements TunnelHost {
                         },
                         rule.under(refresh()));
         return add(service, new Offered(exposure, Optional.empty(), rule));
+    }
+
+    private void exemptFromDrain(String service) {
+        if (ContactServices.isSession(service)) {
+            InFlight.of(ProtocolHost.of(peer)).ignore(Tunnels.protocol(service));
+        }
     }
 
     private synchronized Optional<Exposure> exposureOf(String service) {
@@ -211,6 +223,7 @@ public final class ProfileHost implements TunnelHost {
         if (peer.isDraining()) {
             throw new PeerException(PeerException.Code.CLOSED, "the profile's host is shutting down");
         }
+        exemptFromDrain(service.name());
         Registration listener = listenTo(service, notices);
         Stream stream;
         try {
@@ -239,9 +252,10 @@ public final class ProfileHost implements TunnelHost {
 
     @Override
     public OpenForward forward(ServiceRequest service, TunnelAddress local, Consumer<TunnelNotice> notices) {
-        Forwarding forwarding = tunnels().forward(remote(service), local);
+        RemoteService remote = remote(service);
+Forwarding forwarding = tunnels().forward(remote, local);
         Registration listener = listenTo(service, notices);
-        Forwarded entry = new Forwarded(service.name(), service.peerId(), forwarding);
+        Forwarded entry = new Forwarded(service.name(), service.peerId(), remote, forwarding);
         synchronized (this) {
             forwarded.add(entry);
         }
@@ -270,6 +284,14 @@ public final class ProfileHost implements TunnelHost {
     }
 
     // ---- for the status
+
+/** Pings a peer on its newest direct connection, which tunnels prefer too, or else on the one that a dial returns. */
+HostStatus.Route ping(Ticket remote, Duration connectTimeout, Duration timeout) {
+Connection connection = peer.connections().reversed().stream()
+.filter(one -> one.remote().equals(remote.peerId()) && one.isOpen() && !one.relayed())
+.findFirst().orElseGet(() -> remote.connect(peer, connectTimeout));
+return HostStatus.Route.measure(peer, connection, timeout);
+}
 
     synchronized Map<String, Offered> offered() {
         return new LinkedHashMap<>(offered);

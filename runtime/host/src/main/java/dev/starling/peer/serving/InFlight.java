@@ -45,7 +45,7 @@ public final class InFlight {
     /** The asynchronous operations whose threads have started. */
     private final Map<Thread, Work> operations = new HashMap<>();
 
-    private Set<String> sessions = Set.of(PingResponder.PROTOCOL);
+    private volatile Set<String> sessions = Set.of(PingResponder.PROTOCOL);
     private DrainReport report = DrainReport.CLEAN;
     private @Nullable Pending<Boolean> nextChange;
     private volatile Set<PeerId> drainedTogether = Set.of();
@@ -144,6 +144,11 @@ public final class InFlight {
     /** Begins work for which a drain waits, but which it does not report, because a stream stands for it or its caller gets an exception. */
     public synchronized Work hold() {
         return add(new Work(null, () -> {}));
+    }
+
+    /** Like {@link #hold()}, for the work around a stream. It is idle if the stream's protocol is {@linkplain #ignore ignored}. */
+    public Work hold(String protocol) {
+        return hold().idleWhile(() -> isSession(protocol));
     }
 
     /** Begins an asynchronous operation. A drain reports it unless its result is done, or a reported stream stands for it. */
@@ -252,8 +257,12 @@ public final class InFlight {
     private boolean isAwaited(Work work) {
         return !Thread.currentThread().equals(work.thread)
                 && (work.description == null
-                        || !sessions.contains(work.description.get().protocol()))
+                        || !isSession(work.description.get().protocol()))
                 && !work.idle.getAsBoolean();
+    }
+
+    private boolean isSession(String protocol) {
+        return sessions.contains(protocol) || (parent != null && parent.isSession(protocol));
     }
 
     void awaitSettled() {
