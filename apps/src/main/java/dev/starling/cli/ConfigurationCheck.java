@@ -1,9 +1,7 @@
 package dev.starling.cli;
 
-import java.util.ArrayList;
-import dev.starling.node.profile.Mistake;
-import dev.starling.peer.PeerException;
 import dev.starling.cli.address.NamedBootstrapPeers;
+import dev.starling.cli.address.PortConverter;
 import dev.starling.cli.frame.CliCommand;
 import dev.starling.cli.frame.CommandFailed;
 import dev.starling.cli.frame.Commands;
@@ -11,7 +9,10 @@ import dev.starling.cli.frame.Shell;
 import dev.starling.cli.frame.Suggestions;
 import dev.starling.cli.profile.SharedKey;
 import dev.starling.cli.tunnel.DeclaredTunnels;
+import dev.starling.node.profile.Mistake;
 import dev.starling.node.profile.Setting;
+import dev.starling.peer.PeerException;
+import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.Collection;
 import java.util.HashMap;
@@ -86,6 +87,10 @@ private static void checkShared(Setting setting) {
             model.parseArgs(NamedBootstrapPeers.expand(model.getCommandSpec(), arguments, shell.environment())
                     .toArray(String[]::new));
         } catch (ParameterException e) {
+            // Like any number that is out of range, a port is left to the command and to the audit, which lists all of them.
+            if (PortConverter.isUsedBy(option) && String.join(",", setting.values()).matches("-?[0-9]+")) {
+                return;
+            }
             throw new CommandFailed(setting.origin() + ": " + ParserMessages.of(e, List.of("--" + setting.key())));
         }
     }

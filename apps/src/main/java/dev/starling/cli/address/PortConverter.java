@@ -1,8 +1,10 @@
 package dev.starling.cli.address;
 
 import dev.starling.util.Ports;
+import java.util.Arrays;
 import java.util.function.ToIntFunction;
 import picocli.CommandLine.ITypeConverter;
+import picocli.CommandLine.Model.OptionSpec;
 import picocli.CommandLine.TypeConversionException;
 
 /** Parses an option's local port, where 0 means any free one. */
@@ -15,6 +17,12 @@ public final class PortConverter implements ITypeConverter<Integer> {
     @Override
     public Integer convert(String text) {
         return convert(text, Ports::parse, "; 0 picks a free port");
+    }
+
+    /** Returns whether an option takes a port. */
+    public static boolean isUsedBy(OptionSpec option) {
+        return Arrays.stream(option.converters())
+                .anyMatch(one -> one instanceof PortConverter || one instanceof OrOff || one instanceof Remote);
     }
 
     private static int convert(String text, ToIntFunction<String> parser, String advice) {

@@ -25,9 +25,9 @@ final class ParsersTest {
         PORT_OPTION("PortConverter", "apps",
                 "(paramLabel = \"PORT\"|names = \"--([\\w-]+-)?port\")(?![^;]*PortConverter)", "names = \"--port\") int port;", ""),
         TARGET("TunnelAddress.parse", "apps", "TunnelAddress\\.(tcp|udp|unix)\\(", "TunnelAddress.unix(path)", ""),
-        // These get their paths from the launcher, from PATH, or from the name of a local file.
+        // These get their paths from the launcher, from PATH or JAVA_HOME, or from the name of a local file.
         PATH("HomeFolder.expand", "apps", "\\bPath\\.of\\((?!\"|System\\.)|\\bPath::of|\\bPaths\\.get|new File\\((?!\\w+\\)\\.exists)", "Path.of(text)",
-                "Starling ServiceCommand ServiceInstaller CreateTorrentCommand");
+                "Starling ServiceCommand ServiceEnvironment ServiceInstaller CreateTorrentCommand");
 
         private final String parser;
         private final String folder;
