@@ -98,6 +98,11 @@ public final class Console {
         return SettingHint.forCommand(message, options::contains);
     }
 
+    /** Returns advice that names an option, or an empty string if this command lacks it. Code that several commands share needs this. */
+    public String advice(String before, String option, String after) {
+        return options.contains(option) ? before + option + after : "";
+    }
+
     /** Writes to stderr and ignores failures. */
     public static void write(Shell shell, String text) {
         try {

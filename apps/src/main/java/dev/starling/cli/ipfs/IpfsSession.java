@@ -224,8 +224,7 @@ final class IpfsSession implements AutoCloseable {
             return "; check this machine's DNS settings, or wait longer with --timeout";
         }
         if (Subcode.NO_PROVIDER.is(failure) && network.usesDht() && !hasRouter) {
-            return ". Much content is known only to indexers, so try --delegated-router " + Configuration.PUBLIC_ROUTER
-                    + ", which learns the CID and your IP address. Otherwise check that a provider is online, or wait longer with --timeout";
+            return console.advice(". Much content is known only to indexers, so try ", "--delegated-router", " " + Configuration.PUBLIC_ROUTER + ", which learns the CID and your IP address. Otherwise check that a provider is online, or wait longer with --timeout");
         }
         if (Subcode.INSIDE_BLOCK.is(failure)) {
             return "; 'starling ipfs cat --codec dag-json' prints it";
@@ -239,9 +238,9 @@ final class IpfsSession implements AutoCloseable {
             return "; give --bootstrap with a DHT node, and omit --no-dht";
         }
         if (Subcode.TOO_MANY_ENTRIES.is(failure)) {
-            return "; --max-entries raises the limit";
+            return console.advice("; ", "--max-entries", " raises the limit");
         }
-        return Subcode.TOO_MANY_BYTES.is(failure) ? "; --max-size raises the limit" : "";
+        return Subcode.TOO_MANY_BYTES.is(failure) ? console.advice("; ", "--max-size", " raises the limit") : "";
     }
 
     /** Prints the host's addresses and the announcements of its content, and blocks until the command is stopped. */

@@ -263,9 +263,9 @@ world = openWorld(shell, console, files, serves, stop, closing);
     }
 
     /** Returns a remedy, unless the reason already contains one. */
-    private static String advice(PeerException failure, Duration limit) {
+    private String advice(PeerException failure, Duration limit) {
         if (Subcode.NO_RESPONSE.is(failure) || Subcode.DNS_TIMEOUT.is(failure)) {
-            return "; wait longer than " + Durations.text(limit) + " with --timeout";
+            return console.advice("; wait longer than " + Durations.text(limit) + " with ", "--timeout", "");
         }
         return Subcode.CONNECTION_REFUSED.is(failure) ? "; check the address, and that the host runs" : "";
     }

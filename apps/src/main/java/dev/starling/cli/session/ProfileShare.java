@@ -22,6 +22,7 @@ import org.jspecify.annotations.Nullable;
  */
 public final class ProfileShare implements AutoCloseable {
     private final Identity identity;
+    private final Console console;
     private final ProfileProcess process;
     private final HostKeeper keeper;
     private final HostSettings settings;
@@ -29,6 +30,7 @@ public final class ProfileShare implements AutoCloseable {
 
     private ProfileShare(Shell shell, Console console, HostSettings settings, Identity identity) {
         this.identity = identity;
+        this.console = console;
         this.settings = settings;
         keeper = new HostKeeper(shell, console, settings.hasListenAddress());
         process = new ProfileProcess(
@@ -101,10 +103,10 @@ public final class ProfileShare implements AutoCloseable {
         withdrawal.fromContacts(peer, id -> contacts.nameOf(id).isPresent(), settings.hasListenAddress());
         process.resign();
         keeper.note("another starling command has taken over this profile's identity, so peers can no longer call this"
-                + " command through a relay; it keeps its other connections, and gets "
+                + " command through a relay; it keeps its other connections"
                 + (settings.use() == IdentityUse.MEMBER
-                        ? "an identity of its own if you start it again"
-                        : "an identity of its own with --state DIR"));
+                        ? ", and gets an identity of its own if you start it again"
+                        : console.advice(", and gets an identity of its own with ", "--state", " DIR")));
     }
 
     /** Call this before the peer is closed. */

@@ -201,21 +201,28 @@ public final class TunnelLog implements Consumer<TunnelNotice>, AutoCloseable {
                                 + ", received " + SizeText.of((double) event.receivedBytes());
                     case FAILED -> "connection with " + peer + " failed: " + event.reason();
                     case REFUSED ->
-                        "refused " + peer + ", because " + event.reason() + "; "
-                                + contacts.get().adviceForRefused(event.peer());
+                        "refused " + peer + ", because " + event.reason() + advice(event);
                     case WAITING -> "with " + peer + ", " + event.reason();
                     case RESUMED -> "connection with " + peer + " resumed";
                     case RELAYED -> "to " + peer + ", " + event.reason();
                 };
     }
 
-    private static JsonLine json(TunnelNotice event) {
+    /** The inbox and the chat have no allow-list that could admit a contact. */
+    private String advice(TunnelNotice refusal) {
+        Contacts known = contacts.get();
+        return refusal.name().startsWith(ContactNetwork.INTERNAL_PREFIX) && known.nameOf(refusal.peer()).isPresent()
+                ? ""
+                : "; " + known.adviceForRefused(refusal.peer());
+    }
+
+    private JsonLine json(TunnelNotice event) {
         JsonLine line = JsonLine.event("tunnel")
                 .with("state", event.kind().name().toLowerCase(Locale.ROOT))
                 .with("name", event.name())
                 .with("peerId", event.peer().toString())
                 .with("sentBytes", event.sentBytes())
                 .with("receivedBytes", event.receivedBytes());
-        return event.reason().isEmpty() ? line : line.with("reason", event.reason());
+        return event.reason().isEmpty() ? line : line.with("reason", console.withOptions(event.reason()));
     }
 }

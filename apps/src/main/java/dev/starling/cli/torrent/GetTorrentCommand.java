@@ -97,7 +97,7 @@ public final class GetTorrentCommand extends CliCommand {
             }
             return ExitCode.DONE;
         } catch (PeerException e) {
-            throw TorrentSession.failure(e);
+            throw TorrentSession.failure(console, e);
         }
     }
 

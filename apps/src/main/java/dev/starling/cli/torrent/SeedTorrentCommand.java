@@ -128,7 +128,7 @@ public final class SeedTorrentCommand extends CliCommand {
         try {
             return TorrentFiles.read(file);
         } catch (PeerException e) {
-            throw TorrentSession.failure(e);
+            throw TorrentSession.failure(console, e);
         }
     }
 

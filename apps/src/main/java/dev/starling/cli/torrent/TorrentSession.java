@@ -23,10 +23,10 @@ record TorrentSession(World world, StopSignal stop) implements AutoCloseable {
     }
 
     /** Converts a failure of the library, and adds the option or command that its remedy needs. */
-    static CommandFailed failure(PeerException cause) {
+    static CommandFailed failure(Console console, PeerException cause) {
         String message = String.valueOf(cause.getMessage());
         if (Subcode.UNUSABLE_TARGET.is(cause)) {
-            return new CommandFailed(message + " with --output");
+            return new CommandFailed(message + console.advice(" with ", "--output", ""));
         }
         return new CommandFailed(
                 Subcode.INVALID_TORRENT.is(cause)

@@ -1,5 +1,6 @@
 package dev.starling.cli.transfer;
 
+import java.util.Map;
 import dev.starling.cli.frame.CliCommand;
 import dev.starling.cli.frame.CommandFailed;
 import dev.starling.cli.frame.Console;
@@ -176,6 +177,11 @@ public final class SendCommand extends CliCommand {
                         });
             }
         }
+    }
+
+    @Override
+    public Map<String, String> optionDescriptions() {
+        return Map.of("--timeout", "Time to wait for a connection or a response, e.g. 500ms or 30s. Default: 10s, but no limit with --to CONTACT.");
     }
 
     @Override

@@ -93,7 +93,7 @@ class LostSettingsTest {
     void the_advice_for_a_refused_peer_is_to_repair_a_damaged_contact() throws IOException {
         PeerId peer = Identity.generate(new SplittableRandom(1)).peerId();
         Map<String, String> environment = Map.of("STARLING_HOME", String.valueOf(config.getParent()));
-        assertThat(Contacts.read(environment).adviceForRefused(peer)).endsWith("--allow " + peer);
+        assertThat(Contacts.read(environment).adviceForRefused(peer)).isEqualTo("it is not one of your contacts");
 
         Files.writeString(UserFolders.required(environment).contactsFile(), "ann = \"truncated\"");
         assertThat(Contacts.read(environment).adviceForRefused(peer))

@@ -164,14 +164,17 @@ public final class Contacts {
                 .toList();
     }
 
-    /** Returns how to admit a refused peer. Allowing a damaged contact by its id would outlast the contact's removal. */
+    /** Returns how to admit a refused contact to a tunnel. Other peers are never recommended, because they may be removed contacts. */
     public String adviceForRefused(PeerId peer) {
         Optional<String> name = nameOf(peer);
         if (this == UNREADABLE) {
             return "the contacts cannot be read, so none of them has access until that file is repaired";
         }
-        return name.isPresent() || damaged.isEmpty()
-                ? "to admit it, add --allow " + name.orElse(peer.toString())
+        if (name.isPresent()) {
+            return "to admit it, add " + name.get() + " to the key allow in the tunnel's table, or to 'starling expose --allow'";
+        }
+        return damaged.isEmpty()
+                ? "it is not one of your contacts"
                 : "if it is the damaged contact " + String.join(" or ", damaged.keySet())
                         + ", repair that entry with 'starling contacts add NAME TICKET'";
     }
