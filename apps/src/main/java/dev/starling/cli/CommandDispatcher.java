@@ -1,7 +1,5 @@
 package dev.starling.cli;
 
-import java.util.function.Consumer;
-import dev.starling.display.SettingHint;
 import dev.starling.cli.address.NamedBootstrapPeers;
 import dev.starling.cli.frame.BuildInfo;
 import dev.starling.cli.frame.CliCommand;
@@ -18,12 +16,14 @@ import dev.starling.cli.frame.StopSignal;
 import dev.starling.cli.frame.Suggestions;
 import dev.starling.cli.frame.TerminalText;
 import dev.starling.cli.profile.Configuration;
+import dev.starling.display.SettingHint;
 import dev.starling.peer.PeerException;
 import java.io.PrintWriter;
 import java.io.StringWriter;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Set;
+import java.util.function.Consumer;
 import picocli.CommandLine;
 import picocli.CommandLine.Help.Ansi;
 import picocli.CommandLine.ParameterException;
@@ -138,7 +138,8 @@ final class CommandDispatcher {
         CliCommand command = line.getCommand();
         if (!(command instanceof RootCommand)) {
             try {
-                configuration = configure(line, arguments, /* reload= */ false, console::note).configuration();
+                configuration = configure(line, arguments, /* reload= */ false, console::note)
+                        .configuration();
             } catch (CommandFailed | PeerException e) {
                 // Like a wrong flag, a wrong setting is not cured by running the command again.
                 failure(String.valueOf(e.getMessage()));

@@ -1,7 +1,5 @@
 package dev.starling.cli;
 
-import java.nio.file.Files;
-import dev.starling.node.profile.Mistake;
 import dev.starling.cli.frame.CliCommand;
 import dev.starling.cli.frame.CommandFailed;
 import dev.starling.cli.frame.Commands;
@@ -10,8 +8,10 @@ import dev.starling.cli.frame.Shell;
 import dev.starling.cli.profile.Configuration;
 import dev.starling.cli.tunnel.DeclaredTunnels;
 import dev.starling.net.disk.StagedFile;
+import dev.starling.node.profile.Mistake;
 import dev.starling.node.profile.Setting;
 import dev.starling.peer.PeerException;
+import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.Comparator;
 import java.util.LinkedHashMap;
@@ -43,14 +43,16 @@ final class ConfigurationAudit {
     }
 
     /** Returns the settings of the file that one command would refuse. */
-static List<Mistake> ofCommand(Shell shell, Configuration configuration, CommandLine model) {
-ConfigurationAudit audit = new ConfigurationAudit(shell, configuration);
-audit.checkOptions(model);
-return audit.problems.entrySet().stream().filter(one -> one.getKey().source() == Setting.Source.FILE)
-.map(one -> Mistake.of(one.getKey(), one.getKey().origin() + ": " + one.getValue())).toList();
-}
+    static List<Mistake> ofCommand(Shell shell, Configuration configuration, CommandLine model) {
+        ConfigurationAudit audit = new ConfigurationAudit(shell, configuration);
+        audit.checkOptions(model);
+        return audit.problems.entrySet().stream()
+                .filter(one -> one.getKey().source() == Setting.Source.FILE)
+                .map(one -> Mistake.of(one.getKey(), one.getKey().origin() + ": " + one.getValue()))
+                .toList();
+    }
 
-private void visit(String parent, Commands commands) {
+    private void visit(String parent, Commands commands) {
         for (Commands.Entry entry : commands.entries()) {
             String name = parent + " " + entry.name();
             CliCommand command = entry.make().apply(shell);
@@ -128,8 +130,8 @@ private void visit(String parent, Commands commands) {
             } else if (option.longestName().endsWith("-secret-file")) {
                 SecretFile.read(file, command);
             } else if (option.longestName().equals("--trust") && !Files.isReadable(file)) {
-throw new CommandFailed("--trust: cannot read " + file + "; check the path and the permissions");
-}
+                throw new CommandFailed("--trust: cannot read " + file + "; check the path and the permissions");
+            }
         }
     }
 }

@@ -1,6 +1,5 @@
 package dev.starling.cli;
 
-import dev.starling.net.web.RoomServer;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.starling.cli.ProgramTexts.Method;
@@ -11,6 +10,7 @@ import dev.starling.cli.tunnel.DeclaredTunnels;
 import dev.starling.display.SettingHint;
 import dev.starling.net.KeyFile;
 import dev.starling.net.torrent.TorrentOptions;
+import dev.starling.net.web.RoomServer;
 import dev.starling.peer.PeerOptions;
 import java.io.IOException;
 import java.io.InputStream;
@@ -45,7 +45,8 @@ class AdviceTest {
     private static final Pattern INVOCATION = Pattern.compile("(?<=['/>]|: |with |  )starling ([^'\\n<;]*)");
     private static final Pattern OTHER_PROGRAM = Pattern.compile(
             "\\b(systemctl|journalctl|kubectl|ssh|ipfs p2p) [^'\\n;]*|--enable-native-access|--add-modules");
-    private static final Pattern TABLE = Pattern.compile("(?:(?<=the key )([a-z-]+) (?:in|of) |(?<= ))\\[([a-z]+)((?:\\.[\\w.\"-]+)?)]");
+    private static final Pattern TABLE =
+            Pattern.compile("(?:(?<=the key )([a-z-]+) (?:in|of) |(?<= ))\\[([a-z]+)((?:\\.[\\w.\"-]+)?)]");
     private static final Pattern ASSIGNMENT = Pattern.compile("(?<![\\w.-])([a-z][a-z-]+) = (?:\\[|\"|true|false)");
 
     private final ProgramTexts program = new ProgramTexts();
@@ -67,7 +68,11 @@ class AdviceTest {
         commands(root).filter(command -> command.subcommands().isEmpty()).forEach(command -> {
             Set<String> accepted = new TreeSet<>(command.optionsMap().keySet());
             Stream.ofNullable(EMBEDDED.get(command.name()))
-                    .forEach(other -> accepted.addAll(root.subcommands().get(other).getCommandSpec().optionsMap().keySet()));
+                    .forEach(other -> accepted.addAll(root.subcommands()
+                            .get(other)
+                            .getCommandSpec()
+                            .optionsMap()
+                            .keySet()));
             for (Method method : program.reachableFrom(command.userObject().getClass(), AdviceTest::isCommandCode)) {
                 sentences(method)
                         .filter(text -> !accepted.containsAll(ownOptions(text)))
@@ -75,7 +80,9 @@ class AdviceTest {
                                 .add(command.qualifiedName().substring("starling ".length())));
             }
         });
-        assertThat(lacking.entrySet().stream().map(entry -> entry + "\n")).as("messages, and the commands that lack their options").isEmpty();
+        assertThat(lacking.entrySet().stream().map(entry -> entry + "\n"))
+                .as("messages, and the commands that lack their options")
+                .isEmpty();
     }
 
     /** The dispatcher's package leads to all commands, and its messages name only the options that they all have. */
@@ -98,7 +105,8 @@ class AdviceTest {
     void each_quoted_command_table_and_key_exists() {
         assertThat(program.methods().stream()
                         .flatMap(method -> sentences(method)
-                                .flatMap(text -> unknownNames(text).stream().map(name -> name + " in " + place(method, text)))))
+                                .flatMap(text ->
+                                        unknownNames(text).stream().map(name -> name + " in " + place(method, text)))))
                 .isEmpty();
     }
 
@@ -123,8 +131,10 @@ class AdviceTest {
 
     @Test
     void each_hint_names_a_java_method_and_becomes_an_option_only_for_a_command_that_has_it() {
-        List<String> methods = Stream.of(PeerOptions.class, TorrentOptions.class, KeyFile.class, RoomServer.Settings.class)
-                .flatMap(type -> Stream.of(type.getMethods()).map(method -> type.getSimpleName() + "." + method.getName()))
+        List<String> methods = Stream.of(
+                        PeerOptions.class, TorrentOptions.class, KeyFile.class, RoomServer.Settings.class)
+                .flatMap(type ->
+                        Stream.of(type.getMethods()).map(method -> type.getSimpleName() + "." + method.getName()))
                 .toList();
         for (SettingHint hint : SettingHint.values()) {
             String message = hint.after("act");
@@ -147,7 +157,8 @@ class AdviceTest {
 
     /** Returns the strings that have several words, except for scripts and pages. */
     private Stream<String> sentences(Method method) {
-        return program.texts(method).stream().filter(text -> text.contains(" ") && text.lines().count() <= 4);
+        return program.texts(method).stream()
+                .filter(text -> text.contains(" ") && text.lines().count() <= 4);
     }
 
     private static String place(Method method, String text) {
@@ -156,7 +167,8 @@ class AdviceTest {
 
     /** Returns the options that a reader takes for those of the running command. */
     private static List<String> ownOptions(String text) {
-        return options(OTHER_PROGRAM.matcher(INVOCATION.matcher(text).replaceAll("")).replaceAll(""));
+        return options(
+                OTHER_PROGRAM.matcher(INVOCATION.matcher(text).replaceAll("")).replaceAll(""));
     }
 
     private static List<String> options(String text) {
@@ -169,11 +181,16 @@ class AdviceTest {
         for (Matcher table = TABLE.matcher(text); table.find(); ) {
             String key = table.group(1);
             unknown.addAll(unknownWords(table.group(2)));
-            if (key != null && !(table.group(3).isEmpty() ? unknownWords(table.group(2) + " --" + key).isEmpty() : isTunnelKey(table.group(2), key))) {
+            if (key != null
+                    && !(table.group(3).isEmpty()
+                            ? unknownWords(table.group(2) + " --" + key).isEmpty()
+                            : isTunnelKey(table.group(2), key))) {
                 unknown.add(key);
             }
         }
-        ASSIGNMENT.matcher(text).results()
+        ASSIGNMENT
+                .matcher(text)
+                .results()
                 .map(assignment -> assignment.group(1))
                 .filter(key -> SharedKey.named(key).isEmpty() && !isOption("--" + key))
                 .filter(key -> !isTunnelKey("expose", key) && !isTunnelKey("forward", key))
@@ -197,6 +214,8 @@ class AdviceTest {
             command = command.subcommands().get(word).getCommandSpec();
         }
         Set<String> known = command.optionsMap().keySet();
-        return options(commandLine).stream().filter(option -> !known.contains(option)).toList();
+        return options(commandLine).stream()
+                .filter(option -> !known.contains(option))
+                .toList();
     }
 }

@@ -52,7 +52,8 @@ final class ProgramTexts {
 
     private void readClasses(Path root) throws IOException {
         try (Stream<Path> files = Files.walk(root)) {
-            for (Path file : files.filter(one -> one.toString().endsWith(".class")).toList()) {
+            for (Path file :
+                    files.filter(one -> one.toString().endsWith(".class")).toList()) {
                 ClassModel model = ClassFile.of().parse(file);
                 String owner = model.thisClass().asInternalName();
                 classes.put(owner, model);
@@ -62,7 +63,8 @@ final class ProgramTexts {
     }
 
     private static Method key(String owner, MethodModel method) {
-        return new Method(owner, method.methodName().stringValue(), method.methodType().stringValue());
+        return new Method(
+                owner, method.methodName().stringValue(), method.methodType().stringValue());
     }
 
     private static Body body(MethodModel method) {
@@ -72,7 +74,10 @@ final class ProgramTexts {
                 case ConstantInstruction constant -> add(body, constant.constantValue());
                 case InvokeDynamicInstruction call -> call.bootstrapArgs().forEach(argument -> add(body, argument));
                 case InvokeInstruction call ->
-                    body.callees.add(new Method(call.owner().asInternalName(), call.name().stringValue(), call.type().stringValue()));
+                    body.callees.add(new Method(
+                            call.owner().asInternalName(),
+                            call.name().stringValue(),
+                            call.type().stringValue()));
                 default -> {}
             }
         }
@@ -84,7 +89,8 @@ final class ProgramTexts {
             body.texts.add(text.replace('\1', 'X'));
         } else if (constant instanceof DirectMethodHandleDesc target) {
             String owner = target.owner().descriptorString();
-            body.callees.add(new Method(owner.substring(1, owner.length() - 1), target.methodName(), target.lookupDescriptor()));
+            body.callees.add(
+                    new Method(owner.substring(1, owner.length() - 1), target.methodName(), target.lookupDescriptor()));
         }
     }
 
@@ -120,7 +126,9 @@ final class ProgramTexts {
     }
 
     private List<Method> declared(String owner) {
-        return Objects.requireNonNull(classes.get(owner), owner).methods().stream().map(method -> key(owner, method)).toList();
+        return Objects.requireNonNull(classes.get(owner), owner).methods().stream()
+                .map(method -> key(owner, method))
+                .toList();
     }
 
     private Stream<Method> inherited(Method method) {

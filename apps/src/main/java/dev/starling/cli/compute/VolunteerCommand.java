@@ -1,6 +1,5 @@
 package dev.starling.cli.compute;
 
-import dev.starling.node.profile.IdentityUse;
 import dev.starling.cli.frame.ByteSize;
 import dev.starling.cli.frame.CliCommand;
 import dev.starling.cli.frame.Console;
@@ -14,6 +13,7 @@ import dev.starling.cli.session.HostSettings;
 import dev.starling.display.SizeText;
 import dev.starling.node.jobs.DailyTimeRange;
 import dev.starling.node.jobs.IdleMonitor;
+import dev.starling.node.profile.IdentityUse;
 import dev.starling.programs.jobs.Employment;
 import dev.starling.programs.jobs.Volunteer;
 import dev.starling.programs.jobs.VolunteerOptions;

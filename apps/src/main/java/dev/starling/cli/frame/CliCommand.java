@@ -1,7 +1,7 @@
 package dev.starling.cli.frame;
 
-import dev.starling.cli.profile.Strictness;
 import dev.starling.cli.profile.Configuration;
+import dev.starling.cli.profile.Strictness;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.Map;
@@ -50,11 +50,11 @@ public abstract class CliCommand {
     public void checkValues() {}
 
     /** Returns which mistakes in the configuration file stop this command. */
-public Strictness strictness() {
-return Strictness.USED_SETTINGS;
-}
+    public Strictness strictness() {
+        return Strictness.USED_SETTINGS;
+    }
 
-/** Returns the subcommands. Most commands have none. */
+    /** Returns the subcommands. Most commands have none. */
     public Commands subcommands() {
         return Commands.NONE;
     }

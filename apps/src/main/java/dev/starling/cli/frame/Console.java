@@ -1,10 +1,10 @@
 package dev.starling.cli.frame;
 
-import java.util.Set;
 import dev.starling.display.SettingHint;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.util.List;
+import java.util.Set;
 import java.util.function.Consumer;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;

@@ -1,7 +1,5 @@
 package dev.starling.cli.group;
 
-import dev.starling.cli.profile.Strictness;
-import dev.starling.cli.tunnel.TunnelTables;
 import dev.starling.cli.frame.CliCommand;
 import dev.starling.cli.frame.CommandFailed;
 import dev.starling.cli.frame.Console;
@@ -11,7 +9,9 @@ import dev.starling.cli.frame.JsonLine;
 import dev.starling.cli.frame.Shell;
 import dev.starling.cli.frame.TerminalText;
 import dev.starling.cli.frame.TextStyle;
+import dev.starling.cli.profile.Strictness;
 import dev.starling.cli.status.StatusSurvey;
+import dev.starling.cli.tunnel.TunnelTables;
 import dev.starling.encoding.Multiaddr;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -59,17 +59,19 @@ public final class StatusCommand extends CliCommand {
     }
 
     @Override
-public Strictness strictness() {
-return Strictness.IDENTITY_ONLY;
-}
+    public Strictness strictness() {
+        return Strictness.IDENTITY_ONLY;
+    }
 
-@Override
+    @Override
     public int run(Console console) {
         StatusSurvey survey = StatusSurvey.take(shell(), state, timeout);
         TunnelTables.of(configuration()).mistakes().forEach(survey.notices()::addProblem);
-List<String> overview = new ArrayList<>(console.json() ? survey.overview().json() : survey.overview().text(console.paint()));
-overview.addAll(console.json() ? survey.notices().json() : survey.notices().text());
-// Programs written before these events existed expect a host in the first line.
+        List<String> overview = new ArrayList<>(
+                console.json() ? survey.overview().json() : survey.overview().text(console.paint()));
+        overview.addAll(
+                console.json() ? survey.notices().json() : survey.notices().text());
+        // Programs written before these events existed expect a host in the first line.
         if (!console.json() && !overview.isEmpty()) {
             console.out().lineNow(String.join("\n", overview) + (survey.hosts().isEmpty() ? "" : "\n"));
         }

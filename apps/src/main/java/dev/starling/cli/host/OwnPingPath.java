@@ -1,24 +1,42 @@
 package dev.starling.cli.host;
 
 import dev.starling.cli.frame.Decimals;
-import java.time.Duration;
-import dev.starling.cli.session.HostSession;
 import dev.starling.cli.frame.JsonLine;
+import dev.starling.cli.session.HostSession;
 import dev.starling.encoding.PeerId;
+import java.time.Duration;
 
 /** A connection of the command's own host. */
-record OwnPingPath(HostSession session, PathWatch paths, HostSession.TimedConnection first, Duration timeout) implements PingPath {
-@Override public PeerId remote() { return first.connection().remote(); }
+record OwnPingPath(HostSession session, PathWatch paths, HostSession.TimedConnection first, Duration timeout)
+        implements PingPath {
+    @Override
+    public PeerId remote() {
+        return first.connection().remote();
+    }
 
-@Override public Duration connectTime() { return first.took(); }
+    @Override
+    public Duration connectTime() {
+        return first.took();
+    }
 
-@Override public Duration ping() { return session.await("ping", () -> paths.best(first.connection()).ping(timeout)); }
+    @Override
+    public Duration ping() {
+        return session.await("ping", () -> paths.best(first.connection()).ping(timeout));
+    }
 
-@Override public boolean isOpen() { return paths.best(first.connection()).isOpen(); }
+    @Override
+    public boolean isOpen() {
+        return paths.best(first.connection()).isOpen();
+    }
 
-@Override public JsonLine fields(JsonLine summary) { return paths.fields(summary, first.connection()); }
+    @Override
+    public JsonLine fields(JsonLine summary) {
+        return paths.fields(summary, first.connection());
+    }
 
-@Override public String text() {
-return "connected in " + Decimals.text(PingCommand.ms(first.took()), 1) + " ms" + paths.text(first.connection());
-}
+    @Override
+    public String text() {
+        return "connected in " + Decimals.text(PingCommand.ms(first.took()), 1) + " ms"
+                + paths.text(first.connection());
+    }
 }

@@ -1,8 +1,8 @@
 package dev.starling.cli.host;
 
-import dev.starling.cli.frame.Console;
 import static dev.starling.util.Nanos.MS;
 
+import dev.starling.cli.frame.Console;
 import dev.starling.cli.frame.JsonLine;
 import dev.starling.cli.session.HostSession;
 import dev.starling.encoding.PeerId;
@@ -22,12 +22,12 @@ import java.util.concurrent.ConcurrentHashMap;
 final class PathWatch {
     private final HostSession session;
     private final Console console;
-private final Duration began;
+    private final Duration began;
     private final Map<PeerId, Duration> relayed = new ConcurrentHashMap<>();
     private final Map<PeerId, Duration> direct = new ConcurrentHashMap<>();
 
     PathWatch(HostSession session, Console console) {
-this.console = console;
+        this.console = console;
         this.session = session;
         began = session.world().elapsed();
         session.peer().onConnection(this::onEvent);
@@ -67,7 +67,8 @@ this.console = console;
         Connection now = best(first);
         line.with("path", now.relayed() ? "relayed" : "direct");
         line.with("method", Connectivity.pathKind(session.peer(), now).code());
-        Connectivity.whyRelayed(session.peer(), now).ifPresent(why -> line.with("whyRelayed", console.withOptions(why)));
+        Connectivity.whyRelayed(session.peer(), now)
+                .ifPresent(why -> line.with("whyRelayed", console.withOptions(why)));
         time(line, "relayedMs", Optional.ofNullable(relayed.get(first.remote())));
         time(line, "directMs", Optional.ofNullable(direct.get(first.remote())));
         return line;

@@ -1,9 +1,5 @@
 package dev.starling.cli.host;
 
-import dev.starling.node.host.ControlClient;
-import java.util.Optional;
-import dev.starling.cli.session.RunningUp;
-import dev.starling.reach.Ticket;
 import static dev.starling.util.Nanos.MS;
 
 import dev.starling.cli.address.NamedPeer;
@@ -20,13 +16,16 @@ import dev.starling.cli.frame.TerminalText;
 import dev.starling.cli.session.HostSession;
 import dev.starling.cli.session.HostSettings;
 import dev.starling.cli.session.PeerLookupOptions;
+import dev.starling.cli.session.RunningUp;
 import dev.starling.encoding.Multiaddr;
+import dev.starling.node.host.ControlClient;
 import dev.starling.node.profile.IdentityUse;
-import dev.starling.peer.Connection;
 import dev.starling.peer.PeerException;
+import dev.starling.reach.Ticket;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Optional;
 import java.util.stream.DoubleStream;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Command;
@@ -40,7 +39,7 @@ import picocli.CommandLine.Parameters;
         description = {
             "Connects and sends 32 random bytes per ping, which the host echoes. Exits with 0 if every ping"
                     + " was answered, otherwise with 1. Ctrl-C prints the summary so far. For a contact, it measures"
- + " the connection of 'starling up' if that runs.",
+                    + " the connection of 'starling up' if that runs.",
             "",
             "With --json each answer is {\"event\":\"pong\",\"seq\",\"rttMs\"}, a ping without answer"
                     + " {\"event\":\"lost\",\"seq\",\"reason\"}, and the last line {\"event\":\"summary\",\"peerId\",\"sent\","
@@ -100,46 +99,50 @@ public final class PingCommand extends CliCommand {
     public int run(Console console) {
         checkValues();
         NamedPeer peer = address;
-Optional<ControlClient> up = peer == null ? Optional.empty() : RunningUp.forContact(this, settings, peer, console);
-Optional<PeerException> tooOld = up.flatMap(ControlClient::pingUnsupported);
-if (peer != null && up.isPresent() && tooOld.isEmpty()) {
-return runThrough(up.get(), peer, console);
-}
-tooOld.ifPresent(e -> console.note("measuring a separate connection, because " + e.getMessage()));
-Multiaddr to = meeting.required(peer, this);
-try (HostSession session = meeting.open(shell(), console, settings, to)) {
-PathWatch paths = new PathWatch(session, console);
-return measure(new OwnPingPath(session, paths, paths.first(session.connect(to, settings)), settings.timeout), session.stop(), console);
-}
-}
+        Optional<ControlClient> up =
+                peer == null ? Optional.empty() : RunningUp.forContact(this, settings, peer, console);
+        Optional<PeerException> tooOld = up.flatMap(ControlClient::pingUnsupported);
+        if (peer != null && up.isPresent() && tooOld.isEmpty()) {
+            return runThrough(up.get(), peer, console);
+        }
+        tooOld.ifPresent(e -> console.note("measuring a separate connection, because " + e.getMessage()));
+        Multiaddr to = meeting.required(peer, this);
+        try (HostSession session = meeting.open(shell(), console, settings, to)) {
+            PathWatch paths = new PathWatch(session, console);
+            return measure(
+                    new OwnPingPath(session, paths, paths.first(session.connect(to, settings)), settings.timeout),
+                    session.stop(),
+                    console);
+        }
+    }
 
-private int runThrough(ControlClient up, NamedPeer peer, Console console) {
-StopSignal stop = new StopSignal();
-shell().worlds().signalsTo(stop);
-try (up) {
-Ticket contact = peer.ticket().orElseGet(() -> Ticket.parse(peer.label()));
-return measure(new SharedPingPath(up, contact, settings, stop, console), stop, console);
-} catch (PeerException e) {
-throw new CommandFailed(peer.offline(e).orElse(String.valueOf(e.getMessage())));
-}
-}
+    private int runThrough(ControlClient up, NamedPeer peer, Console console) {
+        StopSignal stop = new StopSignal();
+        shell().worlds().signalsTo(stop);
+        try (up) {
+            Ticket contact = peer.ticket().orElseGet(() -> Ticket.parse(peer.label()));
+            return measure(new SharedPingPath(up, contact, settings, stop, console), stop, console);
+        } catch (PeerException e) {
+            throw new CommandFailed(peer.offline(e).orElse(String.valueOf(e.getMessage())));
+        }
+    }
 
-private int measure(PingPath path, StopSignal stop, Console console) {
-Tally tally = new Tally();
-try {
-String broken = pings(path, stop, tally, console);
-summary(path, tally, console);
-if (broken != null) {
-throw new CommandFailed(broken);
-}
-} catch (StopSignal.Stopped e) {
-summary(path, tally, console);
-throw e;
-}
-return tally.rttsMs.size() == tally.sent ? ExitCode.DONE : ExitCode.FAILED;
-}
+    private int measure(PingPath path, StopSignal stop, Console console) {
+        Tally tally = new Tally();
+        try {
+            String broken = pings(path, stop, tally, console);
+            summary(path, tally, console);
+            if (broken != null) {
+                throw new CommandFailed(broken);
+            }
+        } catch (StopSignal.Stopped e) {
+            summary(path, tally, console);
+            throw e;
+        }
+        return tally.rttsMs.size() == tally.sent ? ExitCode.DONE : ExitCode.FAILED;
+    }
 
-/** The results of the pings so far. */
+    /** The results of the pings so far. */
     private static final class Tally {
         private final List<Double> rttsMs = new ArrayList<>();
         private int sent;
@@ -150,18 +153,16 @@ return tally.rttsMs.size() == tally.sent ? ExitCode.DONE : ExitCode.FAILED;
     }
 
     /** Sends the pings. Returns null, or the reason why it stopped early. */
-    private @Nullable String pings(
-            PingPath path, StopSignal stop, Tally tally, Console console) {
+    private @Nullable String pings(PingPath path, StopSignal stop, Tally tally, Console console) {
         Duration next = Duration.ofNanos(System.nanoTime());
         while (true) {
             tally.sent++;
             try {
-ping(path, tally, console);
+                ping(path, tally, console);
             } catch (PeerException e) {
                 String reason = String.valueOf(e.getMessage());
                 lost(tally.sent, reason, console);
-                if (e.code() == PeerException.Code.PROTOCOL
-                        || !path.isOpen()) {
+                if (e.code() == PeerException.Code.PROTOCOL || !path.isOpen()) {
                     return reason;
                 }
             }
@@ -196,22 +197,21 @@ ping(path, tally, console);
         double max = tally.rtts().max().orElse(Double.NaN);
         int received = tally.rttsMs.size();
         console.result(
-                () -> path.fields(
-                        JsonLine.event("summary")
-                                .with("peerId", path.remote().toString())
-                                .with("sent", tally.sent)
-                                .with("received", received)
-                                .with("minMs", min)
-                                .with("meanMs", mean)
-                                .with("maxMs", max)
-                                .with("connectMs", ms(path.connectTime()))),
+                () -> path.fields(JsonLine.event("summary")
+                        .with("peerId", path.remote().toString())
+                        .with("sent", tally.sent)
+                        .with("received", received)
+                        .with("minMs", min)
+                        .with("meanMs", mean)
+                        .with("maxMs", max)
+                        .with("connectMs", ms(path.connectTime()))),
                 () -> received + " of " + tally.sent + " answered"
                         + (received == 0
                                 ? ""
                                 : ", min/mean/max " + Decimals.text(min, 3) + "/" + Decimals.text(mean, 3) + "/"
                                         + Decimals.text(max, 3) + " ms")
                         + ", " + console.withOptions(path.text()));
-}
+    }
 
     static double ms(Duration time) {
         return time.toNanos() / (double) MS;

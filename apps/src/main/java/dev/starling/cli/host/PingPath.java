@@ -1,8 +1,8 @@
 package dev.starling.cli.host;
 
-import java.time.Duration;
 import dev.starling.cli.frame.JsonLine;
 import dev.starling.encoding.PeerId;
+import java.time.Duration;
 
 /** The connection that {@code ping} measures. */
 interface PingPath {

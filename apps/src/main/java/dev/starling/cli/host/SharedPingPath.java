@@ -1,69 +1,92 @@
 package dev.starling.cli.host;
 
 import dev.starling.cli.frame.Console;
-import dev.starling.node.host.ControlClient;
-import java.time.Duration;
 import dev.starling.cli.frame.Durations;
-import dev.starling.cli.session.HostSettings;
-import dev.starling.node.host.HostStatus;
 import dev.starling.cli.frame.JsonLine;
-import dev.starling.peer.PeerException;
-import dev.starling.encoding.PeerId;
 import dev.starling.cli.frame.StopSignal;
 import dev.starling.cli.frame.StoppableCall;
-import java.util.function.Supplier;
 import dev.starling.cli.frame.TerminalText;
+import dev.starling.cli.session.HostSettings;
+import dev.starling.encoding.PeerId;
+import dev.starling.node.host.ControlClient;
+import dev.starling.node.host.HostStatus;
+import dev.starling.peer.PeerException;
 import dev.starling.reach.Ticket;
+import java.time.Duration;
+import java.util.function.Supplier;
 
 /** The connection of {@code starling up} to a contact, which its tunnels use. */
 final class SharedPingPath implements PingPath {
-private final Ticket contact;
-private final Console console;
-private final Duration timeout;
-private final Supplier<HostStatus.Route> probe;
-private final Duration connectTime;
-private HostStatus.Route route;
-private boolean first = true;
-private boolean open = true;
+    private final Ticket contact;
+    private final Console console;
+    private final Duration timeout;
+    private final Supplier<HostStatus.Route> probe;
+    private final Duration connectTime;
+    private HostStatus.Route route;
+    private boolean first = true;
+    private boolean open = true;
 
-/** Blocks until {@code up} is connected and has sent the first ping. */
-SharedPingPath(ControlClient up, Ticket contact, HostSettings settings, StopSignal stop, Console console) {
-this.console = console;
-this.contact = contact;
-timeout = settings.timeout();
-probe = () -> StoppableCall.of(Thread.ofVirtual().name("ping")::start, stop, () -> up.ping(contact, settings.joinTimeout(), timeout));
-long beganNs = System.nanoTime();
-route = probe.get();
-connectTime = Duration.ofNanos(System.nanoTime() - beganNs).minus(route.roundTrip().orElse(Duration.ZERO));
-}
+    /** Blocks until {@code up} is connected and has sent the first ping. */
+    SharedPingPath(ControlClient up, Ticket contact, HostSettings settings, StopSignal stop, Console console) {
+        this.console = console;
+        this.contact = contact;
+        timeout = settings.timeout();
+        probe = () -> StoppableCall.of(
+                Thread.ofVirtual().name("ping")::start, stop, () -> up.ping(contact, settings.joinTimeout(), timeout));
+        long beganNs = System.nanoTime();
+        route = probe.get();
+        connectTime = Duration.ofNanos(System.nanoTime() - beganNs)
+                .minus(route.roundTrip().orElse(Duration.ZERO));
+    }
 
-@Override public PeerId remote() { return contact.peerId(); }
+    @Override
+    public PeerId remote() {
+        return contact.peerId();
+    }
 
-@Override public Duration connectTime() { return connectTime; }
+    @Override
+    public Duration connectTime() {
+        return connectTime;
+    }
 
-@Override public Duration ping() {
-try {
-route = first ? route : probe.get();
-} catch (PeerException e) {
-open = false;
-throw e;
-}
-first = false;
-return route.roundTrip().orElseThrow(() -> new PeerException(PeerException.Code.TIMEOUT, "no response within " + Durations.text(timeout)));
-}
+    @Override
+    public Duration ping() {
+        try {
+            route = first ? route : probe.get();
+        } catch (PeerException e) {
+            open = false;
+            throw e;
+        }
+        first = false;
+        return route.roundTrip()
+                .orElseThrow(() ->
+                        new PeerException(PeerException.Code.TIMEOUT, "no response within " + Durations.text(timeout)));
+    }
 
-@Override public boolean isOpen() { return open; }
+    @Override
+    public boolean isOpen() {
+        return open;
+    }
 
-private boolean isRelayed() { return route.type() == HostStatus.PathType.RELAYED; }
+    private boolean isRelayed() {
+        return route.type() == HostStatus.PathType.RELAYED;
+    }
 
-@Override public JsonLine fields(JsonLine summary) {
-summary.with("path", isRelayed() ? "relayed" : "direct").with("method", route.method());
-return isRelayed()
-? summary.with("whyRelayed", console.withOptions(route.reason())).with("relayedMs", PingCommand.ms(connectTime)).withNull("directMs")
-: summary.withNull("relayedMs").with("directMs", PingCommand.ms(connectTime));
-}
+    @Override
+    public JsonLine fields(JsonLine summary) {
+        summary.with("path", isRelayed() ? "relayed" : "direct").with("method", route.method());
+        return isRelayed()
+                ? summary.with("whyRelayed", console.withOptions(route.reason()))
+                        .with("relayedMs", PingCommand.ms(connectTime))
+                        .withNull("directMs")
+                : summary.withNull("relayedMs").with("directMs", PingCommand.ms(connectTime));
+    }
 
-@Override public String text() {
-return "on the connection of 'starling up', " + (isRelayed() ? "through a relay\nno direct path: " + TerminalText.inline(route.reason()) : "direct (" + route.method() + ")");
-}
+    @Override
+    public String text() {
+        return "on the connection of 'starling up', "
+                + (isRelayed()
+                        ? "through a relay\nno direct path: " + TerminalText.inline(route.reason())
+                        : "direct (" + route.method() + ")");
+    }
 }

@@ -1,6 +1,5 @@
 package dev.starling.cli.identity;
 
-import dev.starling.cli.profile.Strictness;
 import dev.starling.cli.address.StreamAddressConverter;
 import dev.starling.cli.frame.CliCommand;
 import dev.starling.cli.frame.Console;
@@ -10,6 +9,7 @@ import dev.starling.cli.frame.Shell;
 import dev.starling.cli.frame.TerminalText;
 import dev.starling.cli.profile.Configuration;
 import dev.starling.cli.profile.SharedKey;
+import dev.starling.cli.profile.Strictness;
 import dev.starling.encoding.Multiaddr;
 import dev.starling.node.profile.Setting;
 import dev.starling.node.profile.Setting.Source;
@@ -36,7 +36,7 @@ import picocli.CommandLine.Option;
                     + " the default. The option --NAME of a command is the key NAME in its table, such as [seed], and the"
                     + " variable STARLING_COMMAND_NAME. The keys that this command always lists apply to all commands that have"
                     + " the option, and their variables are STARLING_NAME. Passwords are hidden, and values that a command would refuse are marked."
- + " Exits with 2 if the file has any mistake.",
+                    + " Exits with 2 if the file has any mistake.",
             "",
             "With --json {\"event\":\"profile\",\"config\",\"identity\",\"contacts\"}, and then for each value"
                     + " {\"event\":\"setting\",\"name\",\"values\",\"source\":\"flag|environment|file|default\",\"origin\"},"
@@ -81,11 +81,11 @@ public final class ConfigCommand extends CliCommand {
     }
 
     @Override
-public Strictness strictness() {
-return Strictness.WHOLE_FILE;
-}
+    public Strictness strictness() {
+        return Strictness.WHOLE_FILE;
+    }
 
-@Override
+    @Override
     public int run(Console console) {
         printFiles(console);
         Map<String, Setting> all = new LinkedHashMap<>();
@@ -112,16 +112,16 @@ return Strictness.WHOLE_FILE;
         weakestFirst.stream().filter(one -> !one.key().isEmpty()).forEach(one -> all.put(one.name(), one));
         Map<String, String> problems = new HashMap<>();
         Map<Setting, String> refusals = audit.apply(configuration());
-refusals.forEach((refused, error) -> {
+        refusals.forEach((refused, error) -> {
             all.putIfAbsent(refused.name(), refused);
             problems.putIfAbsent(refused.name(), withoutPasswords(refused, error));
         });
         all.values().forEach(setting -> print(setting, problems.get(setting.name()), console));
         if (refusals.keySet().stream().anyMatch(setting -> setting.source() == Source.FILE)) {
-console.note("the configuration file has values that a command would refuse; correct the marked lines");
-return ExitCode.USAGE;
-}
-return ExitCode.DONE;
+            console.note("the configuration file has values that a command would refuse; correct the marked lines");
+            return ExitCode.USAGE;
+        }
+        return ExitCode.DONE;
     }
 
     private void printFiles(Console console) {

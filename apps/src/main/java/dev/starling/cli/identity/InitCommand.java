@@ -235,8 +235,9 @@ public final class InitCommand extends CliCommand {
             }
             return services;
         } catch (PeerException e) {
-            console.note("the seed does not respond (" + e.getMessage()
-                    + "). Check the address and that it runs as 'starling seed --all', and then run this command again");
+            console.note(
+                    "the seed does not respond (" + e.getMessage()
+                            + "). Check the address and that it runs as 'starling seed --all', and then run this command again");
             return Optional.empty();
         }
     }

@@ -1,8 +1,8 @@
 package dev.starling.cli.profile;
 
 import dev.starling.node.profile.Mistake;
-import dev.starling.node.profile.TomlContent;
 import dev.starling.node.profile.Setting;
+import dev.starling.node.profile.TomlContent;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.Map;
@@ -16,7 +16,8 @@ import java.util.Optional;
  * @param applied the settings that became options of this command, by the option's longest name
  * @param skipped the mistakes that concern this command's options, and that it has tolerated
  */
-public record Configuration(Optional<Path> file, TomlContent content, Map<String, Setting> applied, List<Mistake> skipped) {
+public record Configuration(
+        Optional<Path> file, TomlContent content, Map<String, Setting> applied, List<Mistake> skipped) {
     public static final Configuration NONE = new Configuration(Optional.empty(), List.of(), Map.of());
 
     /** The bootstrap peers of the public IPFS network, which a profile without a seed uses. */
@@ -28,17 +29,17 @@ public record Configuration(Optional<Path> file, TomlContent content, Map<String
     /** Creates a configuration whose file is valid and not blank. */
     public Configuration(Optional<Path> file, List<Setting> inFile, Map<String, Setting> applied) {
         this(file, new TomlContent(inFile, List.of(), /* blank= */ false), applied, List.of());
-}
+    }
 
-/** Returns the valid settings of the file. */
-public List<Setting> inFile() {
-return content.valid();
-}
+    /** Returns the valid settings of the file. */
+    public List<Setting> inFile() {
+        return content.valid();
+    }
 
-/** Returns whether the file has nothing but white space. */
-public boolean blank() {
-return content.blank();
-}
+    /** Returns whether the file has nothing but white space. */
+    public boolean blank() {
+        return content.blank();
+    }
 
     /** Returns whether an option's value comes from the environment or the file, and not from the command line. */
     public boolean provides(String option) {

@@ -1,10 +1,10 @@
 package dev.starling.cli.seed;
 
 import dev.starling.admission.AllowList;
-import java.util.HashMap;
 import dev.starling.node.profile.Contacts;
 import dev.starling.node.profile.WatchedContacts;
 import dev.starling.reach.Ticket;
+import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.function.Consumer;
@@ -14,11 +14,11 @@ import org.jspecify.annotations.Nullable;
 final class LiveSettings {
     private final WatchedContacts contacts;
     private final Consumer<String> warnings;
-    
-/** The allow-lists of the invalid files since the last valid one. */
-private final Map<String, AllowList> stillNamed = new HashMap<>();
 
-private volatile ServiceSettings current;
+    /** The allow-lists of the invalid files since the last valid one. */
+    private final Map<String, AllowList> stillNamed = new HashMap<>();
+
+    private volatile ServiceSettings current;
     private @Nullable Map<String, Ticket> applied;
 
     LiveSettings(ServiceSettings initial, Map<String, String> environment, Consumer<String> warnings) {
@@ -36,7 +36,7 @@ private volatile ServiceSettings current;
         List<String> openBefore = current.openServices();
         current = current.reloaded(next);
         applied = null;
-stillNamed.clear();
+        stillNamed.clear();
         services.accept(current);
         for (String service : current.openServices()) {
             if (!openBefore.contains(service)) {
@@ -47,13 +47,13 @@ stillNamed.clear();
     }
 
     /** Withdraws the access of the clients that an invalid file no longer names. */
-synchronized void narrow(Map<String, AllowList> lists, Consumer<ServiceSettings> services) {
-lists.forEach((key, list) -> stillNamed.merge(key, list, AllowList::intersect));
-current = current.within(stillNamed);
-services.accept(current);
-}
+    synchronized void narrow(Map<String, AllowList> lists, Consumer<ServiceSettings> services) {
+        lists.forEach((key, list) -> stillNamed.merge(key, list, AllowList::intersect));
+        current = current.within(stillNamed);
+        services.accept(current);
+    }
 
-/** Passes new settings to the services if the relay's allow-list has names and the contacts have changed. */
+    /** Passes new settings to the services if the relay's allow-list has names and the contacts have changed. */
     synchronized void followContacts(Consumer<ServiceSettings> services) {
         ServiceSettings.Relay relay = current.relay().orElse(null);
         if (relay == null || !relay.namesContacts()) {

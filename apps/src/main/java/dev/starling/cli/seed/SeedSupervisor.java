@@ -1,7 +1,6 @@
 package dev.starling.cli.seed;
 
 import dev.starling.cli.frame.CliCommand;
-import dev.starling.cli.session.DrainOptions;
 import dev.starling.cli.frame.CommandFailed;
 import dev.starling.cli.frame.Shell;
 import dev.starling.cli.frame.StopSignal;
@@ -9,6 +8,7 @@ import dev.starling.cli.frame.WebServer;
 import dev.starling.cli.operations.LogLevel;
 import dev.starling.cli.operations.NodeLog;
 import dev.starling.cli.operations.RefusalLog;
+import dev.starling.cli.session.DrainOptions;
 import dev.starling.core.Endpoint;
 import dev.starling.node.monitoring.MonitoringEndpoints;
 import dev.starling.node.monitoring.Scrape;
@@ -96,12 +96,12 @@ final class SeedSupervisor implements AutoCloseable {
             log.log(LogLevel.INFO, LOGGER, "reloaded the configuration", "file", file.toString());
         } catch (CommandFailed | ParameterException | PeerException invalid) {
             settings.narrow(NamedClients.read(seed, file), services::configure);
-metrics.failedReloads.incrementAndGet();
+            metrics.failedReloads.incrementAndGet();
             log.log(
                     LogLevel.ERROR,
                     LOGGER,
                     "cannot reload the configuration, so the previous settings remain, except that clients which"
- + " its allow-lists no longer name are refused; correct the file and reload again",
+                            + " its allow-lists no longer name are refused; correct the file and reload again",
                     "file",
                     file.toString(),
                     "error",
@@ -146,11 +146,12 @@ metrics.failedReloads.incrementAndGet();
     }
 
     /** Runs a drain, during which a removed contact still loses its access. */
-void drain(RunningServices services, Runnable drain) {
-DrainOptions.whilePolling(WatchedContacts.POLL_INTERVAL, () -> settings.followContacts(services::configure), drain);
-}
+    void drain(RunningServices services, Runnable drain) {
+        DrainOptions.whilePolling(
+                WatchedContacts.POLL_INTERVAL, () -> settings.followContacts(services::configure), drain);
+    }
 
-/** Only a healthy seed resets the watchdog, so that systemd restarts one whose event loop has stalled. */
+    /** Only a healthy seed resets the watchdog, so that systemd restarts one whose event loop has stalled. */
     private void feedWatchdog(RunningServices services, StopSignal stop, Duration interval) {
         do {
             List<String> stalled;

@@ -1,7 +1,5 @@
 package dev.starling.cli.seed;
 
-import java.util.function.BiFunction;
-import java.util.Map;
 import dev.starling.admission.AllowList;
 import dev.starling.admission.ServicePolicy;
 import dev.starling.cli.operations.LogFormat;
@@ -14,7 +12,9 @@ import dev.starling.transfer.TransitRelay;
 import dev.starling.turn.TurnLimits;
 import dev.starling.wormhole.mailbox.MailboxLimits;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
+import java.util.function.BiFunction;
 import java.util.stream.Stream;
 
 /** The validated settings that a seed can change while it runs. Those of a disabled service are empty. */
@@ -99,13 +99,18 @@ record ServiceSettings(
         return new ServiceSettings(logLevel, logFormat, Optional.of(changed), mailbox, transit, turn);
     }
 
-/** Returns these settings without the clients that further allow-lists, given by their keys, exclude. */
-ServiceSettings within(Map<String, AllowList> lists) {
-BiFunction<String, ServicePolicy, ServicePolicy> narrow = (key, policy) -> new ServicePolicy(policy.allowed().intersect(lists.getOrDefault(key, AllowList.OPEN)), policy.totalBytesPerSecond());
-return new ServiceSettings(logLevel, logFormat,
-relay.map(one -> new Relay(one.limits(), narrow.apply("relay-allow", one.policy()), one.entries())),
-mailbox.map(one -> new Mailbox(one.limits(), one.connections(), narrow.apply("mailbox-allow", one.policy()))),
-transit.map(one -> new TransitRelay.Settings(one.connections(), one.bytesPerSecond(), narrow.apply("transit-allow", one.policy()))),
-turn.map(one -> new Turn(one.limits(), narrow.apply("turn-allow", one.policy()))));
-}
+    /** Returns these settings without the clients that further allow-lists, given by their keys, exclude. */
+    ServiceSettings within(Map<String, AllowList> lists) {
+        BiFunction<String, ServicePolicy, ServicePolicy> narrow = (key, policy) -> new ServicePolicy(
+                policy.allowed().intersect(lists.getOrDefault(key, AllowList.OPEN)), policy.totalBytesPerSecond());
+        return new ServiceSettings(
+                logLevel,
+                logFormat,
+                relay.map(one -> new Relay(one.limits(), narrow.apply("relay-allow", one.policy()), one.entries())),
+                mailbox.map(one ->
+                        new Mailbox(one.limits(), one.connections(), narrow.apply("mailbox-allow", one.policy()))),
+                transit.map(one -> new TransitRelay.Settings(
+                        one.connections(), one.bytesPerSecond(), narrow.apply("transit-allow", one.policy()))),
+                turn.map(one -> new Turn(one.limits(), narrow.apply("turn-allow", one.policy()))));
+    }
 }

@@ -1,8 +1,8 @@
 package dev.starling.cli.session;
 
-import dev.starling.cli.frame.ExitCode;
 import dev.starling.cli.frame.Console;
 import dev.starling.cli.frame.Durations;
+import dev.starling.cli.frame.ExitCode;
 import dev.starling.cli.frame.JsonLine;
 import dev.starling.cli.frame.StopSignal;
 import dev.starling.peer.DrainReport;
@@ -59,21 +59,21 @@ public final class DrainOptions {
     }
 
     /** Runs a task that ends with a drain, and meanwhile repeats a poll on another thread, so that access can be withdrawn while connections are open. */
-public static void whilePolling(Duration interval, Runnable poll, Runnable drain) {
-StopSignal drained = new StopSignal();
-Thread.ofVirtual().name("access").start(() -> {
-while (!drained.within(interval)) {
-poll.run();
-}
-});
-try {
-drain.run();
-} finally {
-drained.with(ExitCode.DONE);
-}
-}
+    public static void whilePolling(Duration interval, Runnable poll, Runnable drain) {
+        StopSignal drained = new StopSignal();
+        Thread.ofVirtual().name("access").start(() -> {
+            while (!drained.within(interval)) {
+                poll.run();
+            }
+        });
+        try {
+            drain.run();
+        } finally {
+            drained.with(ExitCode.DONE);
+        }
+    }
 
-private static CompletableFuture<DrainReport> start(List<Function<Duration, DrainReport>> parts, Duration limit) {
+    private static CompletableFuture<DrainReport> start(List<Function<Duration, DrainReport>> parts, Duration limit) {
         CompletableFuture<DrainReport> all = CompletableFuture.completedFuture(DrainReport.CLEAN);
         for (Function<Duration, DrainReport> part : parts) {
             CompletableFuture<DrainReport> report = new CompletableFuture<>();

@@ -32,7 +32,7 @@ final class HostKeeper {
     private final CountDownLatch stopped = new CountDownLatch(1);
     private @Nullable ProfileProcess process;
     private boolean started;
-private volatile boolean draining;
+    private volatile boolean draining;
     private long polls;
     private String lastProblem = "";
 
@@ -124,9 +124,9 @@ private volatile boolean draining;
             }
         }
         if (process == null || draining) {
-return;
-}
-// Addresses change mostly at the start, so an idle host lists them less often.
+            return;
+        }
+        // Addresses change mostly at the start, so an idle host lists them less often.
         if (polls++ < POLLS_AT_START || polls % POLLS_PER_PUBLICATION == 0) {
             process.showAddresses(
                     hosts.stream()
@@ -135,16 +135,16 @@ return;
                             .toList(),
                     fixedAddresses);
         } else {
-process.publish();
-}
+            process.publish();
+        }
     }
 
     /** Stops publishing. Changes of the contacts apply until {@link #stop}. */
-void beginDrain() {
-draining = true;
-}
+    void beginDrain() {
+        draining = true;
+    }
 
-void stop() {
+    void stop() {
         stopped.countDown();
     }
 }

@@ -1,7 +1,5 @@
 package dev.starling.cli.session;
 
-import dev.starling.node.profile.IdentityUse;
-import dev.starling.node.profile.RunningCommands;
 import dev.starling.cli.address.NamedPeer;
 import dev.starling.cli.frame.CommandEnvironment;
 import dev.starling.cli.frame.CommandFailed;
@@ -16,7 +14,9 @@ import dev.starling.cli.frame.TlsFiles;
 import dev.starling.discovery.DnsaddrMachine;
 import dev.starling.encoding.Multiaddr;
 import dev.starling.identity.Identity;
+import dev.starling.node.profile.IdentityUse;
 import dev.starling.node.profile.RememberedPeersFile;
+import dev.starling.node.profile.RunningCommands;
 import dev.starling.node.profile.UserFolders;
 import dev.starling.peer.Connection;
 import dev.starling.peer.DrainReport;
@@ -40,14 +40,14 @@ public final class HostSession implements AutoCloseable {
 
     private static final String DERIVED_ROLE = "participant";
 
-private final Shell shell;
+    private final Shell shell;
     private final Console console;
     private final HostSettings settings;
     private final StopSignal stop;
     private final AtomicBoolean closing = new AtomicBoolean();
     private final CommandEnvironment.@Nullable State state;
     private final @Nullable ProfileShare share;
-private final @Nullable RunningCommands derivedClaim;
+    private final @Nullable RunningCommands derivedClaim;
     private final World world;
     private final Peer peer;
     private Optional<NamedPeer> named = Optional.empty();
@@ -67,12 +67,18 @@ private final @Nullable RunningCommands derivedClaim;
         this.stop = stop;
         state = settings.state == null ? null : shell.worlds().state(settings.state, console::note);
         boolean usesProfile = settings.identity == null && settings.key == null && state == null;
-share = usesProfile ? ProfileShare.acquire(shell, console, settings) : null;
-derivedClaim = usesProfile && settings.use() == IdentityUse.DERIVED ? ProfileIdentity.claim(shell, console, DERIVED_ROLE) : null;
-world = openWorld(shell, console, files, serves, stop, closing);
+        share = usesProfile ? ProfileShare.acquire(shell, console, settings) : null;
+        derivedClaim = usesProfile && settings.use() == IdentityUse.DERIVED
+                ? ProfileIdentity.claim(shell, console, DERIVED_ROLE)
+                : null;
+        world = openWorld(shell, console, files, serves, stop, closing);
         try {
             peer = world.peer(
-                    derivedClaim == null ? identity(shell, settings, state, share, world) : ProfileIdentity.stored(shell).map(own -> ProfileIdentity.derive(own, DERIVED_ROLE)).orElseGet(world::newIdentity),
+                    derivedClaim == null
+                            ? identity(shell, settings, state, share, world)
+                            : ProfileIdentity.stored(shell)
+                                    .map(own -> ProfileIdentity.derive(own, DERIVED_ROLE))
+                                    .orElseGet(world::newIdentity),
                     configure(shell, console, settings, state, share, more));
             if (share != null) {
                 share.start(peer);
@@ -320,7 +326,9 @@ world = openWorld(shell, console, files, serves, stop, closing);
 
     @Override
     public void close() {
-        try (state; share; derivedClaim) {
+        try (state;
+                share;
+                derivedClaim) {
             beginClosing();
             drainIfRequested();
             world.close();

@@ -1,11 +1,10 @@
 package dev.starling.cli.session;
 
-import java.util.function.Consumer;
-import dev.starling.cli.frame.JsonLine;
 import dev.starling.cli.frame.CommandEnvironment;
+import dev.starling.cli.frame.JsonLine;
 import dev.starling.cli.frame.Shell;
-import dev.starling.node.host.HostStatus;
 import java.util.List;
+import java.util.function.Consumer;
 import java.util.function.Supplier;
 
 /** Lets {@code starling status} describe the host of {@code expose} or {@code up}. */
@@ -26,15 +25,20 @@ public final class HostStatusServer {
             ListeningHost host,
             Consumer<JsonLine> details) {
         PeerStatusLine line = new PeerStatusLine(name, host.world(), host.peer());
-        Supplier<String> complete =
-                () -> {
-JsonLine json = line.json();
-details.accept(json);
-return json.end();
-};
+        Supplier<String> complete = () -> {
+            JsonLine json = line.json();
+            details.accept(json);
+            return json.end();
+        };
         session.process().ifPresent(process -> process.showStatus(() -> List.of(complete.get())));
         return shell.worlds()
                 .serveStatus(
-                        shell.environment(), settings.state(), () -> session.process().filter(process -> process.problem().isEmpty()).isPresent() ? line.text() : complete.get());
+                        shell.environment(),
+                        settings.state(),
+                        () -> session.process()
+                                        .filter(process -> process.problem().isEmpty())
+                                        .isPresent()
+                                ? line.text()
+                                : complete.get());
     }
 }

@@ -6,15 +6,11 @@ import dev.starling.cli.frame.Console;
 import dev.starling.cli.frame.Shell;
 import dev.starling.cli.frame.StopSignal;
 import dev.starling.cli.frame.TlsFiles;
-import dev.starling.core.Bytes;
 import dev.starling.core.Endpoint;
 import dev.starling.encoding.Multiaddr;
-import dev.starling.identity.Hashes;
 import dev.starling.identity.Identity;
 import dev.starling.node.profile.RunningCommands;
-import dev.starling.node.profile.UserFolders;
 import dev.starling.peer.Peer;
-import dev.starling.peer.PeerException;
 import dev.starling.peer.PeerOptions;
 import dev.starling.peer.Pending;
 import dev.starling.peer.World;
@@ -100,8 +96,9 @@ public final class PeerSession implements AutoCloseable {
         Consumer<String> problems = serves ? console::note : problem -> stop.because(new CommandFailed(problem));
         World world = shell.worlds().open(problems, () -> stop.because(broken()), TlsFiles.NONE);
         // Two seeds, or two peers of a group, cannot share an identity.
-        RunningCommands claim =
-                network.key != null || state != null ? null : ProfileIdentity.claim(shell, console, serves ? "seed" : "group");
+        RunningCommands claim = network.key != null || state != null
+                ? null
+                : ProfileIdentity.claim(shell, console, serves ? "seed" : "group");
         try {
             Identity identity = claim == null
                     ? shell.worlds().identity(network.key, state, world)

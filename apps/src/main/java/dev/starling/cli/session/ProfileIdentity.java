@@ -1,15 +1,15 @@
 package dev.starling.cli.session;
 
-import dev.starling.core.Bytes;
 import dev.starling.cli.frame.Console;
-import dev.starling.identity.Hashes;
-import org.jspecify.annotations.Nullable;
-import dev.starling.peer.PeerException;
-import dev.starling.node.profile.RunningCommands;
 import dev.starling.cli.frame.Shell;
+import dev.starling.core.Bytes;
+import dev.starling.identity.Hashes;
 import dev.starling.identity.Identity;
+import dev.starling.node.profile.RunningCommands;
 import dev.starling.node.profile.UserFolders;
+import dev.starling.peer.PeerException;
 import java.util.Optional;
+import org.jspecify.annotations.Nullable;
 
 /** Finds the identity of {@code starling init} for a command. */
 public final class ProfileIdentity {
@@ -18,24 +18,30 @@ public final class ProfileIdentity {
     /** Reads the profile's identity, or returns empty if {@code init} has not run. */
     public static Optional<Identity> stored(Shell shell) {
         return UserFolders.of(shell.environment())
-                .filter(UserFolders::hasIdentity).map(UserFolders::owned)
+                .filter(UserFolders::hasIdentity)
+                .map(UserFolders::owned)
                 .map(folders -> shell.worlds().keys().read(folders.identityFile(), false));
     }
 
-/** Derives the lasting identity of a role whose peer must be reachable beside the profile's host. */
-static Identity derive(Identity profile, String role) {
-byte[] label = Bytes.utf8("starling " + role + " identity").toArray();
-return Identity.ofSeed(Bytes.wrap(Hashes.hmacSha256(profile.seed().toArray(), label)));
-}
+    /** Derives the lasting identity of a role whose peer must be reachable beside the profile's host. */
+    static Identity derive(Identity profile, String role) {
+        byte[] label = Bytes.utf8("starling " + role + " identity").toArray();
+        return Identity.ofSeed(Bytes.wrap(Hashes.hmacSha256(profile.seed().toArray(), label)));
+    }
 
-/** Returns the exclusive right to the identity of a role, or null. */
-static @Nullable RunningCommands claim(Shell shell, Console console, String role) {
-Optional<UserFolders> folders = UserFolders.of(shell.environment()).filter(UserFolders::hasIdentity).map(UserFolders::owned);
-try {
-return folders.map(RunningCommands::new).filter(running -> running.claim(role)).orElse(null);
-} catch (PeerException readOnly) {
-console.note(readOnly.getMessage() + "; this run has a temporary identity, because another process may be using the profile's");
-return null;
-}
-}
+    /** Returns the exclusive right to the identity of a role, or null. */
+    static @Nullable RunningCommands claim(Shell shell, Console console, String role) {
+        Optional<UserFolders> folders = UserFolders.of(shell.environment())
+                .filter(UserFolders::hasIdentity)
+                .map(UserFolders::owned);
+        try {
+            return folders.map(RunningCommands::new)
+                    .filter(running -> running.claim(role))
+                    .orElse(null);
+        } catch (PeerException readOnly) {
+            console.note(readOnly.getMessage()
+                    + "; this run has a temporary identity, because another process may be using the profile's");
+            return null;
+        }
+    }
 }

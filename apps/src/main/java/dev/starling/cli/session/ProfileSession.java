@@ -20,7 +20,6 @@ import dev.starling.node.profile.Contacts;
 import dev.starling.node.profile.IdentityUse;
 import dev.starling.node.profile.RunningCommand;
 import dev.starling.node.profile.RunningCommand.Rank;
-import dev.starling.node.profile.Setting;
 import dev.starling.node.profile.UserFolders;
 import dev.starling.peer.DrainReport;
 import dev.starling.peer.PeerException;
@@ -30,7 +29,6 @@ import dev.starling.peer.World;
 import dev.starling.reach.Ticket;
 import java.time.Duration;
 import java.util.ArrayList;
-import java.util.Collections;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
@@ -106,7 +104,8 @@ public final class ProfileSession implements ContactNetwork, AutoCloseable {
         keeper = new HostKeeper(shell, console, network.hasListenAddress());
         services = new MovableServices(keeper::note);
         process = UserFolders.of(shell.environment())
-                .filter(folders -> !settings.hasKey() && settings.state() == null && folders.hasIdentity()).map(UserFolders::owned)
+                .filter(folders -> !settings.hasKey() && settings.state() == null && folders.hasIdentity())
+                .map(UserFolders::owned)
                 .map(folders ->
                         new ProfileProcess(folders, settings.commandName(), rank, network.bootstrap(), keeper::note));
     }
@@ -333,7 +332,8 @@ public final class ProfileSession implements ContactNetwork, AutoCloseable {
             return host();
         }
         ProfileProcess self = process.get();
-        Optional<RunningCommand> other = self.findUp(RunningUp.usesProfileNetwork(command) && !RunningUp.hasHostOptions(command))
+        Optional<RunningCommand> other = self.findUp(
+                        RunningUp.usesProfileNetwork(command) && !RunningUp.hasHostOptions(command))
                 .or(self::findHost)
                 .filter(host -> rank != Rank.UP && host.rank().compareTo(rank) >= 0);
         if (other.isPresent()) {
@@ -450,7 +450,7 @@ public final class ProfileSession implements ContactNetwork, AutoCloseable {
         }
         closed = true;
         keeper.beginDrain();
-List<Function<Duration, DrainReport>> parts = new ArrayList<>();
+        List<Function<Duration, DrainReport>> parts = new ArrayList<>();
         synchronized (this) {
             if (current instanceof ControlClient other) {
                 services.runningOn(other).forEach(service -> parts.add(service::drain));

@@ -1,11 +1,11 @@
 package dev.starling.cli.session;
 
+import dev.starling.cli.frame.JsonLine;
 import dev.starling.display.SettingHint;
-import dev.starling.node.profile.Contacts;
+import dev.starling.node.host.HostStatus;
 import dev.starling.node.inbox.InboxStatus;
 import dev.starling.node.inbox.PartialTransfer;
-import dev.starling.cli.frame.JsonLine;
-import dev.starling.node.host.HostStatus;
+import dev.starling.node.profile.Contacts;
 import java.util.List;
 import java.util.Locale;
 
@@ -16,8 +16,8 @@ public final class ProfileStatusFields {
 
     public static final String CONTACTS = "contacts";
     public static final String TUNNELS = "tunnels";
-public static final String INBOX = "inbox";
-public static final String PROBLEMS = "problems";
+    public static final String INBOX = "inbox";
+    public static final String PROBLEMS = "problems";
 
     private static final double MICROS_PER_MILLI = 1000;
 
@@ -35,20 +35,27 @@ public static final String PROBLEMS = "problems";
     }
 
     public static void addInbox(JsonLine line, InboxStatus inbox, Contacts contacts) {
-line.within(INBOX, fields -> {
-fields.with("event", INBOX).with("path", inbox.folder().toString()).with("usedBytes", inbox.usedBytes()).with("limitBytes", inbox.bytesMax())
-.with("partials", inbox.partials(), (entry, partial) -> partial(entry, partial, contacts));
-inbox.problem().ifPresent(problem -> fields.with("problem", problem));
-});
-}
+        line.within(INBOX, fields -> {
+            fields.with("event", INBOX)
+                    .with("path", inbox.folder().toString())
+                    .with("usedBytes", inbox.usedBytes())
+                    .with("limitBytes", inbox.bytesMax())
+                    .with("partials", inbox.partials(), (entry, partial) -> partial(entry, partial, contacts));
+            inbox.problem().ifPresent(problem -> fields.with("problem", problem));
+        });
+    }
 
-private static void partial(JsonLine line, PartialTransfer partial, Contacts contacts) {
-line.with("name", partial.name()).with("path", partial.folder().toString()).with("bytes", partial.bytes())
-.with("running", partial.running()).with("expiresMs", partial.expires().toEpochMilli());
-partial.sender().ifPresent(sender -> line.with("from", contacts.nameOf(sender).orElseGet(sender::toString)));
-}
+    private static void partial(JsonLine line, PartialTransfer partial, Contacts contacts) {
+        line.with("name", partial.name())
+                .with("path", partial.folder().toString())
+                .with("bytes", partial.bytes())
+                .with("running", partial.running())
+                .with("expiresMs", partial.expires().toEpochMilli());
+        partial.sender()
+                .ifPresent(sender -> line.with("from", contacts.nameOf(sender).orElseGet(sender::toString)));
+    }
 
-private static void contact(JsonLine line, HostStatus.Contact contact) {
+    private static void contact(JsonLine line, HostStatus.Contact contact) {
         line.with("event", "contact")
                 .with("name", contact.name())
                 .with("peerId", contact.id().toString());

@@ -1,19 +1,19 @@
 package dev.starling.cli.session;
 
-import dev.starling.cli.frame.CliCommand;
-import java.util.Collections;
-import dev.starling.cli.frame.Console;
-import dev.starling.node.profile.Contacts;
-import dev.starling.node.host.ControlClient;
-import java.util.List;
-import java.util.Map;
 import dev.starling.cli.address.NamedPeer;
-import java.util.Optional;
+import dev.starling.cli.frame.CliCommand;
+import dev.starling.cli.frame.Console;
 import dev.starling.encoding.PeerId;
+import dev.starling.node.host.ControlClient;
 import dev.starling.node.host.ProfileProcess;
+import dev.starling.node.profile.Contacts;
 import dev.starling.node.profile.RunningCommand;
 import dev.starling.node.profile.Setting;
 import dev.starling.node.profile.UserFolders;
+import java.util.Collections;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
 
 /** Decides whether a command may use the connections of {@code starling up}. */
 public final class RunningUp {
@@ -24,17 +24,25 @@ public final class RunningUp {
     private RunningUp() {}
 
     /** Returns the {@code up} that connects to a peer for this command, if the peer is a contact and no address is given. */
-    public static Optional<ControlClient> forContact(CliCommand command, HostSettings settings, NamedPeer peer, Console console) {
+    public static Optional<ControlClient> forContact(
+            CliCommand command, HostSettings settings, NamedPeer peer, Console console) {
         Map<String, String> environment = command.shell().environment();
         Optional<UserFolders> folders = UserFolders.of(environment);
-        if (folders.isEmpty() || !peer.needsLookup() || settings.hasKey() || settings.state() != null || hasHostOptions(command)) {
+        if (folders.isEmpty()
+                || !peer.needsLookup()
+                || settings.hasKey()
+                || settings.state() != null
+                || hasHostOptions(command)) {
             return Optional.empty();
         }
         Optional<PeerId> id = peer.address().peerId();
-        try (ProfileProcess self = new ProfileProcess(folders.get(), command.fullName(), RunningCommand.Rank.CLIENT, settings.bootstrap(), console::note)) {
+        try (ProfileProcess self = new ProfileProcess(
+                folders.get(), command.fullName(), RunningCommand.Rank.CLIENT, settings.bootstrap(), console::note)) {
             return self.findUp(usesProfileNetwork(command))
-                    .filter(up -> up.addresses().stream().noneMatch(address -> address.peerId().equals(id)))
-                    .filter(_ -> id.flatMap(Contacts.readOrNone(environment)::nameOf).isPresent())
+                    .filter(up -> up.addresses().stream()
+                            .noneMatch(address -> address.peerId().equals(id)))
+                    .filter(_ ->
+                            id.flatMap(Contacts.readOrNone(environment)::nameOf).isPresent())
                     .flatMap(self::clientOf);
         }
     }

@@ -67,18 +67,18 @@ public final class TunnelHostOptions {
     }
 
     /** Replaces the bootstrap peers, before a session uses them. */
-public void bootstrap(List<Multiaddr> peers) {
-bootstrap = peers;
-}
+    public void bootstrap(List<Multiaddr> peers) {
+        bootstrap = peers;
+    }
 
-/** Returns the listen addresses, and makes later hosts listen at free ports instead. */
-public List<Multiaddr> takeListenAddresses() {
-List<Multiaddr> taken = listen;
-listen = List.of();
-return taken;
-}
+    /** Returns the listen addresses, and makes later hosts listen at free ports instead. */
+    public List<Multiaddr> takeListenAddresses() {
+        List<Multiaddr> taken = listen;
+        listen = List.of();
+        return taken;
+    }
 
-public boolean usesMdns() {
+    public boolean usesMdns() {
         return mdns;
     }
 

@@ -58,7 +58,8 @@ final class SharingSession {
     private boolean failed;
     private final String addressOption;
 
-    SharingSession(Shell shell, Console console, StopSignal stop, World world, SharingOptions options, String addressOption) {
+    SharingSession(
+            Shell shell, Console console, StopSignal stop, World world, SharingOptions options, String addressOption) {
         this.addressOption = addressOption;
         this.shell = shell;
         this.console = console;

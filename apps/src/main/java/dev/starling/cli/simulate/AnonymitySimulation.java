@@ -11,7 +11,8 @@ import picocli.CommandLine.Option;
 /** {@code starling simulate anonymity}. */
 @Command(
         header = "Measure how well colluding spies can guess a message's origin.",
-        description = "Prints the fraction of correct guesses. Dandelion's authors call it recall, but its JSON field is named precision.",
+        description =
+                "Prints the fraction of correct guesses. Dandelion's authors call it recall, but its JSON field is named precision.",
         footer = "  starling simulate anonymity --spread dandelion --spies 0.2")
 final class AnonymitySimulation extends ExperimentSimulation {
     @Option(

@@ -1,6 +1,5 @@
 package dev.starling.cli.simulate;
 
-import java.util.Optional;
 import dev.starling.cli.frame.JsonLine;
 import dev.starling.testbed.lab.Outcome;
 import dev.starling.testbed.lab.Summary;
@@ -12,6 +11,7 @@ import java.util.LinkedHashMap;
 import java.util.Locale;
 import java.util.Map;
 import java.util.Objects;
+import java.util.Optional;
 import java.util.Properties;
 import java.util.StringJoiner;
 import java.util.function.ToDoubleFunction;
@@ -95,7 +95,11 @@ final class OutcomeFormatter {
         for (Spread spread : summary.spreads()) {
             if (spread.missing() < summary.runs() && Double.isFinite(spread.mean())) {
                 String name = spread.name();
-shown.put(spread, label(simulation, name).map(label -> label + " (" + name + ")").orElse(name));
+                shown.put(
+                        spread,
+                        label(simulation, name)
+                                .map(label -> label + " (" + name + ")")
+                                .orElse(name));
             }
         }
         int width = shown.values().stream().mapToInt(String::length).max().orElse(0);

@@ -1,7 +1,5 @@
 package dev.starling.cli.status;
 
-import java.util.stream.Collectors;
-import java.util.regex.Pattern;
 import dev.starling.cli.frame.JsonLine;
 import dev.starling.cli.frame.TerminalText;
 import dev.starling.cli.frame.TextStyle;
@@ -13,6 +11,8 @@ import java.util.List;
 import java.util.Locale;
 import java.util.Map;
 import java.util.TreeMap;
+import java.util.regex.Pattern;
+import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import tools.jackson.databind.JsonNode;
 import tools.jackson.databind.node.ArrayNode;
@@ -22,7 +22,7 @@ import tools.jackson.databind.node.ObjectNode;
 public final class Overview {
     private static final List<String> PATHS_BEST_FIRST = List.of("direct", "relayed", "none");
     private static final Pattern WRAPPED_LINE = Pattern.compile("\\S.{0,79}(?= |$)|\\S+");
-private static final List<String> SUMS = List.of("connections", "waitingConnections", "sentBytes", "receivedBytes");
+    private static final List<String> SUMS = List.of("connections", "waitingConnections", "sentBytes", "receivedBytes");
 
     private final Map<String, ObjectNode> contacts = new TreeMap<>();
     private final Map<String, ObjectNode> tunnels = new LinkedHashMap<>();
@@ -74,19 +74,25 @@ private static final List<String> SUMS = List.of("connections", "waitingConnecti
         int width = all().mapToInt(one -> text(one, "name").length()).max().orElse(0);
         return all().map(one -> paint.strong(TerminalText.inline(text(one, "name")))
                         + " ".repeat(width - text(one, "name").length() + 2)
-                        + TerminalText.inline(String.join("; ", one.has("role") ? tunnel(one) : contact(one))) + whyRelayed(one, width + 2))
+                        + TerminalText.inline(String.join("; ", one.has("role") ? tunnel(one) : contact(one)))
+                        + whyRelayed(one, width + 2))
                 .toList();
     }
 
     /** Returns the reason for a relayed path on indented lines. A tunnel does not repeat that of its contact. */
-private String whyRelayed(JsonNode event, int indent) {
-if (!text(event, "path").equals("relayed") || texts(event, "peers").stream().anyMatch(contacts::containsKey)) {
-return "";
-}
-return WRAPPED_LINE.matcher(TerminalText.inline(text(event, "reason"))).results().map(line -> "\n" + " ".repeat(indent) + line.group().strip()).collect(Collectors.joining());
-}
+    private String whyRelayed(JsonNode event, int indent) {
+        if (!text(event, "path").equals("relayed")
+                || texts(event, "peers").stream().anyMatch(contacts::containsKey)) {
+            return "";
+        }
+        return WRAPPED_LINE
+                .matcher(TerminalText.inline(text(event, "reason")))
+                .results()
+                .map(line -> "\n" + " ".repeat(indent) + line.group().strip())
+                .collect(Collectors.joining());
+    }
 
-private static List<String> contact(JsonNode contact) {
+    private static List<String> contact(JsonNode contact) {
         List<String> parts = new ArrayList<>(List.of(path(contact)));
         if (text(contact, "path").equals("none") && contact.has("lastSeenMs")) {
             parts.add(
@@ -124,8 +130,9 @@ private static List<String> contact(JsonNode contact) {
         if (path.equals("none")) {
             return "not connected";
         }
-        return path + (path.equals("direct") ? " (" + text(event, "method") + "), " : ", ")
-+ (event.has("rttMs")
+        return path
+                + (path.equals("direct") ? " (" + text(event, "method") + "), " : ", ")
+                + (event.has("rttMs")
                         ? String.format(
                                 Locale.ROOT, "%.1f ms", event.path("rttMs").asDouble())
                         : "not responding");

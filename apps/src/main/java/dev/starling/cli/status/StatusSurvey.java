@@ -44,10 +44,10 @@ public record StatusSurvey(List<JsonNode> hosts, Overview overview, Notices noti
         }
         answers.addAll(others.answers());
         StatusSurvey survey = merge(answers, problems);
-if (state == null) {
-UserFolders.of(shell.environment()).ifPresent(survey.notices()::addProfile);
-}
-return survey;
+        if (state == null) {
+            UserFolders.of(shell.environment()).ifPresent(survey.notices()::addProfile);
+        }
+        return survey;
     }
 
     /** A process may be silent on both kinds of sockets. */
@@ -85,7 +85,7 @@ return survey;
         JsonMapper json = new JsonMapper();
         Map<String, JsonNode> hosts = new LinkedHashMap<>();
         Overview overview = new Overview();
-Notices notices = new Notices();
+        Notices notices = new Notices();
         for (String answer : answers) {
             ObjectNode line = (ObjectNode) json.readTree(answer);
             boolean repeated = !line.path("event").asString("").equals(ProfileStatusFields.ACTIVITY)
@@ -97,7 +97,11 @@ Notices notices = new Notices();
             if (!repeated) {
                 overview.add(line.path(ProfileStatusFields.CONTACTS), line.path(ProfileStatusFields.TUNNELS));
                 notices.add(line);
-line.remove(List.of(ProfileStatusFields.PROBLEMS, ProfileStatusFields.INBOX, ProfileStatusFields.CONTACTS, ProfileStatusFields.TUNNELS));
+                line.remove(List.of(
+                        ProfileStatusFields.PROBLEMS,
+                        ProfileStatusFields.INBOX,
+                        ProfileStatusFields.CONTACTS,
+                        ProfileStatusFields.TUNNELS));
             }
         }
         return new StatusSurvey(List.copyOf(hosts.values()), overview, notices, problems);

@@ -81,11 +81,12 @@ final class ScenarioReporter implements AutoCloseable {
                         .with("held", verdict.held())
                         .with("detail", verdict.detail()),
                 () -> String.format(
-                        Locale.ROOT,
-                        "%-10s  %-" + width + "s %s",
-                        painted(verdict.held(), "passed", "failed"),
-                        name,
-                        verdict.detail()).stripTrailing()));
+                                Locale.ROOT,
+                                "%-10s  %-" + width + "s %s",
+                                painted(verdict.held(), "passed", "failed"),
+                                name,
+                                verdict.detail())
+                        .stripTrailing()));
         result(
                 () -> fields.apply(JsonLine.event("summary")
                         .with("scenario", ending.name)

@@ -1,8 +1,5 @@
 package dev.starling.cli.tunnel;
 
-import java.nio.file.Files;
-import java.util.Map;
-import dev.starling.peer.Subscription;
 import dev.starling.cli.frame.CliCommand;
 import dev.starling.cli.frame.Console;
 import dev.starling.cli.frame.ExitCode;
@@ -17,8 +14,11 @@ import dev.starling.node.profile.Contacts;
 import dev.starling.node.profile.RunningCommand.Rank;
 import dev.starling.node.profile.TunnelDeclaration;
 import dev.starling.peer.PeerException;
+import dev.starling.peer.Subscription;
+import java.nio.file.Files;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Map;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
@@ -108,9 +108,13 @@ public final class ExposeCommand extends CliCommand {
             if (session.process().isEmpty() && !settings.hasKey() && settings.state() == null) {
                 console.note("this peer id is new in each run; to keep one, run 'starling init' once");
             }
-            configurationFile().filter(file -> target == null && Files.isRegularFile(file))
-.map(file -> new TableWatch(file, session, started, tunnel -> run.offer(tunnel, resume.timeout())))
-.ifPresentOrElse(tables -> DrainOptions.whilePolling(TableWatch.POLL_INTERVAL, tables::poll, () -> session.serve(drain)), () -> session.serve(drain));
+            configurationFile()
+                    .filter(file -> target == null && Files.isRegularFile(file))
+                    .map(file -> new TableWatch(file, session, started, tunnel -> run.offer(tunnel, resume.timeout())))
+                    .ifPresentOrElse(
+                            tables -> DrainOptions.whilePolling(
+                                    TableWatch.POLL_INTERVAL, tables::poll, () -> session.serve(drain)),
+                            () -> session.serve(drain));
             return ExitCode.DONE;
         }
     }

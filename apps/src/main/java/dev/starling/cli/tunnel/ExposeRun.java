@@ -1,9 +1,5 @@
 package dev.starling.cli.tunnel;
 
-import java.util.LinkedHashMap;
-import java.util.Map;
-import dev.starling.peer.Subscription;
-import dev.starling.cli.session.ProfileStatusFields;
 import dev.starling.cli.frame.CommandEnvironment;
 import dev.starling.cli.frame.CommandFailed;
 import dev.starling.cli.frame.Console;
@@ -13,16 +9,20 @@ import dev.starling.cli.session.HostSettings;
 import dev.starling.cli.session.HostStatusServer;
 import dev.starling.cli.session.ListeningHost;
 import dev.starling.cli.session.ProfileSession;
+import dev.starling.cli.session.ProfileStatusFields;
 import dev.starling.cli.session.ReachabilityReport;
 import dev.starling.cli.session.TunnelHostOptions;
 import dev.starling.encoding.Multiaddr;
 import dev.starling.node.profile.RunningCommand;
 import dev.starling.node.profile.TunnelDeclaration;
 import dev.starling.peer.PeerException;
+import dev.starling.peer.Subscription;
 import dev.starling.reach.Ticket;
 import java.time.Duration;
 import java.util.ArrayList;
+import java.util.LinkedHashMap;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
@@ -52,26 +52,26 @@ final class ExposeRun implements ProfileSession.Listener, AutoCloseable {
 
     /** Starts the tunnels and prints the {@code listening} event. */
     Map<TunnelDeclaration, Subscription> start(List<TunnelDeclaration> tunnels, Optional<Duration> resumeTimeout) {
-session.listen(this);
-Map<TunnelDeclaration, Subscription> started = new LinkedHashMap<>();
-for (TunnelDeclaration tunnel : tunnels) {
-try {
-started.put(tunnel, offer(tunnel, resumeTimeout));
-} catch (PeerException e) {
-throw e.code() == PeerException.Code.UNSUPPORTED ? nameInUse(tunnel, e) : e;
-}
-}
-print(tunnels);
-session.log().beVerbose();
-releaseReports();
-return started;
-}
+        session.listen(this);
+        Map<TunnelDeclaration, Subscription> started = new LinkedHashMap<>();
+        for (TunnelDeclaration tunnel : tunnels) {
+            try {
+                started.put(tunnel, offer(tunnel, resumeTimeout));
+            } catch (PeerException e) {
+                throw e.code() == PeerException.Code.UNSUPPORTED ? nameInUse(tunnel, e) : e;
+            }
+        }
+        print(tunnels);
+        session.log().beVerbose();
+        releaseReports();
+        return started;
+    }
 
-Subscription offer(TunnelDeclaration tunnel, Optional<Duration> resumeTimeout) {
-return session.offer(host -> host.expose(tunnel, resumeTimeout, session.log()));
-}
+    Subscription offer(TunnelDeclaration tunnel, Optional<Duration> resumeTimeout) {
+        return session.offer(host -> host.expose(tunnel, resumeTimeout, session.log()));
+    }
 
-private synchronized RuntimeException nameInUse(TunnelDeclaration tunnel, PeerException cause) {
+    private synchronized RuntimeException nameInUse(TunnelDeclaration tunnel, PeerException cause) {
         return delegate.<RuntimeException>map(host -> new CommandFailed(host.command()
                         + " already exposes a service named " + tunnel.name()
                         + ", for itself or for another command; end that service, or choose another --name"))
@@ -127,7 +127,8 @@ private synchronized RuntimeException nameInUse(TunnelDeclaration tunnel, PeerEx
         delegate = Optional.empty();
         hosting = true;
         status.close();
-        status = HostStatusServer.start(shell, settings, session, "host", host, line -> ProfileStatusFields.add(line, session.survey()));
+        status = HostStatusServer.start(
+                shell, settings, session, "host", host, line -> ProfileStatusFields.add(line, session.survey()));
         report(() -> ReachabilityReport.start(host, network.bootstrap(), session.log()));
     }
 

@@ -77,8 +77,11 @@ public final class ForwardCommand extends CliCommand {
                     "With --stdio, keep the connection open when stdin ends, and exit when the peer stops sending. Use it if the peer runs Kubo, which would otherwise close both directions.")
     private boolean keepOpen;
 
-@Option(names = {"-q", "--quiet"}, order = 4, description = "Do not report connecting, outages or the use of a relay. Failures are still reported.")
-private boolean quiet;
+    @Option(
+            names = {"-q", "--quiet"},
+            order = 4,
+            description = "Do not report connecting, outages or the use of a relay. Failures are still reported.")
+    private boolean quiet;
 
     @Mixin
     private final DrainOptions drain = new DrainOptions();
@@ -171,11 +174,11 @@ private boolean quiet;
             throw usage("missing arguments PEER and NAME: specify the peer and its service, such as desktop ssh");
         }
         tables.forEach(table -> table.requireWellFormed(this));
-return tables.stream().map(this::fromTable).toList();
+        return tables.stream().map(this::fromTable).toList();
     }
 
     private Route fromTable(DeclaredTunnels.Table table) {
-try {
+        try {
             return new Route(
                     table.required("peer", converter()::convert),
                     DeclaredTunnels.serviceOf(table),

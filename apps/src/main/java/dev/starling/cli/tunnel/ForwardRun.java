@@ -39,7 +39,7 @@ final class ForwardRun implements ProfileSession.Listener {
     private final ProfileSession session;
     private final List<Route> routes;
     private final Duration timeout;
-private final boolean quiet;
+    private final boolean quiet;
     private final Optional<Duration> resumeTimeout;
     private volatile Optional<RunningCommand> delegate = Optional.empty();
 
@@ -48,8 +48,9 @@ private final boolean quiet;
             Console console,
             ProfileSession session,
             List<Route> routes,
-            Optional<Duration> resumeTimeout, boolean quiet) {
-this.quiet = quiet;
+            Optional<Duration> resumeTimeout,
+            boolean quiet) {
+        this.quiet = quiet;
         this.shell = shell;
         this.console = console;
         this.session = session;
@@ -82,9 +83,9 @@ this.quiet = quiet;
     /** Runs an attempt to connect, and prints one line if it takes long. */
     private <T> T connecting(Route route, Supplier<T> attempt) {
         if (quiet) {
-return attempt.get();
-}
-CompletableFuture<Boolean> slow = new CompletableFuture<>();
+            return attempt.get();
+        }
+        CompletableFuture<Boolean> slow = new CompletableFuture<>();
         var _ = slow.completeOnTimeout(true, SLOW_CONNECTION.toMillis(), TimeUnit.MILLISECONDS)
                 .thenRun(
                         () -> session.log().note("connecting to " + route.peer().label() + " …"));
@@ -111,35 +112,36 @@ CompletableFuture<Boolean> slow = new CompletableFuture<>();
     }
 
     private void report(TunnelNotice notice) {
-boolean aboutPath = switch (notice.kind()) {
-case WAITING, RESUMED, RELAYED -> true;
-case OPENED, CLOSED, FAILED, REFUSED -> false;
-};
-if (!quiet || !aboutPath) {
-session.log().accept(notice);
-}
-}
+        boolean aboutPath = switch (notice.kind()) {
+            case WAITING, RESUMED, RELAYED -> true;
+            case OPENED, CLOSED, FAILED, REFUSED -> false;
+        };
+        if (!quiet || !aboutPath) {
+            session.log().accept(notice);
+        }
+    }
 
-/** SSH puts the terminal into raw mode, in which a line feed does not return the cursor. */
-private void beginNotesWith(String prefix) {
-if (shell.errIsTerminal()) {
-console.notesTo(note -> Console.write(shell, prefix + "starling forward: " + TerminalText.inline(note) + "\r\n"));
-}
-}
+    /** SSH puts the terminal into raw mode, in which a line feed does not return the cursor. */
+    private void beginNotesWith(String prefix) {
+        if (shell.errIsTerminal()) {
+            console.notesTo(
+                    note -> Console.write(shell, prefix + "starling forward: " + TerminalText.inline(note) + "\r\n"));
+        }
+    }
 
-/** Connects stdin and stdout to the service, until both directions have ended. */
+    /** Connects stdin and stdout to the service, until both directions have ended. */
     int pipe(boolean keepOpen) {
         Route route = routes.getFirst();
         beginNotesWith(Progress.CLEAR);
-TunnelHost.OpenService service;
+        TunnelHost.OpenService service;
         try {
             service = open(route);
         } catch (PeerException e) {
             throw new CommandFailed(unreachable(route, e));
         }
         // The current line now belongs to the other program, and may hold a prompt.
-beginNotesWith("\r\n");
-StreamPipe pipe = new StreamPipe(session.stop(), Tunnels.protocol(route.name()), keepOpen);
+        beginNotesWith("\r\n");
+        StreamPipe pipe = new StreamPipe(session.stop(), Tunnels.protocol(route.name()), keepOpen);
         try (service) {
             pipe.run(service.stream(), shell.in(), shell.outForRemoteBytes(), service::awaitFinished);
             service.stream().close();

@@ -34,7 +34,9 @@ public final class TunnelLines {
 
     public static String exposed(TunnelDeclaration tunnel, TextStyle paint) {
         return paint.strong(TerminalText.inline(tunnel.target() + " is exposed as " + tunnel.name())) + " to "
-                + (tunnel.everyone() ? "every peer" : tunnel.allowed().isEmpty() ? "no peer" : String.join(", ", tunnel.allowed()));
+                + (tunnel.everyone()
+                        ? "every peer"
+                        : tunnel.allowed().isEmpty() ? "no peer" : String.join(", ", tunnel.allowed()));
     }
 
     public static JsonLine forwarding(TunnelAddress bound, String peer, String service) {

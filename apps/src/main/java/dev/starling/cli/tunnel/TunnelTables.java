@@ -1,20 +1,20 @@
 package dev.starling.cli.tunnel;
 
-import java.util.ArrayList;
 import dev.starling.cli.frame.CommandFailed;
 import dev.starling.cli.profile.Configuration;
-import java.util.function.Consumer;
+import dev.starling.net.tunnel.TunnelAddress;
 import dev.starling.node.host.ForwardDeclaration;
 import dev.starling.node.host.InvalidExposure;
+import dev.starling.node.profile.TunnelDeclaration;
+import dev.starling.peer.PeerException;
+import java.util.ArrayList;
 import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Optional;
-import dev.starling.peer.PeerException;
 import java.util.Set;
-import java.util.stream.Stream;
+import java.util.function.Consumer;
 import java.util.function.Supplier;
-import dev.starling.net.tunnel.TunnelAddress;
-import dev.starling.node.profile.TunnelDeclaration;
+import java.util.stream.Stream;
 
 /**
  * The tunnels of a configuration file that may have mistakes.
@@ -22,54 +22,67 @@ import dev.starling.node.profile.TunnelDeclaration;
  * @param invalidForwards the tunnels of invalid tables whose addresses are readable; they may continue, but do not start
  * @param mistakes a message for each mistake anywhere in the file
  */
-public record TunnelTables(List<TunnelDeclaration> exposes, List<InvalidExposure> invalidExposes, List<ForwardDeclaration> forwards, List<ForwardDeclaration> invalidForwards, List<String> mistakes) {
-public static TunnelTables of(Configuration configuration) {
-Set<String> mistakes = new LinkedHashSet<>();
-configuration.content().mistakes().forEach(mistake -> mistakes.add(mistake.message()));
-List<TunnelDeclaration> exposes = new ArrayList<>();
-List<InvalidExposure> invalidExposes = new ArrayList<>();
-for (DeclaredTunnels.Table table : DeclaredTunnels.of(configuration, "expose")) {
-Optional.of(table).filter(one -> one.malformation().isEmpty())
-.flatMap(one -> parse(() -> DeclaredTunnels.expose(one), mistakes::add))
-.ifPresentOrElse(exposes::add, () -> invalidExposes.add(remainsOf(table)));
-}
-List<ForwardDeclaration> forwards = new ArrayList<>();
-List<ForwardDeclaration> invalidForwards = new ArrayList<>();
-for (DeclaredTunnels.Table table : DeclaredTunnels.of(configuration, "forward")) {
-if (table.malformation().isEmpty()) {
-parse(() -> DeclaredTunnels.forward(table), mistakes::add).ifPresent(forwards::add);
-} else {
-ifValid(() -> DeclaredTunnels.forward(table)).forEach(invalidForwards::add);
-}
-}
-return new TunnelTables(exposes, invalidExposes, forwards, invalidForwards, List.copyOf(mistakes));
-}
+public record TunnelTables(
+        List<TunnelDeclaration> exposes,
+        List<InvalidExposure> invalidExposes,
+        List<ForwardDeclaration> forwards,
+        List<ForwardDeclaration> invalidForwards,
+        List<String> mistakes) {
+    public static TunnelTables of(Configuration configuration) {
+        Set<String> mistakes = new LinkedHashSet<>();
+        configuration.content().mistakes().forEach(mistake -> mistakes.add(mistake.message()));
+        List<TunnelDeclaration> exposes = new ArrayList<>();
+        List<InvalidExposure> invalidExposes = new ArrayList<>();
+        for (DeclaredTunnels.Table table : DeclaredTunnels.of(configuration, "expose")) {
+            Optional.of(table)
+                    .filter(one -> one.malformation().isEmpty())
+                    .flatMap(one -> parse(() -> DeclaredTunnels.expose(one), mistakes::add))
+                    .ifPresentOrElse(exposes::add, () -> invalidExposes.add(remainsOf(table)));
+        }
+        List<ForwardDeclaration> forwards = new ArrayList<>();
+        List<ForwardDeclaration> invalidForwards = new ArrayList<>();
+        for (DeclaredTunnels.Table table : DeclaredTunnels.of(configuration, "forward")) {
+            if (table.malformation().isEmpty()) {
+                parse(() -> DeclaredTunnels.forward(table), mistakes::add).ifPresent(forwards::add);
+            } else {
+                ifValid(() -> DeclaredTunnels.forward(table)).forEach(invalidForwards::add);
+            }
+        }
+        return new TunnelTables(exposes, invalidExposes, forwards, invalidForwards, List.copyOf(mistakes));
+    }
 
-private static InvalidExposure remainsOf(DeclaredTunnels.Table table) {
-List<TunnelAddress> targets = table.occurrences("target").stream().flatMap(one -> ifValid(() -> one.address("target"))).toList();
-Optional<List<String>> named = table.occurrences("allow").stream().map(TunnelTables::validEntries)
-.reduce((one, other) -> one.stream().filter(other::contains).toList());
-List<DeclaredTunnels.Table> flags = table.occurrences("public");
-boolean everyone = named.isEmpty() && !flags.isEmpty() && flags.stream().allMatch(one -> one.list("public").equals(List.of("true")));
-return new InvalidExposure(table.name(), targets, named.orElse(List.of()), everyone);
-}
+    private static InvalidExposure remainsOf(DeclaredTunnels.Table table) {
+        List<TunnelAddress> targets = table.occurrences("target").stream()
+                .flatMap(one -> ifValid(() -> one.address("target")))
+                .toList();
+        Optional<List<String>> named = table.occurrences("allow").stream()
+                .map(TunnelTables::validEntries)
+                .reduce((one, other) -> one.stream().filter(other::contains).toList());
+        List<DeclaredTunnels.Table> flags = table.occurrences("public");
+        boolean everyone = named.isEmpty()
+                && !flags.isEmpty()
+                && flags.stream().allMatch(one -> one.list("public").equals(List.of("true")));
+        return new InvalidExposure(table.name(), targets, named.orElse(List.of()), everyone);
+    }
 
-private static List<String> validEntries(DeclaredTunnels.Table table) {
-return table.list("allow").stream().flatMap(entry -> DeclaredTunnels.wordsOf(entry).stream())
-.flatMap(entry -> ifValid(() -> DeclaredTunnels.allowEntry(entry))).toList();
-}
+    private static List<String> validEntries(DeclaredTunnels.Table table) {
+        return table.list("allow").stream()
+                .flatMap(entry -> DeclaredTunnels.wordsOf(entry).stream())
+                .flatMap(entry -> ifValid(() -> DeclaredTunnels.allowEntry(entry)))
+                .toList();
+    }
 
-/** Parses a value of a table whose first mistake has been reported. */
-private static <T> Stream<T> ifValid(Supplier<T> parser) {
-return parse(parser, _ -> {}).stream();
-}
+    /** Parses a value of a table whose first mistake has been reported. */
+    private static <T> Stream<T> ifValid(Supplier<T> parser) {
+        return parse(parser, _ -> {}).stream();
+    }
 
-private static <T> Optional<T> parse(Supplier<T> parser, Consumer<String> mistakes) {
-try {
-return Optional.of(parser.get());
-} catch (CommandFailed | PeerException | IllegalArgumentException e) {
-mistakes.accept(String.valueOf(e.getMessage()));
-return Optional.empty();
-}
-}
+    private static <T> Optional<T> parse(Supplier<T> parser, Consumer<String> mistakes) {
+        try {
+            return Optional.of(parser.get());
+        } catch (CommandFailed | PeerException | IllegalArgumentException e) {
+            mistakes.accept(String.valueOf(e.getMessage()));
+            return Optional.empty();
+        }
+    }
 }

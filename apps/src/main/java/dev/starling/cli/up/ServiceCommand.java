@@ -1,6 +1,5 @@
 package dev.starling.cli.up;
 
-import dev.starling.cli.tunnel.TunnelTables;
 import dev.starling.cli.frame.ActionsCommand;
 import dev.starling.cli.frame.CliCommand;
 import dev.starling.cli.frame.CommandFailed;
@@ -10,14 +9,12 @@ import dev.starling.cli.frame.ExitCode;
 import dev.starling.cli.frame.JsonLine;
 import dev.starling.cli.frame.Shell;
 import dev.starling.cli.frame.TerminalText;
-import dev.starling.cli.tunnel.DeclaredTunnels;
+import dev.starling.cli.tunnel.TunnelTables;
 import dev.starling.node.profile.UserFolders;
 import dev.starling.node.service.UserService;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.Map;
-import java.util.TreeMap;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Option;
 
@@ -68,8 +65,11 @@ public final class ServiceCommand extends ActionsCommand {
         @Override
         public int run(Console console) {
             ServiceEnvironment environment = ServiceEnvironment.of(shell());
-environment.omitted().forEach(name -> console.note("the service does not get the variable " + name + ", because it has a password; if it is needed, set it in the service manager"));
-String content = manager.content(command(), environment.variables());
+            environment
+                    .omitted()
+                    .forEach(name -> console.note("the service does not get the variable " + name
+                            + ", because it has a password; if it is needed, set it in the service manager"));
+            String content = manager.content(command(), environment.variables());
             if (print) {
                 console.result(
                         () -> JsonLine.event("service")
@@ -82,8 +82,11 @@ String content = manager.content(command(), environment.variables());
                 throw new CommandFailed("this user has no identity yet; create one with 'starling init'");
             }
             // An invalid table would otherwise be reported only in the service's log.
-            TunnelTables.of(configuration()).mistakes().forEach(mistake -> console.note("the service starts only the valid parts of the configuration: " + mistake));
-ServiceInstaller installer = new ServiceInstaller(shell(), manager);
+            TunnelTables.of(configuration())
+                    .mistakes()
+                    .forEach(mistake ->
+                            console.note("the service starts only the valid parts of the configuration: " + mistake));
+            ServiceInstaller installer = new ServiceInstaller(shell(), manager);
             installer.write(content);
             if (!noStart) {
                 installer.start();
@@ -120,10 +123,9 @@ ServiceInstaller installer = new ServiceInstaller(shell(), manager);
                                             "the program 'starling' is not on the PATH, so the service could not start it; add its folder"))
                     : Path.of(named).toAbsolutePath();
         }
+    }
 
-        }
-
-/** {@code starling service uninstall}. */
+    /** {@code starling service uninstall}. */
     @Command(
             header = "Stop the service, and remove its file.",
             description = "The profile stays. With --json one line {\"event\":\"uninstalled\",\"file\",\"existed\"}.",

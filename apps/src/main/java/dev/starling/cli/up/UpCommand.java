@@ -1,27 +1,25 @@
 package dev.starling.cli.up;
 
-import dev.starling.node.host.AppliedSettings;
-import java.util.List;
-import dev.starling.encoding.Multiaddr;
-import dev.starling.peer.PeerException;
-import dev.starling.cli.profile.Strictness;
-import dev.starling.cli.tunnel.TunnelTables;
 import dev.starling.cli.frame.CliCommand;
 import dev.starling.cli.frame.CommandFailed;
 import dev.starling.cli.frame.Console;
 import dev.starling.cli.frame.ExitCode;
 import dev.starling.cli.frame.Shell;
+import dev.starling.cli.profile.Strictness;
 import dev.starling.cli.session.DrainOptions;
 import dev.starling.cli.session.HostSettings;
 import dev.starling.cli.session.ProfileSession;
 import dev.starling.cli.session.ResumeOptions;
 import dev.starling.cli.session.TunnelHostOptions;
 import dev.starling.cli.transfer.InboxOptions;
-import dev.starling.cli.tunnel.DeclaredTunnels;
-import dev.starling.node.chat.ChatService;
+import dev.starling.cli.tunnel.TunnelTables;
+import dev.starling.encoding.Multiaddr;
+import dev.starling.node.host.AppliedSettings;
 import dev.starling.node.host.ProfileProcess;
 import dev.starling.node.profile.RunningCommand;
 import dev.starling.node.profile.UserFolders;
+import dev.starling.peer.PeerException;
+import java.util.List;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
 
@@ -32,7 +30,7 @@ import picocli.CommandLine.Mixin;
             "Runs the [expose.NAME] and [forward.NAME] tables of the configuration file, and applies changes of that file"
                     + " and of the contacts within two seconds, or on SIGHUP. Your other commands use its connections, so"
                     + " they start quickly. 'starling service install' starts it at each login."
- + " A mistake stops only the part that has it, and 'starling status' shows it.",
+                    + " A mistake stops only the part that has it, and 'starling status' shows it.",
             "",
             "Runs until Ctrl-C or SIGTERM. With --json the first line is {\"event\":\"listening\",\"peerId\",\"addrs\","
                     + "\"ticket\",\"services\"}; then the events of 'starling expose' and 'starling forward', and"
@@ -65,11 +63,11 @@ public final class UpCommand extends CliCommand {
     }
 
     @Override
-public Strictness strictness() {
-return Strictness.IDENTITY_ONLY;
-}
+    public Strictness strictness() {
+        return Strictness.IDENTITY_ONLY;
+    }
 
-@Override
+    @Override
     public void checkValues() {
         inbox.check(this);
         settings.check(this);
@@ -77,47 +75,58 @@ return Strictness.IDENTITY_ONLY;
 
     @Override
     public int run(Console console) {
-checkValues();
-AppliedSettings applied = new AppliedSettings(UserFolders.of(shell().environment()).filter(folders -> !settings.hasKey() && settings.state() == null && folders.hasIdentity()));
-UpSettings initial = currentSettings(applied.bootstrap());
-if (!initial.bootstrap().equals(network.bootstrap())) {
-console.note("using the bootstrap peers of the previous run, because the configuration has no valid ones");
-network.bootstrap(initial.bootstrap());
-settings.dials(initial.bootstrap(), List.of());
-}
-try (ProfileSession session = new ProfileSession(this, console, settings, network, RunningCommand.Rank.UP)) {
-session.process().ifPresentOrElse(UpCommand::requireNoOther, () -> checkOtherIdentity(console));
-UpParts parts = new UpParts(this, console, session, connect(session));
-try (UpRun run = new UpRun(this, console, session, settings, initial, applied, parts)) {
-run.serve(() -> ((UpCommand) reread()).currentSettings(initial.bootstrap()), drain);
-return ExitCode.DONE;
-}
-}
-}
+        checkValues();
+        AppliedSettings applied = new AppliedSettings(UserFolders.of(shell().environment())
+                .filter(folders -> !settings.hasKey() && settings.state() == null && folders.hasIdentity()));
+        UpSettings initial = currentSettings(applied.bootstrap());
+        if (!initial.bootstrap().equals(network.bootstrap())) {
+            console.note("using the bootstrap peers of the previous run, because the configuration has no valid ones");
+            network.bootstrap(initial.bootstrap());
+            settings.dials(initial.bootstrap(), List.of());
+        }
+        try (ProfileSession session = new ProfileSession(this, console, settings, network, RunningCommand.Rank.UP)) {
+            session.process().ifPresentOrElse(UpCommand::requireNoOther, () -> checkOtherIdentity(console));
+            UpParts parts = new UpParts(this, console, session, connect(session));
+            try (UpRun run = new UpRun(this, console, session, settings, initial, applied, parts)) {
+                run.serve(() -> ((UpCommand) reread()).currentSettings(initial.bootstrap()), drain);
+                return ExitCode.DONE;
+            }
+        }
+    }
 
-/** Opens the host, at free ports if a configured address is unavailable. Returns the addresses that remain to be bound. */
-private List<Multiaddr> connect(ProfileSession session) {
-try {
-session.connect();
-return List.of();
-} catch (PeerException e) {
-if (e.code() != PeerException.Code.CANNOT_BIND || !configuration().provides("--listen")) {
-throw e;
-}
-List<Multiaddr> unbound = network.takeListenAddresses();
-session.log().note("listening at free ports too, because a configured address is unavailable");
-session.connect();
-return unbound;
-}
-}
+    /** Opens the host, at free ports if a configured address is unavailable. Returns the addresses that remain to be bound. */
+    private List<Multiaddr> connect(ProfileSession session) {
+        try {
+            session.connect();
+            return List.of();
+        } catch (PeerException e) {
+            if (e.code() != PeerException.Code.CANNOT_BIND || !configuration().provides("--listen")) {
+                throw e;
+            }
+            List<Multiaddr> unbound = network.takeListenAddresses();
+            session.log().note("listening at free ports too, because a configured address is unavailable");
+            session.connect();
+            return unbound;
+        }
+    }
 
-/** @param earlierBootstrap replaces bootstrap peers that a mistake may have removed, without which no contact finds this host */
-private UpSettings currentSettings(List<Multiaddr> earlierBootstrap) {
-boolean lost = network.bootstrap().isEmpty() && !configuration().provides("--bootstrap") && configuration().content().mistakes().stream().anyMatch(mistake -> mistake.table().isEmpty() || mistake.key().equals("bootstrap") || configuration().skipped().contains(mistake));
-return new UpSettings(TunnelTables.of(configuration()), inbox, lost ? earlierBootstrap : network.bootstrap(), resume.timeout(), configuration());
-}
+    /** @param earlierBootstrap replaces bootstrap peers that a mistake may have removed, without which no contact finds this host */
+    private UpSettings currentSettings(List<Multiaddr> earlierBootstrap) {
+        boolean lost = network.bootstrap().isEmpty()
+                && !configuration().provides("--bootstrap")
+                && configuration().content().mistakes().stream()
+                        .anyMatch(mistake -> mistake.table().isEmpty()
+                                || mistake.key().equals("bootstrap")
+                                || configuration().skipped().contains(mistake));
+        return new UpSettings(
+                TunnelTables.of(configuration()),
+                inbox,
+                lost ? earlierBootstrap : network.bootstrap(),
+                resume.timeout(),
+                configuration());
+    }
 
-private static void requireNoOther(ProfileProcess process) {
+    private static void requireNoOther(ProfileProcess process) {
         if (!process.claimUp()) {
             String other = process.others().stream()
                     .filter(one -> one.rank() == RunningCommand.Rank.UP)

@@ -1,13 +1,5 @@
 package dev.starling.cli.up;
 
-import dev.starling.net.disk.StagedFile;
-import dev.starling.node.host.AppliedSettings;
-import dev.starling.node.host.InvalidExposure;
-import dev.starling.node.host.OptionalParts;
-import dev.starling.node.host.ProfileProcess;
-import dev.starling.cli.session.ProfileStatusFields;
-import java.util.stream.Stream;
-import dev.starling.cli.tunnel.TunnelTables;
 import dev.starling.cli.frame.CliCommand;
 import dev.starling.cli.frame.CommandEnvironment;
 import dev.starling.cli.frame.CommandFailed;
@@ -20,17 +12,24 @@ import dev.starling.cli.session.HostSettings;
 import dev.starling.cli.session.HostStatusServer;
 import dev.starling.cli.session.ListeningHost;
 import dev.starling.cli.session.ProfileSession;
+import dev.starling.cli.session.ProfileStatusFields;
 import dev.starling.cli.session.ReachabilityReport;
 import dev.starling.cli.session.TunnelLog;
 import dev.starling.cli.tunnel.TunnelLines;
+import dev.starling.cli.tunnel.TunnelTables;
 import dev.starling.encoding.Multiaddr;
 import dev.starling.encoding.PeerId;
+import dev.starling.net.disk.StagedFile;
 import dev.starling.net.tunnel.TunnelAddress;
+import dev.starling.node.host.AppliedSettings;
 import dev.starling.node.host.ContactLinks;
 import dev.starling.node.host.DeclaredServices;
 import dev.starling.node.host.ForwardDeclaration;
 import dev.starling.node.host.HostStatus;
+import dev.starling.node.host.InvalidExposure;
+import dev.starling.node.host.OptionalParts;
 import dev.starling.node.host.ProfileHost;
+import dev.starling.node.host.ProfileProcess;
 import dev.starling.node.monitoring.ServiceNotifier;
 import dev.starling.node.profile.Contacts;
 import dev.starling.node.profile.FileChanges;
@@ -47,6 +46,7 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.function.Supplier;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.ParameterException;
 
@@ -76,10 +76,10 @@ final class UpRun implements DeclaredServices.Listener, AutoCloseable {
     private final ContactLinks links;
     private final CommandEnvironment.StatusRegistration status;
     private final UpSettings initial;
-private final AppliedSettings applied;
-private final UpParts parts;
-private final OptionalParts running = new OptionalParts();
-private final UpProblems problems;
+    private final AppliedSettings applied;
+    private final UpParts parts;
+    private final OptionalParts running = new OptionalParts();
+    private final UpProblems problems;
 
     /** The lines that wait for the event {@code listening}, which is the first line, or null after it. */
     private @Nullable List<Runnable> deferred = new ArrayList<>();
@@ -90,9 +90,16 @@ private final UpProblems problems;
     private boolean draining;
 
     /** Starts the tunnels and the other parts, so that they have their names before other commands can ask for them. */
-    UpRun(CliCommand command, Console console, ProfileSession session, HostSettings options, UpSettings initial, AppliedSettings applied, UpParts parts) {
-this.applied = applied;
-this.parts = parts;
+    UpRun(
+            CliCommand command,
+            Console console,
+            ProfileSession session,
+            HostSettings options,
+            UpSettings initial,
+            AppliedSettings applied,
+            UpParts parts) {
+        this.applied = applied;
+        this.parts = parts;
         shell = command.shell();
         this.console = console;
         this.session = session;
@@ -100,10 +107,12 @@ this.parts = parts;
         settings = initial;
         log = session.log();
         problems = new UpProblems(log::note);
-bootstrap = initial.bootstrap();
+        bootstrap = initial.bootstrap();
         Optional<UserFolders> folders = UserFolders.of(shell.environment());
         // A pipe can be read only once.
-file = command.configurationFile().or(() -> folders.map(UserFolders::configFile)).filter(path -> !StagedFile.isPipeOrDevice(path));
+        file = command.configurationFile()
+                .or(() -> folders.map(UserFolders::configFile))
+                .filter(path -> !StagedFile.isPipeOrDevice(path));
         changes = new FileChanges(file);
         // Without a terminal or under nohup there may be no SIGHUP, and changed files are noticed anyway.
         shell.worlds().hangupTo(() -> hangup.set(true));
@@ -114,59 +123,81 @@ file = command.configurationFile().or(() -> folders.map(UserFolders::configFile)
         services = new DeclaredServices(host.tunnels(), options.joinTimeout(), this);
         links = new ContactLinks(host.world(), host.tunnels(), options.joinTimeout(), saved);
         apply(initial);
-status = HostStatusServer.start(shell, options, session, "up", host, this::describe);
-}
+        status = HostStatusServer.start(shell, options, session, "up", host, this::describe);
+    }
 
-private void describe(JsonLine line) {
-ProfileStatusFields.add(line, List.of(HostStatus.of(host.tunnels(), links, services)));
-parts.inbox().ifPresent(inbox -> ProfileStatusFields.addInbox(line, inbox.status(), session.contacts()));
-line.with(ProfileStatusFields.PROBLEMS, Stream.concat(problems.all().stream(), session.process().flatMap(ProfileProcess::problem).stream()).toList());
-}
+    private void describe(JsonLine line) {
+        ProfileStatusFields.add(line, List.of(HostStatus.of(host.tunnels(), links, services)));
+        parts.inbox().ifPresent(inbox -> ProfileStatusFields.addInbox(line, inbox.status(), session.contacts()));
+        line.with(
+                ProfileStatusFields.PROBLEMS,
+                Stream.concat(problems.all().stream(), session.process().flatMap(ProfileProcess::problem).stream())
+                        .toList());
+    }
 
-/** Withdraws access first, because starting a part can block on its disk. */
-private void apply(UpSettings next) {
-// After a failure below, a retry must not bring back the earlier settings.
-settings = next;
-Contacts current = host.tunnels().refresh();
-TunnelTables tables = next.tables();
-List<OptionalParts.Part> wanted = parts.of(next);
-running.retain(wanted);
-// A file that is unreadable at the start says nothing about access, so the stored grants stay.
-List<TunnelDeclaration> exposes = next.configuration().content().unreadable().isPresent() ? List.of() : applied.grant(tables.exposes(), tables.invalidExposes(), current);
-host.tunnels().resumeTimeout(next.resumeTimeout().orElse(ProfileHost.RESUME_TIMEOUT));
-services.update(exposes, Stream.concat(tables.forwards().stream(), tables.invalidForwards().stream().filter(services::runs)).toList(), current);
-problems.set(UpProblems.Source.SETTINGS, problemsOf(next, exposes, current));
-List<String> failures = new ArrayList<>();
-OptionalParts.attempt(() -> applied.save(bootstrap), failures::add);
-if (!draining) {
-links.update(current);
-failures.addAll(running.start(wanted));
-}
-problems.set(UpProblems.Source.PARTS, failures);
-contacts = current;
-}
+    /** Withdraws access first, because starting a part can block on its disk. */
+    private void apply(UpSettings next) {
+        // After a failure below, a retry must not bring back the earlier settings.
+        settings = next;
+        Contacts current = host.tunnels().refresh();
+        TunnelTables tables = next.tables();
+        List<OptionalParts.Part> wanted = parts.of(next);
+        running.retain(wanted);
+        // A file that is unreadable at the start says nothing about access, so the stored grants stay.
+        List<TunnelDeclaration> exposes =
+                next.configuration().content().unreadable().isPresent()
+                        ? List.of()
+                        : applied.grant(tables.exposes(), tables.invalidExposes(), current);
+        host.tunnels().resumeTimeout(next.resumeTimeout().orElse(ProfileHost.RESUME_TIMEOUT));
+        services.update(
+                exposes,
+                Stream.concat(
+                                tables.forwards().stream(),
+                                tables.invalidForwards().stream().filter(services::runs))
+                        .toList(),
+                current);
+        problems.set(UpProblems.Source.SETTINGS, problemsOf(next, exposes, current));
+        List<String> failures = new ArrayList<>();
+        OptionalParts.attempt(() -> applied.save(bootstrap), failures::add);
+        if (!draining) {
+            links.update(current);
+            failures.addAll(running.start(wanted));
+        }
+        problems.set(UpProblems.Source.PARTS, failures);
+        contacts = current;
+    }
 
-private List<String> problemsOf(UpSettings next, List<TunnelDeclaration> exposes, Contacts current) {
-List<String> all = new ArrayList<>(next.tables().mistakes());
-for (InvalidExposure table : next.tables().invalidExposes()) {
-all.add("[expose." + table.name() + "] is invalid, so it " + exposes.stream().filter(one -> one.name().equals(table.name())).findFirst()
-.map(kept -> kept.everyone() ? "stays public" : "admits only " + String.join(", ", kept.allowed())).orElse("admits no peer") + " until it is corrected");
-}
-exposes.forEach(tunnel -> all.addAll(tunnel.warnings(current)));
-if (next.hasInboxMistake()) {
-all.add("the inbox is closed until its settings are corrected");
-}
-if (next.configuration().blank() || (next.configuration().file().isEmpty() && initial.configuration().file().isPresent())) {
-file.ifPresent(path -> all.add(path + " is empty or missing, so it declares no tunnels; restore it if that is not intended"));
-}
-List<String> needRestart = next.needRestart(initial);
-if (!needRestart.isEmpty()) {
-all.add("restart 'starling up' to apply these settings: " + String.join(", ", needRestart));
-}
-return all;
-}
+    private List<String> problemsOf(UpSettings next, List<TunnelDeclaration> exposes, Contacts current) {
+        List<String> all = new ArrayList<>(next.tables().mistakes());
+        for (InvalidExposure table : next.tables().invalidExposes()) {
+            all.add("[expose." + table.name() + "] is invalid, so it "
+                    + exposes.stream()
+                            .filter(one -> one.name().equals(table.name()))
+                            .findFirst()
+                            .map(kept -> kept.everyone()
+                                    ? "stays public"
+                                    : "admits only " + String.join(", ", kept.allowed()))
+                            .orElse("admits no peer")
+                    + " until it is corrected");
+        }
+        exposes.forEach(tunnel -> all.addAll(tunnel.warnings(current)));
+        if (next.hasInboxMistake()) {
+            all.add("the inbox is closed until its settings are corrected");
+        }
+        if (next.configuration().blank()
+                || (next.configuration().file().isEmpty()
+                        && initial.configuration().file().isPresent())) {
+            file.ifPresent(path -> all.add(
+                    path + " is empty or missing, so it declares no tunnels; restore it if that is not intended"));
+        }
+        List<String> needRestart = next.needRestart(initial);
+        if (!needRestart.isEmpty()) {
+            all.add("restart 'starling up' to apply these settings: " + String.join(", ", needRestart));
+        }
+        return all;
+    }
 
-/**
+    /**
      * Admits the profile's other commands, prints the {@code listening} event, and blocks until the command is stopped.
      *
      * @param reader reads the configuration again
@@ -179,66 +210,79 @@ return all;
         long pollsPerSave = SAVE_INTERVAL.dividedBy(POLL_INTERVAL);
         for (long polls = 1; !session.stop().within(POLL_INTERVAL); polls++) {
             poll(reader, polls % POLLS_PER_RETRY == 0);
-if (polls % pollsPerSave == 0) {
+            if (polls % pollsPerSave == 0) {
                 saveLastSeen();
             }
         }
         notifier.stopping();
         draining = true;
-DrainOptions.whilePolling(POLL_INTERVAL, () -> poll(reader, /* retry= */ false), () -> session.drainOnSigterm(drain));
-session.stop().check();
-}
+        DrainOptions.whilePolling(
+                POLL_INTERVAL, () -> poll(reader, /* retry= */ false), () -> session.drainOnSigterm(drain));
+        session.stop().check();
+    }
 
-/** A shortage of file descriptors, for example, must not end the open connections or lose a change. */
-private void poll(Supplier<UpSettings> reader, boolean retry) {
-List<String> failures = new ArrayList<>();
-boolean requested = hangup.getAndSet(false);
-if (requested) {
-changes.repeat();
-}
-if (file.isPresent() && (changes.poll() || requested)) {
-OptionalParts.attempt(() -> reload(reader, requested), reason -> failures.add("the previous configuration remains until the file can be applied: " + reason));
-}
-if (!session.contacts().all().equals(contacts.all()) || (retry && (services.hasFailures() || problems.has(UpProblems.Source.PARTS)))) {
-OptionalParts.attempt(() -> apply(settings), reason -> failures.add("cannot apply changes of the profile: " + reason + "; retrying"));
-}
-problems.set(UpProblems.Source.RELOAD, failures);
-}
+    /** A shortage of file descriptors, for example, must not end the open connections or lose a change. */
+    private void poll(Supplier<UpSettings> reader, boolean retry) {
+        List<String> failures = new ArrayList<>();
+        boolean requested = hangup.getAndSet(false);
+        if (requested) {
+            changes.repeat();
+        }
+        if (file.isPresent() && (changes.poll() || requested)) {
+            OptionalParts.attempt(
+                    () -> reload(reader, requested),
+                    reason -> failures.add(
+                            "the previous configuration remains until the file can be applied: " + reason));
+        }
+        if (!session.contacts().all().equals(contacts.all())
+                || (retry && (services.hasFailures() || problems.has(UpProblems.Source.PARTS)))) {
+            OptionalParts.attempt(
+                    () -> apply(settings),
+                    reason -> failures.add("cannot apply changes of the profile: " + reason + "; retrying"));
+        }
+        problems.set(UpProblems.Source.RELOAD, failures);
+    }
 
-private void reload(Supplier<UpSettings> reader, boolean requested) {
-UpSettings next;
-try {
-next = reader.get();
-} catch (CommandFailed | ParameterException e) {
-throw new PeerException(PeerException.Code.STORAGE, String.valueOf(e.getMessage()), e);
-}
-next.configuration().content().unreadable().ifPresent(mistake -> {
-throw new PeerException(PeerException.Code.STORAGE, mistake.message());
-});
-if (requested || problems.has(UpProblems.Source.RELOAD) || !next.configuration().equals(settings.configuration())) {
-applyAndReport(next);
-}
-changes.applied();
-}
+    private void reload(Supplier<UpSettings> reader, boolean requested) {
+        UpSettings next;
+        try {
+            next = reader.get();
+        } catch (CommandFailed | ParameterException e) {
+            throw new PeerException(PeerException.Code.STORAGE, String.valueOf(e.getMessage()), e);
+        }
+        next.configuration().content().unreadable().ifPresent(mistake -> {
+            throw new PeerException(PeerException.Code.STORAGE, mistake.message());
+        });
+        if (requested
+                || problems.has(UpProblems.Source.RELOAD)
+                || !next.configuration().equals(settings.configuration())) {
+            applyAndReport(next);
+        }
+        changes.applied();
+    }
 
-private void applyAndReport(UpSettings next) {
-// systemd would take these notifications for the end of the shutdown.
-Optional<ServiceNotifier> manager = draining ? Optional.empty() : Optional.of(notifier);
-manager.ifPresent(ServiceNotifier::reloading);
-try {
-apply(next);
-} finally {
-manager.ifPresent(ServiceNotifier::ready);
-}
-if (next.tables().mistakes().isEmpty()) {
-List<String> names = services.exposedNames();
-log.result(() -> JsonLine.event("reloaded").with("services", names).with("needRestart", next.needRestart(initial)), () -> "reloaded the configuration");
-} else {
-log.note("the valid parts of the file have replaced the previous configuration");
-}
-}
+    private void applyAndReport(UpSettings next) {
+        // systemd would take these notifications for the end of the shutdown.
+        Optional<ServiceNotifier> manager = draining ? Optional.empty() : Optional.of(notifier);
+        manager.ifPresent(ServiceNotifier::reloading);
+        try {
+            apply(next);
+        } finally {
+            manager.ifPresent(ServiceNotifier::ready);
+        }
+        if (next.tables().mistakes().isEmpty()) {
+            List<String> names = services.exposedNames();
+            log.result(
+                    () -> JsonLine.event("reloaded")
+                            .with("services", names)
+                            .with("needRestart", next.needRestart(initial)),
+                    () -> "reloaded the configuration");
+        } else {
+            log.note("the valid parts of the file have replaced the previous configuration");
+        }
+    }
 
-private void printListening() {
+    private void printListening() {
         List<Multiaddr> addresses = host.peer().addresses();
         console.result(
                 () -> TunnelLines.listening(host.ticket(), addresses, services.exposedNames()),
@@ -324,6 +368,6 @@ private void printListening() {
         status.close();
         saveLastSeen();
         links.close();
-running.close();
+        running.close();
     }
 }

@@ -102,8 +102,8 @@ class ProfileCommandsTest {
     void a_mistake_anywhere_in_the_file_is_reported_with_its_line(String lines, String message) throws IOException {
         configure(lines.replace(';', '\n'));
         Cli.Result result = run("config");
-assertThat(result.exitCode()).isEqualTo(2);
-assertThat(result.err() + result.out()).contains("config.toml", message);
+        assertThat(result.exitCode()).isEqualTo(2);
+        assertThat(result.err() + result.out()).contains("config.toml", message);
     }
 
     @Test
@@ -233,7 +233,7 @@ assertThat(result.err() + result.out()).contains("config.toml", message);
         environment.put("STARLING_PERF_RUNS", "many");
         Cli.Result result = run("config", "--json");
         assertThat(result.exitCode()).isEqualTo(2);
-assertThat(result.out()).doesNotContain("s3cret");
+        assertThat(result.out()).doesNotContain("s3cret");
         assertThat(result.lines())
                 .map(Json::object)
                 .filteredOn(line -> line.containsKey("problem"))

@@ -1,6 +1,5 @@
 package dev.starling.cli.profile;
 
-import org.junit.jupiter.api.Tag;
 import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 
@@ -23,10 +22,11 @@ import java.util.Optional;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.function.Supplier;
 import org.jspecify.annotations.NullMarked;
-import org.junit.jupiter.api.condition.EnabledIfSystemProperty;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.condition.DisabledOnOs;
+import org.junit.jupiter.api.condition.EnabledIfSystemProperty;
 import org.junit.jupiter.api.condition.OS;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -150,8 +150,8 @@ class DamagedProfileTest {
 
     @Test
     void a_process_whose_record_cannot_be_read_stays_known_until_it_ends() throws IOException {
-        RunningCommand record =
-                new RunningCommand("expose", "", RunningCommand.Rank.LASTING, false, List.of(), false, "", RunningCommand.UNVERSIONED);
+        RunningCommand record = new RunningCommand(
+                "expose", "", RunningCommand.Rank.LASTING, false, List.of(), false, "", RunningCommand.UNVERSIONED);
         try (RunningCommands observer = new RunningCommands(folders)) {
             try (RunningCommands other = new RunningCommands(folders)) {
                 other.publish(record);
@@ -167,22 +167,28 @@ class DamagedProfileTest {
         }
     }
 
-@Test
-void a_syntax_error_affects_only_its_contact_and_does_not_prevent_a_removal() throws IOException {
-contacts(ANN + "cut = \"12D\n" + BOB);
-assertThat(Contacts.read(environment).all()).containsOnlyKeys("ann", "bob");
-assertThat(run("contacts", "remove", "bob").exitCode()).isZero();
-assertThat(Contacts.read(environment).all()).containsOnlyKeys("ann");
-}
+    @Test
+    void a_syntax_error_affects_only_its_contact_and_does_not_prevent_a_removal() throws IOException {
+        contacts(ANN + "cut = \"12D\n" + BOB);
+        assertThat(Contacts.read(environment).all()).containsOnlyKeys("ann", "bob");
+        assertThat(run("contacts", "remove", "bob").exitCode()).isZero();
+        assertThat(Contacts.read(environment).all()).containsOnlyKeys("ann");
+    }
 
-@Test
-@Tag("system")
-@EnabledIfSystemProperty(named = "user.name", matches = "root")
-void root_writes_nothing_into_the_profile_of_another_user() throws IOException {
-Files.setAttribute(Files.createFile(folders.identityFile()), "unix:uid", 4321);
-for (String line : List.of("up", "init", "host", "seed --listen 127.0.0.1:0", "topic news --bootstrap 127.0.0.1:1", "contacts add ann " + ID)) {
-assertThat(run(line.split(" ")).err()).as(line).contains("without sudo");
-}
-assertThat(folders.data().toFile().list()).containsExactly("identity.key");
-}
+    @Test
+    @Tag("system")
+    @EnabledIfSystemProperty(named = "user.name", matches = "root")
+    void root_writes_nothing_into_the_profile_of_another_user() throws IOException {
+        Files.setAttribute(Files.createFile(folders.identityFile()), "unix:uid", 4321);
+        for (String line : List.of(
+                "up",
+                "init",
+                "host",
+                "seed --listen 127.0.0.1:0",
+                "topic news --bootstrap 127.0.0.1:1",
+                "contacts add ann " + ID)) {
+            assertThat(run(line.split(" ")).err()).as(line).contains("without sudo");
+        }
+        assertThat(folders.data().toFile().list()).containsExactly("identity.key");
+    }
 }

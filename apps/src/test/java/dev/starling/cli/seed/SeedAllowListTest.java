@@ -1,6 +1,5 @@
 package dev.starling.cli.seed;
 
-import dev.starling.core.IpAddress;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
@@ -13,6 +12,7 @@ import dev.starling.cli.frame.Shell;
 import dev.starling.cli.operations.LogFormat;
 import dev.starling.cli.operations.LogLevel;
 import dev.starling.cli.profile.Configuration;
+import dev.starling.core.IpAddress;
 import dev.starling.encoding.PeerId;
 import dev.starling.node.profile.TomlFile;
 import dev.starling.reach.Ticket;
@@ -169,13 +169,18 @@ class SeedAllowListTest {
         }
     }
 
-@ParameterizedTest
-@CsvSource(delimiter = '|', value = {"[] | false", "['192.0.2.7', '198.51.100.1', '!'] | true", "['192.0.2.0/29' | true"})
-void an_invalid_table_keeps_only_the_clients_that_it_still_names(String list, boolean kept) throws IOException {
-Path file = Files.writeString(home.resolve("config.toml"), "[seed]\nrelay-allow = " + list);
-List<ServiceSettings> applied = new ArrayList<>();
-new LiveSettings(relayWith("--relay-allow", "192.0.2.0/24"), environment, _ -> {}).narrow(NamedClients.read(CommandLine.populateCommand(command()), file), applied::add);
-AllowList allowed = applied.getLast().relay().orElseThrow().policy().allowed();
-assertThat(List.of("192.0.2.7", "192.0.2.8", "198.51.100.1")).map(ip -> allowed.allows(IpAddress.parse(ip))).containsExactly(kept, false, false);
-}
+    @ParameterizedTest
+    @CsvSource(
+            delimiter = '|',
+            value = {"[] | false", "['192.0.2.7', '198.51.100.1', '!'] | true", "['192.0.2.0/29' | true"})
+    void an_invalid_table_keeps_only_the_clients_that_it_still_names(String list, boolean kept) throws IOException {
+        Path file = Files.writeString(home.resolve("config.toml"), "[seed]\nrelay-allow = " + list);
+        List<ServiceSettings> applied = new ArrayList<>();
+        new LiveSettings(relayWith("--relay-allow", "192.0.2.0/24"), environment, _ -> {})
+                .narrow(NamedClients.read(CommandLine.populateCommand(command()), file), applied::add);
+        AllowList allowed = applied.getLast().relay().orElseThrow().policy().allowed();
+        assertThat(List.of("192.0.2.7", "192.0.2.8", "198.51.100.1"))
+                .map(ip -> allowed.allows(IpAddress.parse(ip)))
+                .containsExactly(kept, false, false);
+    }
 }

@@ -1,56 +1,63 @@
 package dev.starling.cli.tunnel;
 
-import dev.starling.node.host.AppliedSettings;
-import java.util.stream.Collectors;
+import static org.assertj.core.api.Assertions.assertThat;
+
 import dev.starling.cli.profile.Configuration;
-import dev.starling.node.profile.Contacts;
-import org.junit.jupiter.params.provider.CsvSource;
-import java.nio.file.Files;
-import java.io.IOException;
 import dev.starling.identity.Identity;
-import java.util.List;
-import java.util.Map;
-import org.jspecify.annotations.NullMarked;
-import java.util.Optional;
-import org.junit.jupiter.params.ParameterizedTest;
-import java.nio.file.Path;
-import java.util.SplittableRandom;
-import org.junit.jupiter.api.io.TempDir;
-import org.junit.jupiter.api.Test;
-import dev.starling.reach.Ticket;
+import dev.starling.node.host.AppliedSettings;
+import dev.starling.node.profile.Contacts;
 import dev.starling.node.profile.TomlContent;
 import dev.starling.node.profile.TunnelDeclaration;
 import dev.starling.node.profile.UserFolders;
-import static org.assertj.core.api.Assertions.assertThat;
+import dev.starling.reach.Ticket;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.SplittableRandom;
+import java.util.stream.Collectors;
+import org.jspecify.annotations.NullMarked;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 
 /** The access that a file with mistakes grants. Each step is a new run of {@code up} with the stored grants. */
 @NullMarked
 class InvalidTablesTest {
-private static final String SSH = "[expose.ssh];target = 22;";
-private static final String BOTH = SSH + "allow = ['a', 'b'];";
+    private static final String SSH = "[expose.ssh];target = 22;";
+    private static final String BOTH = SSH + "allow = ['a', 'b'];";
 
-private final UserFolders folders;
-private Contacts contacts = Contacts.of(Map.of("a", peer(1), "b", peer(2), "c", peer(3)));
+    private final UserFolders folders;
+    private Contacts contacts = Contacts.of(Map.of("a", peer(1), "b", peer(2), "c", peer(3)));
 
-InvalidTablesTest(@TempDir Path home) {
-folders = new UserFolders(home, home);
-}
+    InvalidTablesTest(@TempDir Path home) {
+        folders = new UserFolders(home, home);
+    }
 
-private static Ticket peer(int seed) {
-return Ticket.of(Identity.generate(new SplittableRandom(seed)).peerId(), List.of(), List.of());
-}
+    private static Ticket peer(int seed) {
+        return Ticket.of(Identity.generate(new SplittableRandom(seed)).peerId(), List.of(), List.of());
+    }
 
-private String admitted(String lines) throws IOException {
-Path file = Files.writeString(folders.configFile(), lines.replace(";", "\r\n"));
-TunnelTables tables = TunnelTables.of(new Configuration(Optional.of(file), TomlContent.read(file), Map.of(), List.of()));
-AppliedSettings applied = new AppliedSettings(Optional.of(folders));
-List<TunnelDeclaration> granted = applied.grant(tables.exposes(), tables.invalidExposes(), contacts);
-applied.save(List.of());
-return contacts.all().keySet().stream().filter(name -> granted.stream().anyMatch(one -> one.name().equals("ssh") && one.rule(contacts).test(contacts.resolve(name).peerId()))).collect(Collectors.joining());
-}
+    private String admitted(String lines) throws IOException {
+        Path file = Files.writeString(folders.configFile(), lines.replace(";", "\r\n"));
+        TunnelTables tables =
+                TunnelTables.of(new Configuration(Optional.of(file), TomlContent.read(file), Map.of(), List.of()));
+        AppliedSettings applied = new AppliedSettings(Optional.of(folders));
+        List<TunnelDeclaration> granted = applied.grant(tables.exposes(), tables.invalidExposes(), contacts);
+        applied.save(List.of());
+        return contacts.all().keySet().stream()
+                .filter(name -> granted.stream()
+                        .anyMatch(one -> one.name().equals("ssh")
+                                && one.rule(contacts)
+                                        .test(contacts.resolve(name).peerId())))
+                .collect(Collectors.joining());
+    }
 
-@ParameterizedTest
-@CsvSource(delimiter = '|', quoteCharacter = '`', textBlock = """
+    @ParameterizedTest
+    @CsvSource(delimiter = '|', quoteCharacter = '`', textBlock = """
             allow = []                                    | ``
             ;                                             | ``
             allow = ['a'];[expose.web];target =           | a
@@ -67,35 +74,36 @@ return contacts.all().keySet().stream().filter(name -> granted.stream().anyMatch
             allow = ['a', 'b'];allow = ['b', 'c']         | b
             allow = ['a', 'b'];[expose.ssh];allow = []    | ``
             """)
-void an_invalid_table_admits_only_the_peers_that_had_access_and_are_still_named(String lines, String expected) throws IOException {
-assertThat(admitted(BOTH)).isEqualTo("ab");
-assertThat(admitted(SSH + lines)).isEqualTo(expected);
-}
+    void an_invalid_table_admits_only_the_peers_that_had_access_and_are_still_named(String lines, String expected)
+            throws IOException {
+        assertThat(admitted(BOTH)).isEqualTo("ab");
+        assertThat(admitted(SSH + lines)).isEqualTo(expected);
+    }
 
-@Test
-void a_valid_table_runs_after_a_broken_one_and_if_it_is_pasted_twice() throws IOException {
-assertThat(admitted("[expose.web];allow = ['c;" + BOTH + BOTH)).isEqualTo("ab");
-}
+    @Test
+    void a_valid_table_runs_after_a_broken_one_and_if_it_is_pasted_twice() throws IOException {
+        assertThat(admitted("[expose.web];allow = ['c;" + BOTH + BOTH)).isEqualTo("ab");
+    }
 
-@Test
-void a_table_inside_a_string_is_not_a_table() throws IOException {
-assertThat(admitted("x = ;old = \"\"\";" + BOTH + "[ping];\"\"\"")).isEmpty();
-}
+    @Test
+    void a_table_inside_a_string_is_not_a_table() throws IOException {
+        assertThat(admitted("x = ;old = \"\"\";" + BOTH + "[ping];\"\"\"")).isEmpty();
+    }
 
-@Test
-void withdrawn_access_does_not_return_with_an_invalid_table() throws IOException {
-admitted(BOTH);
-admitted(SSH + "allow = ['a'];x =");
-assertThat(admitted(BOTH + "x =")).isEqualTo("a");
-admitted("");
-assertThat(admitted(BOTH + "x =")).isEmpty();
-}
+    @Test
+    void withdrawn_access_does_not_return_with_an_invalid_table() throws IOException {
+        admitted(BOTH);
+        admitted(SSH + "allow = ['a'];x =");
+        assertThat(admitted(BOTH + "x =")).isEqualTo("a");
+        admitted("");
+        assertThat(admitted(BOTH + "x =")).isEmpty();
+    }
 
-@Test
-void an_invalid_table_grants_nothing_to_another_peer_or_target() throws IOException {
-admitted(BOTH);
-contacts = Contacts.of(Map.of("a", peer(1), "b", peer(4)));
-assertThat(admitted(BOTH + "x =")).isEqualTo("a");
-assertThat(admitted(BOTH.replace("22", "23") + "x =")).isEmpty();
-}
+    @Test
+    void an_invalid_table_grants_nothing_to_another_peer_or_target() throws IOException {
+        admitted(BOTH);
+        contacts = Contacts.of(Map.of("a", peer(1), "b", peer(4)));
+        assertThat(admitted(BOTH + "x =")).isEqualTo("a");
+        assertThat(admitted(BOTH.replace("22", "23") + "x =")).isEmpty();
+    }
 }

@@ -1,7 +1,5 @@
 package dev.starling.cli.tunnel;
 
-import org.junit.jupiter.params.provider.CsvSource;
-import org.junit.jupiter.params.ParameterizedTest;
 import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatExceptionOfType;
@@ -33,6 +31,8 @@ import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 
 /** Two contacts and one seed on loopback. The profiles' paths are too long for a Unix socket, and the target echoes. */
 @NullMarked
@@ -160,8 +160,9 @@ class UpCommandTest {
         assertThat(up("desktop").firstLine()).contains("\"listening\"", "\"services\":[\"echo\"]");
         up("laptop");
         assertEchoes("echo");
-        assertThat(as("laptop").call("ping", "desktop", "-n", "1").out()).contains("1 of 1", "connection of 'starling up', direct");
-assertThat(forward("missing", "").err()).contains("no service named missing");
+        assertThat(as("laptop").call("ping", "desktop", "-n", "1").out())
+                .contains("1 of 1", "connection of 'starling up', direct");
+        assertThat(forward("missing", "").err()).contains("no service named missing");
         assertThat(as("laptop").call("up").err()).contains("already runs for this profile");
 
         assertThat(as("laptop").call("status").out())
@@ -321,65 +322,80 @@ assertThat(forward("missing", "").err()).contains("no service named missing");
         }
     }
 
-private void edit(String user, String before, String after) throws IOException {
-Path file = folder.resolve(user).resolve("config.toml");
-Files.writeString(file, Files.readString(file).replace(before, after));
-}
+    private void edit(String user, String before, String after) throws IOException {
+        Path file = folder.resolve(user).resolve("config.toml");
+        Files.writeString(file, Files.readString(file).replace(before, after));
+    }
 
-@Test
-@Tag("system")
-void up_starts_the_valid_parts_and_retries_the_others() throws IOException, InterruptedException {
-end(up("desktop"));
-Path obstacle = Files.createFile(folder.resolve("desktop/disk"));
-edit("desktop", "bootstrap =", "bootstap =");
-declare("echo");
-declare("echo");
-append("desktop", "[expose.web]\nalow = 1\n[up]\ninbox = 'disk/inbox'\nsecurity = 'none'\ntrust = 'absent'\nlisten = '127.0.0.1:" + port + "'\n");
-append("laptop", "[forward.other\n");
-Cli.Running desktop = up("desktop");
-assertEchoes("echo");
-assertThat(as("desktop").call("status").out()).contains("bootstap", "is repeated", "alow", "--security", "--trust", "the inbox is not running", "the listener at");
-Files.delete(obstacle);
-target.close();
-desktop.until("files from your contacts are saved");
-as("laptop").reads("hello\n").call("chat", "--with", "desktop");
-Eventually.passes(() -> assertThat(as("desktop").call("status").out()).contains("GiB used", "messages with laptop: 1 unread").doesNotContain("not running"));
-}
+    @Test
+    @Tag("system")
+    void up_starts_the_valid_parts_and_retries_the_others() throws IOException, InterruptedException {
+        end(up("desktop"));
+        Path obstacle = Files.createFile(folder.resolve("desktop/disk"));
+        edit("desktop", "bootstrap =", "bootstap =");
+        declare("echo");
+        declare("echo");
+        append(
+                "desktop",
+                "[expose.web]\nalow = 1\n[up]\ninbox = 'disk/inbox'\nsecurity = 'none'\ntrust = 'absent'\nlisten = '127.0.0.1:"
+                        + port + "'\n");
+        append("laptop", "[forward.other\n");
+        Cli.Running desktop = up("desktop");
+        assertEchoes("echo");
+        assertThat(as("desktop").call("status").out())
+                .contains(
+                        "bootstap",
+                        "is repeated",
+                        "alow",
+                        "--security",
+                        "--trust",
+                        "the inbox is not running",
+                        "the listener at");
+        Files.delete(obstacle);
+        target.close();
+        desktop.until("files from your contacts are saved");
+        as("laptop").reads("hello\n").call("chat", "--with", "desktop");
+        Eventually.passes(() -> assertThat(as("desktop").call("status").out())
+                .contains("GiB used", "messages with laptop: 1 unread")
+                .doesNotContain("not running"));
+    }
 
-@ParameterizedTest
-@CsvSource({"up, config.toml", "up, contacts.toml", "expose, config.toml"})
-@Tag("system")
-void access_is_withdrawn_during_a_drain(String command, String name) throws IOException, InterruptedException {
-declare("echo");
-Cli.Running desktop = start("desktop", "\"reached\"", command, "--json", "--drain-timeout", "10m");
-try (Socket socket = connect()) {
-terminate(desktop);
-assertWorks(socket);
-Path file = folder.resolve("desktop").resolve(name);
-Files.writeString(file, Files.readString(file).replace("laptop", "other") + "[broken\n");
-assertThatThrownBy(socket.getInputStream()::read).isInstanceOf(SocketException.class);
-}
-assertThat(desktop.end().exitCode()).isEqualTo(143);
-}
+    @ParameterizedTest
+    @CsvSource({"up, config.toml", "up, contacts.toml", "expose, config.toml"})
+    @Tag("system")
+    void access_is_withdrawn_during_a_drain(String command, String name) throws IOException, InterruptedException {
+        declare("echo");
+        Cli.Running desktop = start("desktop", "\"reached\"", command, "--json", "--drain-timeout", "10m");
+        try (Socket socket = connect()) {
+            terminate(desktop);
+            assertWorks(socket);
+            Path file = folder.resolve("desktop").resolve(name);
+            Files.writeString(file, Files.readString(file).replace("laptop", "other") + "[broken\n");
+            assertThatThrownBy(socket.getInputStream()::read).isInstanceOf(SocketException.class);
+        }
+        assertThat(desktop.end().exitCode()).isEqualTo(143);
+    }
 
-@Test
-@Tag("system")
-void a_room_stays_reachable_after_up_has_started() {
-Cli.Running chat = start("desktop", "\"joined\"", "chat", "room", "--json");
-up("desktop");
-assertThat(as("laptop").reads("hello\n").call("chat", "room").exitCode()).isZero();
-assertThat(chat.until("hello")).doesNotContain(field(as("desktop").call("id", "--json").out(), "peerId"));
-assertThat(chat.notes()).doesNotContain("taken over");
-}
+    @Test
+    @Tag("system")
+    void a_room_stays_reachable_after_up_has_started() {
+        Cli.Running chat = start("desktop", "\"joined\"", "chat", "room", "--json");
+        up("desktop");
+        assertThat(as("laptop").reads("hello\n").call("chat", "room").exitCode())
+                .isZero();
+        assertThat(chat.until("hello"))
+                .doesNotContain(field(as("desktop").call("id", "--json").out(), "peerId"));
+        assertThat(chat.notes()).doesNotContain("taken over");
+    }
 
-@Test
-@Tag("system")
-void status_does_not_count_stdio_traffic_for_a_forwarded_port() throws IOException {
-declare("echo");
-append("laptop", "[forward.echo]\npeer = 'desktop'\nlocal = 0\n");
-up("desktop");
-up("laptop");
-assertEchoes("echo");
-assertThat(as("laptop").call("status", "--json").lines().getLast()).contains("\"forward\"", "\"sentBytes\":0");
-}
+    @Test
+    @Tag("system")
+    void status_does_not_count_stdio_traffic_for_a_forwarded_port() throws IOException {
+        declare("echo");
+        append("laptop", "[forward.echo]\npeer = 'desktop'\nlocal = 0\n");
+        up("desktop");
+        up("laptop");
+        assertEchoes("echo");
+        assertThat(as("laptop").call("status", "--json").lines().getLast()).contains("\"forward\"", "\"sentBytes\":0");
+    }
 }

@@ -1,6 +1,5 @@
 package dev.starling.cli.up;
 
-import java.util.List;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.starling.cli.Cli;
@@ -8,6 +7,7 @@ import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.attribute.PosixFilePermissions;
+import java.util.List;
 import java.util.Map;
 import org.jspecify.annotations.NullMarked;
 import org.junit.jupiter.api.Test;
@@ -81,13 +81,27 @@ class ServiceCommandTest {
                 .contains("$x &amp; \"y\"", "not been tested");
     }
 
-@Test
-void the_service_gets_the_running_java_and_the_settings_of_the_shell_but_no_password() {
-for (String manager : List.of("systemd", "launchd", "windows")) {
-Cli.Result result = new Cli().variables(Map.of("STARLING_LAUNCHER", "/opt/starling", "STARLING_MDNS", "true", "STARLING_UP_INBOX", "in", "https_proxy", "http://a:s3cret@127.0.0.1:1"))
-.call("service", "install", "--print", "--manager", manager);
-assertThat(result.out()).contains(System.getProperty("java.home", ""), "STARLING_MDNS", Path.of("in").toAbsolutePath().toString()).doesNotContain("s3cret", "RestartPrevent");
-assertThat(result.err()).contains("https_proxy");
-}
-}
+    @Test
+    void the_service_gets_the_running_java_and_the_settings_of_the_shell_but_no_password() {
+        for (String manager : List.of("systemd", "launchd", "windows")) {
+            Cli.Result result = new Cli()
+                    .variables(Map.of(
+                            "STARLING_LAUNCHER",
+                            "/opt/starling",
+                            "STARLING_MDNS",
+                            "true",
+                            "STARLING_UP_INBOX",
+                            "in",
+                            "https_proxy",
+                            "http://a:s3cret@127.0.0.1:1"))
+                    .call("service", "install", "--print", "--manager", manager);
+            assertThat(result.out())
+                    .contains(
+                            System.getProperty("java.home", ""),
+                            "STARLING_MDNS",
+                            Path.of("in").toAbsolutePath().toString())
+                    .doesNotContain("s3cret", "RestartPrevent");
+            assertThat(result.err()).contains("https_proxy");
+        }
+    }
 }

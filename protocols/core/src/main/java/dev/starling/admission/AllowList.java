@@ -1,6 +1,5 @@
 package dev.starling.admission;
 
-import java.util.stream.Stream;
 import dev.starling.core.IpAddress;
 import dev.starling.core.Subnet;
 import dev.starling.encoding.PeerId;
@@ -10,6 +9,7 @@ import java.util.HashSet;
 import java.util.List;
 import java.util.Optional;
 import java.util.Set;
+import java.util.stream.Stream;
 
 /**
  * The clients that may use a server. A client is allowed if its peer id or its IP address matches an entry. A list
@@ -64,20 +64,28 @@ public final class AllowList {
     }
 
     /** Returns the peer ids and the networks that both lists allow. A peer that one allows by id and the other by address is left out. */
-public AllowList intersect(AllowList other) {
-if (open || other.open) {
-return open ? other : this;
-}
-Set<PeerId> common = new HashSet<>(peers);
-common.retainAll(other.peers);
-return new AllowList(common, Stream.concat(networks.stream().filter(other::covers), other.networks.stream().filter(this::covers)).distinct().toList(), /* open= */ false);
-}
+    public AllowList intersect(AllowList other) {
+        if (open || other.open) {
+            return open ? other : this;
+        }
+        Set<PeerId> common = new HashSet<>(peers);
+        common.retainAll(other.peers);
+        return new AllowList(
+                common,
+                Stream.concat(
+                                networks.stream().filter(other::covers),
+                                other.networks.stream().filter(this::covers))
+                        .distinct()
+                        .toList(),
+                /* open= */ false);
+    }
 
-private boolean covers(Subnet inner) {
-return networks.stream().anyMatch(outer -> outer.prefixBits() <= inner.prefixBits() && outer.contains(inner.own()));
-}
+    private boolean covers(Subnet inner) {
+        return networks.stream()
+                .anyMatch(outer -> outer.prefixBits() <= inner.prefixBits() && outer.contains(inner.own()));
+    }
 
-/** Returns the peer ids in the list. */
+    /** Returns the peer ids in the list. */
     public Set<PeerId> peers() {
         return peers;
     }

@@ -1,7 +1,7 @@
 package dev.starling.holepunch;
 
-import dev.starling.display.SettingHint;
 import dev.starling.core.Endpoint;
+import dev.starling.display.SettingHint;
 import dev.starling.nat.Allocation;
 import dev.starling.nat.traversal.NatProfile;
 import dev.starling.nat.traversal.TraversalStrategy;
@@ -20,7 +20,8 @@ final class TraversalDiagnosis {
         String sides = "this side is " + side(own.observed(), own.profile()).text() + ", the other "
                 + side(remote.observed(), remote.profile()).text();
         if (own.observed().ip().equals(remote.observed().ip())) {
-            return sides + ": the shared NAT does not support hairpinning; " + SettingHint.MDNS.after("within one local network, use mDNS");
+            return sides + ": the shared NAT does not support hairpinning; "
+                    + SettingHint.MDNS.after("within one local network, use mDNS");
         }
         boolean hopeless = TraversalStrategy.of(own.profile(), remote.profile()) == TraversalStrategy.RELAY;
         return sides + (hopeless ? ": neither port can be predicted" : ": no datagram has got through so far") + ADVICE;

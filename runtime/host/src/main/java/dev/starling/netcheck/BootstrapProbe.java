@@ -1,8 +1,8 @@
 package dev.starling.netcheck;
 
-import dev.starling.display.SettingHint;
 import dev.starling.discovery.DnsaddrMachine;
 import dev.starling.discovery.DnsaddrOutput;
+import dev.starling.display.SettingHint;
 import dev.starling.encoding.Multiaddr;
 import dev.starling.encoding.MultiaddrProtocol;
 import dev.starling.encoding.PeerId;
@@ -90,7 +90,10 @@ final class BootstrapProbe {
                             .add(address));
         }
         if (byTransport.isEmpty()) {
-            return new Finding(Status.FAILED, SettingHint.BOOTSTRAP.after("there is no address to dial; name a bootstrap peer by its IP address"));
+            return new Finding(
+                    Status.FAILED,
+                    SettingHint.BOOTSTRAP.after(
+                            "there is no address to dial; name a bootstrap peer by its IP address"));
         }
         List<Peer> peers = new ArrayList<>();
         Map<String, List<Dial>> dials = new LinkedHashMap<>();

@@ -89,7 +89,8 @@ public final class TurnServerCheck {
     public static String warning(Endpoint server, Endpoint relayed) {
         return AddressScope.of(relayed.ip()).compareTo(AddressScope.of(server.ip())) > 0
                 ? "the relayed address " + relayed.ip()
-                        + " is not reachable from outside the server's network; a seed needs 'starling seed --announce " + server.ip() + "'"
+                        + " is not reachable from outside the server's network; a seed needs 'starling seed --announce "
+                        + server.ip() + "'"
                 : "";
     }
 }

@@ -1,8 +1,8 @@
 package dev.starling.reach;
 
-import dev.starling.display.SettingHint;
 import dev.starling.core.Endpoint;
 import dev.starling.core.IpAddress;
+import dev.starling.display.SettingHint;
 import dev.starling.encoding.Multiaddr;
 import dev.starling.encoding.MultiaddrProtocol;
 import dev.starling.encoding.PeerId;
@@ -134,7 +134,8 @@ final class NatDiagnostics implements HostProtocol {
         return Optional.of("this side is " + describeLocalOrGuess(present) + ", and the other peer "
                 + describeRemote(peer, addresses)
                 + SettingHint.BOOTSTRAP.after("; to reach it by its peer id, connect both peers to the same relay")
-+ ", such as a 'starling seed --relay', or " + SettingHint.MAP_PORTS.after("forward a port on its router"));
+                + ", such as a 'starling seed --relay', or "
+                + SettingHint.MAP_PORTS.after("forward a port on its router"));
     }
 
     /** Returns the relay's IP address and port from a circuit address. */

@@ -85,8 +85,8 @@ public final class KeyFile {
                 StagedFile.create(file, format.encode(identity), StagedFile.Access.OWNER_ONLY);
             }
         } catch (FileAlreadyExistsException e) {
-            throw problem(
-                    file + " exists, and an overwritten key cannot be recovered; choose another name, or " + SettingHint.REPLACE_KEY.after("replace the file"));
+            throw problem(file + " exists, and an overwritten key cannot be recovered; choose another name, or "
+                    + SettingHint.REPLACE_KEY.after("replace the file"));
         } catch (NoSuchFileException e) {
             throw problem("cannot write " + file + ": there is no such folder; make it first: mkdir -p "
                     + file.toAbsolutePath().getParent());

@@ -106,6 +106,7 @@ public final class SrpJob extends AbstractJob<SrpJob.Member> implements MainJob 
     private final boolean behindNats;
     /** Whether the protocol chooses the links, instead of the job. */
     private final boolean selfOrganizing;
+
     private volatile List<Topology.Edge> proxiedLinks = List.of();
 
     SrpJob(World world, Settings settings, Progress progress, JobTraces traces, Watch watch) {

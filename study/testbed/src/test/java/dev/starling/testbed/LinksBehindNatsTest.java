@@ -32,10 +32,7 @@ class LinksBehindNatsTest {
             assertThat(links)
                     .filteredOn(link -> isBehindNat(peers.get(link.low())) && isBehindNat(peers.get(link.high())))
                     .hasSizeGreaterThan(links.size() / 2);
-            assertThat(job.proxiedLinks())
-                    .isNotEmpty()
-                    .isSubsetOf(links)
-                    .hasSizeLessThan(links.size() / 2);
+            assertThat(job.proxiedLinks()).isNotEmpty().isSubsetOf(links).hasSizeLessThan(links.size() / 2);
             assertThat(job.summary().linksMissing()).isZero();
 
             int added = job.add();

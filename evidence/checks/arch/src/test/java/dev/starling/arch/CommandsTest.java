@@ -47,12 +47,12 @@ final class CommandsTest {
         assertThatThrownBy(() -> rule(House.FIXTURE_ROOT).check(House.FIXTURE)).hasMessageContaining("EncodesMessage");
     }
 
-/** {@code TomlFile} refuses a whole file for one mistake, which suits only the code that rewrites the file. */
-@Test
-void only_init_reads_a_file_in_a_way_that_lets_one_mistake_stop_everything() {
-assertThat(House.MAIN.get("dev.starling.node.profile.TomlFile").getDirectDependenciesToSelf())
-.map(dependency -> dependency.getOriginClass().getName())
-.filteredOn(name -> !name.startsWith("dev.starling.node.profile."))
-.containsOnly("dev.starling.cli.identity.InitCommand", "dev.starling.cli.identity.SeedSettings");
-}
+    /** {@code TomlFile} refuses a whole file for one mistake, which suits only the code that rewrites the file. */
+    @Test
+    void only_init_reads_a_file_in_a_way_that_lets_one_mistake_stop_everything() {
+        assertThat(House.MAIN.get("dev.starling.node.profile.TomlFile").getDirectDependenciesToSelf())
+                .map(dependency -> dependency.getOriginClass().getName())
+                .filteredOn(name -> !name.startsWith("dev.starling.node.profile."))
+                .containsOnly("dev.starling.cli.identity.InitCommand", "dev.starling.cli.identity.SeedSettings");
+    }
 }

@@ -74,11 +74,11 @@ public final class ControlSocket implements AutoCloseable {
     }
 
     /** Returns whether the socket's file still exists, without which no process can connect. */
-public boolean isReachable() {
-return Files.exists(file);
-}
+    public boolean isReachable() {
+        return Files.exists(file);
+    }
 
-/** Stops listening and removes the socket. Accepted connections stay open. */
+    /** Stops listening and removes the socket. Accepted connections stay open. */
     @Override
     public void close() {
         try {

@@ -1,17 +1,17 @@
 package dev.starling.net.tunnel;
 
-import java.util.List;
-import dev.starling.peer.flow.StreamUsage;
 import dev.starling.encoding.PeerId;
 import dev.starling.identity.Identity;
 import dev.starling.peer.Connection;
 import dev.starling.peer.Peer;
 import dev.starling.peer.PeerException;
 import dev.starling.peer.Stream;
+import dev.starling.peer.flow.StreamUsage;
 import dev.starling.peer.protocol.ProtocolHost;
 import dev.starling.reach.Connectivity;
 import dev.starling.resumable.ResumableStreams;
 import java.time.Duration;
+import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.atomic.AtomicLong;
@@ -39,16 +39,16 @@ public final class RemoteService {
     private static final Duration TEST_TIMEOUT = Duration.ofSeconds(3);
 
     /** A new connection can close at once, for example if both peers have dialed and one connection is redundant. */
-private static final int ATTEMPTS_ON_CLOSING = 4;
+    private static final int ATTEMPTS_ON_CLOSING = 4;
 
-private static final Duration CLOSING_PAUSE = Duration.ofMillis(50);
+    private static final Duration CLOSING_PAUSE = Duration.ofMillis(50);
 
-private final Peer peer;
+    private final Peer peer;
     private final ProtocolHost host;
     private final BiFunction<Peer, Duration, Connection> dial;
     private final String name;
     private final TunnelContext context;
-private final TunnelStreams ownStreams;
+    private final TunnelStreams ownStreams;
     private volatile @Nullable PeerId remote;
     private volatile Duration timeout = TIMEOUT;
     private volatile @Nullable Delegation delegation;
@@ -83,7 +83,7 @@ private final TunnelStreams ownStreams;
         dialer = peer;
         host = ProtocolHost.of(peer);
         mutex = new HostMutex(host);
-ownStreams = new TunnelStreams(host, context.events());
+        ownStreams = new TunnelStreams(host, context.events());
     }
 
     private long nowNs() {
@@ -107,11 +107,11 @@ ownStreams = new TunnelStreams(host, context.events());
     }
 
     /** Returns the part of {@link Tunnels#usage} that the streams of this instance have caused. Does not block. */
-public List<TunnelUsage> usage() {
-return ownStreams.usage();
-}
+    public List<TunnelUsage> usage() {
+        return ownStreams.usage();
+    }
 
-/** Sets the time limit for finding the peer, and for each later step of opening a stream. The default is 30 seconds. */
+    /** Sets the time limit for finding the peer, and for each later step of opening a stream. The default is 30 seconds. */
     public RemoteService timeout(Duration value) {
         timeout = value;
         return this;
@@ -139,23 +139,23 @@ return ownStreams.usage();
      *     {@link PeerException#ACCESS_DENIED} if it refuses access, or the codes of {@link Peer#connect(java.util.List, Duration)}
      */
     public Connection connect() {
-return retryIfClosing(this::connectOnce);
-}
+        return retryIfClosing(this::connectOnce);
+    }
 
-private <T> T retryIfClosing(Supplier<T> operation) {
-for (int attempt = 1; ; attempt++) {
-try {
-return operation.get();
-} catch (PeerException e) {
-if (e.code() != PeerException.Code.CLOSED || attempt == ATTEMPTS_ON_CLOSING) {
-throw e;
-}
-}
-host.pending().await(CLOSING_PAUSE.multipliedBy(attempt));
-}
-}
+    private <T> T retryIfClosing(Supplier<T> operation) {
+        for (int attempt = 1; ; attempt++) {
+            try {
+                return operation.get();
+            } catch (PeerException e) {
+                if (e.code() != PeerException.Code.CLOSED || attempt == ATTEMPTS_ON_CLOSING) {
+                    throw e;
+                }
+            }
+            host.pending().await(CLOSING_PAUSE.multipliedBy(attempt));
+        }
+    }
 
-private Connection connectOnce() {
+    private Connection connectOnce() {
         long earlierAttempts = attempts.get();
         return mutex.locked(() -> {
             // An attempt that began before this call may have failed for a reason that no longer holds.
@@ -322,31 +322,30 @@ private Connection connectOnce() {
      */
     public Stream open() {
         return retryIfClosing(this::openOnce);
-}
+    }
 
-private Stream openOnce() {
-Connection connection = connectOnce();
-            if (udpGrant != null) {
-                throw new PeerException(
-                        PeerException.Code.PROTOCOL,
-                        "the service " + name
-                                + " is a UDP port; forward it to a local address such as 127.0.0.1:5300/udp");
+    private Stream openOnce() {
+        Connection connection = connectOnce();
+        if (udpGrant != null) {
+            throw new PeerException(
+                    PeerException.Code.PROTOCOL,
+                    "the service " + name + " is a UDP port; forward it to a local address such as 127.0.0.1:5300/udp");
+        }
+        try {
+            Stream stream = ResumableStreams.on(dialer)
+                    .open(connection, Tunnels.protocol(name), context.resumeTimeout(), timeout);
+            TunnelStreams.Key key = new TunnelStreams.Key(name, peerId(), false);
+            context.streams().add(key, stream, () -> onResumed(stream));
+            if (stream instanceof StreamUsage.Source source) {
+                ownStreams.add(key, source);
             }
-            try {
-                Stream stream = ResumableStreams.on(dialer)
-                        .open(connection, Tunnels.protocol(name), context.resumeTimeout(), timeout);
-                TunnelStreams.Key key = new TunnelStreams.Key(name, peerId(), false);
-context.streams().add(key, stream, () -> onResumed(stream));
-if (stream instanceof StreamUsage.Source source) {
-ownStreams.add(key, source);
-}
-return stream;
-} catch (PeerException e) {
-throw e.code() == PeerException.Code.PROTOCOL ? AccessClient.unknownService(name) : e;
-}
-}
+            return stream;
+        } catch (PeerException e) {
+            throw e.code() == PeerException.Code.PROTOCOL ? AccessClient.unknownService(name) : e;
+        }
+    }
 
-/** The two machines may now be in one local network, which an access request discovers. */
+    /** The two machines may now be in one local network, which an access request discovers. */
     private void onResumed(Stream stream) {
         if (stream.connection().relayed() && refreshing.compareAndSet(false, true)) {
             host.spawn("tunnel " + name, () -> {

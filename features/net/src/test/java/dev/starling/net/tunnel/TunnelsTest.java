@@ -1,10 +1,5 @@
 package dev.starling.net.tunnel;
 
-import java.util.concurrent.atomic.AtomicInteger;
-import dev.starling.peer.Connection;
-import java.time.Duration;
-import java.util.Optional;
-import dev.starling.peer.protocol.ProtocolHost;
 import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatExceptionOfType;
@@ -13,8 +8,10 @@ import static org.assertj.core.api.Assertions.assertThatNoException;
 import dev.starling.encoding.Multiaddr;
 import dev.starling.identity.Identity;
 import dev.starling.net.RealWorld;
+import dev.starling.peer.Connection;
 import dev.starling.peer.Peer;
 import dev.starling.peer.PeerException;
+import dev.starling.peer.protocol.ProtocolHost;
 import dev.starling.reach.Ticket;
 import dev.starling.testing.Eventually;
 import java.io.IOException;
@@ -30,11 +27,14 @@ import java.nio.channels.ServerSocketChannel;
 import java.nio.channels.SocketChannel;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Optional;
 import java.util.Random;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.atomic.AtomicBoolean;
+import java.util.concurrent.atomic.AtomicInteger;
 import java.util.concurrent.atomic.AtomicLong;
 import org.jspecify.annotations.NullMarked;
 import org.junit.jupiter.api.AfterEach;
@@ -416,18 +416,24 @@ class TunnelsTest {
         }
     }
 
-@Test
-void a_connection_that_closes_right_after_the_dial_is_replaced() {
-AtomicInteger dials = new AtomicInteger();
-TunnelContext context = new TunnelContext(event -> {}, new TunnelStreams(ProtocolHost.of(client), event -> {}), Duration.ZERO);
-RemoteService service = new RemoteService(client, (from, timeout) -> {
-Connection connection = Ticket.of(server).connect(from, timeout);
-if (dials.incrementAndGet() <= 2) {
-connection.close();
-}
-return connection;
-}, Optional.of(server.peerId()), "app", context);
-service.open().reset();
-assertThat(dials).hasValueGreaterThan(2);
-}
+    @Test
+    void a_connection_that_closes_right_after_the_dial_is_replaced() {
+        AtomicInteger dials = new AtomicInteger();
+        TunnelContext context =
+                new TunnelContext(event -> {}, new TunnelStreams(ProtocolHost.of(client), event -> {}), Duration.ZERO);
+        RemoteService service = new RemoteService(
+                client,
+                (from, timeout) -> {
+                    Connection connection = Ticket.of(server).connect(from, timeout);
+                    if (dials.incrementAndGet() <= 2) {
+                        connection.close();
+                    }
+                    return connection;
+                },
+                Optional.of(server.peerId()),
+                "app",
+                context);
+        service.open().reset();
+        assertThat(dials).hasValueGreaterThan(2);
+    }
 }

@@ -21,14 +21,14 @@ public interface ContactNetwork {
     String INTERNAL_PREFIX = "starling/";
 
     /** The subcode of a failure for which the contact is not to blame: the profile's own host is suspended or incompatible. */
-String LOCAL_HOST = "local-host";
+    String LOCAL_HOST = "local-host";
 
-/** Returns whether a failure has the subcode {@link #LOCAL_HOST}. */
-static boolean isLocal(PeerException failure) {
-return failure.subcode().filter(LOCAL_HOST::equals).isPresent();
-}
+    /** Returns whether a failure has the subcode {@link #LOCAL_HOST}. */
+    static boolean isLocal(PeerException failure) {
+        return failure.subcode().filter(LOCAL_HOST::equals).isPresent();
+    }
 
-/** Serves one stream on a thread of its own. The stream is closed on return, and reset after an exception. */
+    /** Serves one stream on a thread of its own. The stream is closed on return, and reset after an exception. */
     interface Handler {
         void serve(PeerId caller, Stream stream) throws Exception;
     }

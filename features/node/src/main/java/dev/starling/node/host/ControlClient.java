@@ -1,6 +1,5 @@
 package dev.starling.node.host;
 
-import dev.starling.reach.Ticket;
 import dev.starling.encoding.PeerId;
 import dev.starling.net.control.ControlChannel;
 import dev.starling.net.control.ControlFrame.Message;
@@ -14,6 +13,7 @@ import dev.starling.peer.DrainReport.CutOff;
 import dev.starling.peer.PeerException;
 import dev.starling.peer.Stream;
 import dev.starling.peer.Subscription;
+import dev.starling.reach.Ticket;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -48,9 +48,9 @@ public final class ControlClient implements TunnelHost, AutoCloseable {
             new DrainReport(List.of(new CutOff("service of an unresponsive host", Optional.empty(), false)), 0);
 
     private static final DrainReport HOST_ENDED =
-new DrainReport(List.of(new CutOff("service of a host that has ended", Optional.empty(), false)), 0);
+            new DrainReport(List.of(new CutOff("service of a host that has ended", Optional.empty(), false)), 0);
 
-private final RunningCommand process;
+    private final RunningCommand process;
     private final Path socket;
     private final Consumer<String> problems;
     private final Set<ControlChannel> registrations = ConcurrentHashMap.newKeySet();
@@ -73,15 +73,18 @@ private final RunningCommand process;
     /** Sends a request on a new connection. Events can overtake the response. */
     private Exchange send(Message request, Duration timeout, Consumer<Message> events) {
         Message versioned = ControlProtocol.wrap(request, Math.min(ControlProtocol.VERSION, process.protocol()));
-ControlChannel channel = ControlChannel.connect(socket);
+        ControlChannel channel = ControlChannel.connect(socket);
         try {
             return new Exchange(channel, channel.request(versioned, ControlProtocol.OK, events, timeout));
         } catch (PeerException e) {
             boolean silent = e.code() == PeerException.Code.TIMEOUT && !channel.isOpen();
             channel.close();
             throw silent
-                    ? PeerException.withSubcode(e.code(), LOCAL_HOST, process.command() + " on this machine does not answer; it may be suspended or overloaded")
-: e;
+                    ? PeerException.withSubcode(
+                            e.code(),
+                            LOCAL_HOST,
+                            process.command() + " on this machine does not answer; it may be suspended or overloaded")
+                    : e;
         }
     }
 
@@ -125,7 +128,7 @@ ControlChannel channel = ControlChannel.connect(socket);
                         }
                     },
                     () -> drained.complete(HOST_ENDED));
-}
+        }
 
         /** Only the response to a forward has an address. */
         @Override
@@ -159,17 +162,21 @@ ControlChannel channel = ControlChannel.connect(socket);
     }
 
     /** Returns what to restart if the process is too old for {@link #ping}. */
-public Optional<PeerException> pingUnsupported() {
-return process.protocol() < ControlProtocol.PING_SINCE
-? Optional.of(ControlProtocol.mismatch(process.command(), process.protocol(), ControlProtocol.PING_SINCE)) : Optional.empty();
-}
+    public Optional<PeerException> pingUnsupported() {
+        return process.protocol() < ControlProtocol.PING_SINCE
+                ? Optional.of(
+                        ControlProtocol.mismatch(process.command(), process.protocol(), ControlProtocol.PING_SINCE))
+                : Optional.empty();
+    }
 
-/** Pings a peer on the connection that tunnels use. It connects first if necessary, and throws if that fails. */
-public HostStatus.Route ping(Ticket peer, Duration connectTimeout, Duration timeout) {
-return ControlProtocol.route(call(ControlProtocol.ping(peer, connectTimeout, timeout), connectTimeout.plus(timeout).plus(LOCAL_TIMEOUT)));
-}
+    /** Pings a peer on the connection that tunnels use. It connects first if necessary, and throws if that fails. */
+    public HostStatus.Route ping(Ticket peer, Duration connectTimeout, Duration timeout) {
+        return ControlProtocol.route(call(
+                ControlProtocol.ping(peer, connectTimeout, timeout),
+                connectTimeout.plus(timeout).plus(LOCAL_TIMEOUT)));
+    }
 
-/** Blocks until the process has given up the identity. */
+    /** Blocks until the process has given up the identity. */
     void requestHandOver() {
         call(Message.of(ControlProtocol.HAND_OVER), LOCAL_TIMEOUT);
     }

@@ -1,15 +1,15 @@
 package dev.starling.node.host;
 
-import dev.starling.peer.PeerException;
-import dev.starling.node.profile.RunningCommand;
-import dev.starling.reach.Ticket;
 import dev.starling.encoding.PeerId;
 import dev.starling.net.control.ControlFrame.Message;
 import dev.starling.net.tunnel.TunnelAddress;
 import dev.starling.net.tunnel.TunnelEvent;
+import dev.starling.node.profile.RunningCommand;
 import dev.starling.node.profile.TunnelDeclaration;
 import dev.starling.peer.DrainReport;
 import dev.starling.peer.DrainReport.CutOff;
+import dev.starling.peer.PeerException;
+import dev.starling.reach.Ticket;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Arrays;
@@ -76,44 +76,57 @@ final class ControlProtocol {
 
     private ControlProtocol() {}
 
-static Message wrap(Message request, int version) {
-return version == RunningCommand.UNVERSIONED ? request : message(VERSIONED, List.of(String.valueOf(version), request.verb()), request.arguments());
-}
+    static Message wrap(Message request, int version) {
+        return version == RunningCommand.UNVERSIONED
+                ? request
+                : message(VERSIONED, List.of(String.valueOf(version), request.verb()), request.arguments());
+    }
 
-/**
- * Returns the request in a message, and refuses an unknown version before any argument is interpreted.
- *
- * @param server the name of this process, for the error
- */
-static Message unwrap(Message message, String server) {
-if (!message.is(VERSIONED)) {
-return message;
-}
-int version = Integer.parseInt(message.argument(0));
-if (version < RunningCommand.UNVERSIONED || version > VERSION) {
-throw mismatch(server, VERSION, version);
-}
-return new Message(message.argument(1), message.argumentsFrom(2));
-}
+    /**
+     * Returns the request in a message, and refuses an unknown version before any argument is interpreted.
+     *
+     * @param server the name of this process, for the error
+     */
+    static Message unwrap(Message message, String server) {
+        if (!message.is(VERSIONED)) {
+            return message;
+        }
+        int version = Integer.parseInt(message.argument(0));
+        if (version < RunningCommand.UNVERSIONED || version > VERSION) {
+            throw mismatch(server, VERSION, version);
+        }
+        return new Message(message.argument(1), message.argumentsFrom(2));
+    }
 
-static PeerException mismatch(String server, int known, int needed) {
-return PeerException.withSubcode(PeerException.Code.PROTOCOL, ContactNetwork.LOCAL_HOST,
-server + " belongs to another release: it has version " + known + " of the control protocol, and this command needs version " + needed
-+ "; restart that process, or run 'starling service install' again if it is a service");
-}
+    static PeerException mismatch(String server, int known, int needed) {
+        return PeerException.withSubcode(
+                PeerException.Code.PROTOCOL,
+                ContactNetwork.LOCAL_HOST,
+                server + " belongs to another release: it has version " + known
+                        + " of the control protocol, and this command needs version " + needed
+                        + "; restart that process, or run 'starling service install' again if it is a service");
+    }
 
-static Message ping(Ticket peer, Duration connectTimeout, Duration timeout) {
-return Message.of(PING, peer.toString(), text(connectTimeout), text(timeout));
-}
+    static Message ping(Ticket peer, Duration connectTimeout, Duration timeout) {
+        return Message.of(PING, peer.toString(), text(connectTimeout), text(timeout));
+    }
 
-static Message pong(HostStatus.Route route) {
-return Message.of(OK, route.type().name(), route.method(), route.reason(), route.roundTrip().map(Duration::toString).orElse(""));
-}
+    static Message pong(HostStatus.Route route) {
+        return Message.of(
+                OK,
+                route.type().name(),
+                route.method(),
+                route.reason(),
+                route.roundTrip().map(Duration::toString).orElse(""));
+    }
 
-static HostStatus.Route route(Message pong) {
-return new HostStatus.Route(HostStatus.PathType.valueOf(pong.argument(0)), pong.argument(1), pong.argument(2),
-Optional.of(pong.argument(3)).filter(time -> !time.isEmpty()).map(Duration::parse));
-}
+    static HostStatus.Route route(Message pong) {
+        return new HostStatus.Route(
+                HostStatus.PathType.valueOf(pong.argument(0)),
+                pong.argument(1),
+                pong.argument(2),
+                Optional.of(pong.argument(3)).filter(time -> !time.isEmpty()).map(Duration::parse));
+    }
 
     static Message message(String verb, List<String> fixed, List<String> more) {
         List<String> arguments = new ArrayList<>(fixed);

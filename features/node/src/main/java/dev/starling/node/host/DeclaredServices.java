@@ -11,7 +11,6 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
-import java.util.function.Consumer;
 
 /**
  * Keeps the tunnels of a host equal to their declarations. A tunnel whose addresses stay the same keeps its connections. One that cannot
@@ -135,16 +134,16 @@ public final class DeclaredServices implements AutoCloseable {
     }
 
     /** Returns whether a declared tunnel is not running. */
-public synchronized boolean hasFailures() {
-return !failures.isEmpty();
-}
+    public synchronized boolean hasFailures() {
+        return !failures.isEmpty();
+    }
 
-/** Returns whether exactly this tunnel is running. */
-public synchronized boolean runs(ForwardDeclaration tunnel) {
-return forwarded.values().stream().anyMatch(one -> one.declaration().equals(tunnel));
-}
+    /** Returns whether exactly this tunnel is running. */
+    public synchronized boolean runs(ForwardDeclaration tunnel) {
+        return forwarded.values().stream().anyMatch(one -> one.declaration().equals(tunnel));
+    }
 
-synchronized List<Failure> failures() {
+    synchronized List<Failure> failures() {
         return failures;
     }
 

@@ -19,7 +19,8 @@ public final class EchoingHost implements AutoCloseable {
         running = new RunningCommands(folders);
         socket = ControlSocket.listen(running.ownSocket(), EchoingHost::echo);
         String name = String.valueOf(running.ownSocket().getFileName());
-        running.publish(new RunningCommand("training", "", RunningCommand.Rank.UP, true, List.of(), false, name, ControlProtocol.VERSION));
+        running.publish(new RunningCommand(
+                "training", "", RunningCommand.Rank.UP, true, List.of(), false, name, ControlProtocol.VERSION));
     }
 
     private static void echo(ControlChannel channel) {

@@ -1,11 +1,11 @@
 package dev.starling.node.host;
 
-import dev.starling.peer.Peer;
-import dev.starling.net.tunnel.TunnelAddress;
 import dev.starling.encoding.PeerId;
+import dev.starling.net.tunnel.TunnelAddress;
 import dev.starling.net.tunnel.TunnelUsage;
 import dev.starling.node.profile.Contacts;
 import dev.starling.peer.Connection;
+import dev.starling.peer.Peer;
 import dev.starling.peer.PeerException;
 import dev.starling.peer.Pending;
 import dev.starling.peer.protocol.ProtocolHost;
@@ -39,7 +39,7 @@ public record HostStatus(List<Contact> contacts, List<Tunnel> tunnels) {
      * @param roundTrip empty if the peer did not answer a ping
      */
     public record Route(PathType type, String method, String reason, Optional<Duration> roundTrip) {
-static Route measure(Peer peer, Connection connection, Duration timeout) {
+        static Route measure(Peer peer, Connection connection, Duration timeout) {
             Optional<Duration> roundTrip;
             try {
                 roundTrip = Optional.of(connection.ping(timeout));
@@ -66,10 +66,14 @@ static Route measure(Peer peer, Connection connection, Duration timeout) {
                     usage.stream().mapToLong(TunnelUsage::receivedBytes).sum());
         }
 
-/** The two snapshots are taken a moment apart, so a difference can be negative. */
-Traffic minus(Traffic part) {
-return new Traffic(Math.max(0, connections - part.connections), Math.max(0, waiting - part.waiting), Math.max(0, sentBytes - part.sentBytes), Math.max(0, receivedBytes - part.receivedBytes));
-}
+        /** The two snapshots are taken a moment apart, so a difference can be negative. */
+        Traffic minus(Traffic part) {
+            return new Traffic(
+                    Math.max(0, connections - part.connections),
+                    Math.max(0, waiting - part.waiting),
+                    Math.max(0, sentBytes - part.sentBytes),
+                    Math.max(0, receivedBytes - part.receivedBytes));
+        }
     }
 
     /** @param services the names of the tunnels that have open connections with this contact */
@@ -161,24 +165,36 @@ return new Traffic(Math.max(0, connections - part.connections), Math.max(0, wait
                     .forEach((name, service) ->
                             service.target().ifPresent(target -> all.add(exposure(name, target.toString()))));
             List<TunnelUsage> atPorts = new ArrayList<>();
-for (ProfileHost.Forwarded forward : host.forwarded()) {
-TunnelAddress local = forward.forwarding().localAddress();
-List<TunnelUsage> own = local.isUdp()
-? usage(one -> !one.exposed() && !atPorts.contains(one) && one.name().equals(forward.name()) && forward.peer().map(one.peer()::equals).orElse(true))
-: forward.service().usage();
-atPorts.addAll(own);
-all.add(forward(forward.name(), local.toString(), forward.peer().or(() -> own.stream().map(TunnelUsage::peer).findFirst()), Traffic.of(own)));
-}
-for (TunnelUsage total : usage(one -> !one.exposed())) {
-Traffic onStdio = Traffic.of(List.of(total)).minus(Traffic.of(atPorts.stream().filter(one -> one.name().equals(total.name()) && one.peer().equals(total.peer())).toList()));
-if (onStdio.connections() > 0) {
-all.add(forward(total.name(), "", Optional.of(total.peer()), onStdio));
-}
-}
-return all;
-}
+            for (ProfileHost.Forwarded forward : host.forwarded()) {
+                TunnelAddress local = forward.forwarding().localAddress();
+                List<TunnelUsage> own = local.isUdp()
+                        ? usage(one -> !one.exposed()
+                                && !atPorts.contains(one)
+                                && one.name().equals(forward.name())
+                                && forward.peer().map(one.peer()::equals).orElse(true))
+                        : forward.service().usage();
+                atPorts.addAll(own);
+                all.add(forward(
+                        forward.name(),
+                        local.toString(),
+                        forward.peer()
+                                .or(() -> own.stream().map(TunnelUsage::peer).findFirst()),
+                        Traffic.of(own)));
+            }
+            for (TunnelUsage total : usage(one -> !one.exposed())) {
+                Traffic onStdio = Traffic.of(List.of(total))
+                        .minus(Traffic.of(atPorts.stream()
+                                .filter(one -> one.name().equals(total.name())
+                                        && one.peer().equals(total.peer()))
+                                .toList()));
+                if (onStdio.connections() > 0) {
+                    all.add(forward(total.name(), "", Optional.of(total.peer()), onStdio));
+                }
+            }
+            return all;
+        }
 
-private Tunnel exposure(String name, String target) {
+        private Tunnel exposure(String name, String target) {
             List<TunnelUsage> own = usage(one -> one.exposed() && one.name().equals(name));
             List<String> callers = own.stream()
                     .filter(one -> one.connections() > 0)
@@ -189,12 +205,7 @@ private Tunnel exposure(String name, String target) {
 
         private Tunnel forward(String name, String local, Optional<PeerId> peer, Traffic traffic) {
             return new Tunnel(
-                    name,
-                    false,
-                    local,
-                    peer.map(this::label).stream().toList(),
-                    peer.map(this::routeTo), traffic,
-                    "");
+                    name, false, local, peer.map(this::label).stream().toList(), peer.map(this::routeTo), traffic, "");
         }
 
         private String label(PeerId id) {
@@ -216,7 +227,8 @@ private Tunnel exposure(String name, String target) {
                         .sorted(Comparator.comparing(Connection::relayed))
                         .toList()) {
                     Pending<Route> measured = protocols.pending();
-                    protocols.spawn("status", () -> measured.complete(Route.measure(host.peer(), connection, PING_TIMEOUT)));
+                    protocols.spawn(
+                            "status", () -> measured.complete(Route.measure(host.peer(), connection, PING_TIMEOUT)));
                     bestFirst.add(measured);
                 }
                 if (bestFirst.isEmpty()) {
@@ -241,6 +253,5 @@ private Tunnel exposure(String name, String target) {
             }
             return first;
         }
-
-        }
+    }
 }

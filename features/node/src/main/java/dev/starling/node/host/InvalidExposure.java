@@ -1,12 +1,12 @@
 package dev.starling.node.host;
 
+import dev.starling.encoding.PeerId;
+import dev.starling.net.tunnel.TunnelAddress;
 import dev.starling.node.profile.Contacts;
+import dev.starling.node.profile.TunnelDeclaration;
 import java.util.List;
 import java.util.Optional;
-import dev.starling.encoding.PeerId;
 import java.util.function.Predicate;
-import dev.starling.net.tunnel.TunnelAddress;
-import dev.starling.node.profile.TunnelDeclaration;
 
 /**
  * What can still be read in an invalid {@code [expose.NAME]} table.
@@ -16,20 +16,25 @@ import dev.starling.node.profile.TunnelDeclaration;
  * @param everyone whether it clearly admits every peer
  */
 public record InvalidExposure(String name, List<TunnelAddress> targets, List<String> named, boolean everyone) {
-/**
- * Returns the service for those peers that had access before and are still named, if there are any.
- *
- * @param before the service as it last ran
- */
-public Optional<TunnelDeclaration> narrow(TunnelDeclaration before, Contacts contacts) {
-if (!targets.isEmpty() && !targets.contains(before.target())) {
-return Optional.empty();
-}
-if (everyone && before.everyone()) {
-return Optional.of(before);
-}
-Predicate<PeerId> hadAccess = before.rule(contacts);
-List<String> kept = named.stream().filter(entry -> TunnelDeclaration.idsOf(List.of(entry), contacts).anyMatch(hadAccess)).toList();
-return kept.isEmpty() ? Optional.empty() : Optional.of(new TunnelDeclaration(name, before.target(), kept, /* everyone= */ false));
-}
+    /**
+     * Returns the service for those peers that had access before and are still named, if there are any.
+     *
+     * @param before the service as it last ran
+     */
+    public Optional<TunnelDeclaration> narrow(TunnelDeclaration before, Contacts contacts) {
+        if (!targets.isEmpty() && !targets.contains(before.target())) {
+            return Optional.empty();
+        }
+        if (everyone && before.everyone()) {
+            return Optional.of(before);
+        }
+        Predicate<PeerId> hadAccess = before.rule(contacts);
+        List<String> kept = named.stream()
+                .filter(entry ->
+                        TunnelDeclaration.idsOf(List.of(entry), contacts).anyMatch(hadAccess))
+                .toList();
+        return kept.isEmpty()
+                ? Optional.empty()
+                : Optional.of(new TunnelDeclaration(name, before.target(), kept, /* everyone= */ false));
+    }
 }

@@ -1,7 +1,5 @@
 package dev.starling.node.host;
 
-import java.util.function.BooleanSupplier;
-import java.nio.file.Path;
 import dev.starling.core.Bytes;
 import dev.starling.encoding.Multiaddr;
 import dev.starling.identity.Hashes;
@@ -11,8 +9,10 @@ import dev.starling.node.profile.RunningCommand.Rank;
 import dev.starling.node.profile.RunningCommands;
 import dev.starling.node.profile.UserFolders;
 import dev.starling.peer.PeerException;
+import java.nio.file.Path;
 import java.util.List;
 import java.util.Optional;
+import java.util.function.BooleanSupplier;
 import java.util.function.Consumer;
 import java.util.function.Supplier;
 import java.util.stream.Collectors;
@@ -24,7 +24,7 @@ import org.jspecify.annotations.Nullable;
  */
 public final class ProfileProcess implements AutoCloseable {
     private static final String UP_ROLE = "up";
-private static final String HOST_ROLE = "primary-";
+    private static final String HOST_ROLE = "primary-";
 
     private final RunningCommands running;
     private final String command;
@@ -52,7 +52,7 @@ private static final String HOST_ROLE = "primary-";
         running = new RunningCommands(folders);
         command = "'" + commandName + "' (process " + ProcessHandle.current().pid() + ")";
         server = new ControlServer(command);
-this.rank = rank;
+        this.rank = rank;
         this.bootstrap = bootstrap;
         this.warnings = warnings;
     }
@@ -156,7 +156,7 @@ this.rank = rank;
             return false;
         }
         if (running.claim(hostRole())) {
-running.removeUnclaimed(HOST_ROLE);
+            running.removeUnclaimed(HOST_ROLE);
             return true;
         }
         try {
@@ -229,7 +229,8 @@ running.removeUnclaimed(HOST_ROLE);
                 listen(file);
             } finally {
                 String name = socket == null ? "" : String.valueOf(file.getFileName());
-                running.publish(new RunningCommand(command, network(), rank, serving, addresses, fixed, name, ControlProtocol.VERSION));
+                running.publish(new RunningCommand(
+                        command, network(), rank, serving, addresses, fixed, name, ControlProtocol.VERSION));
             }
             folderProblem = Optional.empty();
         } catch (PeerException e) {
@@ -250,7 +251,8 @@ running.removeUnclaimed(HOST_ROLE);
     /** One cause makes many files fail, so only the first failure is reported. */
     private synchronized void warn(PeerException cause) {
         if (folderProblem.isEmpty()) {
-            folderProblem = Optional.of("your other starling commands cannot use this one, and may disturb it: " + cause.getMessage());
+            folderProblem = Optional.of(
+                    "your other starling commands cannot use this one, and may disturb it: " + cause.getMessage());
             folderProblem.ifPresent(warnings);
         }
     }

@@ -6,7 +6,6 @@ import dev.starling.encoding.PeerId;
 import dev.starling.netcheck.AddressScope;
 import dev.starling.node.profile.IdentityUse;
 import dev.starling.node.profile.RunningCommand;
-import dev.starling.peer.PeerException;
 import java.util.List;
 
 /** Decides whether a command's own peer may have the profile's identity, given the other running commands. */

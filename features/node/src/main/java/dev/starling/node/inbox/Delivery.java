@@ -1,7 +1,7 @@
 package dev.starling.node.inbox;
 
-import dev.starling.node.host.ContactNetwork;
 import dev.starling.node.contact.ContactLink;
+import dev.starling.node.host.ContactNetwork;
 import dev.starling.peer.PeerException;
 import dev.starling.peer.World;
 import dev.starling.retry.Backoff;

@@ -1,11 +1,11 @@
 package dev.starling.node.profile;
 
-import java.nio.file.Files;
 import dev.starling.encoding.PeerId;
 import dev.starling.net.disk.StagedFile;
 import dev.starling.peer.PeerException;
 import dev.starling.reach.Ticket;
 import dev.starling.text.Texts;
+import java.nio.file.Files;
 import java.nio.file.Path;
 import java.text.Normalizer;
 import java.util.Collections;
@@ -16,7 +16,6 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.SortedMap;
 import java.util.TreeMap;
-import java.util.function.Consumer;
 import java.util.regex.Pattern;
 
 /**
@@ -197,8 +196,9 @@ public final class Contacts {
      */
     public static void add(UserFolders folders, String name, Ticket ticket, boolean replace) {
         change(folders, () -> {
-TomlFile file = TomlFile.readOr(folders.contactsFile(), HEADER);
-Optional<PeerId> before = readFile(folders.contactsFile()).named(name).map(Ticket::peerId);
+            TomlFile file = TomlFile.readOr(folders.contactsFile(), HEADER);
+            Optional<PeerId> before =
+                    readFile(folders.contactsFile()).named(name).map(Ticket::peerId);
             if (!replace && before.isPresent() && !before.get().equals(ticket.peerId())) {
                 throw new PeerException(
                         PeerException.Code.STORAGE,
@@ -208,16 +208,18 @@ Optional<PeerId> before = readFile(folders.contactsFile()).named(name).map(Ticke
             List<String> keys = keysIn(file, name);
             keys.stream().skip(1).forEach(file::remove);
             file.set(keys.isEmpty() ? checkedName(name) : keys.getFirst(), ticket.toString());
-file.write(StagedFile.Access.DEFAULT);
+            file.write(StagedFile.Access.DEFAULT);
         });
     }
 
     /** Removes a contact, also from a file that is not valid TOML, or throws with {@code NOT_FOUND}. */
     public static void remove(UserFolders folders, String name) {
         change(folders, () -> {
-Path file = folders.contactsFile();
-if (Files.notExists(file) || !new TomlRecovery(file, TomlFile.bytesOf(file)).remove(key -> normalize(key).equals(normalize(name)))) {
-throw new PeerException(
+            Path file = folders.contactsFile();
+            if (Files.notExists(file)
+                    || !new TomlRecovery(file, TomlFile.bytesOf(file))
+                            .remove(key -> normalize(key).equals(normalize(name)))) {
+                throw new PeerException(
                         PeerException.Code.NOT_FOUND,
                         "there is no contact \"" + name + "\"; 'starling contacts list' shows the names");
             }
@@ -234,7 +236,7 @@ throw new PeerException(
     }
 
     private static void change(UserFolders folders, Runnable edit) {
-folders.create(folders.config());
-folders.whileLocked("contacts", edit);
-}
+        folders.create(folders.config());
+        folders.whileLocked("contacts", edit);
+    }
 }

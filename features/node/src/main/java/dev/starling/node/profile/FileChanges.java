@@ -14,7 +14,7 @@ public final class FileChanges {
     /** The caller has read the file a moment earlier, so the first stable version is reported too. */
     private boolean pending = true;
 
-public FileChanges(Optional<Path> file) {
+    public FileChanges(Optional<Path> file) {
         this.file = file;
     }
 

@@ -18,8 +18,8 @@ public enum IdentityUse {
     /** It only dials, and needs the identity to be recognized or to sign. */
     AUTHENTICATED_CLIENT(Rank.CLIENT),
     /** Others discover this peer, and must still reach it after a host has started. It has an identity that is derived from the profile's. */
-DERIVED(Rank.CLIENT),
-/** It never has the identity. */
+    DERIVED(Rank.CLIENT),
+    /** It never has the identity. */
     NONE(Rank.CLIENT);
 
     private final Rank rank;

@@ -24,18 +24,18 @@ final class LockFile implements AutoCloseable {
 
     private final Path file;
     private final FileChannel channel;
-private final Optional<Object> identity;
+    private final Optional<Object> identity;
 
     private LockFile(Path file, FileChannel channel) {
         this.file = file;
         this.channel = channel;
-identity = ProfileFiles.identity(file);
-}
+        identity = ProfileFiles.identity(file);
+    }
 
-/** Returns whether the locked file still has its name. The lock of a deleted file excludes no other process. */
-boolean isIntact() {
-return channel.isOpen() && identity.isPresent() && identity.equals(ProfileFiles.identity(file));
-}
+    /** Returns whether the locked file still has its name. The lock of a deleted file excludes no other process. */
+    boolean isIntact() {
+        return channel.isOpen() && identity.isPresent() && identity.equals(ProfileFiles.identity(file));
+    }
 
     /** Takes the lock, or returns empty if it is held. */
     static Optional<LockFile> tryLock(Path file) {
@@ -57,7 +57,8 @@ return channel.isOpen() && identity.isPresent() && identity.equals(ProfileFiles.
                     }
                 }
             } catch (IOException e) {
-                throw problem("cannot lock " + file + ": " + ProfileOwner.obstacle(file).orElseGet(() -> FileProblems.text(e)));
+                throw problem("cannot lock " + file + ": "
+                        + ProfileOwner.obstacle(file).orElseGet(() -> FileProblems.text(e)));
             }
         }
     }
@@ -85,7 +86,7 @@ return channel.isOpen() && identity.isPresent() && identity.equals(ProfileFiles.
     static final class Probe implements AutoCloseable {
         private final Path file;
         private @Nullable FileChannel channel;
-private Optional<Object> identity = Optional.empty();
+        private Optional<Object> identity = Optional.empty();
 
         Probe(Path file) {
             this.file = file;
@@ -98,13 +99,13 @@ private Optional<Object> identity = Optional.empty();
                     return true;
                 }
                 Optional<Object> current = ProfileFiles.identity(file);
-if (current.isPresent() && !current.equals(identity)) {
-// The holder has restored a deleted file.
-close();
-channel = null;
-identity = current;
-}
-try {
+                if (current.isPresent() && !current.equals(identity)) {
+                    // The holder has restored a deleted file.
+                    close();
+                    channel = null;
+                    identity = current;
+                }
+                try {
                     if (channel == null) {
                         channel = FileChannel.open(file, StandardOpenOption.READ);
                     }

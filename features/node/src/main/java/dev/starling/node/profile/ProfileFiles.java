@@ -1,9 +1,8 @@
 package dev.starling.node.profile;
 
+import java.io.IOException;
 import java.nio.channels.ClosedChannelException;
 import java.nio.channels.FileChannel;
-import java.util.Objects;
-import java.io.IOException;
 import java.nio.file.AccessDeniedException;
 import java.nio.file.Files;
 import java.nio.file.LinkOption;
@@ -11,6 +10,7 @@ import java.nio.file.NoSuchFileException;
 import java.nio.file.Path;
 import java.nio.file.attribute.BasicFileAttributes;
 import java.nio.file.attribute.FileTime;
+import java.util.Objects;
 import java.util.Optional;
 import org.jspecify.annotations.Nullable;
 
@@ -70,8 +70,10 @@ public final class ProfileFiles {
             throw interrupted;
         } catch (IOException e) {
             throw new IOException(
-                    "the file system has no working locks (" + e.getMessage() + "); move the profile to a folder on a local disk,"
-                            + " and set " + UserFolders.HOME_VARIABLE + " to it", e);
+                    "the file system has no working locks (" + e.getMessage()
+                            + "); move the profile to a folder on a local disk," + " and set "
+                            + UserFolders.HOME_VARIABLE + " to it",
+                    e);
         }
     }
 

@@ -1,11 +1,11 @@
 package dev.starling.node.profile;
 
 import dev.starling.net.disk.FileOwner;
-import java.nio.file.Files;
-import java.io.IOException;
-import java.util.Optional;
-import java.nio.file.Path;
 import dev.starling.peer.PeerException;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.Optional;
 
 /** Keeps a run under sudo from leaving files that lock the user out, and explains such files. */
 final class ProfileOwner {
@@ -22,8 +22,9 @@ final class ProfileOwner {
         if (owner.isPresent() && amRoot()) {
             throw new PeerException(
                     PeerException.Code.STORAGE,
-                    witness + " belongs to " + owner.get() + ", whom files of root would lock out of this profile; run this"
-                            + " without sudo, or set " + UserFolders.HOME_VARIABLE + " to a folder for root's own profile");
+                    witness + " belongs to " + owner.get()
+                            + ", whom files of root would lock out of this profile; run this" + " without sudo, or set "
+                            + UserFolders.HOME_VARIABLE + " to a folder for root's own profile");
         }
     }
 
@@ -32,7 +33,8 @@ final class ProfileOwner {
         Path existing = nearestExisting(path);
         return otherOwner(existing)
                 .filter(_ -> !Files.isWritable(existing))
-                .map(owner -> existing + " belongs to " + owner + ", as after a run with sudo; to repair that, run: sudo chown -R \"$USER\" '"
+                .map(owner -> existing + " belongs to " + owner
+                        + ", as after a run with sudo; to repair that, run: sudo chown -R \"$USER\" '"
                         + existing.toString().replace("'", "'\\''") + "'");
     }
 
@@ -44,7 +46,9 @@ final class ProfileOwner {
     private static Optional<String> otherOwner(Path path) {
         try {
             return path.getFileSystem().supportedFileAttributeViews().contains("posix")
-                    ? Optional.of(FileOwner.of(path)).filter(owner -> !owner.isMe()).map(FileOwner::name)
+                    ? Optional.of(FileOwner.of(path))
+                            .filter(owner -> !owner.isMe())
+                            .map(FileOwner::name)
                     : Optional.empty();
         } catch (IOException missingOrUnknown) {
             return Optional.empty();

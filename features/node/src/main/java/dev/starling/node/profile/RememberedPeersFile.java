@@ -23,12 +23,12 @@ public final class RememberedPeersFile {
     private static final long BYTES_MAX = 1 << 16;
 
     private final UserFolders folders;
-private final Path folder;
+    private final Path folder;
     private final Path file;
 
     public RememberedPeersFile(UserFolders folders, List<Multiaddr> bootstrap) {
         this.folders = folders;
-String list = bootstrap.stream().map(Multiaddr::toString).sorted().collect(joining(" "));
+        String list = bootstrap.stream().map(Multiaddr::toString).sorted().collect(joining(" "));
         folder = folders.data().resolve("bootstrap.d");
         file = folder.resolve(HexFormat.of().formatHex(Hashes.sha256(list.getBytes(UTF_8)), 0, 8));
     }

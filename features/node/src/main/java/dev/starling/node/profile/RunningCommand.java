@@ -27,9 +27,10 @@ public record RunningCommand(
         boolean primary,
         List<Multiaddr> addresses,
         boolean fixed,
-        String socket, int protocol) {
-/** The version of the control protocol of a release that does not state one. */
-public static final int UNVERSIONED = 1;
+        String socket,
+        int protocol) {
+    /** The version of the control protocol of a release that does not state one. */
+    public static final int UNVERSIONED = 1;
 
     /** A process's claim to be the host, in ascending order. */
     public enum Rank {
@@ -53,7 +54,7 @@ public static final int UNVERSIONED = 1;
                 "addresses", addresses.stream().map(Multiaddr::toString).collect(Collectors.joining(" ")));
         fields.setProperty("fixed", String.valueOf(fixed));
         fields.setProperty("socket", socket);
-fields.setProperty("protocol", String.valueOf(protocol));
+        fields.setProperty("protocol", String.valueOf(protocol));
         StringWriter text = new StringWriter();
         fields.store(text, null);
         return text.toString();
@@ -73,6 +74,7 @@ fields.setProperty("protocol", String.valueOf(protocol));
                         .map(Multiaddr::parse)
                         .toList(),
                 Boolean.parseBoolean(fields.getProperty("fixed")),
-                fields.getProperty("socket", ""), Integer.parseInt(fields.getProperty("protocol", String.valueOf(UNVERSIONED))));
+                fields.getProperty("socket", ""),
+                Integer.parseInt(fields.getProperty("protocol", String.valueOf(UNVERSIONED))));
     }
 }

@@ -1,8 +1,5 @@
 package dev.starling.node.profile;
 
-import java.util.Objects;
-import java.util.LinkedHashSet;
-import java.util.Set;
 import dev.starling.net.FileProblems;
 import dev.starling.peer.PeerException;
 import java.io.IOException;
@@ -15,9 +12,12 @@ import java.nio.file.Path;
 import java.nio.file.StandardCopyOption;
 import java.time.Duration;
 import java.util.HashMap;
+import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.Optional;
+import java.util.Set;
 import java.util.TreeMap;
 import java.util.concurrent.ThreadLocalRandom;
 import org.jspecify.annotations.Nullable;
@@ -32,27 +32,28 @@ public final class RunningCommands implements AutoCloseable {
     private static final String ALIVE = ".alive";
     private static final String SOCKET = ".sock";
     private static final String NEXT = ".new";
-private static final String LOCK = ".lock";
+    private static final String LOCK = ".lock";
 
     /** A process creates its lock file a moment before it holds the lock. */
     private static final Duration LOCKED_WITHIN = Duration.ofMinutes(1);
 
     private final UserFolders folders;
-private final Path folder;
-private final Map<Path, LockFile> locks = new HashMap<>();
+    private final Path folder;
+    private final Map<Path, LockFile> locks = new HashMap<>();
 
-/** The locks that this process acts as the holder of, including those that it has failed to take or has lost. */
-private final Set<Path> claimed = new LinkedHashSet<>();
+    /** The locks that this process acts as the holder of, including those that it has failed to take or has lost. */
+    private final Set<Path> claimed = new LinkedHashSet<>();
 
     private final Map<String, LockFile.Probe> probes = new HashMap<>();
     private final Map<String, RunningCommand> records = new TreeMap<>();
-    private final String ownName = Long.toHexString(ThreadLocalRandom.current().nextLong()) + "-" + ProcessHandle.current().pid();
+    private final String ownName = Long.toHexString(ThreadLocalRandom.current().nextLong()) + "-"
+            + ProcessHandle.current().pid();
     private @Nullable RunningCommand published;
     private boolean closed;
 
     public RunningCommands(UserFolders folders) {
         this.folders = folders;
-folder = folders.running();
+        folder = folders.running();
     }
 
     /**
@@ -76,14 +77,14 @@ folder = folders.running();
     /** Takes a role with a second lock outside the folder, so that deleting either file does not free the role. */
     public synchronized boolean claimTwice(String role) {
         Path outer = folders.data().resolve(role + LOCK);
-claimed.add(folder.resolve(role + LOCK));
-if (claim(outer) && claim(role)) {
-return true;
-}
-release(role);
-claimed.remove(outer);
-unlock(outer);
-return false;
+        claimed.add(folder.resolve(role + LOCK));
+        if (claim(outer) && claim(role)) {
+            return true;
+        }
+        release(role);
+        claimed.remove(outer);
+        unlock(outer);
+        return false;
     }
 
     private boolean hold(Path file) {
@@ -110,11 +111,13 @@ return false;
     /** Takes the locks again whose files have been deleted, or throws with {@code STORAGE}. */
     public synchronized void restore() {
         if (!claimed.isEmpty() && !Files.isDirectory(folders.data())) {
-            throw new PeerException(PeerException.Code.STORAGE, "the folder " + folders.data() + " is missing; restore it");
+            throw new PeerException(
+                    PeerException.Code.STORAGE, "the folder " + folders.data() + " is missing; restore it");
         }
         for (Path file : claimed) {
             if (!hold(file)) {
-                throw new PeerException(PeerException.Code.STORAGE,
+                throw new PeerException(
+                        PeerException.Code.STORAGE,
                         "another starling command has taken the lock " + file + " from this one; end one of the two");
             }
         }
@@ -147,10 +150,10 @@ return false;
 
     private String ownName() {
         Path alive = folder.resolve(ownName + ALIVE);
-if (!claimed.contains(alive)) {
-claim(alive);
-}
-return ownName;
+        if (!claimed.contains(alive)) {
+            claim(alive);
+        }
+        return ownName;
     }
 
     /** Returns the records of the other live processes, and removes those of dead ones. After an I/O error, a live process keeps its last record. */
@@ -170,7 +173,8 @@ return ownName;
     }
 
     private void discover() {
-        try (DirectoryStream<Path> files = Files.newDirectoryStream(folder, "*{" + String.join(",", RECORD, ALIVE, SOCKET) + "}")) {
+        try (DirectoryStream<Path> files =
+                Files.newDirectoryStream(folder, "*{" + String.join(",", RECORD, ALIVE, SOCKET) + "}")) {
             for (Path file : files) {
                 String fileName = String.valueOf(file.getFileName());
                 String name = fileName.substring(0, fileName.lastIndexOf('.'));
@@ -232,8 +236,8 @@ return ownName;
         probes.clear();
         records.clear();
         if (claimed.contains(folder.resolve(ownName + ALIVE))) {
-delete(ownName);
-}
-claimed.clear();
+            delete(ownName);
+        }
+        claimed.clear();
     }
 }

@@ -1,9 +1,9 @@
 package dev.starling.node.profile;
 
+import dev.starling.peer.PeerException;
+import java.nio.file.Path;
 import java.util.List;
 import java.util.Optional;
-import java.nio.file.Path;
-import dev.starling.peer.PeerException;
 import java.util.stream.Stream;
 
 /**
@@ -35,11 +35,14 @@ public record TomlContent(List<Setting> settings, List<Mistake> mistakes, boolea
 
     /** Returns this content with further mistakes. */
     public TomlContent with(List<Mistake> more) {
-        return new TomlContent(settings, Stream.concat(mistakes.stream(), more.stream()).toList(), blank);
+        return new TomlContent(
+                settings, Stream.concat(mistakes.stream(), more.stream()).toList(), blank);
     }
 
     /** Returns why the file could not be read at all. */
     public Optional<Mistake> unreadable() {
-        return mistakes.stream().filter(mistake -> mistake.kind() == Mistake.Kind.UNREADABLE).findFirst();
+        return mistakes.stream()
+                .filter(mistake -> mistake.kind() == Mistake.Kind.UNREADABLE)
+                .findFirst();
     }
 }

@@ -92,7 +92,7 @@ public final class TomlFile {
                 throw problem(file + " is larger than 4 MiB, so it is not a Starling TOML file; move it away");
             }
             return content;
-} catch (IOException e) {
+        } catch (IOException e) {
             String reason = e instanceof NoSuchFileException && ProfileFiles.mayExist(file)
                     ? "a symbolic link in its path leads nowhere; restore the link's target, or remove the link"
                     : FileProblems.text(e);
@@ -187,10 +187,10 @@ public final class TomlFile {
 
     /** Replaces the file atomically. */
     public void write(StagedFile.Access access) {
-write(file, root.toToml(), access);
-}
+        write(file, root.toToml(), access);
+    }
 
-static void write(Path file, String text, StagedFile.Access access) {
+    static void write(Path file, String text, StagedFile.Access access) {
         try {
             StagedFile.replaceTarget(file, text.getBytes(StandardCharsets.UTF_8), access);
         } catch (IOException e) {

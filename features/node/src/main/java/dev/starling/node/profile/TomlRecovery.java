@@ -1,17 +1,17 @@
 package dev.starling.node.profile;
 
+import dev.starling.net.disk.StagedFile;
+import dev.starling.peer.PeerException;
+import java.nio.charset.StandardCharsets;
+import java.nio.file.Path;
 import java.util.ArrayList;
-import java.util.stream.Collectors;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
-import java.nio.file.Path;
-import dev.starling.peer.PeerException;
-import java.util.function.Predicate;
 import java.util.Set;
-import dev.starling.net.disk.StagedFile;
-import java.nio.charset.StandardCharsets;
+import java.util.function.Predicate;
+import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
 /**
@@ -22,12 +22,15 @@ final class TomlRecovery {
     /** A file with more mistakes is something other than a damaged TOML file. */
     private static final int MISTAKES_MAX = 1000;
 
-    private static final String ONLY_ONCE = "each table and each key may appear only once, so merge the two or rename one";
+    private static final String ONLY_ONCE =
+            "each table and each key may appear only once, so merge the two or rename one";
 
     /** A header, as the setting of an empty table, and the settings below it. */
     private record Section(Setting header, List<Setting> settings) {
         Set<Map.Entry<List<String>, List<String>>> content() {
-            return settings.stream().map(one -> Map.entry(one.path(), one.values())).collect(Collectors.toSet());
+            return settings.stream()
+                    .map(one -> Map.entry(one.path(), one.values()))
+                    .collect(Collectors.toSet());
         }
     }
 
@@ -59,7 +62,9 @@ final class TomlRecovery {
             if (statement.isHeader()) {
                 sections.add(new Section(parse(statement, List.of()).getFirst(), new ArrayList<>()));
             } else {
-                sections.getLast().settings().addAll(parse(statement, sections.getLast().header().table()));
+                sections.getLast()
+                        .settings()
+                        .addAll(parse(statement, sections.getLast().header().table()));
             }
             if (mistakes.size() > MISTAKES_MAX) {
                 throw refusal;
@@ -74,12 +79,14 @@ final class TomlRecovery {
 
     private List<Setting> parse(TomlStatement statement, List<String> table) {
         try {
-            List<Setting> parsed = new TomlFile(file, statement.text(), statement.from()).settings().stream()
-                    .map(one -> setting(join(table, one.path()), one.values(), one.origin()))
-                    .toList();
+            List<Setting> parsed = new TomlFile(file, statement.text(), statement.from())
+                    .settings().stream()
+                            .map(one -> setting(join(table, one.path()), one.values(), one.origin()))
+                            .toList();
             parsed.stream()
                     .filter(one -> one.values().stream().anyMatch(value -> value.indexOf('\ufffd') >= 0))
-                    .forEach(one -> mistakes.add(Mistake.of(one, one.origin() + ": this value is not UTF-8; save the file as UTF-8")));
+                    .forEach(one -> mistakes.add(
+                            Mistake.of(one, one.origin() + ": this value is not UTF-8; save the file as UTF-8")));
             return parsed;
         } catch (PeerException malformed) {
             String origin = file + ", line " + (statement.from() + 1);
@@ -131,18 +138,26 @@ final class TomlRecovery {
         List<String> lines = new ArrayList<>(List.of(text.split("\n", -1)));
         List<TomlStatement> matching = TomlStatement.split(text).stream()
                 .takeWhile(statement -> !statement.isHeader())
-                .filter(statement -> parse(statement, List.of()).stream().map(Setting::name).anyMatch(key))
+                .filter(statement ->
+                        parse(statement, List.of()).stream().map(Setting::name).anyMatch(key))
                 .toList();
         if (matching.isEmpty()) {
             return false;
         }
-        matching.reversed().forEach(statement -> lines.subList(statement.from(), statement.to()).clear());
+        matching.reversed()
+                .forEach(statement ->
+                        lines.subList(statement.from(), statement.to()).clear());
         TomlFile.write(file, String.join("\n", lines), StagedFile.Access.DEFAULT);
         return true;
     }
 
     private Setting setting(List<String> path, List<String> values, String origin) {
-        return new Setting(path, values, Setting.Source.FILE, origin, Optional.ofNullable(file.toAbsolutePath().getParent()));
+        return new Setting(
+                path,
+                values,
+                Setting.Source.FILE,
+                origin,
+                Optional.ofNullable(file.toAbsolutePath().getParent()));
     }
 
     private static List<String> join(List<String> table, List<String> below) {

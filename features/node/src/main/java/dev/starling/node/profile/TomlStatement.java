@@ -67,14 +67,20 @@ record TomlStatement(int from, int to, String text) {
 
     /** Returns the dotted name with which the statement appears to begin. It has at least one part. */
     List<String> apparentName() {
-        String name = isHeader() ? firstLine().split("[\\]#=]", 2)[0] : text.strip().split("[\\s=:#]", 2)[0];
-        List<String> parts = KEY_PART.matcher(name).results().map(part -> part.group().replaceAll("[\"']", "")).toList();
+        String name =
+                isHeader() ? firstLine().split("[\\]#=]", 2)[0] : text.strip().split("[\\s=:#]", 2)[0];
+        List<String> parts = KEY_PART.matcher(name)
+                .results()
+                .map(part -> part.group().replaceAll("[\"']", ""))
+                .toList();
         return parts.isEmpty() ? List.of("?") : parts;
     }
 
     /** Returns the words after the key, up to the end of a list and without comments. */
     List<String> apparentValues() {
-        String value = text.replaceAll("#[^\n]*", "").replaceFirst("^\\s*[^\\s=:]*\\s*[=:]?", "").split("]", 2)[0];
+        String value = text.replaceAll("#[^\n]*", "")
+                .replaceFirst("^\\s*[^\\s=:]*\\s*[=:]?", "")
+                .split("]", 2)[0];
         return WORD.matcher(value).results().map(word -> word.group()).toList();
     }
 }

@@ -4,7 +4,6 @@ import dev.starling.encoding.PeerId;
 import dev.starling.net.tunnel.TunnelAddress;
 import dev.starling.reach.Ticket;
 import java.util.List;
-import java.util.Set;
 import java.util.function.Predicate;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
@@ -25,22 +24,24 @@ public record TunnelDeclaration(String name, TunnelAddress target, List<String> 
     }
 
     /** Returns a warning for each entry that admits no peer, or for an empty list. */
-public List<String> warnings(Contacts contacts) {
-String table = "[expose." + name + "]";
-return allowed.isEmpty() && !everyone ? List.of(table + " admits no peer; to admit one, set allow = [\"PEER\"]") : contacts.warningsFor(table, allowed);
-}
+    public List<String> warnings(Contacts contacts) {
+        String table = "[expose." + name + "]";
+        return allowed.isEmpty() && !everyone
+                ? List.of(table + " admits no peer; to admit one, set allow = [\"PEER\"]")
+                : contacts.warningsFor(table, allowed);
+    }
 
-/** Returns the rule of an allow-list. */
+    /** Returns the rule of an allow-list. */
     public static Predicate<PeerId> rule(List<String> allowed, Contacts contacts) {
         return idsOf(allowed, contacts).collect(Collectors.toUnmodifiableSet())::contains;
-}
+    }
 
-/** Returns the peers that an allow-list names. */
-public static Stream<PeerId> idsOf(List<String> allowed, Contacts contacts) {
-return allowed.stream().flatMap(one -> peersOf(one, contacts)).map(Ticket::peerId);
-}
+    /** Returns the peers that an allow-list names. */
+    public static Stream<PeerId> idsOf(List<String> allowed, Contacts contacts) {
+        return allowed.stream().flatMap(one -> peersOf(one, contacts)).map(Ticket::peerId);
+    }
 
-private static Stream<Ticket> peersOf(String entry, Contacts contacts) {
+    private static Stream<Ticket> peersOf(String entry, Contacts contacts) {
         if (entry.equals(ANY_CONTACT)) {
             return contacts.all().values().stream();
         }

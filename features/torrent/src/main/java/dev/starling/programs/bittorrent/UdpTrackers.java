@@ -1,10 +1,10 @@
 package dev.starling.programs.bittorrent;
 
-import dev.starling.display.SettingHint;
 import dev.starling.bittorrent.tracker.Announce;
 import dev.starling.bittorrent.tracker.UdpTrackerMachine;
 import dev.starling.core.Endpoint;
 import dev.starling.core.IpAddress;
+import dev.starling.display.SettingHint;
 import dev.starling.peer.PeerException;
 import dev.starling.peer.Pending;
 import dev.starling.peer.World;
@@ -150,8 +150,9 @@ final class UdpTrackers implements AutoCloseable {
                 .limit(ADDRESSES_MAX)
                 .toList();
         if (usable.isEmpty()) {
-            throw new IllegalArgumentException(
-                    all.getFirst().ip() + SettingHint.PRIVATE_ADDRESSES.after(" is a private address; to contact it, allow private addresses"));
+            throw new IllegalArgumentException(all.getFirst().ip()
+                    + SettingHint.PRIVATE_ADDRESSES.after(
+                            " is a private address; to contact it, allow private addresses"));
         }
         return usable;
     }

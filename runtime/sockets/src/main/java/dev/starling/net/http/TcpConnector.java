@@ -1,7 +1,7 @@
 package dev.starling.net.http;
 
-import dev.starling.display.SettingHint;
 import dev.starling.core.IpAddress;
+import dev.starling.display.SettingHint;
 import dev.starling.peer.PeerException;
 import java.io.EOFException;
 import java.io.IOException;
@@ -94,7 +94,8 @@ public record TcpConnector(
         return new PeerException(
                 PeerException.Code.BAD_ADDRESS,
                 host + " is " + address.getHostAddress()
-                        + SettingHint.PRIVATE_ADDRESSES.after(", a private address; to contact it, allow private addresses"));
+                        + SettingHint.PRIVATE_ADDRESSES.after(
+                                ", a private address; to contact it, allow private addresses"));
     }
 
     private static List<InetAddress> resolve(String host) throws UnknownHostException {

@@ -40,7 +40,12 @@ public final class DemoScenarioRun {
                 Verdict verdict = event.judge(answer);
                 verdicts.put(checks.get(verdicts.size()), verdict);
                 listener.accept(new Step(
-                        event.line(), say, session.fill(event.see()), answer, verdict, report(session.frames(), answer)));
+                        event.line(),
+                        say,
+                        session.fill(event.see()),
+                        answer,
+                        verdict,
+                        report(session.frames(), answer)));
             }
         }
         return verdicts;
@@ -51,7 +56,8 @@ public final class DemoScenarioRun {
         List<String> lines = new ArrayList<>();
         frames.stream()
                 .filter(frame -> !frame.text().equals(answer.text()))
-                .forEach(frame -> lines.add(String.format(Locale.ROOT, "%9.3f s  %s", frame.timeMs() / 1000, frame.text())));
+                .forEach(frame ->
+                        lines.add(String.format(Locale.ROOT, "%9.3f s  %s", frame.timeMs() / 1000, frame.text())));
         if (!frames.isEmpty()) {
             frames.getLast().scene().tables().forEach(table -> lines.addAll(format(table)));
         }

@@ -163,8 +163,7 @@ final class EventFeed implements AutoCloseable {
         }
         gather();
         Overview now = shown.testbed().overview();
-        byte[] batch = FeedJson.changes(
-                read(), lastSent, now, ledger, samples, shown.testbed());
+        byte[] batch = FeedJson.changes(read(), lastSent, now, ledger, samples, shown.testbed());
         lastSent = now;
         samples.clear();
         readers.removeIf(reader -> !reader.send(batch));

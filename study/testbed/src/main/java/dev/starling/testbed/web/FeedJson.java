@@ -4,11 +4,11 @@ import static dev.starling.testbed.web.JsonBytes.array;
 import static dev.starling.testbed.web.JsonBytes.object;
 import static dev.starling.testbed.web.JsonBytes.row;
 
-import dev.starling.testbed.live.LiveTestbed;
 import dev.starling.testbed.MainJob;
 import dev.starling.testbed.Topology;
 import dev.starling.testbed.live.Conditions;
 import dev.starling.testbed.live.ControlText;
+import dev.starling.testbed.live.LiveTestbed;
 import dev.starling.testbed.live.Overview;
 import dev.starling.testbed.observe.Observation;
 import dev.starling.testbed.scenario.Scenario;

@@ -35,7 +35,9 @@ class DemoLessonsTest {
                 .allSatisfy((check, verdict) ->
                         assertThat(verdict.held()).as("%s: %s", check, verdict).isTrue());
         assertThat(steps).allSatisfy(step -> assertThat(step.say() + step.see()).doesNotContain("{"));
-        assertThat(steps).allSatisfy(step -> assertThat(report(step)).doesNotContain(" s  " + step.answer().text()));
+        assertThat(steps)
+                .allSatisfy(step -> assertThat(report(step))
+                        .doesNotContain(" s  " + step.answer().text()));
         return steps;
     }
 
