@@ -32,32 +32,32 @@ final class ConfigurationCheck {
     }
 
     /** Returns a mistake for each invalid setting. */
-List<Mistake> mistakes(List<Setting> settings) {
-List<Mistake> all = new ArrayList<>();
-for (Setting setting : settings) {
-try {
-check(setting);
-} catch (CommandFailed e) {
-all.add(Mistake.of(setting, String.valueOf(e.getMessage())));
-} catch (PeerException e) {
-all.add(Mistake.of(setting, setting.origin() + ": " + e.getMessage()));
-}
-}
-return all;
-}
+    List<Mistake> mistakes(List<Setting> settings) {
+        List<Mistake> all = new ArrayList<>();
+        for (Setting setting : settings) {
+            try {
+                check(setting);
+            } catch (CommandFailed e) {
+                all.add(Mistake.of(setting, String.valueOf(e.getMessage())));
+            } catch (PeerException e) {
+                all.add(Mistake.of(setting, setting.origin() + ": " + e.getMessage()));
+            }
+        }
+        return all;
+    }
 
-private void check(Setting setting) {
-List<String> table = setting.table();
-if (table.isEmpty()) {
-checkShared(setting);
-} else if (DeclaredTunnels.keysOf(table).isEmpty()) {
-checkOption(setting);
-} else if (!setting.key().isEmpty() && !DeclaredTunnels.keysOf(table).contains(setting.key())) {
-throw unknown(setting, DeclaredTunnels.keysOf(table));
-}
-}
+    private void check(Setting setting) {
+        List<String> table = setting.table();
+        if (table.isEmpty()) {
+            checkShared(setting);
+        } else if (DeclaredTunnels.keysOf(table).isEmpty()) {
+            checkOption(setting);
+        } else if (!setting.key().isEmpty() && !DeclaredTunnels.keysOf(table).contains(setting.key())) {
+            throw unknown(setting, DeclaredTunnels.keysOf(table));
+        }
+    }
 
-private static void checkShared(Setting setting) {
+    private static void checkShared(Setting setting) {
         SharedKey key = SharedKey.named(setting.key())
                 .orElseThrow(() -> unknown(
                         setting,
@@ -87,8 +87,10 @@ private static void checkShared(Setting setting) {
             model.parseArgs(NamedBootstrapPeers.expand(model.getCommandSpec(), arguments, shell.environment())
                     .toArray(String[]::new));
         } catch (ParameterException e) {
-            // Like any number that is out of range, a port is left to the command and to the audit, which lists all of them.
-            if (PortConverter.isUsedBy(option) && String.join(",", setting.values()).matches("-?[0-9]+")) {
+            // Like any number that is out of range, a port is left to the command and to the audit, which lists all of
+            // them.
+            if (PortConverter.isUsedBy(option)
+                    && String.join(",", setting.values()).matches("-?[0-9]+")) {
                 return;
             }
             throw new CommandFailed(setting.origin() + ": " + ParserMessages.of(e, List.of("--" + setting.key())));
@@ -97,11 +99,12 @@ private static void checkShared(Setting setting) {
 
     private CommandLine model(Setting setting) {
         List<String> table = setting.table();
-if (table.size() > 2 && !DeclaredTunnels.keysOf(table.subList(0, 2)).isEmpty()) {
-throw new CommandFailed(setting.origin() + ": unknown table [" + String.join(".", table) + "]; a name with a dot needs quotes: ["
-+ table.getFirst() + ".\"" + String.join(".", table.subList(1, table.size())) + "\"]");
-}
-Commands known = CommandTable.COMMANDS;
+        if (table.size() > 2 && !DeclaredTunnels.keysOf(table.subList(0, 2)).isEmpty()) {
+            throw new CommandFailed(setting.origin() + ": unknown table [" + String.join(".", table)
+                    + "]; a name with a dot needs quotes: [" + table.getFirst() + ".\""
+                    + String.join(".", table.subList(1, table.size())) + "\"]");
+        }
+        Commands known = CommandTable.COMMANDS;
         CliCommand command = null;
         for (String name : setting.table()) {
             Commands.Entry entry = known.find(name);

@@ -63,9 +63,9 @@ final class ConfigurationLoader {
             "--secret-file");
 
     /** Without one of these, a command would run as another peer. */
-private static final Set<String> IDENTITY_KEYS = Set.of("key", "state");
+    private static final Set<String> IDENTITY_KEYS = Set.of("key", "state");
 
-private final Shell shell;
+    private final Shell shell;
     private final CommandLine line;
     /** The command's name, followed by its action if it has one. */
     private final List<String> command;
@@ -85,64 +85,79 @@ private final Shell shell;
      * @param warnings receives the first mistake that does not stop the command, but may have been meant for it
      * @throws CommandFailed with the origin of a mistake that stops the command
      */
-Configuration apply(List<String> arguments, boolean reload, Consumer<String> warnings) {
-Strictness strictness = line.<CliCommand>getCommand().strictness();
-boolean tolerant = strictness == Strictness.IDENTITY_ONLY;
-Optional<Path> file = file().filter(path -> !(reload && tolerant) || ProfileFiles.mayExist(path));
-TomlContent content = file.map(this::read).orElse(TomlContent.NONE);
-if (tolerant) {
-content = withRefusedValues(file, content);
-}
-Map<String, Setting> applied = choose(content.valid());
-MistakeScope scope = new MistakeScope(command, key -> isOverridden("--" + key, applied), unsetRestrictions(applied));
-List<Mistake> own = content.mistakes().stream().filter(mistake -> strictness == Strictness.WHOLE_FILE || scope.includes(mistake)).toList();
-for (Mistake mistake : own) {
-if (!tolerant || (!reload && IDENTITY_KEYS.contains(mistake.key()))) {
-throw new CommandFailed(mistake.message());
-}
-}
-if (!tolerant) {
-content.mistakes().stream().filter(scope::mayInclude).findFirst().ifPresent(mistake -> warnings.accept("ignoring a part of the configuration: " + mistake.message()));
-}
-if (!applied.isEmpty()) {
-parse(arguments, applied);
-}
-return new Configuration(file, content, applied, own);
-}
+    Configuration apply(List<String> arguments, boolean reload, Consumer<String> warnings) {
+        Strictness strictness = line.<CliCommand>getCommand().strictness();
+        boolean tolerant = strictness == Strictness.IDENTITY_ONLY;
+        Optional<Path> file = file().filter(path -> !(reload && tolerant) || ProfileFiles.mayExist(path));
+        TomlContent content = file.map(this::read).orElse(TomlContent.NONE);
+        if (tolerant) {
+            content = withRefusedValues(file, content);
+        }
+        Map<String, Setting> applied = choose(content.valid());
+        MistakeScope scope =
+                new MistakeScope(command, key -> isOverridden("--" + key, applied), unsetRestrictions(applied));
+        List<Mistake> own = content.mistakes().stream()
+                .filter(mistake -> strictness == Strictness.WHOLE_FILE || scope.includes(mistake))
+                .toList();
+        for (Mistake mistake : own) {
+            if (!tolerant || (!reload && IDENTITY_KEYS.contains(mistake.key()))) {
+                throw new CommandFailed(mistake.message());
+            }
+        }
+        if (!tolerant) {
+            content.mistakes().stream()
+                    .filter(scope::mayInclude)
+                    .findFirst()
+                    .ifPresent(
+                            mistake -> warnings.accept("ignoring a part of the configuration: " + mistake.message()));
+        }
+        if (!applied.isEmpty()) {
+            parse(arguments, applied);
+        }
+        return new Configuration(file, content, applied, own);
+    }
 
-private TomlContent read(Path file) {
-try {
-TomlContent content = TomlContent.read(file);
-return content.with(new ConfigurationCheck(shell).mistakes(content.valid()));
-} catch (PeerException e) {
-if (line.<CliCommand>getCommand().namedConfigurationFile().isPresent() && !Files.isRegularFile(file)) {
-throw e;
-}
-return TomlContent.NONE.with(List.of(new Mistake(Mistake.Kind.UNREADABLE, List.of(), "", String.valueOf(e.getMessage()))));
-}
-}
+    private TomlContent read(Path file) {
+        try {
+            TomlContent content = TomlContent.read(file);
+            return content.with(new ConfigurationCheck(shell).mistakes(content.valid()));
+        } catch (PeerException e) {
+            if (line.<CliCommand>getCommand().namedConfigurationFile().isPresent() && !Files.isRegularFile(file)) {
+                throw e;
+            }
+            return TomlContent.NONE.with(
+                    List.of(new Mistake(Mistake.Kind.UNREADABLE, List.of(), "", String.valueOf(e.getMessage()))));
+        }
+    }
 
-/** Removing a value from the command's table uncovers the one for all commands, which is then checked too. */
-private TomlContent withRefusedValues(Optional<Path> file, TomlContent content) {
-List<Mistake> refused = ConfigurationAudit.ofCommand(shell, new Configuration(file, content.valid(), Map.of()), line).stream().filter(mistake -> !IDENTITY_KEYS.contains(mistake.key())).toList();
-return refused.isEmpty() ? content : withRefusedValues(file, content.with(refused));
-}
+    /** Removing a value from the command's table uncovers the one for all commands, which is then checked too. */
+    private TomlContent withRefusedValues(Optional<Path> file, TomlContent content) {
+        List<Mistake> refused =
+                ConfigurationAudit.ofCommand(shell, new Configuration(file, content.valid(), Map.of()), line).stream()
+                        .filter(mistake -> !IDENTITY_KEYS.contains(mistake.key()))
+                        .toList();
+        return refused.isEmpty() ? content : withRefusedValues(file, content.with(refused));
+    }
 
-private boolean isOverridden(String option, Map<String, Setting> applied) {
-Setting setting = applied.get(option);
-return isFlag(option) || isFlag(RIVALS.getOrDefault(option, option)) || (setting != null && setting.source() == Setting.Source.ENVIRONMENT);
-}
+    private boolean isOverridden(String option, Map<String, Setting> applied) {
+        Setting setting = applied.get(option);
+        return isFlag(option)
+                || isFlag(RIVALS.getOrDefault(option, option))
+                || (setting != null && setting.source() == Setting.Source.ENVIRONMENT);
+    }
 
-private List<String> unsetRestrictions(Map<String, Setting> applied) {
-Predicate<String> isSet = option -> isFlag(option) || applied.containsKey(option);
-// One secret closes a room, and a private chat has no room.
-boolean closed = Stream.of("--secret", "--secret-file", "--with").anyMatch(isSet);
-return line.getCommandSpec().options().stream().map(OptionSpec::longestName)
-.filter(option -> !closed && RESTRICTING.contains(option) && !isSet.test(option))
-.map(option -> option.substring("--".length())).toList();
-}
+    private List<String> unsetRestrictions(Map<String, Setting> applied) {
+        Predicate<String> isSet = option -> isFlag(option) || applied.containsKey(option);
+        // One secret closes a room, and a private chat has no room.
+        boolean closed = Stream.of("--secret", "--secret-file", "--with").anyMatch(isSet);
+        return line.getCommandSpec().options().stream()
+                .map(OptionSpec::longestName)
+                .filter(option -> !closed && RESTRICTING.contains(option) && !isSet.test(option))
+                .map(option -> option.substring("--".length()))
+                .toList();
+    }
 
-private Optional<Path> file() {
+    private Optional<Path> file() {
         Optional<Path> named = line.<CliCommand>getCommand().namedConfigurationFile();
         if (named.isPresent()) {
             // init creates the file.
@@ -274,8 +289,8 @@ private Optional<Path> file() {
         try {
             return HomeFolder.expand(path, Map.of(), setting.folder().get()).toString();
         } catch (InvalidPathException e) {
-            throw new CommandFailed(
-                    setting.origin() + ": " + setting.key() + ": \"" + path + "\" is not a valid path: " + e.getReason());
+            throw new CommandFailed(setting.origin() + ": " + setting.key() + ": \"" + path + "\" is not a valid path: "
+                    + e.getReason());
         }
     }
 

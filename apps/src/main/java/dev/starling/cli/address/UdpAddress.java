@@ -32,7 +32,7 @@ public record UdpAddress(String text, @Nullable Endpoint known, String host, int
     private static final Pattern TCP_MULTIADDR =
             Pattern.compile("(?i)(/(?:ip[46]|dns[46]?)/[^/]+)/tcp/([0-9]{1,5})(?:/(?:p2p|ipfs)/[^/]+)?/?");
     private static final Pattern HOST_PORT_NAME = Pattern.compile("([^:/\\[\\]]+):([0-9]{1,5})");
-    
+
     /** Parses an option's value. */
     public static final class Converter implements ITypeConverter<UdpAddress> {
         public Converter() {}
@@ -64,7 +64,9 @@ public record UdpAddress(String text, @Nullable Endpoint known, String host, int
                 return new UdpAddress(text, null, HostNames.parseName(name.group(1)), Ports.parse(name.group(2)));
             } catch (IllegalArgumentException e) {
                 throw new PeerException(
-                        PeerException.Code.BAD_ADDRESS, "cannot use the address \"" + text + "\": " + e.getMessage(), e);
+                        PeerException.Code.BAD_ADDRESS,
+                        "cannot use the address \"" + text + "\": " + e.getMessage(),
+                        e);
             }
         }
         return new UdpAddress(text, Addresses.parseUdp(text), "", 0);

@@ -10,7 +10,6 @@ import picocli.CommandLine.Option;
 /** The option for the seed's webrtc-direct listener, at which browsers reach the relay without a certificate or a DNS name. */
 final class BrowserListener {
 
-
     @Option(
             names = "--relay-webrtc",
             paramLabel = "PORT",

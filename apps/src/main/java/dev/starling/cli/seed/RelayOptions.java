@@ -14,7 +14,6 @@ final class RelayOptions {
     /** The default number of reservations, and of connected peers. */
     static final int PEERS = SeedOptions.RELAY_LIMITS.reservations();
 
-
     @Option(
             names = "--relay",
             order = 20,

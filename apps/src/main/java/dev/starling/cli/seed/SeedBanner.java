@@ -116,8 +116,10 @@ record SeedBanner(
         }
         metricsUrl().ifPresent(url -> text.append("\nmetrics at ").append(url));
         if (seed.endpoints().stream().filter(each -> !each.ip().isLoopback()).count() > 1) {
-            text.append("\nthis machine has several addresses, and UDP ports other than those of STUN and TURN may respond")
-                    .append(" from another than the client has used; name one with --listen if clients get no response");
+            text.append(
+                            "\nthis machine has several addresses, and UDP ports other than those of STUN and TURN may respond")
+                    .append(
+                            " from another than the client has used; name one with --listen if clients get no response");
         }
         return text.toString();
     }

@@ -282,12 +282,14 @@ public final class SeedCommand extends CliCommand {
             try (CommandEnvironment.StatusRegistration _ =
                     shell().worlds().serveStatus(shell().environment(), network.state, status::text)) {
                 configurationFile()
-                        .ifPresent(file -> supervisor.reloadOnHangup(this, file, () -> reload(plan.fixedOptions), services));
+                        .ifPresent(file ->
+                                supervisor.reloadOnHangup(this, file, () -> reload(plan.fixedOptions), services));
                 supervisor.monitor(services);
                 announceStart(console, log, banner);
                 supervisor.run(services, session.stop());
                 if (session.stop().isSigterm()) {
-                    supervisor.drain(services, () -> drain.drain(session.stop(), console, List.of(session.world()::drain)));
+                    supervisor.drain(
+                            services, () -> drain.drain(session.stop(), console, List.of(session.world()::drain)));
                 }
                 session.stop().check();
             }

@@ -1,23 +1,21 @@
 package dev.starling.cli.transfer;
 
-import java.util.function.Consumer;
-import java.util.List;
-import java.util.Optional;
-import dev.starling.node.host.OptionalParts;
-import dev.starling.node.host.Registration;
-import dev.starling.peer.Subscription;
 import dev.starling.cli.frame.ByteSize;
 import dev.starling.cli.frame.CliCommand;
-import dev.starling.cli.frame.CommandFailed;
 import dev.starling.cli.frame.Console;
 import dev.starling.cli.frame.JsonLine;
 import dev.starling.cli.session.ProfileSession;
 import dev.starling.display.SizeText;
 import dev.starling.encoding.PeerId;
+import dev.starling.node.host.OptionalParts;
+import dev.starling.node.host.Registration;
 import dev.starling.node.inbox.Inbox;
 import dev.starling.node.profile.UserFolders;
-import dev.starling.peer.PeerException;
+import dev.starling.peer.Subscription;
 import java.nio.file.Path;
+import java.util.List;
+import java.util.Optional;
+import java.util.function.Consumer;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Option;
@@ -54,24 +52,33 @@ public final class InboxOptions {
     }
 
     /**
- * Returns the part of {@code up} that receives files from all contacts, if a folder is named.
- *
- * @param current receives the inbox when it opens, and an empty value when it closes
- */
-public Optional<OptionalParts.Part> part(CliCommand command, Console console, ProfileSession session, Consumer<Optional<Inbox>> current) {
-return Optional.ofNullable(folder).map(path -> new OptionalParts.Part("the inbox", List.of(path, limitBytes), () -> {
-Inbox inbox = new Inbox(session.world(), UserFolders.required(command.shell().environment()).data(), path, limitBytes, new Logged(session, console.json()));
-Subscription service = inbox.serveContacts(session, session::contacts);
-current.accept(Optional.of(inbox));
-session.log().note("files from your contacts are saved in " + path + ", up to " + SizeText.of((double) limitBytes));
-return Registration.of(service::drain, () -> {
-service.close();
-current.accept(Optional.empty());
-});
-}));
-}
+     * Returns the part of {@code up} that receives files from all contacts, if a folder is named.
+     *
+     * @param current receives the inbox when it opens, and an empty value when it closes
+     */
+    public Optional<OptionalParts.Part> part(
+            CliCommand command, Console console, ProfileSession session, Consumer<Optional<Inbox>> current) {
+        return Optional.ofNullable(folder)
+                .map(path -> new OptionalParts.Part("the inbox", List.of(path, limitBytes), () -> {
+                    Inbox inbox = new Inbox(
+                            session.world(),
+                            UserFolders.required(command.shell().environment()).data(),
+                            path,
+                            limitBytes,
+                            new Logged(session, console.json()));
+                    Subscription service = inbox.serveContacts(session, session::contacts);
+                    current.accept(Optional.of(inbox));
+                    session.log()
+                            .note("files from your contacts are saved in " + path + ", up to "
+                                    + SizeText.of((double) limitBytes));
+                    return Registration.of(service::drain, () -> {
+                        service.close();
+                        current.accept(Optional.empty());
+                    });
+                }));
+    }
 
-/** Prints through the session's log, so that an output that is not read holds up no transfer. */
+    /** Prints through the session's log, so that an output that is not read holds up no transfer. */
     private static final class Logged extends InboxReport {
         private final ProfileSession session;
 

@@ -157,7 +157,8 @@ final class TransferServerOptions {
         if (helper.startsWith("tcp:")) {
             try {
                 // The port is never left out here, so an IPv6 address needs no brackets.
-                HostAndPort relay = HostAndPort.parse(helper.substring(4).replaceFirst("^([^\\[]*:.*)(:[^:]*)$", "[$1]$2"));
+                HostAndPort relay =
+                        HostAndPort.parse(helper.substring(4).replaceFirst("^([^\\[]*:.*)(:[^:]*)$", "[$1]$2"));
                 return new Hints.Place(relay.host(), relay.port());
             } catch (IllegalArgumentException e) {
                 reason = " (" + e.getMessage() + ")";

@@ -41,7 +41,12 @@ public final class DeclaredTunnels {
             if (!keysOf(setting.table()).isEmpty() && setting.table().getFirst().equals(command)) {
                 tables.computeIfAbsent(
                                 setting.table().getLast(),
-                                name -> new Table(command, name, setting.origin(), new LinkedHashMap<>(), configuration.content()))
+                                name -> new Table(
+                                        command,
+                                        name,
+                                        setting.origin(),
+                                        new LinkedHashMap<>(),
+                                        configuration.content()))
                         .settings()
                         .put(setting.key(), setting);
             }
@@ -55,11 +60,11 @@ public final class DeclaredTunnels {
     }
 
     /** A contact's name need not be known yet. */
-static ForwardDeclaration forward(Table table) {
-return new ForwardDeclaration(table.name(), peerOf(table), serviceOf(table), table.address("local"));
-}
+    static ForwardDeclaration forward(Table table) {
+        return new ForwardDeclaration(table.name(), peerOf(table), serviceOf(table), table.address("local"));
+    }
 
-private static String peerOf(Table table) {
+    private static String peerOf(Table table) {
         try {
             return table.required("peer", text -> {
                 if (Contacts.isName(text)) {
@@ -92,8 +97,7 @@ private static String peerOf(Table table) {
     static TunnelDeclaration expose(Table table) {
         TunnelAddress server = table.address("target");
         if (table.flag("public") && !table.list("allow").isEmpty()) {
-            throw table.invalid(
-                    "allow", "set either allow = [\"PEER\"] or public = true, but not both");
+            throw table.invalid("allow", "set either allow = [\"PEER\"] or public = true, but not both");
         }
         try {
             return declaration(table.name(), server, table.list("allow"), table.flag("public"));
@@ -109,45 +113,53 @@ private static String peerOf(Table table) {
                     PeerException.Code.BAD_ADDRESS,
                     "the target " + server + " has port 0; give the port on which that server listens");
         }
-        return new TunnelDeclaration(service, server, peers.stream().map(DeclaredTunnels::allowEntry).toList(), open);
-}
+        return new TunnelDeclaration(
+                service, server, peers.stream().map(DeclaredTunnels::allowEntry).toList(), open);
+    }
 
-/** Returns a contact's name or a peer id. */
-static String allowEntry(String peer) {
-if (Contacts.isName(peer)) {
-return Contacts.checkedName(peer);
-}
-List<String> several = wordsOf(peer);
-if (several.size() > 1) {
-throw new PeerException(PeerException.Code.BAD_ADDRESS, "\"" + peer + "\" names several peers; in the configuration file, write a list: [\"" + String.join("\", \"", several) + "\"]");
-}
-return Ticket.parse(peer).peerId().toString();
-}
+    /** Returns a contact's name or a peer id. */
+    static String allowEntry(String peer) {
+        if (Contacts.isName(peer)) {
+            return Contacts.checkedName(peer);
+        }
+        List<String> several = wordsOf(peer);
+        if (several.size() > 1) {
+            throw new PeerException(
+                    PeerException.Code.BAD_ADDRESS,
+                    "\"" + peer + "\" names several peers; in the configuration file, write a list: [\""
+                            + String.join("\", \"", several) + "\"]");
+        }
+        return Ticket.parse(peer).peerId().toString();
+    }
 
-/** Divides an entry that names several peers. A ticket may contain white space. */
-static List<String> wordsOf(String entry) {
-return List.of(entry.strip().split(Ticket.isTicket(entry) ? "\\s*[,;]\\s*" : "[,;\\s]+"));
-}
+    /** Divides an entry that names several peers. A ticket may contain white space. */
+    static List<String> wordsOf(String entry) {
+        return List.of(entry.strip().split(Ticket.isTicket(entry) ? "\\s*[,;]\\s*" : "[,;\\s]+"));
+    }
 
-/** One declaration. Its methods throw {@link CommandFailed} with the line of a missing or invalid value. */
+    /** One declaration. Its methods throw {@link CommandFailed} with the line of a missing or invalid value. */
     record Table(String command, String name, String origin, Map<String, Setting> settings, TomlContent file) {
-/** Returns the first syntax error, unknown key or contradiction. */
-Optional<Mistake> malformation() {
-return file.mistakes().stream().filter(one -> one.invalidates(List.of(command, name))).findFirst();
-}
+        /** Returns the first syntax error, unknown key or contradiction. */
+        Optional<Mistake> malformation() {
+            return file.mistakes().stream()
+                    .filter(one -> one.invalidates(List.of(command, name)))
+                    .findFirst();
+        }
 
-Table requireWellFormed(CliCommand user) {
-malformation().ifPresent(mistake -> {
-throw user.usage(mistake.message());
-});
-return this;
-}
+        Table requireWellFormed(CliCommand user) {
+            malformation().ifPresent(mistake -> {
+                throw user.usage(mistake.message());
+            });
+            return this;
+        }
 
-/** Returns a table for each value of a key, which an invalid table may repeat. */
-List<Table> occurrences(String key) {
-return file.settings().stream().filter(one -> one.path().equals(List.of(command, name, key)))
-.map(one -> new Table(command, name, origin, Map.of(key, one), file)).toList();
-}
+        /** Returns a table for each value of a key, which an invalid table may repeat. */
+        List<Table> occurrences(String key) {
+            return file.settings().stream()
+                    .filter(one -> one.path().equals(List.of(command, name, key)))
+                    .map(one -> new Table(command, name, origin, Map.of(key, one), file))
+                    .toList();
+        }
 
         List<String> list(String key) {
             Setting setting = settings.get(key);
@@ -173,7 +185,9 @@ return file.settings().stream().filter(one -> one.path().equals(List.of(command,
 
         /** Returns an address. A relative socket path refers to the file's folder, because commands run in any folder. */
         TunnelAddress address(String key) {
-            Path folder = Optional.ofNullable(settings.get(key)).flatMap(Setting::folder).orElse(Path.of(""));
+            Path folder = Optional.ofNullable(settings.get(key))
+                    .flatMap(Setting::folder)
+                    .orElse(Path.of(""));
             return required(key, text -> TunnelAddress.parse(text, folder));
         }
 

@@ -57,8 +57,8 @@ public final class StunServer {
         run = open(
                 sockets,
                 hasIpv6,
-                local -> datagrams.open(
-                        new DatagramJob<>("stun", new DatagramServer<>(server), local, DATAGRAM_BYTES_MAX, nothing -> {}, broken)));
+                local -> datagrams.open(new DatagramJob<>(
+                        "stun", new DatagramServer<>(server), local, DATAGRAM_BYTES_MAX, nothing -> {}, broken)));
         run.begin();
         bound = IntStream.range(0, sockets.size())
                 .mapToObj(run::local)

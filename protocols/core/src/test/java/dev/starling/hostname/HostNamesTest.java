@@ -30,7 +30,8 @@ class HostNamesTest {
     }
 
     @ParameterizedTest
-    @ValueSource(strings = {"127.1:80", "0x7f000001:80", "a..b:80", "*:80", "::1:80", "a:0", "a:+80", "a:65536", "a:٨٠"})
+    @ValueSource(
+            strings = {"127.1:80", "0x7f000001:80", "a..b:80", "*:80", "::1:80", "a:0", "a:+80", "a:65536", "a:٨٠"})
     void a_server_address_that_cannot_work_is_refused(String text) {
         assertThatThrownBy(() -> HostAndPort.parse(text)).hasMessageContaining(text);
     }

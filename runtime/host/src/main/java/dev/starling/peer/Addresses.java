@@ -104,7 +104,9 @@ public final class Addresses {
             }
             Multiaddr parsed = plain.matches() ? tcp(plain.group(1), plain.group(2)) : Multiaddr.parse(bare);
             if (namesTransport(parsed)) {
-                return Multiaddr.of(parsed.components().stream().map(Addresses::withAsciiName).toList());
+                return Multiaddr.of(parsed.components().stream()
+                        .map(Addresses::withAsciiName)
+                        .toList());
             }
             throw new IllegalArgumentException(
                     isHostOnly(parsed) ? "it has no port" : "it is not a TCP, WebSocket or QUIC address");
@@ -115,7 +117,8 @@ public final class Addresses {
 
     private static Component withAsciiName(Component component) {
         return switch (component.protocol()) {
-            case DNS, DNS4, DNS6, DNSADDR, SNI -> Component.parse(component.protocol(), HostNames.parse(component.text()));
+            case DNS, DNS4, DNS6, DNSADDR, SNI ->
+                Component.parse(component.protocol(), HostNames.parse(component.text()));
             default -> component;
         };
     }

@@ -18,15 +18,27 @@ final class ParsersTest {
     enum Bypass {
         IDNA("HostNames", "", "\\bIDN\\.", "IDN.toASCII(name)", "HostNames"),
         // These get only IP addresses, the names of parsed addresses and URLs, or the library's bind addresses.
-        LOOKUP("HostNames", "", "InetAddress\\.get(All)?ByName\\((?!HostNames|\")", "InetAddress.getByName(host)",
+        LOOKUP(
+                "HostNames",
+                "",
+                "InetAddress\\.get(All)?ByName\\((?!HostNames|\")",
+                "InetAddress.getByName(host)",
                 "TunnelAddress SystemResolver TcpConnector FreePort ListeningSocket"),
         HOST_AND_PORT("HostAndPort", "apps", "lastIndexOf\\(':'\\)", "text.lastIndexOf(':')", ""),
         PORT("Ports", "apps", "[<>=] 65_?535\\b|[<>]=? 65_?536\\b|parseInt\\(\\w*[pP]ort\\)", "port > 65_535", ""),
-        PORT_OPTION("PortConverter", "apps",
-                "(paramLabel = \"PORT\"|names = \"--([\\w-]+-)?port\")(?![^;]*PortConverter)", "names = \"--port\") int port;", ""),
+        PORT_OPTION(
+                "PortConverter",
+                "apps",
+                "(paramLabel = \"PORT\"|names = \"--([\\w-]+-)?port\")(?![^;]*PortConverter)",
+                "names = \"--port\") int port;",
+                ""),
         TARGET("TunnelAddress.parse", "apps", "TunnelAddress\\.(tcp|udp|unix)\\(", "TunnelAddress.unix(path)", ""),
         // These get their paths from the launcher, from PATH or JAVA_HOME, or from the name of a local file.
-        PATH("HomeFolder.expand", "apps", "\\bPath\\.of\\((?!\"|System\\.)|\\bPath::of|\\bPaths\\.get|new File\\((?!\\w+\\)\\.exists)", "Path.of(text)",
+        PATH(
+                "HomeFolder.expand",
+                "apps",
+                "\\bPath\\.of\\((?!\"|System\\.)|\\bPath::of|\\bPaths\\.get|new File\\((?!\\w+\\)\\.exists)",
+                "Path.of(text)",
                 "Starling ServiceCommand ServiceEnvironment ServiceInstaller CreateTorrentCommand");
 
         private final String parser;
@@ -46,7 +58,8 @@ final class ParsersTest {
         boolean appliesTo(String file) {
             return file.startsWith(folder)
                     && !file.startsWith("evidence")
-                    && Arrays.stream(exempt.split(" ")).noneMatch(name -> Path.of(file).endsWith(name + ".java"));
+                    && Arrays.stream(exempt.split(" "))
+                            .noneMatch(name -> Path.of(file).endsWith(name + ".java"));
         }
     }
 
@@ -58,7 +71,8 @@ final class ParsersTest {
     void no_code_bypasses_the_shared_parser(Bypass bypass) {
         assertThat(bypass.example).containsPattern(bypass.code);
         assertThat(SOURCES.entrySet().stream()
-                        .filter(file -> bypass.appliesTo(file.getKey()) && bypass.code.matcher(file.getValue()).find())
+                        .filter(file -> bypass.appliesTo(file.getKey())
+                                && bypass.code.matcher(file.getValue()).find())
                         .map(Map.Entry::getKey))
                 .as("files that must use %s", bypass.parser)
                 .isEmpty();

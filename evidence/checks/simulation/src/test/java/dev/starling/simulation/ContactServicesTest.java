@@ -108,9 +108,14 @@ class ContactServicesTest {
     /** Returns the desk's protocols, and its responses to each way of asking for a service. */
     private List<String> observe(Peer observer, String service) {
         Connection connection = observer.dialNewConnection(desk.addresses(), ofSeconds(5));
-        List<String> seen = new ArrayList<>(
-                connection.identified().await(ofSeconds(5)).orElseThrow().message().protocols());
-        seen.add(failureOf(() -> Tunnels.on(observer).service(Ticket.of(desk), service).connect()));
+        List<String> seen = new ArrayList<>(connection
+                .identified()
+                .await(ofSeconds(5))
+                .orElseThrow()
+                .message()
+                .protocols());
+        seen.add(failureOf(
+                () -> Tunnels.on(observer).service(Ticket.of(desk), service).connect()));
         for (String id : List.of(Tunnels.protocol(service), ResumeCodec.openProtocol(Tunnels.protocol(service)))) {
             seen.add(failureOf(() -> connection.open(id).read()));
         }
@@ -151,7 +156,9 @@ class ContactServicesTest {
         new User("laptop", hostOf(laptop), desk).write();
         User script = new User("desk", deskHost, laptop);
         script.write();
-        assertThat(ChatBacklog.readAll(top.resolve("desk"))).extracting(ChatBacklog::unread).containsExactly(1);
+        assertThat(ChatBacklog.readAll(top.resolve("desk")))
+                .extracting(ChatBacklog::unread)
+                .containsExactly(1);
         script.reading = true;
         script.chat.close();
         assertThat(ChatBacklog.readAll(top.resolve("desk"))).isEmpty();
@@ -165,7 +172,8 @@ class ContactServicesTest {
         assertThat(writer.statuses.getLast().detail()).contains("desk is connected, but cannot store messages");
         Files.delete(obstacle);
         assertThat(writer.chat.awaitDelivery(ofSeconds(5))).isZero();
-        assertThat(writer.statuses).extracting(ChatStatus::kind)
+        assertThat(writer.statuses)
+                .extracting(ChatStatus::kind)
                 .containsExactly(ChatStatus.Kind.CONNECTED, ChatStatus.Kind.FAILED, ChatStatus.Kind.CONNECTED);
     }
 }

@@ -256,7 +256,9 @@ class InboxTest {
         assertThat(inbox.status().partials()).singleElement().satisfies(partial -> {
             assertThat(partial.name()).isEqualTo("log");
             assertThat(partial.sender()).contains(caller);
-            assertThat(partial.bytes()).isGreaterThan(MIB).isEqualTo(inbox.status().usedBytes());
+            assertThat(partial.bytes())
+                    .isGreaterThan(MIB)
+                    .isEqualTo(inbox.status().usedBytes());
         });
     }
 
@@ -311,7 +313,8 @@ class InboxTest {
         "app-3.4, false, app-3.4 (2)",
         "my.photos, true, my.photos (2)"
     })
-    void a_number_splits_no_extension_and_no_version(String name, boolean isFolder, String numbered) throws IOException {
+    void a_number_splits_no_extension_and_no_version(String name, boolean isFolder, String numbered)
+            throws IOException {
         Files.createFile(folder.resolve(name));
         send(1, isFolder ? new Listing(name, true, List.of()) : file(name, 1));
         assertThat(folder.resolve(numbered)).exists();
@@ -330,7 +333,8 @@ class InboxTest {
         Files.setAttribute(folder, "unix:mode", 02775);
         send(1, new Listing("project", true, List.of(new Listing.Entry("src", true, 0, 0700, 1))));
         for (String path : List.of("project", "project/src")) {
-            assertThat((int) Files.getAttribute(folder.resolve(path), "unix:mode") & 02000).isNotZero();
+            assertThat((int) Files.getAttribute(folder.resolve(path), "unix:mode") & 02000)
+                    .isNotZero();
         }
     }
 

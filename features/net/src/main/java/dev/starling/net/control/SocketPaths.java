@@ -44,7 +44,8 @@ public final class SocketPaths {
 
     /** Returns whether {@link #use} can reach a path. */
     public static boolean isUsable(Path socket) {
-        return fits(socket) || String.valueOf(socket.getFileName()).getBytes(StandardCharsets.UTF_8).length <= NAME_BYTES_MAX;
+        return fits(socket)
+                || String.valueOf(socket.getFileName()).getBytes(StandardCharsets.UTF_8).length <= NAME_BYTES_MAX;
     }
 
     private static boolean fits(Path path) {

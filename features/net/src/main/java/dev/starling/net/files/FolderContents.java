@@ -285,7 +285,9 @@ public final class FolderContents implements Contents {
     /** Returns a sentence for each entry that is listed under a numbered name, because another one has the same name. */
     public List<String> numberedEntries() {
         return listing.entries().stream()
-                .filter(entry -> listing.folder() && !("/" + entry.path()).endsWith("/" + name(source(entry).path())))
+                .filter(entry -> listing.folder()
+                        && !("/" + entry.path())
+                                .endsWith("/" + name(source(entry).path())))
                 .map(entry -> source(entry).path() + " is sent as \"" + entry.path() + "\", because its name is taken")
                 .toList();
     }

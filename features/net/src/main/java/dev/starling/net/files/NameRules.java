@@ -34,7 +34,8 @@ record NameRules(boolean folds, boolean windows, boolean countsBytes, boolean ke
     static List<NameRules> all() {
         List<NameRules> all = new ArrayList<>();
         for (int relaxed = 0; relaxed < 16; relaxed++) {
-            all.add(new NameRules((relaxed & 1) == 0, (relaxed & 2) == 0 || ON_WINDOWS, (relaxed & 4) == 0, relaxed >= 8));
+            all.add(new NameRules(
+                    (relaxed & 1) == 0, (relaxed & 2) == 0 || ON_WINDOWS, (relaxed & 4) == 0, relaxed >= 8));
         }
         return all.stream().distinct().toList();
     }

@@ -41,7 +41,10 @@ final class RawNames {
 
     /** Returns the path of one name that no string can express, so that it differs from all other names. Returns empty for any other name. */
     static Optional<Path> element(Bytes name) {
-        if (isText(name) || name.length() > SafeNames.LENGTH_MAX || name.text().indexOf(0) >= 0 || SafeNames.hasBidiControl(name.text())) {
+        if (isText(name)
+                || name.length() > SafeNames.LENGTH_MAX
+                || name.text().indexOf(0) >= 0
+                || SafeNames.hasBidiControl(name.text())) {
             return Optional.empty();
         }
         return Optional.ofNullable(Path.of(URI.create("file:///" + IpfsPath.percentEncode(name)))

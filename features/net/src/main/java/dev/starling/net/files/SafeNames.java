@@ -24,7 +24,8 @@ final class SafeNames {
     private static final Pattern HIDING = Pattern.compile("^[.\\p{javaWhitespace}]+");
 
     /** Unicode's Bidi_Control characters, with which a name can appear to have another extension. */
-    private static final Pattern BIDI_CONTROL = Pattern.compile("[\\u061c\\u200e\\u200f\\u202a-\\u202e\\u2066-\\u2069]");
+    private static final Pattern BIDI_CONTROL =
+            Pattern.compile("[\\u061c\\u200e\\u200f\\u202a-\\u202e\\u2066-\\u2069]");
 
     /**
      * An extension. One that wraps another file, such as that of a compressor, a signature or a volume, includes the one before it.
@@ -63,7 +64,8 @@ final class SafeNames {
 
     /** Returns one element of a path, changed only as far as the rules require. */
     static String element(String name, NameRules rules) {
-        String valid = replaced(rules.keepsBidi() ? name : BIDI_CONTROL.matcher(name).replaceAll("_"), rules.windows());
+        String valid =
+                replaced(rules.keepsBidi() ? name : BIDI_CONTROL.matcher(name).replaceAll("_"), rules.windows());
         if (rules.windows() && DEVICE.matcher(valid).matches()) {
             valid = "_" + valid;
         }
@@ -119,7 +121,9 @@ final class SafeNames {
     }
 
     private static String shortened(String name, int lengthMax, boolean countsBytes) {
-        return length(name, countsBytes) <= lengthMax ? name : fitted(name, extensionAt(name), "", lengthMax, countsBytes);
+        return length(name, countsBytes) <= lengthMax
+                ? name
+                : fitted(name, extensionAt(name), "", lengthMax, countsBytes);
     }
 
     private static String fitted(String name, int stemEnd, String insertion, int lengthMax, boolean countsBytes) {

@@ -165,7 +165,8 @@ final class ZippedPart implements Store.Part {
         // A change of a folder's mode can clear its setgid bit, so it comes after the contents.
         for (int number = 0; number < all.size(); number++) {
             if (entries.get(number).folder()) {
-                modes.applyToFolder(layout.resolve(into, number), entries.get(number).mode());
+                modes.applyToFolder(
+                        layout.resolve(into, number), entries.get(number).mode());
             }
         }
     }

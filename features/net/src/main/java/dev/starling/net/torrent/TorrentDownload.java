@@ -1,9 +1,9 @@
 package dev.starling.net.torrent;
 
-import dev.starling.display.SettingHint;
 import dev.starling.bittorrent.Magnet;
 import dev.starling.bittorrent.Metainfo;
 import dev.starling.core.Endpoint;
+import dev.starling.display.SettingHint;
 import dev.starling.display.SizeText;
 import dev.starling.hostname.HostAndPort;
 import dev.starling.net.torrent.store.DownloadTarget;

@@ -31,15 +31,16 @@ public final class TunnelAddress {
     private static final String PROTOCOL = "(?:tcp|udp|sctp|quic|https?)[46]?";
 
     /** The name of a host that is rather a protocol, as in socat's {@code udp:53}. */
-    private static final Pattern PROTOCOL_AS_HOST = Pattern.compile("(?i)(" + PROTOCOL + "(?:-listen|-connect)?|unix|port):([0-9]+)");
+    private static final Pattern PROTOCOL_AS_HOST =
+            Pattern.compile("(?i)(" + PROTOCOL + "(?:-listen|-connect)?|unix|port):([0-9]+)");
 
     /** A range or a list of ports, or a mapping of one port to another. */
-    private static final Pattern SEVERAL_PORTS =
-            Pattern.compile("(?i)([^/]*:)?[0-9]+(/" + PROTOCOL + ")?([-\\u2013,;+ ]+|\\.\\.)[0-9][^/:]*(/.*)?|[0-9]+:[0-9]+");
+    private static final Pattern SEVERAL_PORTS = Pattern.compile(
+            "(?i)([^/]*:)?[0-9]+(/" + PROTOCOL + ")?([-\\u2013,;+ ]+|\\.\\.)[0-9][^/:]*(/.*)?|[0-9]+:[0-9]+");
 
     /** An element of a text with slashes that belongs in a network address. */
-    private static final Pattern NETWORK_ELEMENT = Pattern.compile("(?i)[^\\p{L}]+|.+[:=].*|:.*|\\s*" + PROTOCOL + "(\\W+" + PROTOCOL + ")*\\W*"
-            + "|ip[46](zone)?|dns[46]");
+    private static final Pattern NETWORK_ELEMENT = Pattern.compile(
+            "(?i)[^\\p{L}]+|.+[:=].*|:.*|\\s*" + PROTOCOL + "(\\W+" + PROTOCOL + ")*\\W*" + "|ip[46](zone)?|dns[46]");
 
     /** A port with the slash of a browser's address bar, or with Docker's suffix. */
     private static final Pattern PORT_WITH_SUFFIX = Pattern.compile("(?i)((?!unix:)(?:[^/]*:)?[0-9]+)/(tcp|udp)?");
@@ -115,7 +116,8 @@ public final class TunnelAddress {
     /** Like {@link #parse(String)}, but the relative path of a socket refers to a folder, such as that of a configuration file. */
     public static TunnelAddress parse(String text, Path folder) {
         String bare = Texts.stripped(text);
-        if (!bare.matches("unix:.*|.*\\.sock(et)?") && SEVERAL_PORTS.matcher(bare).matches()) {
+        if (!bare.matches("unix:.*|.*\\.sock(et)?")
+                && SEVERAL_PORTS.matcher(bare).matches()) {
             throw invalid(bare, "a tunnel has exactly one port, so give each port a tunnel of its own");
         }
         if (bare.matches("(?i)([^/]*:)?/(tcp|udp)") && !bare.startsWith("unix:")) {
@@ -165,8 +167,11 @@ public final class TunnelAddress {
         try {
             parts = Addresses.parseLibp2p(bare).components();
         } catch (PeerException e) {
-            String advice = bare.chars().anyMatch(c -> c > 0x7f) ? ", or the name must be written in its xn-- form" : "";
-            throw invalid(bare, bare.contains(":") || multiaddr ? "the host or the port is invalid" + advice : "it has no port");
+            String advice =
+                    bare.chars().anyMatch(c -> c > 0x7f) ? ", or the name must be written in its xn-- form" : "";
+            throw invalid(
+                    bare,
+                    bare.contains(":") || multiaddr ? "the host or the port is invalid" + advice : "it has no port");
         }
         if (parts.size() != 2 || parts.getLast().protocol() != MultiaddrProtocol.TCP) {
             throw invalid(bare, "it is not a plain TCP address or UDP address");
@@ -181,7 +186,9 @@ public final class TunnelAddress {
         }
         List<String> elements = List.of(text.split("/", -1));
         return NETWORK_ADDRESS.matcher(text).matches()
-                || (text.startsWith("/") ? Stream.of(elements.get(1)) : Stream.of(elements.getFirst(), elements.getLast()))
+                || (text.startsWith("/")
+                                ? Stream.of(elements.get(1))
+                                : Stream.of(elements.getFirst(), elements.getLast()))
                         .anyMatch(NETWORK_ELEMENT.asMatchPredicate());
     }
 
@@ -198,7 +205,10 @@ public final class TunnelAddress {
         try {
             Path socket = HomeFolder.expand(path, System.getenv(), folder).toAbsolutePath();
             if (!SocketPaths.isUsable(socket)) {
-                throw invalid(text, "the path is too long for a Unix socket; give it a name of at most " + SocketPaths.NAME_BYTES_MAX + " bytes");
+                throw invalid(
+                        text,
+                        "the path is too long for a Unix socket; give it a name of at most "
+                                + SocketPaths.NAME_BYTES_MAX + " bytes");
             }
             return unix(socket);
         } catch (InvalidPathException e) {

@@ -63,7 +63,10 @@ final class UdpForwarder implements Forwarder {
     public void start() {
         tunnels.add(this);
         // A selector would occupy the carrier of a virtual thread.
-        Thread.ofPlatform().daemon().name("forward " + service.name()).start(() -> tunnels.runGuarded(this::readRequests));
+        Thread.ofPlatform()
+                .daemon()
+                .name("forward " + service.name())
+                .start(() -> tunnels.runGuarded(this::readRequests));
     }
 
     boolean leadsTo(PeerId remote) {

@@ -66,7 +66,8 @@ final class UdpPort implements Closeable {
             if (client == null) {
                 return;
             }
-            sink.accept(new Flow(client, destination), ByteBuffer.wrap(Arrays.copyOf(buffer.array(), buffer.position())));
+            sink.accept(
+                    new Flow(client, destination), ByteBuffer.wrap(Arrays.copyOf(buffer.array(), buffer.position())));
         }
     }
 

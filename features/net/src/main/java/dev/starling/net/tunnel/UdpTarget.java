@@ -112,7 +112,10 @@ final class UdpTarget implements Subscription {
         }
         locked(() -> {
             if (selector.isOpen()) {
-                write(caller(remote, principal), request.session(), List.of(new Request(request.payload(), tunnels.nowNs(), 0)));
+                write(
+                        caller(remote, principal),
+                        request.session(),
+                        List.of(new Request(request.payload(), tunnels.nowNs(), 0)));
             }
         });
         return true;
@@ -176,7 +179,9 @@ final class UdpTarget implements Subscription {
                 if (used) {
                     due.addFirst(next);
                 }
-                fail(caller, id, session, used ? List.of() : List.of(next), e).reversed().forEach(due::addFirst);
+                fail(caller, id, session, used ? List.of() : List.of(next), e)
+                        .reversed()
+                        .forEach(due::addFirst);
             }
         }
     }
@@ -195,7 +200,8 @@ final class UdpTarget implements Subscription {
         if (request.refusals() == 0) {
             session.caller.connection().countReceived(bytes);
         }
-        if (session.target instanceof InetSocketAddress inet && inet.getAddress().isLoopbackAddress()) {
+        if (session.target instanceof InetSocketAddress inet
+                && inet.getAddress().isLoopbackAddress()) {
             // Loopback refuses at once, so the earlier datagrams have arrived.
             unanswered.remove(session);
         }
@@ -239,7 +245,8 @@ final class UdpTarget implements Subscription {
     }
 
     /** Ends a session whose address has failed, and returns the datagrams that the target's next address should get. */
-    private List<Request> fail(Caller caller, int id, @Nullable Session session, List<Request> unsent, IOException cause) {
+    private List<Request> fail(
+            Caller caller, int id, @Nullable Session session, List<Request> unsent, IOException cause) {
         List<Request> refused = new ArrayList<>(unsent);
         if (session != null) {
             refused.addAll(0, unanswered.remove(session));

@@ -22,8 +22,7 @@ import java.util.Optional;
  * @param full whether the peer's further messages are refused until these are read
  * @param problem why the file cannot be read; the numbers are then 0
  */
-public record ChatBacklog(
-        PeerId peer, Path file, int unread, int undelivered, boolean full, Optional<String> problem) {
+public record ChatBacklog(PeerId peer, Path file, int unread, int undelivered, boolean full, Optional<String> problem) {
     /**
      * Returns the conversations that have waiting messages or cannot be read. It blocks on the disk, but takes no lock and writes
      * nothing, so any process can call it.

@@ -140,7 +140,8 @@ final class ChatChannel {
             contactIsFull = batch.full();
             statuses.accept(store(batch));
             full = stored.size() < batch.messages().size();
-            boolean changed = !stored.isEmpty() || (!diskFailed && !batch.stored().isEmpty());
+            boolean changed =
+                    !stored.isEmpty() || (!diskFailed && !batch.stored().isEmpty());
             if (changed) {
                 onChange.run();
             }

@@ -1,10 +1,10 @@
 package dev.starling.node.chat;
 
-import dev.starling.node.profile.ProfileFiles;
 import static java.nio.charset.StandardCharsets.UTF_8;
 
 import dev.starling.net.disk.FileSync;
 import dev.starling.net.disk.StagedFile;
+import dev.starling.node.profile.ProfileFiles;
 import dev.starling.peer.World;
 import java.io.Closeable;
 import java.io.IOException;

@@ -23,8 +23,6 @@ public final class ContactLink {
     /** The time for one attempt. It is short, because the callers repeat it and tell the user meanwhile. */
     private static final Duration OPEN_TIMEOUT = Duration.ofSeconds(10);
 
-    
-
     private final ContactNetwork network;
     private final PeerId self;
     private final Supplier<Contacts> contacts;
@@ -93,19 +91,20 @@ public final class ContactLink {
      */
     public Subscription serve(String service, Consumer<Stream> handler) {
         // An allowed peer id would outlast the contact's removal, and a name can move to another peer.
-        return network.serve(ContactServices.forCaller(service, peer), List.of(ContactNetwork.ANY_CONTACT), (caller, stream) -> {
-            if (caller.equals(peer)) {
-                handler.accept(stream);
-            } else {
-                stream.reset();
-            }
-        });
+        return network.serve(
+                ContactServices.forCaller(service, peer), List.of(ContactNetwork.ANY_CONTACT), (caller, stream) -> {
+                    if (caller.equals(peer)) {
+                        handler.accept(stream);
+                    } else {
+                        stream.reset();
+                    }
+                });
     }
 
     private PeerException translated(PeerException failure) {
-if (ContactNetwork.isLocal(failure)) {
-return failure;
-}
+        if (ContactNetwork.isLocal(failure)) {
+            return failure;
+        }
         if (PeerException.ACCESS_DENIED.equals(failure.subcode().orElse(null))) {
             return new PeerException(
                     PeerException.Code.UNKNOWN_PEER,

@@ -47,16 +47,16 @@ final class ControlServer {
     private final Set<ControlChannel> registrations = new HashSet<>();
 
     private final String name;
-private @Nullable ProfileHost host;
+    private @Nullable ProfileHost host;
     private volatile Runnable handOver = () -> {};
     private volatile Supplier<List<String>> status = List::of;
 
     /** @param name the name of this process, for messages */
-ControlServer(String name) {
-this.name = name;
-}
+    ControlServer(String name) {
+        this.name = name;
+    }
 
-void status(Supplier<List<String>> lines) {
+    void status(Supplier<List<String>> lines) {
         status = lines;
     }
 
@@ -138,9 +138,12 @@ void status(Supplier<List<String>> lines) {
                 host().check(ControlProtocol.service(request));
                 channel.send(Message.of(ControlProtocol.OK));
             }
-            case ControlProtocol.PING -> channel.send(ControlProtocol.pong(host().ping(Ticket.parse(request.argument(0)),
-Duration.ofMillis(Long.parseLong(request.argument(1))), Duration.ofMillis(Long.parseLong(request.argument(2))))));
-case ControlProtocol.OPEN -> open(host(), request, channel);
+            case ControlProtocol.PING ->
+                channel.send(ControlProtocol.pong(host().ping(
+                                Ticket.parse(request.argument(0)),
+                                Duration.ofMillis(Long.parseLong(request.argument(1))),
+                                Duration.ofMillis(Long.parseLong(request.argument(2))))));
+            case ControlProtocol.OPEN -> open(host(), request, channel);
             case ControlProtocol.FORWARD -> forward(register(channel), request, channel);
             case ControlProtocol.EXPOSE -> expose(register(channel), request, channel);
             case ControlProtocol.SERVE -> serveService(register(channel), request, channel);

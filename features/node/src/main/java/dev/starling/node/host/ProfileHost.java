@@ -1,7 +1,5 @@
 package dev.starling.node.host;
 
-import dev.starling.peer.Connection;
-import dev.starling.reach.Ticket;
 import dev.starling.encoding.Multiaddr;
 import dev.starling.encoding.PeerId;
 import dev.starling.net.tunnel.Exposure;
@@ -12,6 +10,7 @@ import dev.starling.net.tunnel.TunnelUsage;
 import dev.starling.net.tunnel.Tunnels;
 import dev.starling.node.profile.Contacts;
 import dev.starling.node.profile.TunnelDeclaration;
+import dev.starling.peer.Connection;
 import dev.starling.peer.DrainReport;
 import dev.starling.peer.Peer;
 import dev.starling.peer.PeerException;
@@ -19,6 +18,7 @@ import dev.starling.peer.Stream;
 import dev.starling.peer.Subscription;
 import dev.starling.peer.protocol.ProtocolHost;
 import dev.starling.peer.serving.InFlight;
+import dev.starling.reach.Ticket;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.LinkedHashMap;
@@ -103,7 +103,9 @@ public final class ProfileHost implements TunnelHost {
     synchronized Tunnels tunnels() {
         if (tunnels == null) {
             tunnels = Tunnels.on(peer).onEvent(event -> report(TunnelNotice.of(event)));
-            tunnels.hideServices(ContactNetwork.INTERNAL_PREFIX, caller -> refresh().nameOf(caller).isPresent());
+            tunnels.hideServices(
+                    ContactNetwork.INTERNAL_PREFIX,
+                    caller -> refresh().nameOf(caller).isPresent());
         }
         return tunnels;
     }
@@ -133,7 +135,8 @@ public final class ProfileHost implements TunnelHost {
 
     @Override
     public synchronized Subscription serve(String service, List<String> allowed, Handler handler) {
-        Rule rule = contacts -> TunnelDeclaration.rule(allowed, contacts).and(caller -> ContactServices.isFor(service, caller));
+        Rule rule = contacts ->
+                TunnelDeclaration.rule(allowed, contacts).and(caller -> ContactServices.isFor(service, caller));
         exemptFromDrain(service);
         Exposure exposure = tunnelsThatWait(Optional.empty())
                 .serve(
@@ -253,7 +256,7 @@ public final class ProfileHost implements TunnelHost {
     @Override
     public OpenForward forward(ServiceRequest service, TunnelAddress local, Consumer<TunnelNotice> notices) {
         RemoteService remote = remote(service);
-Forwarding forwarding = tunnels().forward(remote, local);
+        Forwarding forwarding = tunnels().forward(remote, local);
         Registration listener = listenTo(service, notices);
         Forwarded entry = new Forwarded(service.name(), service.peerId(), remote, forwarding);
         synchronized (this) {
@@ -285,13 +288,14 @@ Forwarding forwarding = tunnels().forward(remote, local);
 
     // ---- for the status
 
-/** Pings a peer on its newest direct connection, which tunnels prefer too, or else on the one that a dial returns. */
-HostStatus.Route ping(Ticket remote, Duration connectTimeout, Duration timeout) {
-Connection connection = peer.connections().reversed().stream()
-.filter(one -> one.remote().equals(remote.peerId()) && one.isOpen() && !one.relayed())
-.findFirst().orElseGet(() -> remote.connect(peer, connectTimeout));
-return HostStatus.Route.measure(peer, connection, timeout);
-}
+    /** Pings a peer on its newest direct connection, which tunnels prefer too, or else on the one that a dial returns. */
+    HostStatus.Route ping(Ticket remote, Duration connectTimeout, Duration timeout) {
+        Connection connection = peer.connections().reversed().stream()
+                .filter(one -> one.remote().equals(remote.peerId()) && one.isOpen() && !one.relayed())
+                .findFirst()
+                .orElseGet(() -> remote.connect(peer, connectTimeout));
+        return HostStatus.Route.measure(peer, connection, timeout);
+    }
 
     synchronized Map<String, Offered> offered() {
         return new LinkedHashMap<>(offered);

@@ -186,7 +186,9 @@ public final class Inbox {
         try {
             mayHavePartials = mayHavePartials
                     && folder.removeAbandoned(
-                            running.keySet(), world.clock().instant(), sender -> contacts.nameOf(sender).isPresent());
+                            running.keySet(),
+                            world.clock().instant(),
+                            sender -> contacts.nameOf(sender).isPresent());
         } catch (IOException unavailable) {
             // The status shows the problem, and the next round tries again.
         } finally {
@@ -224,7 +226,8 @@ public final class Inbox {
             StagingArea staging = locked(folder::open);
             place = staging.inbox();
             StagedTransfer staged = locked(() -> staging.stage(sender, listing));
-            receive(new Attempt(sender, transfer.awaitId(), listing, staging, staged, stream, transfer, world.pending()));
+            receive(new Attempt(
+                    sender, transfer.awaitId(), listing, staging, staged, stream, transfer, world.pending()));
             if (transfer.confirm()) {
                 listener.confirmed(sender);
             }
@@ -271,7 +274,8 @@ public final class Inbox {
             attempt.transfer().save(store, listener::note);
         } catch (PeerException e) {
             if (e.code() == PeerException.Code.STORAGE && Files.notExists(staged.folder())) {
-                throw new PeerException(PeerException.Code.BUSY, "its inbox was moved or emptied during the transfer", e);
+                throw new PeerException(
+                        PeerException.Code.BUSY, "its inbox was moved or emptied during the transfer", e);
             }
             if (isFinal(e) && locked(() -> !staged.hasCompleteData() && discard(staged))) {
                 listener.note("removed the received part of \"" + StagedTransfer.label(attempt.listing()) + "\"");
@@ -396,7 +400,9 @@ public final class Inbox {
             return step.run();
         } catch (IOException e) {
             throw new PeerException(
-                    PeerException.Code.STORAGE, "cannot store files in " + folder.path() + ": " + FileProblems.text(e), e);
+                    PeerException.Code.STORAGE,
+                    "cannot store files in " + folder.path() + ": " + FileProblems.text(e),
+                    e);
         } finally {
             lock.unlock();
         }

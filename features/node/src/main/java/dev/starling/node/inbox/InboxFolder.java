@@ -91,7 +91,9 @@ final class InboxFolder {
                     remaining = true;
                 } else if (staged.lastUse().plus(StagingArea.LIFETIME).isBefore(now)) {
                     remove(staged, "it has been unfinished for " + StagingArea.LIFETIME.toDays() + " days");
-                } else if (staged.origin(tag).filter(origin -> !allowed.test(origin.sender())).isPresent()) {
+                } else if (staged.origin(tag)
+                        .filter(origin -> !allowed.test(origin.sender()))
+                        .isPresent()) {
                     remove(staged, "its sender is no longer a contact");
                 } else {
                     remaining = true;

@@ -76,7 +76,8 @@ record StagingArea(Path inbox, String tag) {
         String key = StagedTransfer.key(sender, listing);
         List<Path> folders = folders();
         Path last = folders.getLast().resolve(key);
-        return new StagedTransfer(RecordFolder.exists(last) ? last : folders.getFirst().resolve(key));
+        return new StagedTransfer(
+                RecordFolder.exists(last) ? last : folders.getFirst().resolve(key));
     }
 
     /** Returns the staged transfers. */

@@ -63,9 +63,13 @@ public record UserFolders(Path config, Path data) {
             }
         } catch (InvalidPathException e) {
             throw new PeerException(
-                    PeerException.Code.STORAGE, HOME_VARIABLE + ": \"" + own + "\" is not a valid path: " + e.getReason(), e);
+                    PeerException.Code.STORAGE,
+                    HOME_VARIABLE + ": \"" + own + "\" is not a valid path: " + e.getReason(),
+                    e);
         }
-        return of(environment).map(UserFolders::owned).orElseThrow(() -> new PeerException(
+        return of(environment)
+                .map(UserFolders::owned)
+                .orElseThrow(() -> new PeerException(
                         PeerException.Code.STORAGE,
                         "there is no folder for the profile (your identity, contacts and configuration),"
                                 + " because HOME is not set or the locale cannot encode it; set HOME or "
@@ -95,7 +99,10 @@ public record UserFolders(Path config, Path data) {
     /** Describes each entry of the data folder that is unusable because it belongs to another user. */
     public List<String> foreignFiles() {
         try (Stream<Path> entries = Files.list(data)) {
-            return entries.sorted().filter(Files::exists).flatMap(entry -> ProfileOwner.obstacle(entry).stream()).toList();
+            return entries.sorted()
+                    .filter(Files::exists)
+                    .flatMap(entry -> ProfileOwner.obstacle(entry).stream())
+                    .toList();
         } catch (IOException | UncheckedIOException missingOrUnreadable) {
             return Files.exists(data) ? ProfileOwner.obstacle(data).stream().toList() : List.of();
         }
@@ -133,7 +140,7 @@ public record UserFolders(Path config, Path data) {
 
     /** Creates a folder that only its owner can use, unless it exists. It first checks the profile like {@link #owned}. */
     public void create(Path folder) {
-ProfileOwner.requireNoSudo(this);
+        ProfileOwner.requireNoSudo(this);
         try {
             if (Files.isDirectory(folder)) {
                 return;

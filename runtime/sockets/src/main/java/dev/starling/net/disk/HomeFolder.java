@@ -62,7 +62,8 @@ public final class HomeFolder {
     /** Parses a path in a configuration file, where a relative path refers to {@code folder} and {@code ./} has no special meaning. */
     public static Path expand(String path, Map<String, String> environment, Path folder) {
         Path written = withHome(path, environment);
-        if (!written.isAbsolute() && !exists(folder.resolve(written.getNameCount() == 0 ? written : written.getName(0)))) {
+        if (!written.isAbsolute()
+                && !exists(folder.resolve(written.getNameCount() == 0 ? written : written.getName(0)))) {
             if (path.matches("(?s)~[^$].*|\\s+([~/].*)?")) {
                 throw new InvalidPathException(
                         path, "only ~/ at its very beginning stands for a home folder; give the full path");

@@ -29,7 +29,8 @@ final class DestinationPeek {
     private static final int CMSG_BYTES = 32;
 
     private final Endpoint local;
-    private final ByteBuffer message = ByteBuffer.allocateDirect(CMSG_AT + CMSG_BYTES).order(ByteOrder.nativeOrder());
+    private final ByteBuffer message =
+            ByteBuffer.allocateDirect(CMSG_AT + CMSG_BYTES).order(ByteOrder.nativeOrder());
     private boolean linked;
     private @Nullable MethodHandle recvmsg;
 
@@ -45,7 +46,9 @@ final class DestinationPeek {
                 recvmsg = link();
             }
             message.putLong(MSG_CONTROLLEN_AT, CMSG_BYTES).putInt(CMSG_TYPE_AT, 0);
-            if (recvmsg == null || (long) recvmsg.invokeExact() < 0 || message.getInt(CMSG_TYPE_AT) != IP_RECVORIGDSTADDR) {
+            if (recvmsg == null
+                    || (long) recvmsg.invokeExact() < 0
+                    || message.getInt(CMSG_TYPE_AT) != IP_RECVORIGDSTADDR) {
                 return Optional.empty();
             }
         } catch (UnsupportedOperationException notThisSystem) {
@@ -64,8 +67,11 @@ final class DestinationPeek {
         if (descriptor.isEmpty()) {
             return null;
         }
-        ByteBuffer enabled = ByteBuffer.allocateDirect(Integer.BYTES).order(ByteOrder.nativeOrder()).putInt(0, 1);
-        if ((int) ForeignFunctions.setsockopt(enabled).invokeExact(descriptor.getAsInt(), SOL_IP, IP_RECVORIGDSTADDR) != 0) {
+        ByteBuffer enabled = ByteBuffer.allocateDirect(Integer.BYTES)
+                .order(ByteOrder.nativeOrder())
+                .putInt(0, 1);
+        if ((int) ForeignFunctions.setsockopt(enabled).invokeExact(descriptor.getAsInt(), SOL_IP, IP_RECVORIGDSTADDR)
+                != 0) {
             return null;
         }
         message.putLong(MSG_CONTROL_AT, ForeignFunctions.addressOf(message) + CMSG_AT);

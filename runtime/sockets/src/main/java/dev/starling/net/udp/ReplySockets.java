@@ -82,7 +82,9 @@ public final class ReplySockets implements AutoCloseable {
 
     /** Returns the endpoints of the additional sockets. */
     List<Endpoint> locals() {
-        return sockets.keySet().stream().map(ip -> new Endpoint(ip, bound.port())).toList();
+        return sockets.keySet().stream()
+                .map(ip -> new Endpoint(ip, bound.port()))
+                .toList();
     }
 
     private void scan() {
@@ -118,7 +120,8 @@ public final class ReplySockets implements AutoCloseable {
         DatagramChannel channel =
                 DatagramChannel.open(ip.v4() ? StandardProtocolFamily.INET : StandardProtocolFamily.INET6);
         try {
-            for (SocketOption<Integer> size : List.of(StandardSocketOptions.SO_RCVBUF, StandardSocketOptions.SO_SNDBUF)) {
+            for (SocketOption<Integer> size :
+                    List.of(StandardSocketOptions.SO_RCVBUF, StandardSocketOptions.SO_SNDBUF)) {
                 channel.setOption(size, main.getOption(size));
             }
             main.setOption(reuse, true);

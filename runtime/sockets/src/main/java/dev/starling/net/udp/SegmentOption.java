@@ -16,7 +16,6 @@ import java.util.OptionalInt;
 final class SegmentOption {
     private static final int SOL_UDP = 17;
     private static final int UDP_SEGMENT = 103;
-    
 
     private final MethodHandle setsockopt;
     private final ByteBuffer value = ByteBuffer.allocateDirect(Integer.BYTES).order(ByteOrder.nativeOrder());

@@ -32,7 +32,8 @@ final class SocketDescriptors {
                             .toList();
             for (Path descriptor : descriptors) {
                 if (bound.equals(List.of(target(descriptor)))) {
-                    return OptionalInt.of(Integer.parseInt(descriptor.getFileName().toString()));
+                    return OptionalInt.of(
+                            Integer.parseInt(descriptor.getFileName().toString()));
                 }
             }
         } catch (IOException notThisSystem) {
@@ -48,5 +49,4 @@ final class SocketDescriptors {
             return "";
         }
     }
-
 }

@@ -154,7 +154,8 @@ final class SocketTable {
         }
         ReplySockets server = servers.get(number);
         if (server != null) {
-            socket = socket.through(server.from(destinations.getOrDefault(to, socket.local().ip())));
+            socket = socket.through(
+                    server.from(destinations.getOrDefault(to, socket.local().ip())));
         }
         if (number == DatagramLoop.MAIN) {
             lastMain = socket;

@@ -36,8 +36,8 @@ record UdpSocket(int number, DatagramChannel channel, Endpoint local) {
     UdpSocket through(DatagramChannel other) {
         return other.equals(channel)
                 ? this
-                : new UdpSocket(
-                        number, other, EndpointCache.endpointOf((InetSocketAddress) other.socket().getLocalSocketAddress()));
+                : new UdpSocket(number, other, EndpointCache.endpointOf((InetSocketAddress)
+                        other.socket().getLocalSocketAddress()));
     }
 
     private static void trySet(DatagramChannel channel, SocketOption<Integer> option, int value) {

@@ -16,7 +16,19 @@ import org.junit.jupiter.params.provider.ValueSource;
 @NullMarked
 class WrittenPathsTest {
     @ParameterizedTest
-    @ValueSource(strings = {"$HOME/Inbox", "${HOME}/a", "/media/$USER/a", "./in-$USER", "%USERPROFILE%/a", "%h/a", "~bob/a", " ~/a", "file:///a", "nas:/a"})
+    @ValueSource(
+            strings = {
+                "$HOME/Inbox",
+                "${HOME}/a",
+                "/media/$USER/a",
+                "./in-$USER",
+                "%USERPROFILE%/a",
+                "%h/a",
+                "~bob/a",
+                " ~/a",
+                "file:///a",
+                "nas:/a"
+            })
     void a_path_that_only_another_program_would_expand_is_refused(String path, @TempDir Path folder) {
         assertThatThrownBy(() -> HomeFolder.expand(path, Map.of(), folder)).isInstanceOf(InvalidPathException.class);
     }

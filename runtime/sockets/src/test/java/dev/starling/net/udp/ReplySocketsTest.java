@@ -26,9 +26,11 @@ import org.junit.jupiter.params.provider.ValueSource;
 class ReplySocketsTest {
     @ParameterizedTest
     @ValueSource(strings = {"0.0.0.0:0", "[::]:0"})
-    void a_wildcard_port_responds_from_the_address_that_was_asked_and_stays_exclusive(String wildcard) throws IOException {
+    void a_wildcard_port_responds_from_the_address_that_was_asked_and_stays_exclusive(String wildcard)
+            throws IOException {
         // No interface lists the further loopback addresses, so only the native call finds them.
-        List<String> hosts = ForeignFunctions.isAvailable() ? List.of("127.0.0.1", "127.0.0.2", "127.0.0.2") : List.of("127.0.0.1");
+        List<String> hosts =
+                ForeignFunctions.isAvailable() ? List.of("127.0.0.1", "127.0.0.2", "127.0.0.2") : List.of("127.0.0.1");
         try (Selector selector = Selector.open();
                 DatagramSocket client = new DatagramSocket(new InetSocketAddress("127.0.0.3", 0))) {
             client.setSoTimeout(20_000);
@@ -37,7 +39,8 @@ class ReplySocketsTest {
                 UdpSocket server = table.open(0, Endpoint.parse(wildcard), 1 << 16);
                 table.serveClients(server);
                 for (String host : hosts) {
-                    InetSocketAddress asked = new InetSocketAddress(host, server.local().port());
+                    InetSocketAddress asked =
+                            new InetSocketAddress(host, server.local().port());
                     DatagramPacket packet = new DatagramPacket(new byte[1], 1, asked);
                     client.send(packet);
                     selector.select(key -> table.receive((UdpSocket) key.attachment(), table::send), 20_000);
