@@ -200,8 +200,7 @@ public final class TunnelLog implements Consumer<TunnelNotice>, AutoCloseable {
                         "connection with " + peer + " closed; sent " + SizeText.of((double) event.sentBytes())
                                 + ", received " + SizeText.of((double) event.receivedBytes());
                     case FAILED -> "connection with " + peer + " failed: " + event.reason();
-                    case REFUSED ->
-                        "refused " + peer + ", because " + event.reason() + advice(event);
+                    case REFUSED -> "refused " + peer + ", because " + event.reason() + advice(event);
                     case WAITING -> "with " + peer + ", " + event.reason();
                     case RESUMED -> "connection with " + peer + " resumed";
                     case RELAYED -> "to " + peer + ", " + event.reason();
@@ -211,7 +210,8 @@ public final class TunnelLog implements Consumer<TunnelNotice>, AutoCloseable {
     /** The inbox and the chat have no allow-list that could admit a contact. */
     private String advice(TunnelNotice refusal) {
         Contacts known = contacts.get();
-        return refusal.name().startsWith(ContactNetwork.INTERNAL_PREFIX) && known.nameOf(refusal.peer()).isPresent()
+        return refusal.name().startsWith(ContactNetwork.INTERNAL_PREFIX)
+                        && known.nameOf(refusal.peer()).isPresent()
                 ? ""
                 : "; " + known.adviceForRefused(refusal.peer());
     }

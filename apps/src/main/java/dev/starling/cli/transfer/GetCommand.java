@@ -1,6 +1,5 @@
 package dev.starling.cli.transfer;
 
-import java.util.Map;
 import dev.starling.cli.frame.CliCommand;
 import dev.starling.cli.frame.CommandFailed;
 import dev.starling.cli.frame.Console;
@@ -23,6 +22,7 @@ import dev.starling.transfer.Transfers;
 import dev.starling.wormhole.Code;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
+import java.util.Map;
 import java.util.OptionalLong;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Command;
@@ -108,7 +108,9 @@ public final class GetCommand extends CliCommand {
 
     @Override
     public Map<String, String> optionDescriptions() {
-        return Map.of("--timeout", "Time to wait for a connection or a response, e.g. 500ms or 30s. Default: 10s, but no limit with --from.");
+        return Map.of(
+                "--timeout",
+                "Time to wait for a connection or a response, e.g. 500ms or 30s. Default: 10s, but no limit with --from.");
     }
 
     @Override

@@ -170,7 +170,8 @@ public final class Contacts {
             return "the contacts cannot be read, so none of them has access until that file is repaired";
         }
         if (name.isPresent()) {
-            return "to admit it, add " + name.get() + " to the key allow in the tunnel's table, or to 'starling expose --allow'";
+            return "to admit it, add " + name.get()
+                    + " to the key allow in the tunnel's table, or to 'starling expose --allow'";
         }
         return damaged.isEmpty()
                 ? "it is not one of your contacts"
