@@ -88,6 +88,7 @@ module dev.starling.host {
             dev.starling.testbed,
             dev.starling.torrent;
     exports dev.starling.peer.serving to
+            dev.starling.apps,
             dev.starling.chat,
             dev.starling.documents,
             dev.starling.ipfs,

@@ -124,7 +124,7 @@ public final class ComputeCommand extends CliCommand {
     private final DiscoveryOptions company = new DiscoveryOptions();
 
     @Mixin
-    private final HostSettings settings = new HostSettings().as(IdentityUse.MEMBER);
+    private final HostSettings settings = new HostSettings();
 
     @Option(
             names = "--cores",

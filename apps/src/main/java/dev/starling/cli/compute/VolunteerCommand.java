@@ -13,7 +13,6 @@ import dev.starling.cli.session.HostSettings;
 import dev.starling.display.SizeText;
 import dev.starling.node.jobs.DailyTimeRange;
 import dev.starling.node.jobs.IdleMonitor;
-import dev.starling.node.profile.IdentityUse;
 import dev.starling.programs.jobs.Employment;
 import dev.starling.programs.jobs.Volunteer;
 import dev.starling.programs.jobs.VolunteerOptions;
@@ -81,7 +80,7 @@ public final class VolunteerCommand extends CliCommand {
     private final DiscoveryOptions company = new DiscoveryOptions();
 
     @Mixin
-    private final HostSettings settings = new HostSettings().as(IdentityUse.MEMBER);
+    private final HostSettings settings = new HostSettings();
 
     public VolunteerCommand(Shell shell) {
         super(shell);

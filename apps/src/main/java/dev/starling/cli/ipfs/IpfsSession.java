@@ -128,9 +128,13 @@ final class IpfsSession implements AutoCloseable {
     }
 
     private IpfsOptions options(DhtOptions.Mode mode) {
+        return options(host.peer(), mode);
+    }
+
+    private IpfsOptions options(Peer peer, DhtOptions.Mode mode) {
         IpfsOptions options = IpfsOptions.defaults().onWarning(console::note);
         return network.usesDht()
-                ? options.dht(Dht.on(host.peer(), network.dht.network().mode(mode)))
+                ? options.dht(Dht.on(peer, network.dht.network().mode(mode)))
                 : options.withoutDht();
     }
 
@@ -224,7 +228,11 @@ final class IpfsSession implements AutoCloseable {
             return "; check this machine's DNS settings, or wait longer with --timeout";
         }
         if (Subcode.NO_PROVIDER.is(failure) && network.usesDht() && !hasRouter) {
-            return console.advice(". Much content is known only to indexers, so try ", "--delegated-router", " " + Configuration.PUBLIC_ROUTER + ", which learns the CID and your IP address. Otherwise check that a provider is online, or wait longer with --timeout");
+            return console.advice(
+                    ". Much content is known only to indexers, so try ",
+                    "--delegated-router",
+                    " " + Configuration.PUBLIC_ROUTER
+                            + ", which learns the CID and your IP address. Otherwise check that a provider is online, or wait longer with --timeout");
         }
         if (Subcode.INSIDE_BLOCK.is(failure)) {
             return "; 'starling ipfs cat --codec dag-json' prints it";
@@ -254,7 +262,11 @@ final class IpfsSession implements AutoCloseable {
                         .with("addrs", addresses),
                 () -> "serving at\n  " + String.join("\n  ", addresses) + "\n"
                         + console.paint().faint("(press Ctrl-C to stop)"));
-        host.world().spawn("relay addresses", () -> reportRelayAddresses(Set.copyOf(addresses)));
+        host.world().spawn("relay addresses", () -> reportRelayAddresses(peer, Set.copyOf(addresses)));
+        host.continueAfterTakeover(successor -> {
+            Ipfs.on(successor, options(successor, DhtOptions.Mode.CLIENT).store(ipfs().store()));
+            host.world().spawn("relay addresses", () -> reportRelayAddresses(successor, Set.of()));
+        });
         if (network.usesDht()) {
             roots.forEach(this::reportAnnouncement);
         } else if (!network.noDht) {
@@ -266,10 +278,10 @@ final class IpfsSession implements AutoCloseable {
     }
 
     /** Prints the addresses at relays, which a peer behind a NAT gets only later, until the world closes. */
-    private void reportRelayAddresses(Set<String> initial) {
+    private void reportRelayAddresses(Peer peer, Set<String> initial) {
         Set<String> printed = initial;
         while (true) {
-            List<String> relayed = host.peer().addresses().stream()
+            List<String> relayed = peer.addresses().stream()
                     .filter(address -> address.has(MultiaddrProtocol.P2P_CIRCUIT))
                     .map(Multiaddr::toString)
                     .toList();

@@ -6,8 +6,12 @@ import dev.starling.cli.frame.Shell;
 import dev.starling.core.Endpoint;
 import dev.starling.core.IpAddress;
 import dev.starling.dht.Dht;
+import dev.starling.documents.Documents;
+import dev.starling.documents.OpenDocument;
 import dev.starling.encoding.Multiaddr;
+import dev.starling.node.host.BridgedTopic;
 import dev.starling.node.profile.UserFolders;
+import dev.starling.peer.Peer;
 import dev.starling.peer.PeerOptions;
 import dev.starling.peer.bootstrap.BootstrapStatus;
 import dev.starling.peer.listen.DualStack;
@@ -68,17 +72,26 @@ public final class DiscoveryOptions {
     }
 
     /** Prepares the peer's topics. After {@code starling init}, their members are also found through the DHT. */
-    public void joinTopics(HostSession session, Shell shell) {
-        Gossip gossip = Gossip.on(session.peer());
+    public void joinTopics(Peer peer, Shell shell) {
+        Gossip gossip = Gossip.on(peer);
         gossip.dialPrivateAddresses(privateAddresses);
         if (hasBootstrap()
                 && UserFolders.of(shell.environment())
                         .filter(UserFolders::hasIdentity)
                         .isPresent()) {
             boolean nearby = privateAddresses || bootstrap.stream().allMatch(DiscoveryOptions::isLoopback);
-            DhtMode.CLIENT.join(session.peer(), nearby);
-            gossip.discovery(Dht.on(session.peer()).topicDiscovery());
+            DhtMode.CLIENT.join(peer, nearby);
+            gossip.discovery(Dht.on(peer).topicDiscovery());
         }
+    }
+
+    /** Opens a replica of the session's room on its successor, which passes on the room's changes and presence until it is closed. */
+    public OpenDocument bridgeRoom(HostSession session, Peer successor, Shell shell, String name, String secret) {
+        BridgedTopic.connect(session.peer(), successor);
+        joinTopics(successor, shell);
+        OpenDocument replica = Documents.on(successor).open(name, secret);
+        replica.presence();
+        return replica;
     }
 
     public boolean privateAddresses() {

@@ -14,9 +14,7 @@ import dev.starling.cli.frame.TlsFiles;
 import dev.starling.discovery.DnsaddrMachine;
 import dev.starling.encoding.Multiaddr;
 import dev.starling.identity.Identity;
-import dev.starling.node.profile.IdentityUse;
 import dev.starling.node.profile.RememberedPeersFile;
-import dev.starling.node.profile.RunningCommands;
 import dev.starling.node.profile.UserFolders;
 import dev.starling.peer.Connection;
 import dev.starling.peer.DrainReport;
@@ -26,6 +24,7 @@ import dev.starling.peer.PeerOptions;
 import dev.starling.peer.World;
 import dev.starling.peer.bootstrap.RememberedPeers;
 import dev.starling.peer.problems.Subcode;
+import dev.starling.peer.serving.Succession;
 import dev.starling.reach.Ticket;
 import java.time.Duration;
 import java.util.List;
@@ -37,9 +36,6 @@ import org.jspecify.annotations.Nullable;
 
 /** A command's libp2p host, with waits that Ctrl-C ends. Closing it shuts streams and connections down gracefully. */
 public final class HostSession implements AutoCloseable {
-
-    private static final String DERIVED_ROLE = "participant";
-
     private final Shell shell;
     private final Console console;
     private final HostSettings settings;
@@ -47,7 +43,6 @@ public final class HostSession implements AutoCloseable {
     private final AtomicBoolean closing = new AtomicBoolean();
     private final CommandEnvironment.@Nullable State state;
     private final @Nullable ProfileShare share;
-    private final @Nullable RunningCommands derivedClaim;
     private final World world;
     private final Peer peer;
     private Optional<NamedPeer> named = Optional.empty();
@@ -66,19 +61,13 @@ public final class HostSession implements AutoCloseable {
         this.settings = settings;
         this.stop = stop;
         state = settings.state == null ? null : shell.worlds().state(settings.state, console::note);
-        boolean usesProfile = settings.identity == null && settings.key == null && state == null;
-        share = usesProfile ? ProfileShare.acquire(shell, console, settings) : null;
-        derivedClaim = usesProfile && settings.use() == IdentityUse.DERIVED
-                ? ProfileIdentity.claim(shell, console, DERIVED_ROLE)
+        share = settings.identity == null && settings.key == null && state == null
+                ? ProfileShare.acquire(shell, console, settings)
                 : null;
         world = openWorld(shell, console, files, serves, stop, closing);
         try {
             peer = world.peer(
-                    derivedClaim == null
-                            ? identity(shell, settings, state, share, world)
-                            : ProfileIdentity.stored(shell)
-                                    .map(own -> ProfileIdentity.derive(own, DERIVED_ROLE))
-                                    .orElseGet(world::newIdentity),
+                    identity(shell, settings, state, share, world),
                     configure(shell, console, settings, state, share, more));
             if (share != null) {
                 share.start(peer);
@@ -199,6 +188,36 @@ public final class HostSession implements AutoCloseable {
         return world.peer(identity, configure(shell, console, settings, null, null, more));
     }
 
+    /**
+     * Keeps the command reachable if another one takes over the profile's identity, or has done so already. The session then opens a
+     * {@linkplain Succession successor} with a temporary identity and the same bootstrap peers. Call this at most once.
+     *
+     * @param serve starts the command's services on the successor; it runs on its own thread and may block
+     */
+    public void continueAfterTakeover(Consumer<Peer> serve) {
+        if (share != null && !settings.bootstrap().isEmpty()) {
+            share.onTakeover(() -> world.spawn("successor", () -> openSuccessor(serve)));
+        }
+    }
+
+    private void openSuccessor(Consumer<Peer> serve) {
+        try {
+            Peer successor = addPeer(world.newIdentity(), options -> {
+                options.listenByDefault(true);
+                settings.bootstrap().forEach(address -> options.bootstrap(address.toString()));
+            });
+            Succession.link(peer, successor);
+            serve.accept(successor);
+            console.note(
+                    ProfileShare.TAKEN_OVER + "; this command continues under the temporary id " + successor.peerId());
+        } catch (PeerException e) {
+            if (!closing.get()) {
+                console.note(ProfileShare.TAKEN_OVER + ", and this command cannot continue under another id ("
+                        + e.getMessage() + "); start it again, so that new peers can reach it");
+            }
+        }
+    }
+
     /** Returns this process's share in the profile's identity, if its peer has that identity. */
     public Optional<ProfileShare> share() {
         return Optional.ofNullable(share);
@@ -206,7 +225,7 @@ public final class HostSession implements AutoCloseable {
 
     /** Returns whether the peer has the same id in the next run. */
     public boolean hasLastingIdentity() {
-        return share != null || derivedClaim != null || settings.key != null || state != null;
+        return share != null || settings.key != null || state != null;
     }
 
     /** Lets {@link #connect} use a ticket's addresses for that peer. */
@@ -327,8 +346,7 @@ public final class HostSession implements AutoCloseable {
     @Override
     public void close() {
         try (state;
-                share;
-                derivedClaim) {
+                share) {
             beginClosing();
             drainIfRequested();
             world.close();

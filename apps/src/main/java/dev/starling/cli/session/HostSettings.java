@@ -77,7 +77,7 @@ public final class HostSettings {
     @Nullable
     Identity identity;
 
-    private IdentityUse use = IdentityUse.DERIVED;
+    private IdentityUse use = IdentityUse.MEMBER;
     private String commandName = "starling";
     private List<Multiaddr> bootstrap = List.of();
     private List<Multiaddr> targets = List.of();
@@ -86,7 +86,7 @@ public final class HostSettings {
 
     public HostSettings() {}
 
-    /** Sets how the command uses the identity of {@code starling init}. The default is {@link IdentityUse#DERIVED}. */
+    /** Sets how the command uses the identity of {@code starling init}. The default is {@link IdentityUse#MEMBER}. */
     public HostSettings as(IdentityUse value) {
         use = value;
         return this;

@@ -17,16 +17,20 @@ import dev.starling.peer.PeerOptions;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The share in the profile's identity of a command that needs a peer of its own, such as {@code compute} or {@code host}. If it listens and
+ * The share in the profile's identity of a command that needs a peer of its own, such as {@code chat} or {@code host}. If it listens and
  * comes first, it is the profile's host until a command of a higher rank starts.
  */
 public final class ProfileShare implements AutoCloseable {
+    static final String TAKEN_OVER = "another starling command has taken over this profile's identity";
+
     private final Identity identity;
     private final Console console;
     private final ProfileProcess process;
     private final HostKeeper keeper;
     private final HostSettings settings;
     private final Withdrawal withdrawal = new Withdrawal();
+    private Runnable afterTakeover = this::reportLoss;
+    private boolean takenOver;
 
     private ProfileShare(Shell shell, Console console, HostSettings settings, Identity identity) {
         this.identity = identity;
@@ -43,7 +47,7 @@ public final class ProfileShare implements AutoCloseable {
 
     /** Returns this process's share, or null if it must use another identity. */
     static @Nullable ProfileShare acquire(Shell shell, Console console, HostSettings settings) {
-        Identity identity = settings.use() == IdentityUse.NONE || settings.use() == IdentityUse.DERIVED
+        Identity identity = settings.use() == IdentityUse.NONE
                 ? null
                 : ProfileIdentity.stored(shell).orElse(null);
         if (identity == null) {
@@ -102,8 +106,24 @@ public final class ProfileShare implements AutoCloseable {
         Contacts contacts = keeper.contacts();
         withdrawal.fromContacts(peer, id -> contacts.nameOf(id).isPresent(), settings.hasListenAddress());
         process.resign();
-        keeper.note("another starling command has taken over this profile's identity, so peers can no longer call this"
-                + " command through a relay; it keeps its other connections"
+        synchronized (this) {
+            takenOver = true;
+            afterTakeover.run();
+        }
+    }
+
+    /** Replaces the warning at a takeover with a task that does not block. After a takeover, the task runs at once. */
+    synchronized void onTakeover(Runnable task) {
+        afterTakeover = task;
+        if (takenOver) {
+            task.run();
+        }
+    }
+
+    private void reportLoss() {
+        keeper.note(TAKEN_OVER
+                + ", so peers can no longer call this command through a relay, and its connections with your contacts end;"
+                + " it keeps its other connections, can still dial"
                 + (settings.use() == IdentityUse.MEMBER
                         ? ", and gets an identity of its own if you start it again"
                         : console.advice(", and gets an identity of its own with ", "--state", " DIR")));

@@ -160,7 +160,7 @@ public final class ChatCommand extends CliCommand {
         HeapGrowthLimit heap = HeapGrowthLimit.ofThisProcess();
         try (HostSession session = HostSession.open(shell(), console, settings, company::apply)) {
             session.drainOnSigterm(drain);
-            company.joinTopics(session, shell());
+            company.joinTopics(session.peer(), shell());
             try (OpenDocument document = Documents.on(session.peer())
                             .onProblem(console::note)
                             .open(roomName, key);
@@ -185,7 +185,7 @@ public final class ChatCommand extends CliCommand {
                     print(session, conversation);
                 });
                 conversation.print();
-                return converse(session, document, conversation, files, console);
+                return converse(session, document, conversation, files, key, console);
             }
         }
     }
@@ -214,8 +214,23 @@ public final class ChatCommand extends CliCommand {
     }
 
     private int converse(
-            HostSession session, OpenDocument document, Conversation conversation, ChatFiles files, Console console) {
+            HostSession session,
+            OpenDocument document,
+            Conversation conversation,
+            ChatFiles files,
+            String key,
+            Console console) {
         ChatConfirmations confirmations = new ChatConfirmations(document, conversation::sentCount);
+        session.continueAfterTakeover(successor -> {
+            OpenDocument replica = company.bridgeRoom(session, successor, shell(), room(), key);
+            replica.onChange(byOthers -> {
+                if (replica.peerCount() > 0) {
+                    metOthers = true;
+                }
+            });
+            confirmations.alsoThrough(replica);
+            files.offerThrough(successor);
+        });
         try (confirmations) {
             confirmations.watch(session.world(), settings.timeout(), console::note);
             new ChatInput(shell(), console, session.world(), session.stop()).run(conversation);

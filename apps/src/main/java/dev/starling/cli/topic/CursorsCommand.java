@@ -155,7 +155,7 @@ public final class CursorsCommand extends CliCommand {
         try (HostSession session = HostSession.open(
                 shell(), console, settings, options -> company.applyAt(IpAddress.parse(host), options))) {
             session.drainOnSigterm(new DrainOptions());
-            company.joinTopics(session, shell());
+            company.joinTopics(session.peer(), shell());
             Documents documents = Documents.on(session.peer()).onProblem(problem -> noteOnce(problem, console));
             try (BrowserRooms rooms = BrowserRooms.on(
                             session.peer(),
@@ -257,6 +257,8 @@ public final class CursorsCommand extends CliCommand {
         List<String> urls = reachedAt(String.valueOf(server.port()));
         rooms.publicUrls(urls);
         OpenDocument document = rooms.keepOpen(room, password).orElseThrow();
+        session.continueAfterTakeover(successor ->
+                company.bridgeRoom(session, successor, shell(), room, password.isEmpty() ? room : password));
         String url = urls.getFirst() + "/" + encoded(room) + (password.isEmpty() ? "" : "#" + encoded(password));
         console.result(
                 () -> JsonLine.event("page")

@@ -4,6 +4,7 @@ import dev.starling.cli.frame.CommandFailed;
 import dev.starling.cli.session.HostSession;
 import dev.starling.encoding.PeerId;
 import dev.starling.net.FileProblems;
+import dev.starling.node.host.BridgedTopic;
 import dev.starling.node.input.LineInput;
 import dev.starling.peer.PeerException;
 import dev.starling.peer.Pending;
@@ -27,13 +28,16 @@ final class LinePublisher {
     static final Duration STOP_WAIT = Duration.ofSeconds(1);
 
     private final HostSession session;
-    private final Gossip gossip;
-    private final Topic topic;
+    private final BridgedTopic bridged;
     private final Duration timeout;
     private final Consumer<String> notes;
     /** The neighbours that accepted the last delivered line. */
     private final Set<PeerId> sentTo = new LinkedHashSet<>();
 
+    /** The router that published the last line, and its topic. */
+    private Gossip gossip;
+
+    private Topic topic;
     private long lines;
     private long accepted;
     private long undelivered;
@@ -43,10 +47,11 @@ final class LinePublisher {
     /** A line that none of these neighbours accepted in time. */
     private record Stuck(Pending<Sent> line, List<PeerId> peers) {}
 
-    LinePublisher(HostSession session, Topic topic, Duration timeout, Consumer<String> notes) {
+    LinePublisher(HostSession session, BridgedTopic bridged, Duration timeout, Consumer<String> notes) {
         this.session = session;
         gossip = Gossip.on(session.peer());
-        this.topic = topic;
+        this.bridged = bridged;
+        topic = bridged.active().topic();
         this.timeout = timeout;
         this.notes = notes;
     }
@@ -82,6 +87,9 @@ final class LinePublisher {
             undelivered++;
             return;
         }
+        BridgedTopic.Side side = bridged.active();
+        gossip = Gossip.on(side.peer());
+        topic = side.topic();
         try {
             Pending<Sent> leaving = topic.publish(line);
             Optional<Sent> sent = session.await("publish", () -> leaving.await(timeout));
@@ -126,13 +134,13 @@ final class LinePublisher {
             last.line.await(Duration.ZERO).ifPresent(this::left);
             return false;
         }
-        return last != null && last.peers.containsAll(topic.peers());
+        return last != null && last.peers.containsAll(bridged.active().topic().peers());
     }
 
     /** Waits for a first neighbour. After one timeout, later lines do not wait again. */
     private boolean awaitNeighbour() {
         Duration wait = alone ? Duration.ZERO : timeout;
-        boolean there = session.await("peers", () -> topic.awaitPeers(1, wait));
+        boolean there = session.await("peers", () -> bridged.awaitNeighbour(wait));
         if (!there && !alone) {
             notes.accept("nobody else is in the topic; messages are lost until another peer joins");
         }

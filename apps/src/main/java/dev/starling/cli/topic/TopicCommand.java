@@ -20,6 +20,8 @@ import dev.starling.dht.Dht;
 import dev.starling.dht.DhtOptions;
 import dev.starling.encoding.Multiaddr;
 import dev.starling.encoding.MultiaddrProtocol;
+import dev.starling.node.host.BridgedTopic;
+import dev.starling.peer.Peer;
 import dev.starling.peer.PeerException;
 import dev.starling.peer.PeerOptions;
 import dev.starling.peer.Pending;
@@ -31,6 +33,7 @@ import dev.starling.topics.TopicMessage;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.concurrent.atomic.AtomicBoolean;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
@@ -101,6 +104,8 @@ public final class TopicCommand extends CliCommand {
     @Mixin
     private final HostSettings settings = new HostSettings();
 
+    private final AtomicBoolean metOthers = new AtomicBoolean();
+
     public TopicCommand(Shell shell) {
         super(shell);
     }
@@ -116,22 +121,26 @@ public final class TopicCommand extends CliCommand {
         String topicName = name();
         try (HostSession session = HostSession.open(shell(), console, settings, this::apply)) {
             session.drainOnSigterm(new DrainOptions());
-            Gossip gossip = Gossip.on(session.peer());
-            gossip.dialPrivateAddresses(privateAddresses);
-            if (!bootstrap.isEmpty()) {
-                gossip.discovery(network(session).topicDiscovery());
-            }
-            Topic topic = gossip.topic(topicName, options -> options.messageBytesMax(MESSAGE_BYTES_MAX));
+            Topic first = join(session.peer(), topicName);
+            BridgedTopic topic = new BridgedTopic(session.peer(), first);
+            session.continueAfterTakeover(successor -> {
+                BridgedTopic.connect(session.peer(), successor);
+                Topic second = join(successor, topicName);
+                topic.extendTo(successor, second);
+                reportFirstPeers(session, second, console);
+            });
             bootstrap.forEach(address -> warnIfUnreachable(session, address, console));
             Pending<Boolean> begun = session.world().pending();
-            Subscription messages = topic.subscribe(message -> {
+            Subscription messages = first.subscribe(message -> {
                 begun.await(FOR_EVER);
-                print(session, () -> print(message, console));
+                if (!topic.isEcho(message)) {
+                    print(session, () -> print(message, console));
+                }
             });
             SuspensionWatch watch = new SuspensionWatch(session.world(), System::currentTimeMillis, console::note);
             LinePublisher feed = new LinePublisher(session, topic, settings.timeout(), console::note);
             try (watch) {
-                begin(session, topic, console);
+                begin(session, first, console);
                 begun.complete(true);
                 feed.run(shell().in());
                 if (feed.isSilent()) {
@@ -151,13 +160,20 @@ public final class TopicCommand extends CliCommand {
         }
     }
 
+    private Topic join(Peer peer, String topicName) {
+        Gossip gossip = Gossip.on(peer);
+        gossip.dialPrivateAddresses(privateAddresses);
+        if (!bootstrap.isEmpty()) {
+            gossip.discovery(network(peer).topicDiscovery());
+        }
+        return gossip.topic(topicName, options -> options.messageBytesMax(MESSAGE_BYTES_MAX));
+    }
+
     /** Joins the bootstrap peers' DHT, if they have one, to discover the topic's other peers. */
-    private Dht network(HostSession session) {
+    private Dht network(Peer peer) {
         boolean nearby = privateAddresses || bootstrap.stream().allMatch(TopicCommand::isLoopback);
         // A short-lived peer should not be a DHT server.
-        return Dht.on(
-                session.peer(),
-                (nearby ? DhtOptions.anyLocalDht() : DhtOptions.publicIpfs()).mode(DhtOptions.Mode.CLIENT));
+        return Dht.on(peer, (nearby ? DhtOptions.anyLocalDht() : DhtOptions.publicIpfs()).mode(DhtOptions.Mode.CLIENT));
     }
 
     private String name() {
@@ -209,13 +225,19 @@ public final class TopicCommand extends CliCommand {
                     + JoinAddresses.of(session.peer()).options());
         }
         joined(topic, console);
-        if (!there) {
-            session.world().spawn("first peers", () -> {
-                if (topic.awaitPeers(1, FOR_EVER)) {
-                    print(session, () -> joined(topic, console));
-                }
-            });
+        if (there) {
+            metOthers.set(true);
+        } else {
+            reportFirstPeers(session, topic, console);
         }
+    }
+
+    private void reportFirstPeers(HostSession session, Topic topic, Console console) {
+        session.world().spawn("first peers", () -> {
+            if (topic.awaitPeers(1, FOR_EVER) && !metOthers.getAndSet(true)) {
+                print(session, () -> joined(topic, console));
+            }
+        });
     }
 
     private static void joined(Topic topic, Console console) {

@@ -1,6 +1,5 @@
 package dev.starling.cli.transfer;
 
-import java.util.Map;
 import dev.starling.cli.frame.CliCommand;
 import dev.starling.cli.frame.CommandFailed;
 import dev.starling.cli.frame.Console;
@@ -29,6 +28,7 @@ import java.security.SecureRandom;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Command;
@@ -181,7 +181,9 @@ public final class SendCommand extends CliCommand {
 
     @Override
     public Map<String, String> optionDescriptions() {
-        return Map.of("--timeout", "Time to wait for a connection or a response, e.g. 500ms or 30s. Default: 10s, but no limit with --to CONTACT.");
+        return Map.of(
+                "--timeout",
+                "Time to wait for a connection or a response, e.g. 500ms or 30s. Default: 10s, but no limit with --to CONTACT.");
     }
 
     @Override
@@ -227,6 +229,7 @@ public final class SendCommand extends CliCommand {
         try (HostSession session =
                 HostSession.open(shell(), console, settings, host -> place.applyToHost(host, console))) {
             Transfers transfers = Transfers.on(session.peer());
+            session.continueAfterTakeover(Transfers::on);
             try (OutgoingTransfer sending = given == null
                     ? transfers.sendText(message, options -> set(options, console))
                     : transfers.sendFiles(given.contents(), options -> set(options, console))) {

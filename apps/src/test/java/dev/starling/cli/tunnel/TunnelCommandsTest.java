@@ -149,7 +149,7 @@ class TunnelCommandsTest {
 
     @Test
     @Tag("slow")
-    void a_chat_does_not_disturb_the_tunnels_and_a_second_chat_can_join_it() {
+    void a_chat_that_has_the_identity_serves_the_tunnels_and_a_second_chat_can_join_it() {
         start("desktop", "chat", "room", "--json").until("\"joined\"");
         expose("echo", "\"listening\"");
         assertThat(as("desktop").reads("hello\n").call("chat", "room").exitCode())

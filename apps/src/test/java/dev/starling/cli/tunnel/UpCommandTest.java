@@ -378,14 +378,78 @@ class UpCommandTest {
 
     @Test
     @Tag("system")
-    void a_room_stays_reachable_after_up_has_started() {
-        Cli.Running chat = start("desktop", "\"joined\"", "chat", "room", "--json");
-        up("desktop");
-        assertThat(as("laptop").reads("hello\n").call("chat", "room").exitCode())
+    void ipfs_add_has_the_id_of_the_profile_and_serves_its_content_after_a_takeover() throws IOException {
+        String file = Files.writeString(folder.resolve("note"), "hello").toString();
+        String node = start(
+                        "dht",
+                        "\"listening\"",
+                        "host",
+                        "--listen",
+                        "127.0.0.1:0",
+                        "--dht",
+                        "server",
+                        "--private",
+                        "--json")
+                .firstLine();
+        Object address = ((List<?>) Json.object(node).getOrDefault("addrs", List.of())).getFirst();
+        for (String user : List.of("desktop", "laptop")) {
+            edit(user, "bootstrap = [", "bootstrap = ['" + address + "', ");
+        }
+        Cli.Running add = start("desktop", "\"provided\"", "ipfs", "add", file, "--json");
+        assertThat(add.until("\"listening\""))
+                .contains(field(as("desktop").call("id", "--json").out(), "peerId"));
+        takeOver(add);
+        Cli.Result fetched = as("laptop").call("ipfs", "cat", field(add.firstLine(), "cid"));
+        assertThat(fetched.out()).as(fetched.err()).isEqualTo("hello");
+    }
+
+    private void takeOver(Cli.Running command) {
+        expose("\"reached\"");
+        command.until("continues under the temporary id");
+    }
+
+    @ParameterizedTest
+    @CsvSource({"chat", "topic"})
+    @Tag("system")
+    void a_newcomer_exchanges_lines_with_a_member_after_a_takeover(String command)
+            throws IOException, InterruptedException {
+        PipedOutputStream keyboard = new PipedOutputStream();
+        Cli.Running member = member(command, keyboard, "20s");
+        assertThat(as("laptop").reads("hello\n").call(command, "room").exitCode())
                 .isZero();
-        assertThat(chat.until("hello"))
-                .doesNotContain(field(as("desktop").call("id", "--json").out(), "peerId"));
-        assertThat(chat.notes()).doesNotContain("taken over");
+        member.until("hello");
+        Cli.Running reader = start("laptop", "\"peers\":", command, "room", "--json");
+        keyboard.write("welcome\n".getBytes(UTF_8));
+        keyboard.close();
+        reader.until("welcome");
+        Cli.Result result = member.end();
+        assertThat(result.exitCode()).as(result.err()).isZero();
+        assertThat(result.out()).containsOnlyOnce("hello").doesNotContain("welcome");
+        assertEchoes("echo");
+    }
+
+    @ParameterizedTest
+    @CsvSource({"chat", "topic"})
+    @Tag("system")
+    void a_line_that_only_the_successor_has_is_reported_as_lost(String command)
+            throws IOException, InterruptedException {
+        PipedOutputStream keyboard = new PipedOutputStream();
+        Cli.Running member = member(command, keyboard, "1s");
+        keyboard.write("hello\n".getBytes(UTF_8));
+        keyboard.close();
+        Cli.Result result = member.end();
+        assertThat(result.exitCode()).isEqualTo(1);
+        assertThat(result.err()).contains("messages are lost");
+    }
+
+    private Cli.Running member(String command, PipedOutputStream keyboard, String timeout) throws IOException {
+        Cli.Running member = as("desktop")
+                .reads(new PipedInputStream(keyboard))
+                .start(command, "room", "--json", "--timeout", timeout);
+        running.push(member);
+        member.until("\"joined\"");
+        takeOver(member);
+        return member;
     }
 
     @Test

@@ -1,20 +1,26 @@
 package dev.starling.chat;
 
+import dev.starling.document.Document;
 import dev.starling.documents.OpenDocument;
 import dev.starling.peer.PeerException;
 import dev.starling.peer.World;
 import java.time.Duration;
+import java.util.Collections;
+import java.util.List;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.Consumer;
 import java.util.function.LongSupplier;
+import org.jspecify.annotations.Nullable;
 
 /** Tracks which of the user's chat lines another peer has confirmed, and tells the user about the others. */
 public final class ChatConfirmations implements AutoCloseable {
     private static final Duration INTERVAL = Duration.ofSeconds(2);
+    private static final Duration POLL_INTERVAL = Duration.ofMillis(200);
 
     private final OpenDocument document;
     private final LongSupplier sent;
     private final AtomicLong confirmed = new AtomicLong();
+    private volatile @Nullable OpenDocument replica;
     private volatile boolean closed;
 
     /** @param sent returns the number of lines that the user has added to the document */
@@ -26,10 +32,31 @@ public final class ChatConfirmations implements AutoCloseable {
     /** Blocks until a peer has all lines so far, and returns false after the timeout. */
     public boolean confirm(Duration timeout) {
         long lines = sent.getAsLong();
-        if (confirmed.get() < lines && document.awaitSynced(timeout)) {
+        if (confirmed.get() < lines && awaitSynced(timeout)) {
             confirmed.accumulateAndGet(lines, Math::max);
         }
         return confirmed.get() >= lines;
+    }
+
+    /** Also accepts confirmations from the neighbours of the room's replica on this peer's successor. */
+    public void alsoThrough(OpenDocument successorReplica) {
+        replica = successorReplica;
+    }
+
+    private boolean awaitSynced(Duration timeout) {
+        for (Duration left = timeout; left.isPositive(); left = left.minus(POLL_INTERVAL)) {
+            OpenDocument other = replica;
+            if (other != null && other.peerCount() > 0) {
+                byte[] known = other.withLock(Document::stateVector);
+                byte[] missing = document.withLock(own -> own.encodeDiff(known));
+                other.edit(this, copy -> copy.apply(missing, this));
+                return other.awaitSynced(timeout) || (document.peerCount() > 0 && document.awaitSynced(timeout));
+            }
+            if (document.awaitPeers(Collections.min(List.of(left, POLL_INTERVAL)))) {
+                return document.awaitSynced(timeout);
+            }
+        }
+        return false;
     }
 
     /** Describes the unconfirmed lines. */

@@ -88,6 +88,10 @@ public final class ChatFiles implements AutoCloseable {
     private final List<Pending<Boolean>> downloads = new CopyOnWriteArrayList<>();
     private final Set<Offer> inProgress = new CopyOnWriteArraySet<>();
     private volatile @Nullable MailboxEndpoint mailboxServer;
+    /** The peer that new offers name. */
+    private volatile Peer offering;
+
+    private final Pending<Peer> successor;
     private volatile boolean closed;
 
     /** Also lets this peer forward files between the room's members. */
@@ -98,6 +102,8 @@ public final class ChatFiles implements AutoCloseable {
         dialer = new MemberDialer(peer, RoomTunnels.on(peer, room::isMember));
         this.settings = settings;
         host = ProtocolHost.of(peer);
+        offering = peer;
+        successor = host.pending();
     }
 
     public ChatRoom room() {
@@ -139,7 +145,7 @@ public final class ChatFiles implements AutoCloseable {
                         what,
                         code,
                         server.toString(),
-                        settings.server.isEmpty() ? Optional.of(peer.peerId()) : Optional.empty())));
+                        settings.server.isEmpty() ? Optional.of(offering.peerId()) : Optional.empty())));
         environment.note("others can get " + what + " as long as you are here");
         host.spawn("giving", () -> {
             try {
@@ -167,8 +173,20 @@ public final class ChatFiles implements AutoCloseable {
             Mailboxes mailboxes = Mailboxes.on(peer, MailboxLimits.DEFAULT, "");
             mailboxServer = environment.serve(mailboxes, at);
             TextStreams.serve(host, MAILBOX_PROTOCOL, mailboxes);
+            successor.onValue(next -> TextStreams.serve(ProtocolHost.of(next), MAILBOX_PROTOCOL, mailboxes));
         }
         return URI.create("ws://" + environment.urlHost(at) + ":" + mailboxServer.port() + "/v1");
+    }
+
+    /** Makes further offers name this peer's successor. */
+    public void offerThrough(Peer next) {
+        Transfers.on(next);
+        successor.complete(next);
+        offering = next;
+        if (isOffering() && settings.server.isEmpty()) {
+            environment.note(
+                    "your earlier offers name an id that now leads to another command; use /send to offer those files again");
+        }
     }
 
     public boolean isOffering() {

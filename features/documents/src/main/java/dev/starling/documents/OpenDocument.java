@@ -15,6 +15,7 @@ import dev.starling.peer.Subscription;
 import dev.starling.peer.link.LinkLoop;
 import dev.starling.peer.protocol.Inbox;
 import dev.starling.peer.protocol.ProtocolHost;
+import dev.starling.peer.serving.Succession;
 import dev.starling.rooms.RoomConfig;
 import dev.starling.rooms.RoomInput;
 import dev.starling.rooms.RoomMachine;
@@ -397,7 +398,8 @@ public final class OpenDocument implements AutoCloseable {
 
     /** Synchronizes with new neighbours, and periodically with a random one. Schedules the next tick. */
     private void maintain() {
-        List<PeerId> neighbours = topic.peers();
+        List<PeerId> neighbours = new ArrayList<>(topic.peers());
+        Succession.partnerIn(host, topic.name()).ifPresent(neighbours::add);
         long now = host.eventLoop().nowNs();
         synchronized (lock) {
             if (stopped) {

@@ -77,6 +77,10 @@ final class Announcer {
         }
     }
 
+    synchronized List<Cid> roots() {
+        return List.copyOf(announcements.keySet());
+    }
+
     Pending<Integer> result(Cid root) {
         Announcement announcement;
         synchronized (this) {

@@ -18,6 +18,7 @@ import dev.starling.peer.Pending;
 import dev.starling.peer.flow.HeapBudgets;
 import dev.starling.peer.protocol.HostProtocol;
 import dev.starling.peer.protocol.ProtocolHost;
+import dev.starling.peer.serving.Succession;
 import java.io.IOException;
 import java.io.InputStream;
 import java.io.OutputStream;
@@ -83,10 +84,19 @@ public final class Ipfs {
         store = options.openStore(HeapBudgets.of(host));
         limits = options.dagLimits();
         timeout = options.blockTimeout();
-        blocks = new OwnBlocks(host, store, options.warnings());
+        blocks = predecessor(host)
+                .map(former -> former.blocks)
+                .orElseGet(() -> new OwnBlocks(host, store, options.warnings()));
         exchange = new Exchange(host, blocks, routing);
         names = new NameResolution(host, routing.dht(), timeout);
         announcer = new Announcer(host, routing.dht(), this::localEntries, options.warnings());
+    }
+
+    /** Returns the instance whose content this host serves as its successor. */
+    private static Optional<Ipfs> predecessor(ProtocolHost host) {
+        return Succession.predecessorOf(host)
+                .flatMap(former -> ProtocolHost.of(former).findProtocol(Registration.class))
+                .map(Registration::ipfs);
     }
 
     /** Returns the peer's instance, and starts one with the {@linkplain IpfsOptions#defaults default options} if it has none. */
@@ -121,6 +131,7 @@ public final class Ipfs {
             host.add(ipfs.exchange);
             host.add(new Registration(ipfs));
             ipfs.store.pins().forEach(ipfs.announcer::announce);
+            predecessor(host).ifPresent(former -> former.announcer.roots().forEach(ipfs.announcer::announce));
             return ipfs;
         } finally {
             START_LOCK.unlock();

@@ -496,7 +496,7 @@ public class IncomingTransfer implements AutoCloseable {
         Connection first =
                 LoopbackPolicy.forServer(options.server()).connect(host, partner.peer(), partner.addresses(), within);
         if (offer instanceof Offered.Files files && files.files() == 1 && files.bytes() <= SMALL_FILE_BYTES) {
-            return new StreamPipe(first.open(Transfers.PROTOCOL));
+            return Transfers.openStream(first);
         }
         // If a transit relay is configured, wait longer so that it can win.
         boolean named =
@@ -510,7 +510,7 @@ public class IncomingTransfer implements AutoCloseable {
                     "the sender is reachable only through a relay whose data limit is"
                             + " too low; use one without limits, such as 'starling seed --relay'");
         }
-        return new StreamPipe(connection.open(Transfers.PROTOCOL));
+        return Transfers.openStream(connection);
     }
 
     private Pipe reconnect(RemoteStarling partner, PeerException broken, Duration within) {

@@ -231,7 +231,7 @@ public class OutgoingTransfer implements AutoCloseable {
                 again,
                 shared,
                 shared || pieceSender != null,
-                RemoteStarling.own(host, true));
+                RemoteStarling.ofSender(transfers));
         SendingSession session = new SendingSession(transfers, payload, pieceSender, options, plan, events, code);
         sessions.removeIf(SendingSession::isOver);
         sessions.add(session);

@@ -4,10 +4,12 @@ import dev.starling.encoding.Multiaddr;
 import dev.starling.encoding.MultiaddrProtocol;
 import dev.starling.encoding.PeerId;
 import dev.starling.peer.protocol.ProtocolHost;
+import java.util.AbstractMap;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.Set;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
@@ -37,6 +39,16 @@ record RemoteStarling(PeerId peer, List<Multiaddr> addresses, boolean isSender) 
                 "addresses",
                 addresses(host).limit(ADDRESSES_MAX).map(Multiaddr::toString).toList());
         return Map.of(NAME, fields);
+    }
+
+    /** Returns a live view of a sender's description, because its id and addresses can change while it waits for a receiver. */
+    static Map<String, @Nullable Object> ofSender(Transfers transfers) {
+        return new AbstractMap<String, @Nullable Object>() {
+            @Override
+            public Set<Map.Entry<String, @Nullable Object>> entrySet() {
+                return own(transfers.reachableHost(), true).entrySet();
+            }
+        };
     }
 
     /**

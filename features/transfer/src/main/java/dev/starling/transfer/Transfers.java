@@ -2,11 +2,13 @@ package dev.starling.transfer;
 
 import dev.starling.core.Bytes;
 import dev.starling.encoding.PeerId;
+import dev.starling.peer.Connection;
 import dev.starling.peer.Peer;
 import dev.starling.peer.PeerException;
 import dev.starling.peer.Stream;
 import dev.starling.peer.protocol.HostProtocol;
 import dev.starling.peer.protocol.ProtocolHost;
+import dev.starling.peer.serving.Succession;
 import dev.starling.wormhole.Code;
 import dev.starling.wormhole.WormholeKeys;
 import java.time.Duration;
@@ -29,6 +31,7 @@ public final class Transfers {
     static final String PROTOCOL = "/starling/transfer/1.0.0";
     private static final int TICKET_BYTES = 32;
     private static final Duration TICKET_TIMEOUT = Duration.ofSeconds(30);
+    private static final Duration IDENTIFY_TIMEOUT = Duration.ofSeconds(2);
 
     /** Registers the instance with its host, so that each host has only one. */
     private record Registration(Transfers transfers) implements HostProtocol {}
@@ -40,11 +43,14 @@ public final class Transfers {
      * The receivers that are expected to open a stream, by peer and ticket. One peer may receive several transfers at
      * once.
      */
-    private final Map<PeerId, Map<Bytes, Consumer<Pipe>>> expected = new ConcurrentHashMap<>();
+    private final Map<PeerId, Map<Bytes, Consumer<Pipe>>> expected;
 
     private Transfers(Peer peer, ProtocolHost host) {
         this.peer = peer;
         this.host = host;
+        expected = Succession.predecessorOf(host)
+                .map(former -> on(former).expected)
+                .orElseGet(ConcurrentHashMap::new);
         exchange = new PieceExchange(peer);
         peer.handle(PROTOCOL, this::serve);
         peer.handle(PieceExchange.PROTOCOL, exchange::serve);
@@ -109,6 +115,35 @@ public final class Transfers {
 
     ProtocolHost host() {
         return host;
+    }
+
+    /** Returns the host that receivers should dial, which is this peer's successor once that serves transfers. */
+    ProtocolHost reachableHost() {
+        return Succession.successorOf(host)
+                .filter(next -> next.findProtocol(Registration.class).isPresent())
+                .orElse(host);
+    }
+
+    /**
+     * Opens a transfer stream. It fails at once if the sender's id leads to a host without transfers, so that the stream cannot win
+     * the race against the transit relay.
+     */
+    static Pipe openStream(Connection connection) {
+        // With more than one proposal, opening waits for the answer. Identify alone could be outdated.
+        return new StreamPipe(
+                advertisesTransfers(connection) ? connection.open(PROTOCOL) : connection.open(PROTOCOL, PROTOCOL));
+    }
+
+    private static boolean advertisesTransfers(Connection connection) {
+        try {
+            return connection
+                    .identified()
+                    .await(IDENTIFY_TIMEOUT)
+                    .filter(remote -> remote.message().protocols().contains(PROTOCOL))
+                    .isPresent();
+        } catch (PeerException unidentified) {
+            return false;
+        }
     }
 
     PieceExchange exchange() {

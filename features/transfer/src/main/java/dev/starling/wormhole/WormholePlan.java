@@ -14,7 +14,7 @@ import org.jspecify.annotations.Nullable;
  *     it is claimed
  * @param shared whether several clients may use the code at the same time
  * @param lasting whether the code should be reusable later, for example to resume a transfer
- * @param versions the application's description of itself
+ * @param versions the application's description of itself, which is read when the other side has arrived
  */
 public record WormholePlan(
         Optional<Code> code,

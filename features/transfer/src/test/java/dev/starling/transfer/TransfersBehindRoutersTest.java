@@ -5,9 +5,13 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import dev.starling.encoding.Multiaddr;
 import dev.starling.identity.Hashes;
+import dev.starling.peer.Connection;
 import dev.starling.peer.Peer;
+import dev.starling.peer.PeerException;
 import dev.starling.peer.protocol.ProtocolHost;
 import dev.starling.peer.protocol.TextStreams;
+import dev.starling.peer.serving.Succession;
+import dev.starling.reach.Connectivity;
 import dev.starling.reach.RelayService;
 import dev.starling.relay.CircuitLimit;
 import dev.starling.relay.RelayLimits;
@@ -112,6 +116,34 @@ class TransfersBehindRoutersTest {
 
         assertThat(carried()).isLessThan(100_000);
         assertThat(notes).noneMatch(note -> note.contains("relay"));
+    }
+
+    @Test
+    void a_waiting_sender_offers_its_successor_after_it_has_given_up_its_id() {
+        seed(/* limited= */ false);
+        try (OutgoingTransfer sending = behind(NatKind.SYM).sendFiles(film, this::set)) {
+            Code code = sending.code();
+            world.run(Duration.ofSeconds(5));
+            Connectivity.stopReservingRelays(peers.getFirst());
+            Peer successor = world.nextNat(NatKind.SYM)
+                    .peer(options -> options.srp(false)
+                            .bootstrap(seed.addresses().getFirst().toString()));
+            Succession.link(peers.getFirst(), successor);
+            Transfers.on(successor);
+            allGetIt(List.of(gets(NatKind.SYM, code)));
+        }
+    }
+
+    @Test
+    void a_stream_to_a_host_without_transfers_fails_before_it_can_displace_the_transit_relay() {
+        seed(/* limited= */ false);
+        Connection connection =
+                behind(NatKind.SYM).peer().connect(seed.addresses().getFirst());
+        assertThatThrownBy(() -> Transfers.openStream(connection))
+                .isInstanceOfSatisfying(
+                        PeerException.class, e -> assertThat(e.code()).isEqualTo(PeerException.Code.PROTOCOL));
+        Transfers.on(seed);
+        assertThat(Transfers.openStream(connection)).isInstanceOf(StreamPipe.class);
     }
 
     @Test

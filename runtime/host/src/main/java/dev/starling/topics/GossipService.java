@@ -29,6 +29,7 @@ import dev.starling.peer.protocol.Inbox;
 import dev.starling.peer.protocol.ProtocolHost;
 import dev.starling.peer.protocol.StreamService;
 import dev.starling.peer.protocol.StreamUse;
+import dev.starling.peer.serving.Succession;
 import dev.starling.peerstore.PeerBook;
 import java.time.Duration;
 import java.util.ArrayDeque;
@@ -92,7 +93,15 @@ final class GossipService implements HostProtocol, OutboundStream.Listener, Inbo
         env = new LoopEnv<>(home, outputs::add);
         problems = new TopicProblems(host);
         peerFinder = new TopicPeerFinder(
-                host, config.mesh().wanted(), topic -> machine.present(topic).size());
+                host, config.mesh().wanted(), topic -> neighbours(topic).size());
+    }
+
+    private List<PeerId> neighbours(String topic) {
+        return machine.present(topic).stream().filter(this::isRemote).toList();
+    }
+
+    private boolean isRemote(PeerId peer) {
+        return !Succession.isPartner(host, peer);
     }
 
     /** Remembers a protocol registration to close later. May be called from any thread. */
@@ -344,13 +353,21 @@ final class GossipService implements HostProtocol, OutboundStream.Listener, Inbo
             case GossipOutput.Present(String name, PeerId peer, boolean there) -> {
                 Topic topic = topics.get(name);
                 if (topic != null) {
-                    topic.present(peer, there);
+                    present(topic, peer, there);
                     problems.update(name, !there && machine.present(name).isEmpty());
                 }
             }
             case GossipOutput.Meshed(PeerId peer, boolean wanted) -> host.tagPeer(peer, TAG, wanted ? WEIGHT : 0);
             case GossipOutput.Seek(PeerId peer, Bytes record, PeerId source) -> seek(peer, record, source);
             case GossipOutput.Refused(GossipCount what) -> host.incrementCounter("gossip-" + what.code());
+        }
+    }
+
+    private void present(Topic topic, PeerId peer, boolean there) {
+        if (isRemote(peer)) {
+            topic.present(peer, there);
+        } else {
+            Succession.setPartnerIn(host, topic.name(), there);
         }
     }
 
@@ -370,8 +387,11 @@ final class GossipService implements HostProtocol, OutboundStream.Listener, Inbo
         if (waiting == null) {
             return;
         }
-        List<OutboundStream> streams =
-                sent.to().stream().map(up::get).filter(stream -> stream != null).toList();
+        List<OutboundStream> streams = sent.to().stream()
+                .filter(this::isRemote)
+                .map(up::get)
+                .filter(stream -> stream != null)
+                .toList();
         lastPublished = Optional.of(sent.id());
         PublishTracker.track(sent, streams, waiting);
     }
@@ -419,7 +439,7 @@ final class GossipService implements HostProtocol, OutboundStream.Listener, Inbo
             Topic topic = new Topic(this, key, options, messageBytesMax);
             home.execute(() -> {
                 feed(new GossipInput.Join(key, options.rules()));
-                machine.present(key).forEach(peer -> topic.present(peer, true));
+                machine.present(key).forEach(peer -> present(topic, peer, true));
                 peerFinder.join(key);
                 if (options.warnsIfAlone() && !stopped) {
                     problems.watch(key, options.labelOf(key));

@@ -30,7 +30,7 @@ public final class SharedIdentity {
                         .noneMatch(other -> other.rank() == RunningCommand.Rank.UP
                                 || (other.primary() && !other.network().isEmpty()));
             case SERVER, SHORT_SERVER, AUTHENTICATED_CLIENT -> true;
-            case DERIVED, NONE -> false;
+            case NONE -> false;
         };
     }
 

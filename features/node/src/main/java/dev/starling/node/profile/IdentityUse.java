@@ -11,14 +11,12 @@ public enum IdentityUse {
     SERVER(Rank.LASTING),
     /** Like {@link #SERVER}, for a command that ends by itself and must therefore not carry lasting services. */
     SHORT_SERVER(Rank.SHORT),
-    /** Others may recognize this peer. It has the identity only if no other listening process has. */
+    /** Others discover this peer. It has the identity only if no other listening process has. */
     MEMBER(Rank.SHORT),
     /** It only dials. It has the identity unless another process is reachable under it. */
     CLIENT(Rank.CLIENT),
     /** It only dials, and needs the identity to be recognized or to sign. */
     AUTHENTICATED_CLIENT(Rank.CLIENT),
-    /** Others discover this peer, and must still reach it after a host has started. It has an identity that is derived from the profile's. */
-    DERIVED(Rank.CLIENT),
     /** It never has the identity. */
     NONE(Rank.CLIENT);
 
