@@ -67,7 +67,6 @@ public final class CursorsCommand extends CliCommand {
     private static final int RECENT_NOTES_MAX = 100;
     private static final Pattern SITE =
             Pattern.compile("(?i)https?://(?:[a-z0-9.-]{1,114}|\\[[0-9a-f:.]{2,45}])(?::([1-9][0-9]{0,4}))?/?");
-    
 
     /** The messages that were printed recently, to suppress repetitions. */
     private final Set<String> recentNotes = new HashSet<>();
@@ -214,8 +213,6 @@ public final class CursorsCommand extends CliCommand {
                 || MessageDigest.isEqual(
                         Bytes.utf8(given).toArray(), Bytes.utf8(password).toArray());
     }
-
-    
 
     /** Prints each message at most once a minute, because browsers retry constantly. */
     private synchronized void noteOnce(String sentence, Console console) {

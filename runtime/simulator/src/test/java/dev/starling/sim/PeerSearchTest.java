@@ -121,7 +121,8 @@ final class PeerSearchTest {
             PeerException why = catchThrowableOfType(
                     PeerException.class, () -> peer.connect(List.of(justId(stranger)), Duration.ofMinutes(1)));
             assertThat(why.code()).isEqualTo(PeerException.Code.UNREACHABLE);
-            assertThat(world.elapsed().minus(before)).isLessThan(Duration.ofSeconds(3));
+            // With a relay, the other peer has ten seconds to register.
+            assertThat(world.elapsed().minus(before)).isLessThan(Duration.ofSeconds(peer == alone ? 3 : 11));
         }
     }
 }

@@ -153,11 +153,12 @@ final class Rules {
                 .allowEmptyShould(true);
     }
 
-    /** Tunnels and the IPFS gateway work on the peer that they are given, and the helpers only handle files. None has a simulated counterpart. */
+    /** Tunnels and the IPFS gateway work on the peer that they are given, and the helpers only handle files and errors. None has a simulated counterpart. */
     private static boolean opensNoWorld(JavaClass type, String root) {
         return type.getPackageName().equals(root + ".net.tunnel")
                 || type.getPackageName().equals(root + ".net.ipfs")
                 || type.getPackageName().equals(root + ".net.disk")
+                || type.getPackageName().equals(root + ".net.errno")
                 || type.getPackageName().startsWith(root + ".net.torrent")
                 || type.getName().equals(root + ".net.files.IpfsFiles")
                 || Set.of(root + ".net.FileProblems", root + ".net.OutputFile").contains(type.getName());

@@ -174,7 +174,8 @@ final class RoomSecurityTest extends RoomFixture {
         ann.mouse().move(240, 260);
         awaitValue(
                 ben, "document.querySelector('html > div').shadowRoot.querySelectorAll('.cursor:not(.new)').length", 1);
-        eventually(() -> assertThat(peer.process().errors()).contains(other.origin() + " tried to connect", "(--origin)"));
+        eventually(
+                () -> assertThat(peer.process().errors()).contains(other.origin() + " tried to connect", "(--origin)"));
         assertThat(js(eve, "starlingRoom.connected")).isEqualTo(false);
     }
 }

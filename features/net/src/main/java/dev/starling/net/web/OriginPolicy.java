@@ -41,6 +41,7 @@ final class OriginPolicy {
         }
         return origin.equals("null") || origin.equals("file://")
                 ? "a page without a site, such as a file, tried to connect; serve it by HTTP and allow that origin"
-                : SettingHint.ORIGINS.after("a page of " + origin + " tried to connect, but that origin is not allowed");
+                : SettingHint.ORIGINS.after(
+                        "a page of " + origin + " tried to connect, but that origin is not allowed");
     }
 }

@@ -27,8 +27,6 @@ final class BlockingConnect implements ConnectRequests.Callback {
     private final Libp2pHost host;
     private final PeerBook book;
     private final BootstrapDialer bootstrap;
-    private final ConnectRequests requests;
-    private final long startNs;
     private final Optional<PeerId> peer;
     private final List<Multiaddr> to;
     private final boolean forceNew;
@@ -36,19 +34,19 @@ final class BlockingConnect implements ConnectRequests.Callback {
     /** Accessed on the host's event loop. */
     private final List<Attempt> attempts = new ArrayList<>(0);
 
+    /** The addresses at which a handshake has begun. Accessed on the host's event loop. */
+    private final Set<Multiaddr> answered = new LinkedHashSet<>();
+
     BlockingConnect(
             Libp2pHost host,
             PeerBook book,
             BootstrapDialer bootstrap,
-            ConnectRequests requests,
             Optional<PeerId> peer,
             List<Multiaddr> to,
             boolean forceNew) {
         this.host = host;
         this.book = book;
         this.bootstrap = bootstrap;
-        this.requests = requests;
-        startNs = host.transports().hostLoop().nowNs();
         this.peer = peer;
         this.to = to;
         this.forceNew = forceNew;
@@ -66,6 +64,11 @@ final class BlockingConnect implements ConnectRequests.Callback {
     @Override
     public void tried(List<Attempt> more) {
         attempts.addAll(more);
+    }
+
+    @Override
+    public void transportConnected(Multiaddr address) {
+        answered.add(ConnectRequests.location(address));
     }
 
     @Override
@@ -130,7 +133,7 @@ final class BlockingConnect implements ConnectRequests.Callback {
         return (DialOutcome.of(attempt) != DialOutcome.REJECTED || UNANSWERED.contains(CloseCode.of(attempt.code())))
                 && !CloseCode.NO_TRANSPORT.is(attempt.code())
                 && !CloseCode.NO_PORT.is(attempt.code())
-                && (!requests.hasConnectedSince(attempt.address(), startNs)
+                && (!answered.contains(ConnectRequests.location(attempt.address()))
                         || attempt.address().has(MultiaddrProtocol.P2P_CIRCUIT));
     }
 

@@ -11,7 +11,6 @@ import dev.starling.peer.problems.Subcode;
 import dev.starling.peerstore.PeerBook;
 import dev.starling.swarm.SwarmInput;
 import dev.starling.swarm.SwarmOutput;
-import dev.starling.util.BoundedMap;
 import dev.starling.util.CloseCode;
 import java.util.ArrayList;
 import java.util.HashMap;
@@ -34,7 +33,6 @@ import org.jspecify.annotations.Nullable;
  * the host's event loop.
  */
 final class ConnectRequests {
-    private static final int RECENT_ADDRESSES_MAX = 32;
 
     /**
      * Returns the source of the addresses that the remote peer reports. A relayed peer may be anywhere, so it gets the
@@ -55,6 +53,9 @@ final class ConnectRequests {
 
         /** Called before {@link #failed} if a name server did not respond. */
         default void namesUnanswered() {}
+
+        /** Called when a transport has connected to an address that may belong to this request, so that a handshake begins. */
+        default void transportConnected(Multiaddr address) {}
 
         void failed(PeerException why);
     }
@@ -115,7 +116,7 @@ final class ConnectRequests {
     private final Predicate<Multiaddr> configured;
     private final Runnable rejected;
     private final Map<Long, PendingRequest> requests = new HashMap<>();
-    private final Map<Multiaddr, Long> connectedAtNs = BoundedMap.lru(RECENT_ADDRESSES_MAX);
+
     /** The requests by the tokens of their unanswered {@link SwarmInput.Connect} inputs. */
     private final Map<Long, PendingRequest> byDial = new HashMap<>();
     /** The addresses without peer ids that the application has supplied, with the numbers of their open requests. */
@@ -164,17 +165,7 @@ final class ConnectRequests {
         return trusted.containsKey(location(address));
     }
 
-    /** Records that the transport has connected to an address, so that its handshake begins. */
-    void transportConnected(Multiaddr address) {
-        connectedAtNs.put(location(address), home.nowNs());
-    }
-
-    /** Returns whether the transport has connected to an address since the given time. */
-    boolean hasConnectedSince(Multiaddr address, long sinceNs) {
-        return connectedAtNs.getOrDefault(location(address), Long.MIN_VALUE) >= sinceNs;
-    }
-
-    private static Multiaddr location(Multiaddr address) {
+    static Multiaddr location(Multiaddr address) {
         return address.withoutPeerId().orElse(address);
     }
 

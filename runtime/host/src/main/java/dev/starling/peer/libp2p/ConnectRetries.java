@@ -1,6 +1,8 @@
 package dev.starling.peer.libp2p;
 
 import dev.starling.core.Env;
+import dev.starling.encoding.Multiaddr;
+import dev.starling.encoding.PeerId;
 import dev.starling.peer.PeerException;
 import dev.starling.peer.libp2p.ConnectRequests.ConnectRequest;
 import dev.starling.peer.link.LinkLoop;
@@ -10,6 +12,7 @@ import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -47,6 +50,15 @@ final class ConnectRetries {
         if (retry != null) {
             retry.timer.at(Env.NEVER);
             searches.cancel(token);
+        }
+    }
+
+    /** Notifies the requests that a dial may serve. */
+    void transportConnected(Multiaddr address, Optional<PeerId> expected) {
+        for (Retry retry : open.values()) {
+            if (retry.request.peer().isEmpty() || retry.request.peer().equals(expected)) {
+                retry.request.callback().transportConnected(address);
+            }
         }
     }
 

@@ -262,7 +262,7 @@ final class SwarmDriver implements ConnectionLifecycleListener {
                 return;
             }
             live.put(number, connection);
-            requests.transportConnected(attempt.address());
+            retries.transportConnected(attempt.address(), attempt.expected());
             if (securityCache.several()) {
                 attempts.put(number, attempt);
             }
@@ -534,7 +534,7 @@ final class SwarmDriver implements ConnectionLifecycleListener {
 
     Connection connect(Optional<PeerId> peer, List<Multiaddr> to, boolean forceNew, Duration timeout) {
         long token = tokens.incrementAndGet();
-        BlockingConnect call = new BlockingConnect(host, book, bootstrap, requests, peer, to, forceNew);
+        BlockingConnect call = new BlockingConnect(host, book, bootstrap, peer, to, forceNew);
         home.execute(() -> retries.submit(
                 token, new ConnectRequests.ConnectRequest(peer, to, forceNew, timeout.toNanos(), call).asTrusted()));
         HostedConnection connection = call.await(timeout, () -> home.execute(() -> retries.cancel(token)));

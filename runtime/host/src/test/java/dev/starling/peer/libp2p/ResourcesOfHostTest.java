@@ -75,7 +75,9 @@ class ResourcesOfHostTest {
             }
         });
         Connection first = connect(other, host);
-        assertThatThrownBy(() -> connect(other, host)).isInstanceOf(PeerException.class);
+        // The timeout ends before a reset would be retried.
+        assertThatThrownBy(() -> other.connect(Optional.empty(), host.addresses(), true, Duration.ofSeconds(1)))
+                .isInstanceOf(PeerException.class);
         Eventually.holds(() -> refused.get() != null);
         assertThat(refused.get().code()).isEqualTo("resource-limit");
         assertThat(refused.get().reason())

@@ -82,7 +82,10 @@ class SecurityChoiceTest {
                         .listen(ADDRESS)
                         .gate((address, peer, outbound) -> welcome.get()));
         after.onEvent(seen::add);
-        assertThatThrownBy(this::connect).isInstanceOf(PeerException.class);
+        // The timeout ends before a reset would be retried.
+        assertThatThrownBy(() -> dialer.connect(
+                        Optional.empty(), List.of(Multiaddr.parse(ADDRESS)), true, Duration.ofSeconds(1)))
+                .isInstanceOf(PeerException.class);
         welcome.set(true);
         long refusedBefore = refused();
         assertThat(connect().security()).isEqualTo("/noise");

@@ -86,7 +86,8 @@ final class LibcCatalog {
     /** A table has a length and an offset for each entry. */
     private static String entry(ByteBuffer file, int table, int index, Charset charset) {
         int row = file.getInt(table) + 2 * Integer.BYTES * index;
-        return new String(file.array(), file.arrayOffset() + file.getInt(row + Integer.BYTES), file.getInt(row), charset);
+        return new String(
+                file.array(), file.arrayOffset() + file.getInt(row + Integer.BYTES), file.getInt(row), charset);
     }
 
     private static String before(String text, char separator) {
