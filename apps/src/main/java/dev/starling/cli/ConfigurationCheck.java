@@ -1,9 +1,7 @@
 package dev.starling.cli;
 
-import java.util.ArrayList;
-import dev.starling.node.profile.Mistake;
-import dev.starling.peer.PeerException;
 import dev.starling.cli.address.NamedBootstrapPeers;
+import dev.starling.cli.address.PortConverter;
 import dev.starling.cli.frame.CliCommand;
 import dev.starling.cli.frame.CommandFailed;
 import dev.starling.cli.frame.Commands;
@@ -11,7 +9,10 @@ import dev.starling.cli.frame.Shell;
 import dev.starling.cli.frame.Suggestions;
 import dev.starling.cli.profile.SharedKey;
 import dev.starling.cli.tunnel.DeclaredTunnels;
+import dev.starling.node.profile.Mistake;
 import dev.starling.node.profile.Setting;
+import dev.starling.peer.PeerException;
+import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.Collection;
 import java.util.HashMap;
@@ -31,32 +32,32 @@ final class ConfigurationCheck {
     }
 
     /** Returns a mistake for each invalid setting. */
-List<Mistake> mistakes(List<Setting> settings) {
-List<Mistake> all = new ArrayList<>();
-for (Setting setting : settings) {
-try {
-check(setting);
-} catch (CommandFailed e) {
-all.add(Mistake.of(setting, String.valueOf(e.getMessage())));
-} catch (PeerException e) {
-all.add(Mistake.of(setting, setting.origin() + ": " + e.getMessage()));
-}
-}
-return all;
-}
+    List<Mistake> mistakes(List<Setting> settings) {
+        List<Mistake> all = new ArrayList<>();
+        for (Setting setting : settings) {
+            try {
+                check(setting);
+            } catch (CommandFailed e) {
+                all.add(Mistake.of(setting, String.valueOf(e.getMessage())));
+            } catch (PeerException e) {
+                all.add(Mistake.of(setting, setting.origin() + ": " + e.getMessage()));
+            }
+        }
+        return all;
+    }
 
-private void check(Setting setting) {
-List<String> table = setting.table();
-if (table.isEmpty()) {
-checkShared(setting);
-} else if (DeclaredTunnels.keysOf(table).isEmpty()) {
-checkOption(setting);
-} else if (!setting.key().isEmpty() && !DeclaredTunnels.keysOf(table).contains(setting.key())) {
-throw unknown(setting, DeclaredTunnels.keysOf(table));
-}
-}
+    private void check(Setting setting) {
+        List<String> table = setting.table();
+        if (table.isEmpty()) {
+            checkShared(setting);
+        } else if (DeclaredTunnels.keysOf(table).isEmpty()) {
+            checkOption(setting);
+        } else if (!setting.key().isEmpty() && !DeclaredTunnels.keysOf(table).contains(setting.key())) {
+            throw unknown(setting, DeclaredTunnels.keysOf(table));
+        }
+    }
 
-private static void checkShared(Setting setting) {
+    private static void checkShared(Setting setting) {
         SharedKey key = SharedKey.named(setting.key())
                 .orElseThrow(() -> unknown(
                         setting,
@@ -86,17 +87,24 @@ private static void checkShared(Setting setting) {
             model.parseArgs(NamedBootstrapPeers.expand(model.getCommandSpec(), arguments, shell.environment())
                     .toArray(String[]::new));
         } catch (ParameterException e) {
+            // Like any number that is out of range, a port is left to the command and to the audit, which lists all of
+            // them.
+            if (PortConverter.isUsedBy(option)
+                    && String.join(",", setting.values()).matches("-?[0-9]+")) {
+                return;
+            }
             throw new CommandFailed(setting.origin() + ": " + ParserMessages.of(e, List.of("--" + setting.key())));
         }
     }
 
     private CommandLine model(Setting setting) {
         List<String> table = setting.table();
-if (table.size() > 2 && !DeclaredTunnels.keysOf(table.subList(0, 2)).isEmpty()) {
-throw new CommandFailed(setting.origin() + ": unknown table [" + String.join(".", table) + "]; a name with a dot needs quotes: ["
-+ table.getFirst() + ".\"" + String.join(".", table.subList(1, table.size())) + "\"]");
-}
-Commands known = CommandTable.COMMANDS;
+        if (table.size() > 2 && !DeclaredTunnels.keysOf(table.subList(0, 2)).isEmpty()) {
+            throw new CommandFailed(setting.origin() + ": unknown table [" + String.join(".", table)
+                    + "]; a name with a dot needs quotes: [" + table.getFirst() + ".\""
+                    + String.join(".", table.subList(1, table.size())) + "\"]");
+        }
+        Commands known = CommandTable.COMMANDS;
         CliCommand command = null;
         for (String name : setting.table()) {
             Commands.Entry entry = known.find(name);
