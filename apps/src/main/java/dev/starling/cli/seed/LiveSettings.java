@@ -48,7 +48,10 @@ final class LiveSettings {
 
     /** Withdraws the access of the clients that an invalid file no longer names. */
     synchronized void narrow(Map<String, AllowList> lists, Consumer<ServiceSettings> services) {
-        lists.forEach((key, list) -> stillNamed.merge(key, list, AllowList::intersect));
+        for (String key : NamedClients.KEYS) {
+            boolean open = current.openServices().contains(key.replace("-allow", ""));
+            stillNamed.merge(key, lists.getOrDefault(key, open ? AllowList.OPEN : AllowList.CLOSED), AllowList::intersect);
+        }
         current = current.within(stillNamed);
         services.accept(current);
     }

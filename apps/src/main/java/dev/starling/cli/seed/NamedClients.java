@@ -1,5 +1,6 @@
 package dev.starling.cli.seed;
 
+import dev.starling.cli.frame.Suggestions;
 import dev.starling.admission.AllowList;
 import dev.starling.cli.frame.CliCommand;
 import dev.starling.node.profile.Contacts;
@@ -16,37 +17,49 @@ import java.util.Optional;
 
 /** Reads the clients that the allow-lists of an invalid {@code [seed]} table still name. */
 final class NamedClients {
+    /** The key of each service's allow-list. */
+    static final List<String> KEYS = List.of("relay-allow", "mailbox-allow", "transit-allow", "turn-allow");
+
     private NamedClients() {}
 
-    /** Returns the lists by their keys, without those that a flag or a variable overrides. */
+    /**
+     * Returns the lists by their keys. A list counts even if its key or its table is mistyped. One that the file cannot decide is open,
+     * because a flag or a variable overrides it, or the file is unreadable or blank.
+     */
     static Map<String, AllowList> read(CliCommand seed, Path file) {
-        Map<String, String> environment = seed.shell().environment();
-        Contacts contacts = Contacts.readOrNone(environment);
+        Contacts contacts = Contacts.readOrNone(seed.shell().environment());
+        Optional<TomlContent> content = contentOf(file);
         Map<String, AllowList> lists = new HashMap<>();
-        for (Setting setting : settingsOf(file)) {
-            String option = "--" + setting.key();
-            boolean overridden = (seed.given().contains(option)
-                            && !seed.configuration().provides(option))
-                    || !seed.shell().variable(Setting.variable(setting.path())).isEmpty();
-            if (setting.table().equals(List.of("seed")) && setting.key().endsWith("-allow") && !overridden) {
-                List<String> entries = setting.values().stream()
-                        .flatMap(value -> Arrays.stream(value.split(",")))
-                        .flatMap(entry -> resolve(entry.strip(), contacts).stream())
-                        .toList();
-                lists.merge(
-                        setting.key(),
-                        entries.isEmpty() ? AllowList.CLOSED : AllowList.parse(entries),
-                        AllowList::intersect);
+        for (Setting setting : content.map(TomlContent::settings).orElse(List.of())) {
+            for (String key : KEYS.contains(setting.key()) ? List.of(setting.key()) : Suggestions.near(setting.key(), KEYS)) {
+                // "relay" resembles a key too, because it is a prefix.
+                if (setting.key().length() > key.indexOf('-') + 1) {
+                    lists.merge(key, listOf(setting, contacts), AllowList::intersect);
+                }
             }
         }
+        KEYS.stream().filter(key -> content.isEmpty() || isOverridden(seed, key)).forEach(key -> lists.put(key, AllowList.OPEN));
         return lists;
     }
 
-    private static List<Setting> settingsOf(Path file) {
+    private static boolean isOverridden(CliCommand seed, String key) {
+        return (seed.given().contains("--" + key) && !seed.configuration().provides("--" + key))
+                || !seed.shell().variable(Setting.variable(List.of("seed", key))).isEmpty();
+    }
+
+    private static AllowList listOf(Setting setting, Contacts contacts) {
+        List<String> entries = setting.values().stream()
+                .flatMap(value -> Arrays.stream(value.split(",")))
+                .flatMap(entry -> resolve(entry.strip(), contacts).stream())
+                .toList();
+        return entries.isEmpty() ? AllowList.CLOSED : AllowList.parse(entries);
+    }
+
+    private static Optional<TomlContent> contentOf(Path file) {
         try {
-            return TomlContent.read(file).settings();
+            return Optional.of(TomlContent.read(file)).filter(content -> !content.blank());
         } catch (PeerException reportedByTheReload) {
-            return List.of();
+            return Optional.empty();
         }
     }
 

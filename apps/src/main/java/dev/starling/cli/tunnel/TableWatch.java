@@ -91,7 +91,7 @@ final class TableWatch {
         }
         return tables.invalidExposes().stream()
                 .filter(table -> table.name().equals(before.name()))
-                .findFirst()
-                .flatMap(table -> table.narrow(before, session.contacts()));
+                .flatMap(table -> table.narrow(before, session.contacts()).stream())
+                .findFirst();
     }
 }

@@ -1,5 +1,6 @@
 package dev.starling.cli.tunnel;
 
+import java.util.stream.IntStream;
 import dev.starling.cli.frame.CommandFailed;
 import dev.starling.cli.profile.Configuration;
 import dev.starling.net.tunnel.TunnelAddress;
@@ -37,7 +38,7 @@ public record TunnelTables(
             Optional.of(table)
                     .filter(one -> one.malformation().isEmpty())
                     .flatMap(one -> parse(() -> DeclaredTunnels.expose(one), mistakes::add))
-                    .ifPresentOrElse(exposes::add, () -> invalidExposes.add(remainsOf(table)));
+                    .ifPresentOrElse(exposes::add, () -> invalidExposes.addAll(remainsOf(table)));
         }
         List<ForwardDeclaration> forwards = new ArrayList<>();
         List<ForwardDeclaration> invalidForwards = new ArrayList<>();
@@ -51,18 +52,24 @@ public record TunnelTables(
         return new TunnelTables(exposes, invalidExposes, forwards, invalidForwards, List.copyOf(mistakes));
     }
 
-    private static InvalidExposure remainsOf(DeclaredTunnels.Table table) {
+    private static List<InvalidExposure> remainsOf(DeclaredTunnels.Table table) {
         List<TunnelAddress> targets = table.occurrences("target").stream()
                 .flatMap(one -> ifValid(() -> one.address("target")))
                 .toList();
-        Optional<List<String>> named = table.occurrences("allow").stream()
-                .map(TunnelTables::validEntries)
+        List<List<String>> lists = table.occurrences("allow").stream().map(TunnelTables::validEntries).toList();
+        if (lists.size() > 1 && targets.size() == lists.size() && Set.copyOf(targets).size() == lists.size()) {
+            // The next table has lost its header, or is a copy that was not renamed. Each list belongs to its own target.
+            return IntStream.range(0, lists.size())
+                    .mapToObj(i -> new InvalidExposure(table.name(), List.of(targets.get(i)), lists.get(i), /* everyone= */ false))
+                    .toList();
+        }
+        Optional<List<String>> named = lists.stream()
                 .reduce((one, other) -> one.stream().filter(other::contains).toList());
         List<DeclaredTunnels.Table> flags = table.occurrences("public");
         boolean everyone = named.isEmpty()
                 && !flags.isEmpty()
                 && flags.stream().allMatch(one -> one.list("public").equals(List.of("true")));
-        return new InvalidExposure(table.name(), targets, named.orElse(List.of()), everyone);
+        return List.of(new InvalidExposure(table.name(), targets, named.orElse(List.of()), everyone));
     }
 
     private static List<String> validEntries(DeclaredTunnels.Table table) {

@@ -194,7 +194,7 @@ final class UpRun implements DeclaredServices.Listener, AutoCloseable {
         if (!needRestart.isEmpty()) {
             all.add("restart 'starling up' to apply these settings: " + String.join(", ", needRestart));
         }
-        return all;
+        return all.stream().distinct().toList();
     }
 
     /**

@@ -1,5 +1,6 @@
 package dev.starling.cli.up;
 
+import dev.starling.node.profile.Mistake;
 import dev.starling.cli.frame.Suggestions;
 import dev.starling.cli.profile.Configuration;
 import dev.starling.cli.transfer.InboxOptions;
@@ -23,8 +24,10 @@ record UpSettings(
 
     /** Returns whether a mistake may have removed the inbox's limit, without which it must not run. */
     boolean hasInboxMistake() {
-        return configuration.skipped().stream()
-                .anyMatch(mistake ->
+        return configuration.content().mistakes().stream()
+.filter(mistake -> mistake.kind() != Mistake.Kind.REDUNDANT)
+.filter(mistake -> configuration.skipped().contains(mistake) || !mistake.table().equals(List.of("up")))
+.anyMatch(mistake ->
                         !Suggestions.near(mistake.key(), List.of("inbox-limit")).isEmpty());
     }
 

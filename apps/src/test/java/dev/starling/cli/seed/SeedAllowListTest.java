@@ -172,9 +172,15 @@ class SeedAllowListTest {
     @ParameterizedTest
     @CsvSource(
             delimiter = '|',
-            value = {"[] | false", "['192.0.2.7', '198.51.100.1', '!'] | true", "['192.0.2.0/29' | true"})
-    void an_invalid_table_keeps_only_the_clients_that_it_still_names(String list, boolean kept) throws IOException {
-        Path file = Files.writeString(home.resolve("config.toml"), "[seed]\nrelay-allow = " + list);
+            value = {
+                "relay-allow = [] | false",
+                "relay-allow = ['192.0.2.7', '198.51.100.1', '!'] | true",
+                "relay-allow = ['192.0.2.0/29' | true",
+                "relay-alow = ['192.0.2.7'] | true",
+                "//relay-allow = ['192.0.2.7'] | false"
+            })
+    void an_invalid_table_keeps_only_the_clients_that_it_still_names(String line, boolean kept) throws IOException {
+        Path file = Files.writeString(home.resolve("config.toml"), "[seed]\nrelay = true\nrelay-rate = 1\n" + line);
         List<ServiceSettings> applied = new ArrayList<>();
         new LiveSettings(relayWith("--relay-allow", "192.0.2.0/24"), environment, _ -> {})
                 .narrow(NamedClients.read(CommandLine.populateCommand(command()), file), applied::add);
@@ -182,5 +188,15 @@ class SeedAllowListTest {
         assertThat(List.of("192.0.2.7", "192.0.2.8", "198.51.100.1"))
                 .map(ip -> allowed.allows(IpAddress.parse(ip)))
                 .containsExactly(kept, false, false);
+    }
+
+    @Test
+    void a_change_of_the_contacts_does_not_undo_what_an_invalid_file_has_withdrawn() throws IOException {
+        Files.writeString(home.resolve("contacts.toml"), "ann = \"" + ANN + "\"\n");
+        LiveSettings live = new LiveSettings(relayWith("--relay-allow", "ann"), environment, _ -> {});
+        live.narrow(Map.of("relay-allow", AllowList.CLOSED), _ -> {});
+        List<ServiceSettings> applied = new ArrayList<>();
+        live.followContacts(applied::add);
+        assertThat(applied.getLast().relay().orElseThrow().policy().allowed().allows(PeerId.parse(ANN), Optional.empty())).isFalse();
     }
 }

@@ -73,6 +73,11 @@ class InvalidTablesTest {
             public = true;x =                             | ``
             allow = ['a', 'b'];allow = ['b', 'c']         | b
             allow = ['a', 'b'];[expose.ssh];allow = []    | ``
+            //allow = ['a', 'b']                          | ``
+            allow = [;'a',;// 'b',;]                      | a
+            allow = ['a' /* 'b' */]                       | a
+            allow = ['a'];#[web];target = 8;allow = ['b'] | a
+            allow = ['a'][web];target = 8;allow = ['b']   | a
             """)
     void an_invalid_table_admits_only_the_peers_that_had_access_and_are_still_named(String lines, String expected)
             throws IOException {
@@ -105,5 +110,41 @@ class InvalidTablesTest {
         contacts = Contacts.of(Map.of("a", peer(1), "b", peer(4)));
         assertThat(admitted(BOTH + "x =")).isEqualTo("a");
         assertThat(admitted(BOTH.replace("22", "23") + "x =")).isEmpty();
+    }
+
+    @Test
+    void a_table_that_admitted_no_peer_admits_none_when_it_is_invalid() throws IOException {
+        admitted(SSH + "allow = []");
+        assertThat(admitted(BOTH + "x =")).isEmpty();
+    }
+
+    @Test
+    void a_table_is_not_public_behind_the_comment_marker_of_another_language() throws IOException {
+        assertThat(admitted(SSH + "public = true")).isEqualTo("abc");
+        assertThat(admitted(SSH + "//public = true")).isEmpty();
+    }
+
+    @Test
+    void a_repaired_contact_regains_its_access_to_an_invalid_table() throws IOException {
+        admitted(BOTH);
+        Contacts whole = contacts;
+        contacts = Contacts.readFile(Files.writeString(folders.contactsFile(), "a = 'typo'\nb = '" + peer(2) + "'"));
+        assertThat(admitted(SSH + "allow = ['a'];x =")).isEmpty();
+        contacts = whole;
+        assertThat(admitted(BOTH + "x =")).isEqualTo("a");
+    }
+
+    @Test
+    void a_host_that_is_named_like_a_protocol_is_stored() throws IOException {
+        String table = BOTH.replace("22", "'/dns/http/tcp/80'");
+        admitted(table);
+        assertThat(admitted(table + "x =")).isEqualTo("ab");
+    }
+
+    @Test
+    void a_contact_below_a_stray_line_can_be_removed() throws IOException {
+        Files.writeString(folders.contactsFile(), "nas.old\na = '" + peer(1) + "'\n");
+        Contacts.remove(folders, "a");
+        assertThat(folders.contactsFile()).hasContent("nas.old");
     }
 }

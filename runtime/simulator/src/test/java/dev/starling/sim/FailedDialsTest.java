@@ -93,7 +93,7 @@ final class FailedDialsTest {
                 .contains(
                         "starling netcheck",
                         "the other peer at " + router + " is offline, or is behind a NAT",
-                        "--map-ports");
+                        "PeerOptions.mapPorts");
     }
 
     @Test

@@ -82,7 +82,7 @@ final class WaysOfHostsTest {
     })
     void who_stays_relayed_is_told_why_and_what_helps(NatKind called, NatKind caller, String why) {
         meet(called, caller, new RelayService(LIMITS));
-        assertThat(whyRelayed.orElseThrow()).containsPattern(why).contains("--map-ports");
+        assertThat(whyRelayed.orElseThrow()).containsPattern(why).contains("PeerOptions.mapPorts");
     }
 
     @Test

@@ -5,6 +5,7 @@ import static java.time.Duration.ofDays;
 import static java.time.Duration.ofSeconds;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
+import static org.assertj.core.api.Assertions.catchThrowable;
 
 import dev.starling.core.Bytes;
 import dev.starling.encoding.PeerId;
@@ -279,11 +280,34 @@ class InboxTest {
     }
 
     @Test
+    void a_running_transfer_is_not_removed_to_make_room() {
+        List<Throwable> refusals = new ArrayList<>();
+        send(1, file("first", 8 * MIB), position -> {
+            if (position >= 6 * MIB && refusals.isEmpty()) {
+                world.sleep(ofSeconds(5));
+                caller = receiver.peerId();
+                refusals.add(catchThrowable(() -> send(2, file("second", 4 * MIB))));
+            }
+        });
+        assertThat(refusals.getFirst()).hasMessageContaining("limit");
+        assertThat(folder.resolve("first")).hasSize(8 * MIB);
+    }
+
+    @Test
     void the_partial_transfers_of_a_removed_contact_are_deleted() {
         sendAndBreakAt(MIB, 1, file("first", 2 * MIB));
         inbox.serveContacts(new ProfileHost(receiver, () -> Contacts.NONE, notice -> {}), () -> Contacts.NONE);
         world.sleep(ofSeconds(6));
         assertThat(folder).isEmptyDirectory();
+    }
+
+    @Test
+    void a_mistake_in_the_contacts_deletes_no_partial_transfer() throws IOException {
+        sendAndBreakAt(MIB, 1, file("first", 2 * MIB));
+        Contacts damaged = Contacts.readFile(Files.writeString(top.resolve("contacts.toml"), "laptop = 'typo'"));
+        inbox.serveContacts(new ProfileHost(receiver, () -> damaged, notice -> {}), () -> damaged);
+        world.sleep(ofSeconds(20));
+        assertThat(inbox.status().partials()).hasSize(1);
     }
 
     @Test

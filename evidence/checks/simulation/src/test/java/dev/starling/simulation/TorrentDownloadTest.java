@@ -103,7 +103,7 @@ class TorrentDownloadTest {
         assertThat(notices)
                 .singleElement()
                 .asString()
-                .contains("127.0.0.1:6881", "privateAddresses(true)", "--private");
+                .contains("127.0.0.1:6881", "TorrentOptions.privateAddresses");
     }
 
     @Test

@@ -88,6 +88,7 @@ public final class AppliedSettings {
                     .flatMap(before -> table.narrow(before, contacts))
                     .ifPresent(all::add);
         }
+        Map<String, TunnelDeclaration> earlier = Map.copyOf(granted);
         granted.clear();
         for (TunnelDeclaration one : all) {
             List<String> ids = TunnelDeclaration.idsOf(one.allowed(), contacts)
@@ -95,7 +96,22 @@ public final class AppliedSettings {
                     .toList();
             granted.put(one.name(), new TunnelDeclaration(one.name(), one.target(), ids, one.everyone()));
         }
+        for (InvalidExposure table : invalid) {
+            TunnelDeclaration before = earlier.get(table.name());
+            if (before != null && !before.everyone() && table.named().stream().anyMatch(contacts::isDamaged)) {
+                keepUnidentified(before, contacts);
+            }
+        }
         return all;
+    }
+
+    /** The table may still name a peer whose contact is unreadable, so that peer regains its access when the contact is repaired. */
+    private void keepUnidentified(TunnelDeclaration before, Contacts contacts) {
+        TunnelDeclaration now = granted.get(before.name());
+        List<String> ids = before.allowed().stream()
+                .filter(id -> contacts.nameOf(PeerId.parse(id)).isEmpty() || (now != null && now.allowed().contains(id)))
+                .toList();
+        granted.put(before.name(), new TunnelDeclaration(before.name(), before.target(), ids, /* everyone= */ false));
     }
 
     /** Writes the file if it has changed, or deletes the outdated file and throws with {@code STORAGE}. */
@@ -113,14 +129,18 @@ public final class AppliedSettings {
         }
         stored.clear();
         try {
-            // Deleting succeeds even on a full disk.
-            Files.deleteIfExists(file.get());
             StringWriter text = new StringWriter();
             fields.store(text, null);
             StagedFile.replace(
                     file.get(), text.toString().getBytes(StandardCharsets.UTF_8), StagedFile.Access.OWNER_ONLY);
             stored.putAll(fields);
         } catch (IOException e) {
+            try {
+                // Deleting succeeds even on a full disk.
+                Files.deleteIfExists(file.get());
+            } catch (IOException readOnly) {
+                e.addSuppressed(readOnly);
+            }
             throw new PeerException(
                     PeerException.Code.STORAGE, "cannot write " + file.get() + ": " + FileProblems.text(e), e);
         }

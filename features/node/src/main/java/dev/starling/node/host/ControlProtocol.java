@@ -166,6 +166,10 @@ final class ControlProtocol {
 
     /** Returns a text that means the same address in a process with another working folder. */
     static String text(TunnelAddress address) {
+        // In the form HOST:PORT, such a name could be taken for a protocol.
+        if (address.host().matches("(?i)(?!localhost$)[a-z][a-z0-9-]*")) {
+            return "/dns/" + address.host() + (address.isUdp() ? "/udp/" : "/tcp/") + address.port();
+        }
         return address.path()
                 .map(path -> "unix:" + path.toAbsolutePath())
                 .orElseGet(() ->

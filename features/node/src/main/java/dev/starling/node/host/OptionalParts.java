@@ -1,5 +1,8 @@
 package dev.starling.node.host;
 
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.CompletableFuture;
+import java.time.Duration;
 import dev.starling.peer.PeerException;
 import dev.starling.peer.Subscription;
 import java.util.ArrayList;
@@ -23,7 +26,10 @@ public final class OptionalParts implements AutoCloseable {
         }
     }
 
-    private final Map<List<Object>, Subscription> running = new LinkedHashMap<>();
+    /** A part on a hung disk must not hold up the host, which also withdraws access on the calling thread. */
+private static final Duration START_WAIT = Duration.ofSeconds(2);
+
+private final Map<List<Object>, CompletableFuture<Subscription>> running = new LinkedHashMap<>();
 
     public OptionalParts() {}
 
@@ -32,31 +38,43 @@ public final class OptionalParts implements AutoCloseable {
         List<List<Object>> keys = wanted.stream().map(Part::key).toList();
         running.forEach((key, part) -> {
             if (!keys.contains(key)) {
-                part.close();
+                part.thenAccept(Subscription::close);
             }
         });
         running.keySet().retainAll(keys);
     }
 
-    /** Starts the parts that are not running, and returns a message for each that fails. */
+    /** Starts the parts that are not running, and returns a message for each that fails or is still starting. */
     public synchronized List<String> start(List<Part> wanted) {
         List<String> problems = new ArrayList<>();
         for (Part part : wanted) {
-            attempt(
-                    () -> running.computeIfAbsent(part.key(), _ -> part.start().get()),
-                    reason -> problems.add(part.name() + " is not running yet: " + reason));
+            CompletableFuture<Subscription> started = running.computeIfAbsent(part.key(), _ -> launch(part));
+            if (!started.isDone()) {
+                problems.add(part.name() + " is not running yet: it is still starting, perhaps on a slow disk");
+            } else if (started.isCompletedExceptionally()) {
+                running.remove(part.key());
+                problems.add(part.name() + " is not running yet: " + describe(started.exceptionNow()));
+            }
         }
         return problems;
+    }
+
+    private static CompletableFuture<Subscription> launch(Part part) {
+        CompletableFuture<Subscription> started = CompletableFuture.supplyAsync(part.start(), Thread.ofPlatform().daemon().name(part.name())::start);
+        started.handle((_, _) -> true).completeOnTimeout(false, START_WAIT.toMillis(), TimeUnit.MILLISECONDS).join();
+        return started;
+    }
+
+    private static String describe(Throwable failure) {
+        return failure instanceof PeerException ? String.valueOf(failure.getMessage()) : failure.toString();
     }
 
     /** Runs a step whose failure, even by a defect, must not affect the other steps. */
     public static void attempt(Runnable step, Consumer<String> failure) {
         try {
             step.run();
-        } catch (PeerException e) {
-            failure.accept(String.valueOf(e.getMessage()));
         } catch (RuntimeException | LinkageError e) {
-            failure.accept(e.toString());
+            failure.accept(describe(e));
         }
     }
 

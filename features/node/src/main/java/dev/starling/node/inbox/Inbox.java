@@ -1,5 +1,6 @@
 package dev.starling.node.inbox;
 
+import java.util.function.Predicate;
 import dev.starling.core.Bytes;
 import dev.starling.encoding.PeerId;
 import dev.starling.net.FileProblems;
@@ -171,8 +172,12 @@ public final class Inbox {
         Subscription service = network.serve(SERVICE, List.of(ContactNetwork.ANY_CONTACT), this::serve);
         Pending<Boolean> closed = world.pending();
         world.spawn("inbox cleanup", () -> {
+            // An editor can leave the file empty for a moment, so a removal counts only in its second round.
+            Predicate<PeerId> before = mayBeContact(contacts.get());
             while (closed.await(CLEANUP_INTERVAL).isEmpty()) {
-                cleanUp(contacts.get());
+                Predicate<PeerId> now = mayBeContact(contacts.get());
+                cleanUp(before.or(now));
+                before = now;
             }
         });
         return Registration.of(service::drain, () -> {
@@ -181,14 +186,18 @@ public final class Inbox {
         });
     }
 
-    private void cleanUp(Contacts contacts) {
+    private static Predicate<PeerId> mayBeContact(Contacts contacts) {
+        return peer -> !contacts.isComplete() || contacts.nameOf(peer).isPresent();
+    }
+
+    private void cleanUp(Predicate<PeerId> maySend) {
         lock.lock();
         try {
             mayHavePartials = mayHavePartials
                     && folder.removeAbandoned(
                             running.keySet(),
                             world.clock().instant(),
-                            sender -> contacts.nameOf(sender).isPresent());
+                            maySend);
         } catch (IOException unavailable) {
             // The status shows the problem, and the next round tries again.
         } finally {

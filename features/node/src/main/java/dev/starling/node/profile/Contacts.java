@@ -112,6 +112,16 @@ public final class Contacts {
         return List.copyOf(damaged.values());
     }
 
+    /** Returns whether every entry could be read, so that a peer without a name is certainly no contact. */
+    public boolean isComplete() {
+        return this != UNREADABLE && damaged.isEmpty();
+    }
+
+    /** Returns whether a name may belong to an entry that could not be read. */
+    public boolean isDamaged(String name) {
+        return this == UNREADABLE || damaged.containsKey(normalize(name));
+    }
+
     private static String normalize(String name) {
         return Normalizer.normalize(Texts.pasted(name), Normalizer.Form.NFC).toLowerCase(Locale.ROOT);
     }

@@ -133,11 +133,11 @@ final class TomlRecovery {
                 setting.origin() + ": this is not valid TOML (" + what + " is repeated); " + ONLY_ONCE));
     }
 
-    /** Deletes the lines of the matching keys above the first table, and returns whether there were any. */
+    /** Deletes the lines of the matching keys, also below a stray header, and returns whether there were any. */
     boolean remove(Predicate<String> key) {
         List<String> lines = new ArrayList<>(List.of(text.split("\n", -1)));
         List<TomlStatement> matching = TomlStatement.split(text).stream()
-                .takeWhile(statement -> !statement.isHeader())
+                .filter(statement -> !statement.isHeader())
                 .filter(statement ->
                         parse(statement, List.of()).stream().map(Setting::name).anyMatch(key))
                 .toList();

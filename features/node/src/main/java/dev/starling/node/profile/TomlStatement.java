@@ -25,6 +25,9 @@ record TomlStatement(int from, int to, String text) {
     private static final Pattern KEY_PART = Pattern.compile(QUOTED + "|" + NAME);
     private static final Pattern WORD = Pattern.compile("[\\p{L}\\p{M}\\p{N}_./:-]++");
 
+    /** A comment, also in the syntax of another language. The user means to withdraw what it names. */
+    private static final Pattern COMMENT = Pattern.compile("(?:#|(?<![^\\s,\\[])(?://|;|--))[^\n]*+|(?s:/\\*.*?(?:\\*/|\\z))");
+
     /** Divides a text into statements. A bracket that is never closed ends before the next header or key. */
     static List<TomlStatement> split(String text) {
         List<String> lines = List.of(text.split("\n", -1));
@@ -68,7 +71,7 @@ record TomlStatement(int from, int to, String text) {
     /** Returns the dotted name with which the statement appears to begin. It has at least one part. */
     List<String> apparentName() {
         String name =
-                isHeader() ? firstLine().split("[\\]#=]", 2)[0] : text.strip().split("[\\s=:#]", 2)[0];
+                isHeader() ? firstLine().split("[\\]#=]", 2)[0] : withoutComments().strip().split("[\\s=:#]", 2)[0];
         List<String> parts = KEY_PART.matcher(name)
                 .results()
                 .map(part -> part.group().replaceAll("[\"']", ""))
@@ -78,9 +81,13 @@ record TomlStatement(int from, int to, String text) {
 
     /** Returns the words after the key, up to the end of a list and without comments. */
     List<String> apparentValues() {
-        String value = text.replaceAll("#[^\n]*", "")
+        String value = withoutComments()
                 .replaceFirst("^\\s*[^\\s=:]*\\s*[=:]?", "")
                 .split("]", 2)[0];
         return WORD.matcher(value).results().map(word -> word.group()).toList();
+    }
+
+    private String withoutComments() {
+        return COMMENT.matcher(text).replaceAll("");
     }
 }
