@@ -84,7 +84,7 @@ public final class SeedTorrentCommand extends CliCommand {
                     "a magnet link does not describe the files; specify the torrent file, or run: starling torrent get LINK"
                             + " --seed");
         }
-        Metainfo torrent = read(file);
+        Metainfo torrent = read(file, console);
         Listing listing = TorrentListing.of(torrent).withoutLinks();
         Path given = files == null ? byName(Path.of(""), torrent) : within(files, torrent, listing);
         if (Files.notExists(given)) {
@@ -124,7 +124,7 @@ public final class SeedTorrentCommand extends CliCommand {
         }
     }
 
-    private static Metainfo read(Path file) {
+    private static Metainfo read(Path file, Console console) {
         try {
             return TorrentFiles.read(file);
         } catch (PeerException e) {
