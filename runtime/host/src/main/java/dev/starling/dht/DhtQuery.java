@@ -113,7 +113,7 @@ public class DhtQuery<T> {
             cancel();
             PeerException last = unanswered;
             if (last != null) {
-                throw new PeerException(last.code(), String.valueOf(last.getMessage()));
+                throw new PeerException(last.code(), String.valueOf(last.getMessage()), last);
             }
             throw new PeerException(
                     PeerException.Code.TIMEOUT,

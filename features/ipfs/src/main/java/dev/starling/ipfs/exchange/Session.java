@@ -317,7 +317,7 @@ public final class Session implements AutoCloseable {
                     return arrival;
                 }
                 if (failure != null) {
-                    throw new PeerException(failure.code(), String.valueOf(failure.getMessage()));
+                    throw new PeerException(failure.code(), String.valueOf(failure.getMessage()), failure);
                 }
                 if (!wait) {
                     return null;
