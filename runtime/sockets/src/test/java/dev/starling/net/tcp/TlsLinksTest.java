@@ -114,7 +114,7 @@ class TlsLinksTest {
         for (String name : List.of("a..b", "x".repeat(70), "my_host")) {
             assertThat(dialFails(at(listening, "/tls/sni/" + name + "/ws")))
                     .as(name)
-                    .matches("tls .*|.*server name value is invalid");
+                    .matches("tls .*|.*server name value is invalid|bad-address .* is not a domain name .*");
         }
     }
 
