@@ -50,7 +50,8 @@ final class LiveSettings {
     synchronized void narrow(Map<String, AllowList> lists, Consumer<ServiceSettings> services) {
         for (String key : NamedClients.KEYS) {
             boolean open = current.openServices().contains(key.replace("-allow", ""));
-            stillNamed.merge(key, lists.getOrDefault(key, open ? AllowList.OPEN : AllowList.CLOSED), AllowList::intersect);
+            stillNamed.merge(
+                    key, lists.getOrDefault(key, open ? AllowList.OPEN : AllowList.CLOSED), AllowList::intersect);
         }
         current = current.within(stillNamed);
         services.accept(current);

@@ -1,8 +1,8 @@
 package dev.starling.cli.seed;
 
-import dev.starling.cli.frame.Suggestions;
 import dev.starling.admission.AllowList;
 import dev.starling.cli.frame.CliCommand;
+import dev.starling.cli.frame.Suggestions;
 import dev.starling.node.profile.Contacts;
 import dev.starling.node.profile.Setting;
 import dev.starling.node.profile.TomlContent;
@@ -31,20 +31,25 @@ final class NamedClients {
         Optional<TomlContent> content = contentOf(file);
         Map<String, AllowList> lists = new HashMap<>();
         for (Setting setting : content.map(TomlContent::settings).orElse(List.of())) {
-            for (String key : KEYS.contains(setting.key()) ? List.of(setting.key()) : Suggestions.near(setting.key(), KEYS)) {
+            for (String key :
+                    KEYS.contains(setting.key()) ? List.of(setting.key()) : Suggestions.near(setting.key(), KEYS)) {
                 // "relay" resembles a key too, because it is a prefix.
                 if (setting.key().length() > key.indexOf('-') + 1) {
                     lists.merge(key, listOf(setting, contacts), AllowList::intersect);
                 }
             }
         }
-        KEYS.stream().filter(key -> content.isEmpty() || isOverridden(seed, key)).forEach(key -> lists.put(key, AllowList.OPEN));
+        KEYS.stream()
+                .filter(key -> content.isEmpty() || isOverridden(seed, key))
+                .forEach(key -> lists.put(key, AllowList.OPEN));
         return lists;
     }
 
     private static boolean isOverridden(CliCommand seed, String key) {
         return (seed.given().contains("--" + key) && !seed.configuration().provides("--" + key))
-                || !seed.shell().variable(Setting.variable(List.of("seed", key))).isEmpty();
+                || !seed.shell()
+                        .variable(Setting.variable(List.of("seed", key)))
+                        .isEmpty();
     }
 
     private static AllowList listOf(Setting setting, Contacts contacts) {

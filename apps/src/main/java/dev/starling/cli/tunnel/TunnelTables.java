@@ -1,6 +1,5 @@
 package dev.starling.cli.tunnel;
 
-import java.util.stream.IntStream;
 import dev.starling.cli.frame.CommandFailed;
 import dev.starling.cli.profile.Configuration;
 import dev.starling.net.tunnel.TunnelAddress;
@@ -15,6 +14,7 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.function.Consumer;
 import java.util.function.Supplier;
+import java.util.stream.IntStream;
 import java.util.stream.Stream;
 
 /**
@@ -56,11 +56,17 @@ public record TunnelTables(
         List<TunnelAddress> targets = table.occurrences("target").stream()
                 .flatMap(one -> ifValid(() -> one.address("target")))
                 .toList();
-        List<List<String>> lists = table.occurrences("allow").stream().map(TunnelTables::validEntries).toList();
-        if (lists.size() > 1 && targets.size() == lists.size() && Set.copyOf(targets).size() == lists.size()) {
-            // The next table has lost its header, or is a copy that was not renamed. Each list belongs to its own target.
+        List<List<String>> lists = table.occurrences("allow").stream()
+                .map(TunnelTables::validEntries)
+                .toList();
+        if (lists.size() > 1
+                && targets.size() == lists.size()
+                && Set.copyOf(targets).size() == lists.size()) {
+            // The next table has lost its header, or is a copy that was not renamed. Each list belongs to its own
+            // target.
             return IntStream.range(0, lists.size())
-                    .mapToObj(i -> new InvalidExposure(table.name(), List.of(targets.get(i)), lists.get(i), /* everyone= */ false))
+                    .mapToObj(i -> new InvalidExposure(
+                            table.name(), List.of(targets.get(i)), lists.get(i), /* everyone= */ false))
                     .toList();
         }
         Optional<List<String>> named = lists.stream()

@@ -1,11 +1,11 @@
 package dev.starling.cli.up;
 
-import dev.starling.node.profile.Mistake;
 import dev.starling.cli.frame.Suggestions;
 import dev.starling.cli.profile.Configuration;
 import dev.starling.cli.transfer.InboxOptions;
 import dev.starling.cli.tunnel.TunnelTables;
 import dev.starling.encoding.Multiaddr;
+import dev.starling.node.profile.Mistake;
 import dev.starling.node.profile.Setting;
 import java.time.Duration;
 import java.util.List;
@@ -25,9 +25,10 @@ record UpSettings(
     /** Returns whether a mistake may have removed the inbox's limit, without which it must not run. */
     boolean hasInboxMistake() {
         return configuration.content().mistakes().stream()
-.filter(mistake -> mistake.kind() != Mistake.Kind.REDUNDANT)
-.filter(mistake -> configuration.skipped().contains(mistake) || !mistake.table().equals(List.of("up")))
-.anyMatch(mistake ->
+                .filter(mistake -> mistake.kind() != Mistake.Kind.REDUNDANT)
+                .filter(mistake -> configuration.skipped().contains(mistake)
+                        || !mistake.table().equals(List.of("up")))
+                .anyMatch(mistake ->
                         !Suggestions.near(mistake.key(), List.of("inbox-limit")).isEmpty());
     }
 

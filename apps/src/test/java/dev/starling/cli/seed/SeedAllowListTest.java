@@ -197,6 +197,12 @@ class SeedAllowListTest {
         live.narrow(Map.of("relay-allow", AllowList.CLOSED), _ -> {});
         List<ServiceSettings> applied = new ArrayList<>();
         live.followContacts(applied::add);
-        assertThat(applied.getLast().relay().orElseThrow().policy().allowed().allows(PeerId.parse(ANN), Optional.empty())).isFalse();
+        assertThat(applied.getLast()
+                        .relay()
+                        .orElseThrow()
+                        .policy()
+                        .allowed()
+                        .allows(PeerId.parse(ANN), Optional.empty()))
+                .isFalse();
     }
 }

@@ -136,7 +136,8 @@ class RealServicesTest {
         assertThat(head.header("Content-Length")).contains("5");
         assertThat(head.bytes()).isEmpty();
         assertThat(http.send(PeerHttpRequest.to(address, "/files/")).text()).contains("a b.txt");
-        assertThat(http.send(PeerHttpRequest.to(address, "/files/none")).status()).isEqualTo(404);
+        assertThat(http.send(PeerHttpRequest.to(address, "/files/none")).status())
+                .isEqualTo(404);
         assertThat(failures).isEmpty();
     }
 }

@@ -100,10 +100,7 @@ class TorrentDownloadTest {
                 world, link + "&x.pe=127.0.0.1:6881", folder, options -> options.onNotice(notices::add))) {
             assertThat(download.await()).hasBinaryContent(content);
         }
-        assertThat(notices)
-                .singleElement()
-                .asString()
-                .contains("127.0.0.1:6881", "TorrentOptions.privateAddresses");
+        assertThat(notices).singleElement().asString().contains("127.0.0.1:6881", "TorrentOptions.privateAddresses");
     }
 
     @Test

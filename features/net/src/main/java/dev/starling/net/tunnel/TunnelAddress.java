@@ -144,7 +144,8 @@ public final class TunnelAddress {
             throw invalid(
                     bare,
                     prefixed.group(1) + " is not taken for a host name; write " + prefixed.group(2)
-                            + (bare.matches("(?i)(udp|quic).*") ? "/udp" : "") + ", or /dns/" + prefixed.group(1) + "/tcp/" + prefixed.group(2) + " for a host of that name");
+                            + (bare.matches("(?i)(udp|quic).*") ? "/udp" : "") + ", or /dns/" + prefixed.group(1)
+                            + "/tcp/" + prefixed.group(2) + " for a host of that name");
         }
         if (bare.matches("(?i)[a-z][a-z0-9+.-]*://.*") && !bare.startsWith("unix:")) {
             throw invalid(bare, "a tunnel carries bytes, so give only the host and the port of this URL");

@@ -109,7 +109,8 @@ public final class AppliedSettings {
     private void keepUnidentified(TunnelDeclaration before, Contacts contacts) {
         TunnelDeclaration now = granted.get(before.name());
         List<String> ids = before.allowed().stream()
-                .filter(id -> contacts.nameOf(PeerId.parse(id)).isEmpty() || (now != null && now.allowed().contains(id)))
+                .filter(id -> contacts.nameOf(PeerId.parse(id)).isEmpty()
+                        || (now != null && now.allowed().contains(id)))
                 .toList();
         granted.put(before.name(), new TunnelDeclaration(before.name(), before.target(), ids, /* everyone= */ false));
     }

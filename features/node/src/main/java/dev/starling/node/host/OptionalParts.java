@@ -1,14 +1,14 @@
 package dev.starling.node.host;
 
-import java.util.concurrent.TimeUnit;
-import java.util.concurrent.CompletableFuture;
-import java.time.Duration;
 import dev.starling.peer.PeerException;
 import dev.starling.peer.Subscription;
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.TimeUnit;
 import java.util.function.Consumer;
 import java.util.function.Supplier;
 
@@ -27,9 +27,9 @@ public final class OptionalParts implements AutoCloseable {
     }
 
     /** A part on a hung disk must not hold up the host, which also withdraws access on the calling thread. */
-private static final Duration START_WAIT = Duration.ofSeconds(2);
+    private static final Duration START_WAIT = Duration.ofSeconds(2);
 
-private final Map<List<Object>, CompletableFuture<Subscription>> running = new LinkedHashMap<>();
+    private final Map<List<Object>, CompletableFuture<Subscription>> running = new LinkedHashMap<>();
 
     public OptionalParts() {}
 
@@ -60,8 +60,11 @@ private final Map<List<Object>, CompletableFuture<Subscription>> running = new L
     }
 
     private static CompletableFuture<Subscription> launch(Part part) {
-        CompletableFuture<Subscription> started = CompletableFuture.supplyAsync(part.start(), Thread.ofPlatform().daemon().name(part.name())::start);
-        started.handle((_, _) -> true).completeOnTimeout(false, START_WAIT.toMillis(), TimeUnit.MILLISECONDS).join();
+        CompletableFuture<Subscription> started = CompletableFuture.supplyAsync(
+                part.start(), Thread.ofPlatform().daemon().name(part.name())::start);
+        started.handle((_, _) -> true)
+                .completeOnTimeout(false, START_WAIT.toMillis(), TimeUnit.MILLISECONDS)
+                .join();
         return started;
     }
 

@@ -1,6 +1,5 @@
 package dev.starling.node.inbox;
 
-import java.util.function.Predicate;
 import dev.starling.core.Bytes;
 import dev.starling.encoding.PeerId;
 import dev.starling.net.FileProblems;
@@ -28,6 +27,7 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.locks.Lock;
+import java.util.function.Predicate;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
@@ -194,10 +194,7 @@ public final class Inbox {
         lock.lock();
         try {
             mayHavePartials = mayHavePartials
-                    && folder.removeAbandoned(
-                            running.keySet(),
-                            world.clock().instant(),
-                            maySend);
+                    && folder.removeAbandoned(running.keySet(), world.clock().instant(), maySend);
         } catch (IOException unavailable) {
             // The status shows the problem, and the next round tries again.
         } finally {

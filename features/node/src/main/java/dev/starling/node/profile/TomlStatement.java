@@ -26,7 +26,8 @@ record TomlStatement(int from, int to, String text) {
     private static final Pattern WORD = Pattern.compile("[\\p{L}\\p{M}\\p{N}_./:-]++");
 
     /** A comment, also in the syntax of another language. The user means to withdraw what it names. */
-    private static final Pattern COMMENT = Pattern.compile("(?:#|(?<![^\\s,\\[])(?://|;|--))[^\n]*+|(?s:/\\*.*?(?:\\*/|\\z))");
+    private static final Pattern COMMENT =
+            Pattern.compile("(?:#|(?<![^\\s,\\[])(?://|;|--))[^\n]*+|(?s:/\\*.*?(?:\\*/|\\z))");
 
     /** Divides a text into statements. A bracket that is never closed ends before the next header or key. */
     static List<TomlStatement> split(String text) {
@@ -70,8 +71,9 @@ record TomlStatement(int from, int to, String text) {
 
     /** Returns the dotted name with which the statement appears to begin. It has at least one part. */
     List<String> apparentName() {
-        String name =
-                isHeader() ? firstLine().split("[\\]#=]", 2)[0] : withoutComments().strip().split("[\\s=:#]", 2)[0];
+        String name = isHeader()
+                ? firstLine().split("[\\]#=]", 2)[0]
+                : withoutComments().strip().split("[\\s=:#]", 2)[0];
         List<String> parts = KEY_PART.matcher(name)
                 .results()
                 .map(part -> part.group().replaceAll("[\"']", ""))
@@ -81,9 +83,8 @@ record TomlStatement(int from, int to, String text) {
 
     /** Returns the words after the key, up to the end of a list and without comments. */
     List<String> apparentValues() {
-        String value = withoutComments()
-                .replaceFirst("^\\s*[^\\s=:]*\\s*[=:]?", "")
-                .split("]", 2)[0];
+        String value =
+                withoutComments().replaceFirst("^\\s*[^\\s=:]*\\s*[=:]?", "").split("]", 2)[0];
         return WORD.matcher(value).results().map(word -> word.group()).toList();
     }
 
