@@ -78,7 +78,7 @@ final class UpRun implements DeclaredServices.Listener, AutoCloseable {
     private final UpSettings initial;
     private final AppliedSettings applied;
     private final UpParts parts;
-    private final OptionalParts running = new OptionalParts();
+    private final OptionalParts running;
     private final UpProblems problems;
 
     /** The lines that wait for the event {@code listening}, which is the first line, or null after it. */
@@ -120,6 +120,7 @@ final class UpRun implements DeclaredServices.Listener, AutoCloseable {
         lastSeenFile = folders.filter(_ -> session.process().isPresent()).map(LastSeenFile::new);
         saved = lastSeenFile.map(LastSeenFile::read).orElse(Map.of());
         host = session.ownHosts().getFirst();
+        running = new OptionalParts(host.world());
         services = new DeclaredServices(host.tunnels(), options.joinTimeout(), this);
         links = new ContactLinks(host.world(), host.tunnels(), options.joinTimeout(), saved);
         apply(initial);

@@ -1,14 +1,15 @@
 package dev.starling.node.host;
 
 import dev.starling.peer.PeerException;
+import dev.starling.peer.Pending;
 import dev.starling.peer.Subscription;
+import dev.starling.peer.World;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.TimeUnit;
 import java.util.function.Consumer;
 import java.util.function.Supplier;
 
@@ -31,7 +32,11 @@ public final class OptionalParts implements AutoCloseable {
 
     private final Map<List<Object>, CompletableFuture<Subscription>> running = new LinkedHashMap<>();
 
-    public OptionalParts() {}
+    private final World world;
+
+    public OptionalParts(World world) {
+        this.world = world;
+    }
 
     /** Ends the parts that are not listed. */
     public synchronized void retain(List<Part> wanted) {
@@ -59,12 +64,18 @@ public final class OptionalParts implements AutoCloseable {
         return problems;
     }
 
-    private static CompletableFuture<Subscription> launch(Part part) {
-        CompletableFuture<Subscription> started = CompletableFuture.supplyAsync(
-                part.start(), Thread.ofPlatform().daemon().name(part.name())::start);
-        started.handle((_, _) -> true)
-                .completeOnTimeout(false, START_WAIT.toMillis(), TimeUnit.MILLISECONDS)
-                .join();
+    private CompletableFuture<Subscription> launch(Part part) {
+        CompletableFuture<Subscription> started = new CompletableFuture<>();
+        Pending<Boolean> ended = world.pending();
+        world.spawn("start of " + part.name(), () -> {
+            try {
+                started.complete(part.start().get());
+            } catch (RuntimeException | LinkageError e) {
+                started.completeExceptionally(e);
+            }
+            ended.complete(true);
+        });
+        ended.await(START_WAIT);
         return started;
     }
 
