@@ -5,6 +5,7 @@ import static java.time.Duration.ofSeconds;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 
+import dev.starling.peer.Stream;
 import dev.starling.net.tunnel.Tunnels;
 import dev.starling.node.chat.ChatBacklog;
 import dev.starling.node.chat.ChatMessage;
@@ -117,7 +118,11 @@ class ContactServicesTest {
         seen.add(failureOf(
                 () -> Tunnels.on(observer).service(Ticket.of(desk), service).connect()));
         for (String id : List.of(Tunnels.protocol(service), ResumeCodec.openProtocol(Tunnels.protocol(service)))) {
-            seen.add(failureOf(() -> connection.open(id).read()));
+            seen.add(failureOf(() -> {
+Stream stream = connection.open(id);
+stream.timeout(ofSeconds(5));
+stream.read();
+}));
         }
         return seen;
     }
