@@ -43,10 +43,12 @@ export PYTHONPATH=$ROOT/evidence/lib${PYTHONPATH:+:$PYTHONPATH} PYTHONDONTWRITEB
 # Checks do not use the identity and the configuration of the developer.
 export STARLING_HOME=$WORK/no-profile
 
-# Prints the comment at the top of the script and exits with code 2.
+# Prints the comment at the top of the script. It exits with code 0 if the user has asked for help, and otherwise with code 2.
 usage() {
-  sed -n '2,/^[^#]/s/^# \{0,1\}//p' "$SCRIPT" >&2
-  exit 2
+  local text
+  text=$(sed -n '2,/^[^#]/{/^# shellcheck/!s/^# \{0,1\}//p;}' "$SCRIPT")
+  [[ " ${SCRIPT_ARGUMENTS[*]} " != *' --help '* ]] || { echo "$text" && exit 0; }
+  refuse "the arguments \"${SCRIPT_ARGUMENTS[*]}\" are wrong or incomplete."$'\n\n'"$text"
 }
 
 # refuse MESSAGE: reports a wrong argument and exits with code 2.

@@ -35,7 +35,7 @@ select_steps() {
   local name id
   for name in "$@"; do
     [[ " ${steps[*]} ${steps[*]%/*} " == *" $name "* ]] \
-      || refuse "there is no part or step \"$name\". Add --list instead to see them."
+      || refuse "the ${tier/full/full tier} has no part or step \"$name\". See '.ci/run --list' and '.ci/run full --list'."
   done
   for id in "${steps[@]}"; do
     [[ $# != 0 && " $* " != *" $id "* && " $* " != *" ${id%/*} "* ]] || selected+=("$id")
