@@ -8,8 +8,11 @@ import dev.starling.cli.profile.Configuration;
 import dev.starling.cli.profile.SharedKey;
 import dev.starling.cli.profile.Strictness;
 import dev.starling.net.disk.HomeFolder;
+import dev.starling.node.profile.Contacts;
 import dev.starling.node.profile.Mistake;
 import dev.starling.node.profile.ProfileFiles;
+import dev.starling.node.profile.RunningCommand;
+import dev.starling.node.profile.RunningCommands;
 import dev.starling.node.profile.Setting;
 import dev.starling.node.profile.TomlContent;
 import dev.starling.node.profile.UserFolders;
@@ -64,6 +67,10 @@ final class ConfigurationLoader {
 
     /** Without one of these, a command would run as another peer. */
     private static final Set<String> IDENTITY_KEYS = Set.of("key", "state");
+
+    /** A command that goes through a running {@code up} does not use these options. */
+    private static final Set<String> NETWORK_OPTIONS =
+            Set.of("--bootstrap", "--mdns", "--private", "--relay-url", "--transit-helper");
 
     private final Shell shell;
     private final CommandLine line;
@@ -143,7 +150,26 @@ final class ConfigurationLoader {
         Setting setting = applied.get(option);
         return isFlag(option)
                 || isFlag(RIVALS.getOrDefault(option, option))
-                || (setting != null && setting.source() == Setting.Source.ENVIRONMENT);
+                || (setting != null && setting.source() == Setting.Source.ENVIRONMENT)
+                || (NETWORK_OPTIONS.contains(option) && usesRunningUp());
+    }
+
+    private boolean usesRunningUp() {
+        boolean reachesContact = command.equals(List.of("forward"))
+                || isFlag("--with")
+                || isFlag("--from")
+                || (isFlag("--to")
+                        && Contacts.isName(line.getCommandSpec()
+                                .findOption("--to")
+                                .originalStringValues()
+                                .getLast()));
+        Optional<UserFolders> profile = UserFolders.of(shell.environment());
+        if (!reachesContact || profile.isEmpty() || isFlag("--key") || isFlag("--state")) {
+            return false;
+        }
+        try (RunningCommands running = new RunningCommands(profile.get())) {
+            return running.others().stream().anyMatch(other -> other.rank() == RunningCommand.Rank.UP);
+        }
     }
 
     private List<String> unsetRestrictions(Map<String, Setting> applied) {
@@ -285,6 +311,10 @@ final class ConfigurationLoader {
     private static String besideFile(String path, Setting setting) {
         if (path.isEmpty() || HomeFolder.isNamedBy(path) || setting.folder().isEmpty()) {
             return path;
+        }
+        if (path.equals("true") || path.equals("false")) {
+            throw new CommandFailed(setting.origin() + ": " + setting.key() + " takes a path, not " + path
+                    + "; give the path in quotes, or delete the line");
         }
         try {
             return HomeFolder.expand(path, Map.of(), setting.folder().get()).toString();

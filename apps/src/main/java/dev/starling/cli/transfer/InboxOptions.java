@@ -10,6 +10,7 @@ import dev.starling.encoding.PeerId;
 import dev.starling.node.host.OptionalParts;
 import dev.starling.node.host.Registration;
 import dev.starling.node.inbox.Inbox;
+import dev.starling.node.inbox.InboxLocation;
 import dev.starling.node.profile.UserFolders;
 import dev.starling.peer.Subscription;
 import java.nio.file.Path;
@@ -60,12 +61,13 @@ public final class InboxOptions {
             CliCommand command, Console console, ProfileSession session, Consumer<Optional<Inbox>> current) {
         return Optional.ofNullable(folder)
                 .map(path -> new OptionalParts.Part("the inbox", List.of(path, limitBytes), () -> {
-                    Inbox inbox = new Inbox(
-                            session.world(),
-                            UserFolders.required(command.shell().environment()).data(),
-                            path,
-                            limitBytes,
-                            new Logged(session, console.json()));
+                    Path data =
+                            UserFolders.required(command.shell().environment()).data();
+                    InboxLocation location = new InboxLocation(data, path);
+                    location.requireDisk();
+                    Inbox inbox =
+                            new Inbox(session.world(), data, path, limitBytes, new Logged(session, console.json()));
+                    location.remember(session.log()::note);
                     Subscription service = inbox.serveContacts(session, session::contacts);
                     current.accept(Optional.of(inbox));
                     session.log()

@@ -1,15 +1,18 @@
 package dev.starling.cli.tunnel;
 
 import dev.starling.cli.frame.CommandFailed;
+import dev.starling.cli.frame.Suggestions;
 import dev.starling.cli.profile.Configuration;
 import dev.starling.net.tunnel.TunnelAddress;
 import dev.starling.node.host.ForwardDeclaration;
 import dev.starling.node.host.InvalidExposure;
+import dev.starling.node.profile.Setting;
 import dev.starling.node.profile.TunnelDeclaration;
 import dev.starling.peer.PeerException;
 import java.util.ArrayList;
 import java.util.LinkedHashSet;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.function.Consumer;
@@ -33,13 +36,17 @@ public record TunnelTables(
         Set<String> mistakes = new LinkedHashSet<>();
         configuration.content().mistakes().forEach(mistake -> mistakes.add(mistake.message()));
         List<TunnelDeclaration> exposes = new ArrayList<>();
-        List<InvalidExposure> invalidExposes = new ArrayList<>();
         for (DeclaredTunnels.Table table : DeclaredTunnels.of(configuration, "expose")) {
             Optional.of(table)
                     .filter(one -> one.malformation().isEmpty())
                     .flatMap(one -> parse(() -> DeclaredTunnels.expose(one), mistakes::add))
-                    .ifPresentOrElse(exposes::add, () -> invalidExposes.addAll(remainsOf(table)));
+                    .ifPresent(exposes::add);
         }
+        List<InvalidExposure> invalidExposes = DeclaredTunnels.of(withIntendedNames(configuration), "expose").stream()
+                .filter(table ->
+                        exposes.stream().noneMatch(valid -> valid.name().equals(table.name())))
+                .flatMap(table -> remainsOf(table).stream())
+                .toList();
         List<ForwardDeclaration> forwards = new ArrayList<>();
         List<ForwardDeclaration> invalidForwards = new ArrayList<>();
         for (DeclaredTunnels.Table table : DeclaredTunnels.of(configuration, "forward")) {
@@ -50,6 +57,27 @@ public record TunnelTables(
             }
         }
         return new TunnelTables(exposes, invalidExposes, forwards, invalidForwards, List.copyOf(mistakes));
+    }
+
+    /** Corrects typos in {@code expose} and {@code allow}. The result only tells which peers an invalid table still names. */
+    private static Configuration withIntendedNames(Configuration configuration) {
+        List<Setting> settings = configuration.content().settings().stream()
+                .filter(one -> one.table().size() == 2
+                        && resembles("expose", one.table().getFirst()))
+                .map(one -> new Setting(
+                        List.of("expose", one.table().getLast(), resembles("allow", one.key()) ? "allow" : one.key()),
+                        one.values(),
+                        one.source(),
+                        one.origin(),
+                        one.folder()))
+                .toList();
+        return new Configuration(configuration.file(), settings, Map.of());
+    }
+
+    /** A longer prefix, as in {@code noallow}, is deliberate. */
+    private static boolean resembles(String name, String typed) {
+        return typed.length() <= name.length() + 1
+                && !Suggestions.near(typed, List.of(name)).isEmpty();
     }
 
     private static List<InvalidExposure> remainsOf(DeclaredTunnels.Table table) {

@@ -38,6 +38,7 @@ class MistakeScopeTest {
                 "[ping];count = ",
                 "[ping];[ping]",
                 "[pnig]",
+                "[up];inbox = false",
                 "ice = [",
                 "# Grüße"
             })

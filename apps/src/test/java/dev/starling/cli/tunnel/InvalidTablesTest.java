@@ -78,6 +78,9 @@ class InvalidTablesTest {
             allow = ['a' /* 'b' */]                       | a
             allow = ['a'];#[web];target = 8;allow = ['b'] | a
             allow = ['a'][web];target = 8;allow = ['b']   | a
+            alow = ['a', 'c'];x =                         | a
+            noallow = ['a'];x =                           | ``
+            allow = [];alow = ['a'];x =                   | ``
             """)
     void an_invalid_table_admits_only_the_peers_that_had_access_and_are_still_named(String lines, String expected)
             throws IOException {
@@ -146,5 +149,13 @@ class InvalidTablesTest {
         Files.writeString(folders.contactsFile(), "nas.old\na = '" + peer(1) + "'\n");
         Contacts.remove(folders, "a");
         assertThat(folders.contactsFile()).hasContent("nas.old");
+    }
+
+    @Test
+    void a_mistyped_header_keeps_earlier_access_and_grants_none() throws IOException {
+        String mistyped = BOTH.replace("expose", "expsoe");
+        assertThat(admitted(mistyped)).isEmpty();
+        admitted(SSH + "allow = ['a']");
+        assertThat(admitted(mistyped)).isEqualTo("a");
     }
 }

@@ -462,4 +462,27 @@ class UpCommandTest {
         assertEchoes("echo");
         assertThat(as("laptop").call("status", "--json").lines().getLast()).contains("\"forward\"", "\"sentBytes\":0");
     }
+
+    @Test
+    @Tag("system")
+    void a_command_that_goes_through_up_ignores_a_typo_in_the_network_settings() throws IOException {
+        declare("echo");
+        up("desktop");
+        up("laptop");
+        edit("laptop", "bootstrap =", "bootsrap =");
+        assertEchoes("echo");
+    }
+
+    @Test
+    @Tag("system")
+    void a_restart_does_not_create_the_folders_of_an_absent_disk() throws IOException, InterruptedException {
+        append("desktop", "[up]\ninbox = 'disk/inbox'\n");
+        Cli.Running first = up("desktop");
+        first.until("files from your contacts are saved");
+        end(first);
+        Path disk = folder.resolve("desktop/disk");
+        Files.move(disk, folder.resolve("unplugged"));
+        up("desktop").until("connect its disk");
+        assertThat(disk).doesNotExist();
+    }
 }

@@ -5,7 +5,6 @@ import static java.time.Duration.ofSeconds;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 
-import dev.starling.peer.Stream;
 import dev.starling.net.tunnel.Tunnels;
 import dev.starling.node.chat.ChatBacklog;
 import dev.starling.node.chat.ChatMessage;
@@ -22,6 +21,7 @@ import dev.starling.peer.Connection;
 import dev.starling.peer.DrainReport;
 import dev.starling.peer.Peer;
 import dev.starling.peer.PeerException;
+import dev.starling.peer.Stream;
 import dev.starling.reach.Ticket;
 import dev.starling.resume.ResumeCodec;
 import dev.starling.sim.SimulatedWorld;
@@ -119,10 +119,10 @@ class ContactServicesTest {
                 () -> Tunnels.on(observer).service(Ticket.of(desk), service).connect()));
         for (String id : List.of(Tunnels.protocol(service), ResumeCodec.openProtocol(Tunnels.protocol(service)))) {
             seen.add(failureOf(() -> {
-Stream stream = connection.open(id);
-stream.timeout(ofSeconds(5));
-stream.read();
-}));
+                Stream stream = connection.open(id);
+                stream.timeout(ofSeconds(5));
+                stream.read();
+            }));
         }
         return seen;
     }

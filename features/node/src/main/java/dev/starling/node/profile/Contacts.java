@@ -169,7 +169,8 @@ public final class Contacts {
     public List<String> warningsFor(String list, List<String> entries) {
         return entries.stream()
                 .filter(entry -> isName(entry) && named(entry).isEmpty())
-                .map(name -> "\"" + name + "\" in " + list + " admits no peer: " + unknown(name))
+                .map(name -> "\"" + name + "\" in " + list + " admits no peer: " + unknown(name)
+                        + "; if you have removed it, delete the name from that list")
                 .toList();
     }
 

@@ -1,6 +1,7 @@
 package dev.starling.node.profile;
 
 import dev.starling.net.FileProblems;
+import dev.starling.net.disk.OwnerOnly;
 import dev.starling.peer.PeerException;
 import java.io.IOException;
 import java.nio.channels.FileChannel;
@@ -44,7 +45,8 @@ final class LockFile implements AutoCloseable {
                 return Optional.empty();
             }
             try {
-                FileChannel channel = FileChannel.open(file, StandardOpenOption.CREATE, StandardOpenOption.WRITE);
+                FileChannel channel = FileChannel.open(
+                        file, Set.of(StandardOpenOption.CREATE, StandardOpenOption.WRITE), OwnerOnly.file());
                 try {
                     if (ProfileFiles.tryLock(channel)) {
                         HELD.add(file);

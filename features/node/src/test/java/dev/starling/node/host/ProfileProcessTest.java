@@ -74,6 +74,8 @@ class ProfileProcessTest {
         try (ProfileProcess up = process();
                 ProfileProcess other = process()) {
             assertThat(up.claimUp()).isTrue();
+            assertThat(Files.getPosixFilePermissions(folders.data().resolve("up.lock")))
+                    .allMatch(bit -> bit.name().startsWith("OWNER"));
             up.showStatus(() -> List.of("running"));
             Files.move(folders.running(), folders.data().resolve("trash"));
             assertThat(other.claimUp()).isFalse();
