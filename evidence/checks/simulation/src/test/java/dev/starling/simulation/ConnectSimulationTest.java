@@ -16,7 +16,7 @@ class ConnectSimulationTest {
 
     @SimulationTest(
             seeds = 2,
-            regressions = {"7", "63"})
+            regressions = {"55", "263"})
     void one_connect_by_peer_id_outlasts_all_faults_of_the_caller(Simulation simulation) {
         Node server = simulation.node("server", Node::openPeer).excludeFaults(FaultKind.values());
         simulation.seedNode().excludeFaults(FaultKind.values());
