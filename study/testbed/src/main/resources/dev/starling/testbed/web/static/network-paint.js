@@ -27,12 +27,12 @@ export function paintLinks(context, scene) {
   const perPeer = links.length / Math.max(1, store.peers.size);
   context.globalAlpha = Math.max(.14, Math.min(.8, 70 / Math.max(1, links.length) + .12, 1.7 / perPeer));
   strokeLinks(context, scene, links, colour('faint'), Math.max(.4, Math.min(links.length > 600 || perPeer > 4 ? 1 : 1.4, scene.scale)));
+  strokeLinks(context, scene, [...proxied].filter(passes), colourOf('proxied link'), 1.2, [2, 3]);
   if (scene.seeds) {
     context.globalAlpha = .2;
     strokeLinks(context, scene, store.seedLinks.filter(passes), colour('blue'), .7, [2, 4]);
   }
   context.globalAlpha = .9;
-  strokeLinks(context, scene, [...proxied].filter(passes), colourOf('proxied link'), 1.2, [2, 3]);
   strokeLinks(context, scene, [...store.cutPairs].slice(0, CUTS_MAX).map(pair => pair.split(' ').map(Number)), colour('bad'), 1.6, [5, 5]);
   context.globalAlpha = 1;
 }
