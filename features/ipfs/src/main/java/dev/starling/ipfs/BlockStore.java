@@ -52,6 +52,10 @@ public final class BlockStore implements AutoCloseable {
 
     private final Map<Multihash, Pinned> pinned = new HashMap<>();
     private final Map<Cid, List<Multihash>> pins = new LinkedHashMap<>();
+
+    /** The pins whose removal has failed, and which the storage may therefore lack. */
+    private final Set<Cid> uncertainPins = new LinkedHashSet<>();
+
     /** The size and CRC-32C of the large blocks that have been verified most recently. */
     private final Map<Multihash, Long> checksums = Collections.synchronizedMap(BoundedMap.lru(CHECKSUMS_MAX));
 
@@ -258,7 +262,11 @@ public final class BlockStore implements AutoCloseable {
     /** Returns whether the pin existed. Its blocks stay in the cache until their space is needed. */
     boolean unpin(Cid root) {
         return locked(() -> {
+            if (pins.containsKey(root)) {
+                uncertainPins.add(root);
+            }
             storage.deletePin(root);
+            uncertainPins.remove(root);
             List<Multihash> blocks = pins.remove(root);
             if (blocks != null) {
                 blocks.forEach(this::release);
@@ -295,7 +303,10 @@ public final class BlockStore implements AutoCloseable {
 
         void commit(Cid root) {
             locked(() -> {
-                if (!pins.containsKey(root)) {
+                if (uncertainPins.contains(root)) {
+                    storage.writePin(root, List.copyOf(blocks));
+                    uncertainPins.remove(root);
+                } else if (!pins.containsKey(root)) {
                     List<Multihash> all = List.copyOf(blocks);
                     storage.writePin(root, all);
                     pins.put(root, all);

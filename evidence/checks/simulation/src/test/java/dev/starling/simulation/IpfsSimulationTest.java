@@ -189,6 +189,7 @@ class IpfsSimulationTest {
 
     @SimulationTest(
             seeds = 2,
+            regressions = "248541911,disk-error:owner@13446+16000=15",
             faults = {
                 FaultKind.CRASH,
                 FaultKind.CRASH_DURING_WRITE,
