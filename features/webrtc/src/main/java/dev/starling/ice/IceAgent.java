@@ -446,6 +446,13 @@ public final class IceAgent {
         }
     }
 
+    /** Makes the next consent check of the selected pair due now. */
+    public void renewConsent() {
+        if (selected != null) {
+            selected.dueNs = 0;
+        }
+    }
+
     /** Returns the time at which {@link #tick} must be called. */
     public long deadlineNs() {
         if (closed) {

@@ -2,8 +2,11 @@ package dev.starling.conformance;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import dev.starling.peer.Stream;
 import dev.starling.testing.Tier;
+import java.time.Duration;
 import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.EnumSource;
 import org.junit.jupiter.params.provider.MethodSource;
 
 /** Runs the cases in the simulator. The script {@code run} checks the same outcomes on the kernel's network. */
@@ -17,6 +20,21 @@ final class ConformanceTest {
                         .as("%s, with seed %d", one, seed)
                         .isEqualTo(one.expected());
             }
+        }
+    }
+
+    @ParameterizedTest
+    @EnumSource(names = {"QUIC", "WEBRTC"})
+    void a_new_connection_on_a_long_path_survives_an_address_change(Transport transport) {
+        Case change = transport.test("address change", "ok", pair -> {
+            Stream stream = pair.openEcho();
+            pair.world.sleep(Duration.ofSeconds(1));
+            pair.clientHost.changePublicAddress();
+            pair.world.sleep(Duration.ofSeconds(20));
+            return Case.outcome(() -> PeerPair.echo(stream));
+        });
+        try (Network network = new SimulatedNetwork(1, Duration.ofMillis(40))) {
+            assertThat(change.program().apply(network)).isEqualTo(change.expected());
         }
     }
 }

@@ -9,16 +9,17 @@ import dev.starling.sim.SimulatedWorld;
 import java.time.Duration;
 import java.util.function.Function;
 
-/** Hosts in a strict simulation, with paths about as short as those between network namespaces. */
+/** Hosts in a strict simulation. By default, its paths are about as short as those between network namespaces. */
 final class SimulatedNetwork implements Network {
     private final SimulatedWorld world;
     private int hosts;
 
     SimulatedNetwork(long seed) {
-        world = SimulatedWorld.seeded(seed)
-                .strict()
-                .fixedHandshakeKeys()
-                .latency(Duration.ofMillis(1), Duration.ofMillis(3));
+        this(seed, Duration.ofMillis(1));
+    }
+
+    SimulatedNetwork(long seed, Duration latency) {
+        world = SimulatedWorld.seeded(seed).strict().fixedHandshakeKeys().latency(latency, latency.plusMillis(2));
     }
 
     @Override

@@ -293,6 +293,18 @@ public final class IceSession extends SessionRunner {
         return started ? remoteAddress() + " answers checks but did not complete the handshake" : agent.diagnosis();
     }
 
+    /**
+     * A webrtc-direct listener keeps no state for the checks before the handshake. It needs a later check to recognize
+     * this session at another address.
+     */
+    @Override
+    void established() {
+        if (Objects.requireNonNull(remote).lite()) {
+            agent.renewConsent();
+            wake();
+        }
+    }
+
     @Override
     long tickPath() {
         if (local.port() == 0) {
