@@ -3,8 +3,6 @@ package dev.starling.conformance;
 import dev.starling.net.RealWorld;
 import dev.starling.peer.World;
 import dev.starling.sim.NatKind;
-import java.io.IOException;
-import java.io.UncheckedIOException;
 import java.lang.foreign.Arena;
 import java.lang.foreign.FunctionDescriptor;
 import java.lang.foreign.Linker;
@@ -28,11 +26,11 @@ final class KernelNetwork implements Network {
     private static final int CLONE_NEWNET = 0x40000000;
     private static final AtomicInteger NUMBERS = new AtomicInteger();
 
-    private final String labScript;
+    private final LabShell shell;
     private final List<KernelHost> hosts = new CopyOnWriteArrayList<>();
 
-    KernelNetwork(String labScript) {
-        this.labScript = labScript;
+    KernelNetwork(LabShell shell) {
+        this.shell = shell;
     }
 
     @Override
@@ -40,10 +38,10 @@ final class KernelNetwork implements Network {
         int number = NUMBERS.incrementAndGet();
         KernelHost host = new KernelHost("h" + number);
         if (nat == NatKind.OPEN) {
-            shell("lab_public " + host.name + " " + publicIp(number));
+            shell.run("lab_public " + host.name + " " + publicIp(number));
         } else {
             // Every home has the same private network, as many real ones do.
-            shell("lab_public r-%1$s %3$s; lab_behind r-%1$s %2$s %3$s %1$s eth0 10.0.1"
+            shell.run("lab_public r-%1$s %3$s; lab_behind r-%1$s %2$s %3$s %1$s eth0 10.0.1"
                     .formatted(host.name, nat.name().toLowerCase(Locale.ROOT), publicIp(number)));
         }
         hosts.add(host);
@@ -52,23 +50,6 @@ final class KernelNetwork implements Network {
 
     private static String publicIp(int number) {
         return "11.0." + number % 250 + "." + (1 + number / 250);
-    }
-
-    private void shell(String commands) {
-        try {
-            if (new ProcessBuilder("bash", "-ec", ". \"$0\"; " + commands, labScript)
-                            .inheritIO()
-                            .start()
-                            .waitFor()
-                    != 0) {
-                throw new IllegalStateException("failed: " + commands);
-            }
-        } catch (IOException e) {
-            throw new UncheckedIOException(e);
-        } catch (InterruptedException e) {
-            Thread.currentThread().interrupt();
-            throw new IllegalStateException(e);
-        }
     }
 
     /** Moves the calling thread into a namespace. */
@@ -134,7 +115,7 @@ final class KernelNetwork implements Network {
         @Override
         public void disconnect(Duration duration) {
             // The kernel ends the outage itself, so its length does not depend on the load.
-            shell("""
+            shell.run("""
 lab_in r-%s nft 'table ip outage {
   set hosts { type ipv4_addr; flags timeout; elements = { 10.0.1.2 timeout %ds }; }
   chain cut { type filter hook forward priority -1; ip saddr @hosts drop; ip daddr @hosts drop; }
@@ -145,7 +126,7 @@ lab_in r-%s nft 'table ip outage {
         /** Linux forgets the masqueraded flows of an address that is removed, in the background. */
         @Override
         public void changePublicAddress() {
-            shell("lab_renumber " + name + " " + publicIp(NUMBERS.incrementAndGet()));
+            shell.run("lab_renumber " + name + " " + publicIp(NUMBERS.incrementAndGet()));
         }
     }
 }

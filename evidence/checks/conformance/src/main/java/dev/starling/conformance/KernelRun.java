@@ -18,9 +18,10 @@ public final class KernelRun {
     private KernelRun() {}
 
     public static void main(String[] arguments) throws IOException, InterruptedException {
+        LabShell shell = new LabShell(arguments[0]);
         for (Transport transport : Transport.values()) {
             // This loads the classes and native libraries outside the timed cases.
-            run(transport.test("warm-up", "ok", pair -> Case.outcome(pair::openEcho)), arguments[0]);
+            run(transport.test("warm-up", "ok", pair -> Case.outcome(pair::openEcho)), shell);
         }
         Pattern pattern = Pattern.compile(arguments[1]);
         List<Case> cases = Case.all().stream()
@@ -30,7 +31,7 @@ public final class KernelRun {
         try (ExecutorService threads = Executors.newCachedThreadPool()) {
             for (Case one : cases) {
                 threads.execute(() -> {
-                    String outcome = run(one, arguments[0]);
+                    String outcome = run(one, shell);
                     if (outcome.equals(one.expected())) {
                         passed.incrementAndGet();
                         System.out.println("pass  " + one);
@@ -58,8 +59,8 @@ public final class KernelRun {
         }
     }
 
-    private static String run(Case one, String labScript) {
-        try (Network network = new KernelNetwork(labScript)) {
+    private static String run(Case one, LabShell shell) {
+        try (Network network = new KernelNetwork(shell)) {
             return one.program().apply(network);
         } catch (RuntimeException e) {
             return e.toString();

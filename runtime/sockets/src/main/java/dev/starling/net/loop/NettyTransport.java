@@ -53,11 +53,7 @@ public enum NettyTransport {
     EPOLL {
         @Override
         public DatagramChannel datagrams(SocketProtocolFamily family) {
-            EpollDatagramChannel channel = new EpollDatagramChannel(family);
-            if (family == SocketProtocolFamily.INET6) {
-                channel.config().setOption(IPV6_V6ONLY, 1);
-            }
-            return channel;
+            return restrictTo(family, new EpollDatagramChannel(family));
         }
 
         @Override
@@ -70,14 +66,9 @@ public enum NettyTransport {
             return new EpollSocketChannel(family);
         }
 
-        // Sets IPV6_V6ONLY so that a peer can listen on both families at one port. The JDK lacks this option.
         @Override
         public ServerSocketChannel server(SocketProtocolFamily family) {
-            EpollServerSocketChannel channel = new EpollServerSocketChannel(family);
-            if (family == SocketProtocolFamily.INET6) {
-                channel.config().setOption(IPV6_V6ONLY, 1);
-            }
-            return channel;
+            return restrictTo(family, new EpollServerSocketChannel(family));
         }
 
         @Override
@@ -104,6 +95,14 @@ public enum NettyTransport {
     public abstract ServerSocketChannel server(SocketProtocolFamily family);
 
     public abstract DatagramChannel datagrams(SocketProtocolFamily family);
+
+    /** Sets IPV6_V6ONLY, so that a peer can listen on both families at one port. The JDK's sockets lack this option. */
+    public <C extends Channel> C restrictTo(SocketProtocolFamily family, C socket) {
+        if (this == EPOLL && family == SocketProtocolFamily.INET6) {
+            socket.config().setOption(IPV6_V6ONLY, 1);
+        }
+        return socket;
+    }
 
     /** Sets SO_REUSEPORT on a socket. */
     public abstract void enableReusePort(Channel socket);

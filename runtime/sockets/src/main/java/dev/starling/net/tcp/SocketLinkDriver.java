@@ -40,6 +40,7 @@ import io.netty.channel.socket.SocketChannel;
 import io.netty.channel.socket.SocketProtocolFamily;
 import java.io.IOException;
 import java.net.StandardProtocolFamily;
+import java.net.StandardSocketOptions;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
@@ -419,20 +420,26 @@ public final class SocketLinkDriver
     /**
      * Probes whether the port is free. With SO_REUSEPORT, the bind would succeed beside another such program, which
      * would get half of the connections.
+     *
+     * <p>The probe does not listen. A child process that is just starting holds a copy of every socket, so the probe can
+     * outlive its close, and it must not block the real listener then.
      */
     private @Nullable Throwable probePort(DriverLoop loop, TcpAddress wanted) {
         if (loops.transport == NettyTransport.NIO) {
             // A registered channel holds its port after closing until its selector runs again, so the probe is not
             // registered.
-            try (java.nio.channels.ServerSocketChannel probe = java.nio.channels.ServerSocketChannel.open(
+            try (java.nio.channels.SocketChannel probe = java.nio.channels.SocketChannel.open(
                     wanted.ip().v4() ? StandardProtocolFamily.INET : StandardProtocolFamily.INET6)) {
+                // On Windows, which lacks SO_REUSEPORT, this option would permit the bind beside a listener.
+                probe.setOption(StandardSocketOptions.SO_REUSEADDR, NettyTransport.SUPPORTS_REUSE_PORT);
                 probe.bind(wanted.socket());
                 return null;
             } catch (IOException problem) {
                 return problem;
             }
         }
-        ServerSocketChannel probe = loops.transport.server(wanted.family());
+        SocketChannel probe = loops.transport.restrictTo(wanted.family(), loops.transport.channel(wanted.family()));
+        probe.config().setReuseAddress(true);
         ChannelFuture registered = loop.io().register(probe).awaitUninterruptibly();
         Throwable problem = registered.cause() == null
                 ? probe.bind(wanted.socket()).awaitUninterruptibly().cause()
