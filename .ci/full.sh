@@ -38,8 +38,10 @@ step fresh-seeds 190 1200 env "STARLING_FIRST_SEED=$COMMIT_SEED" evidence/checks
 step known-faults 180 900 evidence/checks/simulation/run 1000 ReintroducedFaults
 step snapshots 150 600 evidence/system/snapshots/run 1000
 
-part packages
+part release
 step libraries 150 1200 evidence/checks/package/libraries
+
+part packages
 step image 130 900 evidence/checks/package/run image
 step site 110 900 docs/build-site
 step modules 120 600 evidence/checks/modules/run
