@@ -109,6 +109,8 @@ class GivenUpDialsTest {
                         || path.contains(".self.addresses.advertisements")
                         || path.contains(".records.opened")
                         || path.contains(".streamHost.verified")
+                        // A packet that arrives after its connection has closed leaves an entry in this bounded cache.
+                        || path.endsWith(".guard.credits")
                         || path.contains(".loops"));
         return all;
     }

@@ -313,6 +313,8 @@ final class Endurance {
         // Not a map of what exists but of names of counters: a reason that occurs for the first time.
         grown.removeIf(line -> line.startsWith("[].streamHost.counts ")
                 || line.startsWith("[].streamHost.swarm.machine.tally.counts "));
+        // A packet that arrives after its connection has closed leaves an entry in this bounded cache.
+        grown.removeIf(line -> line.contains(".guard.credits "));
         return grown;
     }
 
