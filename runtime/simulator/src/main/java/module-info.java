@@ -6,6 +6,8 @@ module dev.starling.simulator {
 
     exports dev.starling.sim;
     exports dev.starling.sim.crowd;
+    exports dev.starling.sim.step to
+            dev.starling.junit;
     exports dev.starling.sim.handler to
             dev.starling.junit;
 }

@@ -130,6 +130,14 @@ public interface World extends AutoCloseable {
         return new PeerException(PeerException.Code.UNSUPPORTED, "the " + name() + " world does not support " + what);
     }
 
+    /**
+     * Marks a place in a task at which a fault would hurt, such as between the check of a lease and its use. A simulation test often
+     * crashes, freezes or disconnects the machine exactly here. In the real world, and outside a task, this method does nothing.
+     *
+     * @param name a constant that names the place in reports
+     */
+    default void faultPoint(String name) {}
+
     /** Returns {@code "real"} or {@code "simulated"}. */
     String name();
 

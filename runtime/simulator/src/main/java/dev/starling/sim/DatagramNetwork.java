@@ -1,5 +1,6 @@
 package dev.starling.sim;
 
+import dev.starling.sim.step.Step;
 import dev.starling.core.Endpoint;
 import dev.starling.core.IpAddress;
 import dev.starling.sim.link.PacketType;
@@ -294,5 +295,6 @@ final class DatagramNetwork {
                 .on(host)
                 .event(simulator.nowNs(), Simulator.ARRIVAL, socket.node.number, data, ip.low(), from.port());
         socket.node.receive(socket.number, from, data);
+        host.report(Step.RECEIVE);
     }
 }

@@ -1,5 +1,6 @@
 package dev.starling.sim;
 
+import dev.starling.sim.step.Step;
 import dev.starling.core.Endpoint;
 import dev.starling.core.IpAddress;
 import dev.starling.doors.Door;
@@ -75,6 +76,7 @@ final class PacketRouter {
         if (host.offline()) {
             return OFFLINE;
         }
+        host.report(Step.SEND);
         Endpoint from = local;
         NetworkSite at = host.site;
         while (true) {

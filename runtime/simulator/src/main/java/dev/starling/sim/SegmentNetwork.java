@@ -1,5 +1,6 @@
 package dev.starling.sim;
 
+import dev.starling.sim.step.Step;
 import dev.starling.core.Endpoint;
 import dev.starling.sim.link.PacketType;
 import dev.starling.sim.random.RandomStreams;
@@ -304,6 +305,7 @@ final class SegmentNetwork implements TcpNetwork {
                         from.ip().low(),
                         from.port());
         (segment.host.datagrams() ? host.quic(this) : host.tcp(this)).receive(segment, from, to);
+        host.report(Step.RECEIVE);
     }
 
     private static PacketType packetType(TcpSegment segment) {

@@ -1,5 +1,6 @@
 package dev.starling.sim;
 
+import dev.starling.sim.step.Step;
 import dev.starling.core.Endpoint;
 import dev.starling.core.IpAddress;
 import dev.starling.sim.tcp.TcpNode;
@@ -111,6 +112,13 @@ final class SimHost implements AddressOwner, TcpNode {
 
     boolean cutOffFrom(SimHost other) {
         return misses(other) || other.misses(this);
+    }
+
+    /** Reports that this host is sending or receiving a packet. */
+    void report(Step step) {
+        if (handle != null) {
+            handle.reportPacket(step);
+        }
     }
 
     @Override

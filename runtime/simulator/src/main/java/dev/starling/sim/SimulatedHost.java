@@ -1,5 +1,7 @@
 package dev.starling.sim;
 
+import java.util.random.RandomGenerator;
+import dev.starling.sim.step.Step;
 import dev.starling.core.Env;
 import dev.starling.core.IpAddress;
 import dev.starling.discovery.DnsaddrOutput;
@@ -79,7 +81,7 @@ public final class SimulatedHost {
     SimProcess process() {
         SimProcess process = host.process;
         if (process == null || process.crashed()) {
-            process = new SimProcess(host.clock);
+            process = new SimProcess(name, host.clock);
             host.process = process;
         }
         return process;
@@ -100,9 +102,32 @@ public final class SimulatedHost {
                     simulator.time(),
                     host.clock,
                     simulator.random("disk of " + name, host.site.number),
-                    this::count);
+                    this::count,
+                    this::reportDiskChange);
         }
         return disk;
+    }
+
+    private void reportDiskChange() {
+        if (callingTask() != null) {
+            process().report(Step.DISK, "");
+        }
+    }
+
+    /** The report waits for the end of the event, because a crash must not interrupt the network's own code. */
+    void reportPacket(Step step) {
+        SimProcess process = host.process;
+        if (process != null && process.listener() != null) {
+            simulator.soon(() -> process.report(step, ""));
+        }
+    }
+
+    /**
+     * Makes the disk promise only what POSIX does, from now on. A new file is then durable only after a sync of its folder, that sync
+     * covers no other folder, and a power cut can undo a change to a folder while it keeps later ones.
+     */
+    public void reorderDisk() {
+        disk().reorder();
     }
 
     /**
@@ -244,6 +269,13 @@ public final class SimulatedHost {
     /** Like {@link #suspend}, but the monotonic clock keeps running, as in a stalled virtual machine. Overdue timers fire afterwards. */
     public void pause(Duration duration) {
         suspend(duration, false);
+    }
+
+    /** Makes this host's tasks slow. Each time that one is ready, it first waits for a random time, so tasks also overtake each other. */
+    public void delayTasks(Duration max, Duration duration) {
+        long maxNs = requireNotNegative(max).toNanos();
+        RandomGenerator random = simulator.random("tasks of " + name + " until " + endNs(duration), 0);
+        after(duration, host.clock.delayTasks(() -> random.nextLong(maxNs + 1)));
     }
 
     void resume() {

@@ -568,6 +568,11 @@ public final class SimulatedWorld implements World {
     }
 
     @Override
+    public void faultPoint(String name) {
+        handlers.faultPoint(name);
+    }
+
+    @Override
     public Lock newLock() {
         return new VirtualLock(handlers);
     }

@@ -9,24 +9,21 @@ import java.nio.ByteBuffer;
 import java.nio.file.FileSystemException;
 import java.nio.file.Path;
 import java.nio.file.attribute.FileTime;
-import java.util.ArrayDeque;
 import java.util.Collections;
-import java.util.Deque;
+import java.util.List;
 import java.util.NavigableMap;
 import java.util.TreeMap;
 import java.util.function.Consumer;
 import java.util.random.RandomGenerator;
 import org.jspecify.annotations.Nullable;
 
-/**
- * The durability and the faults of one host's disk. Changes to folders pass through an ordered journal, as in ext4, so a power cut undoes
- * the last few of them.
- */
+/** The durability and the faults of one host's disk. */
 public final class Disk {
     /** The age at which Linux writes back a dirty page ({@code vm.dirty_expire_centisecs}). */
     static final long WRITEBACK_NS = 30_000_000_000L;
 
-    private record JournalEntry(long position, long timeNs, Runnable undo) {}
+    /** A library that passes this name to the real file system fails, because neither Unix nor Windows can create it. */
+    private static final List<String> HOME = List.of("dev", "null", "<simulated>", "data");
 
     final Inode root;
     final World world;
@@ -35,8 +32,8 @@ public final class Disk {
     private final RandomGenerator random;
     private final Consumer<String> effects;
     private final DiskFileSystem fileSystem = new DiskFileSystem(this);
-    private final Deque<JournalEntry> journal = new ArrayDeque<>();
-    private long journalPosition;
+    private final Runnable beforeChange;
+    private final FolderJournal journal;
     private long inodes;
     private int generation;
     private long fullUntilNs;
@@ -48,18 +45,27 @@ public final class Disk {
     private Runnable interrupt = () -> {};
 
     /** Creates an empty disk, which reports the name of each effect of a fault to {@code effects}. */
-    public Disk(World world, VirtualTime time, HostClock clock, RandomGenerator random, Consumer<String> effects) {
+    public Disk(World world, VirtualTime time, HostClock clock, RandomGenerator random, Consumer<String> effects, Runnable beforeChange) {
         this.world = world;
         this.time = time;
         this.clock = clock;
         this.random = random;
         this.effects = effects;
+        this.beforeChange = beforeChange;
+        journal = new FolderJournal(time);
         root = newInode(Inode.Type.FOLDER);
-        root.entries.put("data", newInode(Inode.Type.FOLDER));
+        Inode folder = root;
+        for (String name : HOME) {
+            folder = folder.entries.computeIfAbsent(name, absent -> newInode(Inode.Type.FOLDER));
+        }
     }
 
     public Path home() {
-        return fileSystem.getPath("/data");
+        return fileSystem.getPath("/" + String.join("/", HOME));
+    }
+
+    public void reorder() {
+        journal.reorder();
     }
 
     public void fullUntil(long timeNs) {
@@ -82,12 +88,9 @@ public final class Disk {
         generation++;
         interruptUntilNs = 0;
         if (powerLoss) {
-            commit(0);
-            for (int lost = random.nextInt(journal.size() + 1); lost > 0; lost--) {
-                journal.removeLast().undo().run();
+            for (int lost = journal.losePower(random); lost > 0; lost--) {
                 effects.accept("lost-write");
             }
-            journal.clear();
             root.walk(inode -> {
                 inode.data.syncUntil(time.nowNs() - WRITEBACK_NS);
                 inode.data.losePower(random, effects);
@@ -133,6 +136,7 @@ public final class Disk {
 
     void beginChange(Path path) throws IOException {
         beginRead(path);
+        beforeChange.run();
         if (time.nowNs() < interruptUntilNs && operationsUntilInterrupt-- <= 0) {
             interrupt.run();
         }
@@ -179,19 +183,19 @@ public final class Disk {
     void sync(Path path, Inode inode) throws IOException {
         beginChange(path);
         inode.data.syncUntil(Long.MAX_VALUE);
-        commit(inode.journalPosition);
+        journal.sync(inode);
     }
 
     /** Sets or removes a folder's entry. */
     void setEntry(Inode folder, String name, @Nullable Inode inode) {
-        append(replace(folder, name, inode));
+        journal.append(List.of(new FolderJournal.Name(folder, name)), replace(folder, name, inode));
     }
 
     /** Moves an entry in one transaction. */
     void rename(Inode fromFolder, String fromName, Inode toFolder, String toName) {
         Runnable restoreTarget = replace(toFolder, toName, fromFolder.entries.get(fromName));
         Runnable restoreSource = replace(fromFolder, fromName, null);
-        append(() -> {
+        journal.append(List.of(new FolderJournal.Name(fromFolder, fromName), new FolderJournal.Name(toFolder, toName)), () -> {
             restoreSource.run();
             restoreTarget.run();
         });
@@ -201,25 +205,11 @@ public final class Disk {
     private Runnable replace(Inode folder, String name, @Nullable Inode inode) {
         Inode before = inode == null ? folder.entries.remove(name) : folder.entries.put(name, inode);
         folder.modified = now();
-        folder.journalPosition = journalPosition + 1;
+        folder.journalPosition = journal.nextPosition();
         if (inode != null && inode.journalPosition == 0) {
             inode.journalPosition = folder.journalPosition;
         }
         return before == null ? () -> folder.entries.remove(name) : () -> folder.entries.put(name, before);
-    }
-
-    private void append(Runnable undo) {
-        commit(0);
-        journal.add(new JournalEntry(++journalPosition, time.nowNs(), undo));
-    }
-
-    /** Commits the journal up to a position, and all entries that are due for writeback. */
-    private void commit(long position) {
-        while (!journal.isEmpty()
-                && (journal.getFirst().position() <= position
-                        || journal.getFirst().timeNs() <= time.nowNs() - WRITEBACK_NS)) {
-            journal.removeFirst();
-        }
     }
 
     static FileSystemException error(Path path, String reason) {

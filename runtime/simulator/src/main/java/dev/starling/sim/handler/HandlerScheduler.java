@@ -1,5 +1,7 @@
 package dev.starling.sim.handler;
 
+import dev.starling.sim.step.StepListener;
+import dev.starling.sim.step.Step;
 import dev.starling.identity.simulation.SimulationScope;
 import dev.starling.peer.host.WaitPoint;
 import dev.starling.sim.time.SimProcess;
@@ -77,8 +79,18 @@ public final class HandlerScheduler {
     /** Runs a handler until it waits or ends. Called on the event loop. */
     public void run(SimHandler handler) {
         SimProcess process = handler.process();
+        long delayNs = process == null || process.crashed() ? 0 : process.clock().nextTaskDelayNs();
+        if (delayNs == 0) {
+            runNow(handler);
+        } else {
+            time.at(time.nowNs() + delayNs, () -> runNow(handler));
+        }
+    }
+
+    private void runNow(SimHandler handler) {
+        SimProcess process = handler.process();
         if (process != null && process.clock().suspended()) {
-            process.clock().whenAwake(() -> run(handler));
+            process.clock().whenAwake(() -> runNow(handler));
             return;
         }
         time.noteHandler(handler.name());
@@ -89,9 +101,32 @@ public final class HandlerScheduler {
         Throwable cause = handler.takeFailure();
         if (cause != null) {
             IllegalStateException failure =
-                    new IllegalStateException("the handler \"" + handler.name() + "\" failed", cause);
+                    new IllegalStateException("the handler \"" + handler.name() + "\" failed" + (process == null ? "" : " on " + process), cause);
             firstFailure = firstFailure == null ? failure : firstFailure;
             throw failure;
+        }
+        if (process != null) {
+            process.report(Step.TASK, handler.name());
+        }
+    }
+
+    /** Reports a fault point of the calling task. If that freezes the host, the task waits here, and is the first to continue. */
+    public void faultPoint(String name) {
+        SimHandler handler = SimHandler.current(this);
+        SimProcess process = handler == null ? null : handler.process();
+        StepListener listener = process == null ? null : process.listener();
+        if (handler == null || process == null || listener == null) {
+            return;
+        }
+        listener.step(Step.POINT, name);
+        if (process.clock().suspended()) {
+            process.clock().whenAwake(() -> runNow(handler));
+            listener.frozen(true);
+            try {
+                handler.pause();
+            } finally {
+                listener.frozen(false);
+            }
         }
     }
 

@@ -1,5 +1,7 @@
 package dev.starling.sim.handler;
 
+import dev.starling.sim.step.StepListener;
+import java.util.Objects;
 import dev.starling.identity.simulation.SimulationScope;
 import dev.starling.sim.time.ExecutionContext;
 import dev.starling.sim.time.SimProcess;
@@ -46,6 +48,11 @@ public final class SimHandler {
     public static @Nullable SimHandler current(HandlerScheduler scheduler) {
         SimHandler handler = CURRENT.get();
         return handler != null && handler.scheduler == scheduler ? handler : null;
+    }
+
+    /** Reports the further steps of the calling handler's process to a listener. */
+    public static void listenToOwnProcess(StepListener listener) {
+        Objects.requireNonNull(Objects.requireNonNull(CURRENT.get()).process).listen(listener);
     }
 
     /** Returns whether the caller is a handler, which may block, and not the event loop. */

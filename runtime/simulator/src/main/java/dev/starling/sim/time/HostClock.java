@@ -1,5 +1,6 @@
 package dev.starling.sim.time;
 
+import java.util.function.LongSupplier;
 import java.util.ArrayList;
 import java.util.List;
 
@@ -11,6 +12,7 @@ public final class HostClock {
     private static final long RUNNING = Long.MAX_VALUE;
 
     private final List<Runnable> deferred = new ArrayList<>(0);
+    private final List<LongSupplier> taskDelays = new ArrayList<>(0);
     private long wallOffsetMs;
     private long behindNs;
     private long stoppedAtNs = RUNNING;
@@ -33,6 +35,17 @@ public final class HostClock {
 
     public void shiftWallClock(long byMs) {
         wallOffsetMs += byMs;
+    }
+
+    /** Adds a source of delays for the host's tasks, and returns the action that removes it. */
+    public Runnable delayTasks(LongSupplier delayNs) {
+        taskDelays.add(delayNs);
+        return () -> taskDelays.remove(delayNs);
+    }
+
+    /** Returns the time that the next turn of a task takes. */
+    public long nextTaskDelayNs() {
+        return taskDelays.isEmpty() ? 0 : taskDelays.getLast().getAsLong();
     }
 
     public boolean suspended() {

@@ -1,15 +1,21 @@
 package dev.starling.sim.time;
 
+import org.jspecify.annotations.Nullable;
+import dev.starling.sim.step.StepListener;
+import dev.starling.sim.step.Step;
 import java.util.ArrayList;
 import java.util.List;
 
 /** One run of a peer or a program, from its start to its crash. Handlers, callbacks and the tasks that they spawn belong to it. */
 public final class SimProcess {
+    private final String hostName;
     private final HostClock clock;
     private final List<Runnable> resources = new ArrayList<>(1);
     private boolean crashed;
+    private @Nullable StepListener listener;
 
-    public SimProcess(HostClock clock) {
+    public SimProcess(String hostName, HostClock clock) {
+        this.hostName = hostName;
         this.clock = clock;
     }
 
@@ -19,6 +25,22 @@ public final class SimProcess {
 
     public boolean crashed() {
         return crashed;
+    }
+
+    public void listen(StepListener value) {
+        listener = value;
+    }
+
+    /** Returns the listener for this process's steps, unless the process has ended. */
+    public @Nullable StepListener listener() {
+        return crashed ? null : listener;
+    }
+
+    public void report(Step step, String name) {
+        StepListener present = listener();
+        if (present != null) {
+            present.step(step, name);
+        }
     }
 
     /** Registers the release of a resource, such as a socket, that does not outlive a crash. */
@@ -32,5 +54,10 @@ public final class SimProcess {
             List.copyOf(resources).forEach(Runnable::run);
             resources.clear();
         }
+    }
+
+    @Override
+    public String toString() {
+        return hostName;
     }
 }

@@ -1,5 +1,6 @@
 package dev.starling.sim.time;
 
+import dev.starling.sim.step.StepListener;
 import java.time.Clock;
 import java.time.Instant;
 import java.time.ZoneId;
@@ -16,6 +17,11 @@ public final class VirtualClock extends Clock {
 
     @Override
     public Instant instant() {
+        SimProcess reader = time.context().process();
+        StepListener listener = reader == null ? null : reader.listener();
+        if (listener != null) {
+            listener.wallClockRead();
+        }
         return Instant.ofEpochMilli(time.context().clock().epochMs(time.epochMs()));
     }
 

@@ -110,7 +110,38 @@ class DiskTest {
                         Files.delete(file);
                     }
                 }))
-                .containsOnly("old", "", "/data/file: The process has crashed");
+                .containsOnly("old", "", "/dev/null/<simulated>/data/file: The process has crashed");
+    }
+
+    @Test
+    void an_unordered_disk_needs_a_sync_of_the_very_folder_that_has_changed() throws IOException {
+        Step recreate = (host, file) -> {
+            Files.delete(file);
+            force(Files.writeString(file, "new"));
+            Path other = Files.createDirectory(file.resolveSibling("other"));
+            Files.createFile(other.resolve("entry"));
+            force(other);
+        };
+        Step unordered = (host, file) -> {
+            host.reorderDisk();
+            recreate.run(host, file);
+        };
+        assertThat(afterPowerCut(recreate)).containsOnly("new");
+        assertThat(afterPowerCut(unordered)).containsOnly("old", "missing", "new");
+        assertThat(afterPowerCut((host, file) -> {
+                    unordered.run(host, file);
+                    force(host.folder());
+                }))
+                .containsOnly("new");
+    }
+
+    @Test
+    void a_rename_stays_atomic_on_an_unordered_disk() throws IOException {
+        assertThat(afterPowerCut((host, file) -> {
+                    host.reorderDisk();
+                    Files.move(force(temporary(file)), file, StandardCopyOption.ATOMIC_MOVE);
+                }))
+                .containsOnly("old", "new");
     }
 
     @Test
@@ -120,7 +151,7 @@ class DiskTest {
             Files.writeString(file, "x".repeat(5000), StandardOpenOption.APPEND);
         };
         assertThat(outcomes(append, SECOND, SimulatedHost::kill))
-                .containsOnly("old" + "x".repeat(4093), "/data/file: No space left on device");
+                .containsOnly("old" + "x".repeat(4093), "/dev/null/<simulated>/data/file: No space left on device");
     }
 
     @Test
@@ -129,7 +160,7 @@ class DiskTest {
                     host.failDisk(1, SECOND);
                     Files.readString(file);
                 }))
-                .containsOnly("old", "/data/file: Input/output error");
+                .containsOnly("old", "/dev/null/<simulated>/data/file: Input/output error");
     }
 
     @Test

@@ -1,0 +1,17 @@
+package dev.starling.sim.step;
+
+/** Follows one process. It does not change the run unless it causes a fault. */
+public interface StepListener {
+    /**
+     * Reports a step. The listener may cause any fault. If it ends the process of the calling task, that call does not return.
+     *
+     * @param name the name of the task or the fault point, and otherwise empty
+     */
+    void step(Step step, String name);
+
+    /** Reports that the process has read the world's wall clock. */
+    void wallClockRead();
+
+    /** Reports that a task stands still in the middle of its work, possibly inside a monitor, or that it continues. */
+    void frozen(boolean frozen);
+}
