@@ -53,6 +53,10 @@ final class Campaign {
             throw new TestAbortedException(
                     coverage.runs == 0 ? "this shard has no seeds" : "an assumption has skipped every seed");
         }
+        if (settings.requireSometimes && failures.isEmpty() && !coverage.unreachedConditions().isEmpty()) {
+            throw new AssertionError("None of " + coverage.runs + " runs reached the conditions " + coverage.unreachedConditions()
+                    + ". Run more seeds, change the workload, or set starling.require-sometimes to false.");
+        }
         return failures.values().stream()
                 .sorted(Comparator.comparingLong(Found::index))
                 .map(Found::result)
@@ -65,7 +69,7 @@ final class Campaign {
             long index = taken.getAsLong();
             RunSpec spec = index < 0
                     ? settings.regressions.get((int) index + settings.regressions.size())
-                    : new RunSpec(settings.firstSeed + offset(index), null);
+                    : RunSpec.searching(settings.firstSeed + offset(index));
             finished(index, index % REPEAT_EVERY == 0 ? runner.runTwice(spec) : runner.run(spec));
         }
     }

@@ -14,15 +14,22 @@ import org.junit.jupiter.api.function.ThrowingSupplier;
 final class Checks {
     static final Duration INTERVAL = Duration.ofMillis(100);
 
+    private final BooleanSupplier postponed;
     private final List<Runnable> periodic = new ArrayList<>();
     private final SortedMap<String, Boolean> conditions = new TreeMap<>();
     private @Nullable Violation violation;
+
+    Checks(BooleanSupplier postponed) {
+ this.postponed = postponed;
+}
 
     void start(Simulator simulator, Runnable alsoEachTime) {
         simulator.at(simulator.nowNs() + INTERVAL.toNanos(), () -> {
             start(simulator, alsoEachTime);
             alsoEachTime.run();
-            evaluate();
+            if (!postponed.getAsBoolean()) {
+ evaluate();
+}
         });
     }
 

@@ -1,5 +1,6 @@
 package dev.starling.junit;
 
+import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import java.util.SortedMap;
@@ -10,6 +11,7 @@ import java.util.stream.Collectors;
 final class Coverage {
     private final SortedMap<String, Long> effects = new TreeMap<>();
     private final SortedMap<String, Long> conditions = new TreeMap<>();
+    private final SortedMap<String, Long> combinations = new TreeMap<>();
     long runs;
     long failed;
     long skipped;
@@ -22,8 +24,17 @@ final class Coverage {
         runs++;
         failed += result.failure().isPresent() ? 1 : 0;
         skipped += result.skipped() ? 1 : 0;
-        result.effects().forEach(effect -> effects.merge(effect, 1L, Long::sum));
-        result.conditions().forEach((name, reached) -> conditions.merge(name, reached ? 1L : 0L, Long::sum));
+        result.reached().effects().forEach(effect -> effects.merge(effect, 1L, Long::sum));
+        count(result.reached().combinations(), combinations);
+        count(result.reached().conditions(), conditions);
+    }
+
+    private static void count(Map<String, Boolean> run, Map<String, Long> totals) {
+        run.forEach((name, reached) -> totals.merge(name, reached ? 1L : 0L, Long::sum));
+    }
+
+    List<String> unreachedConditions() {
+        return conditions.entrySet().stream().filter(entry -> entry.getValue() == 0).map(Map.Entry::getKey).toList();
     }
 
     String counts() {
@@ -34,6 +45,8 @@ final class Coverage {
     String details() {
         return line("Runs in which a fault had an effect", effects, true)
                 + line("Faults that never had an effect", effects, false)
+                + line("Runs that reached a combination", combinations, true)
+                + line("Combinations that no run reached", combinations, false)
                 + line("Runs that reached a condition", conditions, true)
                 + line("Conditions that were NEVER reached", conditions, false);
     }

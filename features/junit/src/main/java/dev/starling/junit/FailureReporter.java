@@ -59,11 +59,25 @@ final class FailureReporter {
             result.failure().ifPresent(failure -> inspector.failure(describe(result, "")));
             page.append(write(inspector, result));
         });
+        page.append(remark(spec, replayed));
         if (replayed.failure().isEmpty()) {
             output.accept("the replay of " + replayed.spec()
                     + (replayed.skipped() ? " was skipped by an assumption. " : " passed. ") + page);
         }
         return replayed.failure().map(failure -> error(replayed, describe(replayed, "") + "\n" + page));
+    }
+
+    /** Says whether a replay was the run that its user has in mind. */
+    private static String remark(RunSpec spec, RunResult replayed) {
+        if (spec.faults() == null && !spec.search()) {
+            return "\nA seed alone has a fixed schedule. For the faults that a campaign gives this seed, replay " + RunSpec.searching(spec.seed()) + ".";
+        } else if (spec.trace().isEmpty()) {
+            return "";
+        }
+        return spec.trace().equals(replayed.trace())
+                ? "\nThe replay had the same events as the original run."
+                : "\nThe replay has DIVERGED from the original run. That is expected if you have changed the application, the test, Starling or the faults."
+                        + " Otherwise the test depends on something that differs between JVMs, such as the order of Set.of and Map.of, or a hash table with enum keys.";
     }
 
     private RunResult confirm(RunResult found) {
@@ -94,11 +108,11 @@ final class FailureReporter {
             result.faults().stream()
                     .sorted(Comparator.comparingLong(Fault::startMs))
                     .forEach(fault ->
-                            lines.add(RunLog.timed(result.faultsBeganMs() + fault.startMs(), fault.describe())));
+                            lines.add(RunLog.timed(result.faultsBeganMs() + fault.startMs(), fault.describe(""))));
         }
         lines.add(
-                (failure.repeatable() || settings.replay.isPresent() || settings.regressions.contains(result.spec())
-                        ? "Replay: " + command("replay=" + result.spec())
+                (failure.repeatable() || settings.replay.isPresent() || settings.regressions.stream().anyMatch(code -> code.seed() == result.seed())
+                        ? "Replay: " + command("replay=" + result.spec().withTrace(failure.repeatable() ? result.trace() : ""))
                         : "Repeat: " + command("first-seed=" + result.seed(), "seeds=1")));
         return String.join("\n", lines);
     }

@@ -9,16 +9,17 @@ import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
- * One entry of a schedule. Its text form is {@code KIND:NODES[/OTHERS]@START[+DURATION][=AMOUNT]}, with times in milliseconds.
+ * One entry of a schedule. Its text form is {@code KIND:NODES[/OTHERS]@START[+DURATION][=AMOUNT][:TRIGGER]}, with times in milliseconds.
  *
- * @param nodes the affected node, or one side of a partition
+ * @param nodes the affected nodes, or one side of a partition
  * @param others the other side of a partition
  * @param startMs the time since the faults began
  * @param amount a percentage, a time in milliseconds or a number of disk operations, depending on the kind
+ * @param trigger the step for which the fault waits after its start
  */
-record Fault(FaultKind kind, List<String> nodes, List<String> others, long startMs, long durationMs, long amount) {
+record Fault(FaultKind kind, List<String> nodes, List<String> others, long startMs, long durationMs, long amount, @Nullable Trigger trigger) {
     private static final Pattern TEXT =
-            Pattern.compile("([a-z-]+):([^/@]+)(?:/([^@]+))?@(\\d{1,12})(?:\\+(\\d{1,12}))?(?:=(-?\\d{1,12}))?");
+            Pattern.compile("([a-z-]+):([^/@]+)(?:/([^@]+))?@(\\d{1,12})(?:\\+(\\d{1,12}))?(?:=(-?\\d{1,12}))?(?::(.*))?");
 
     static Fault parse(String text) {
         Matcher parts = TEXT.matcher(text);
@@ -55,7 +56,8 @@ record Fault(FaultKind kind, List<String> nodes, List<String> others, long start
                 names(parts.group(3)),
                 number(parts.group(4)),
                 number(parts.group(5)),
-                amount);
+                amount,
+ parts.group(7) == null ? null : Trigger.parse(parts.group(7)));
     }
 
     private static List<String> names(@Nullable String text) {
@@ -67,23 +69,36 @@ record Fault(FaultKind kind, List<String> nodes, List<String> others, long start
     }
 
     Fault withTimes(long start, long duration) {
-        return new Fault(kind, nodes, others, start, duration, amount);
+        return new Fault(kind, nodes, others, start, duration, amount, trigger);
     }
 
     Fault withAmount(long value) {
-        return new Fault(kind, nodes, others, startMs, durationMs, value);
+        return new Fault(kind, nodes, others, startMs, durationMs, value, trigger);
     }
 
     Fault withSides(List<String> one, List<String> other) {
-        return new Fault(kind, one, other, startMs, durationMs, amount);
+        return new Fault(kind, one, other, startMs, durationMs, amount, trigger);
+    }
+
+    Fault withTrigger(@Nullable Trigger value) {
+        return new Fault(kind, nodes, others, startMs, durationMs, amount, value);
+    }
+
+    long endMs() {
+        return startMs + durationMs;
     }
 
     List<String> allNodes() {
         return Stream.concat(nodes.stream(), others.stream()).toList();
     }
 
-    String describe() {
-        String node = String.join(", ", nodes);
+    /** Describes the fault, with the name of the step that has triggered it unless that is empty. */
+    String describe(String stepName) {
+        return effect() + (trigger == null ? "" : ", " + trigger.describe(stepName));
+    }
+
+    private String effect() {
+        String node = (nodes.size() > 1 && !kind.isPartition() ? "each of " : "") + String.join(", ", nodes);
         String other = String.join(", ", others);
         String lasts = seconds(durationMs);
         String offset = seconds(Math.abs(amount)) + (amount < 0 ? " behind" : " ahead");
@@ -109,6 +124,8 @@ record Fault(FaultKind kind, List<String> nodes, List<String> others, long start
             case SILENT_DNS -> "the DNS queries of " + node + " get no response for " + lasts;
             case DISK_FULL -> "the disk of " + node + " is full for " + lasts;
             case DISK_ERROR -> amount + " % of the disk operations of " + node + " fail for " + lasts;
+            case UNORDERED_DISK -> "the disk of " + node + " promises only what POSIX does";
+            case SLOW_TASKS -> "the tasks of " + node + " are up to " + seconds(amount) + " late for " + lasts;
         };
     }
 
@@ -119,6 +136,6 @@ record Fault(FaultKind kind, List<String> nodes, List<String> others, long start
     @Override
     public String toString() {
         return kind.code() + ":" + String.join("+", nodes) + (others.isEmpty() ? "" : "/" + String.join("+", others))
-                + "@" + startMs + (durationMs == 0 ? "" : "+" + durationMs) + (amount == 0 ? "" : "=" + amount);
+                + "@" + startMs + (durationMs == 0 ? "" : "+" + durationMs) + (amount == 0 ? "" : "=" + amount) + (trigger == null ? "" : ":" + trigger);
     }
 }

@@ -41,7 +41,11 @@ public enum FaultKind {
     /** The disk has no free space. */
     DISK_FULL,
     /** Some or all disk operations fail. */
-    DISK_ERROR;
+    DISK_ERROR,
+    /** For the whole run, the disk {@linkplain dev.starling.sim.SimulatedHost#reorderDisk promises only what POSIX does}. */
+    UNORDERED_DISK,
+    /** Each turn of a task takes a random time of up to 1 s, so tasks overtake each other while the network keeps running. */
+    SLOW_TASKS;
 
     /** Returns the name in reports and replay codes. */
     String code() {
@@ -49,11 +53,19 @@ public enum FaultKind {
     }
 
     boolean hasDuration() {
-        return this != CONNECTION_RESET && this != NAT_REBOOT && this != ADDRESS_CHANGE && this != CLOCK_SKEW;
+        return this != CONNECTION_RESET && this != NAT_REBOOT && this != ADDRESS_CHANGE && !isPermanent();
+    }
+
+    boolean isPermanent() {
+        return this == CLOCK_SKEW || this == UNORDERED_DISK;
+    }
+
+    boolean endsProcess() {
+        return this == CRASH || this == KILL || this == CRASH_DURING_WRITE;
     }
 
     boolean hasTimeAmount() {
-        return this == PACKET_DELAY || this == CLOCK_SKEW || this == CLOCK_JUMP || this == SLOW_DNS;
+        return this == PACKET_DELAY || this == CLOCK_SKEW || this == CLOCK_JUMP || this == SLOW_DNS || this == SLOW_TASKS;
     }
 
     boolean isPartition() {

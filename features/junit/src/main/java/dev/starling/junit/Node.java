@@ -1,5 +1,6 @@
 package dev.starling.junit;
 
+import dev.starling.sim.handler.SimHandler;
 import dev.starling.encoding.PeerId;
 import dev.starling.identity.Identity;
 import dev.starling.peer.Peer;
@@ -36,6 +37,7 @@ public final class Node {
     /** The number of identities for each name. A small pool lets the simulator cache signatures across seeds. */
     private static final int IDENTITIES = 16;
 
+    final Activity activity;
     private final Simulation simulation;
     private final SimulatedHost host;
     private final NatKind nat;
@@ -45,6 +47,7 @@ public final class Node {
     private final Set<FaultKind> excluded = EnumSet.noneOf(FaultKind.class);
     private @Nullable Peer peer;
     private int starts;
+    private Duration started = Duration.ZERO;
     private long damagedWrites;
     private int pendingRestarts;
 
@@ -56,6 +59,7 @@ public final class Node {
         random = simulation.world().simulator().random("node " + name, 0);
         long number = (long) simulation.nodes().size() * IDENTITIES + simulation.seed() % IDENTITIES;
         identity = Identity.generate(new SplittableRandom(number));
+        activity = new Activity(this, simulation.injector);
         if (nat == NatKind.OPEN) {
             excluded.addAll(List.of(FaultKind.NAT_REBOOT, FaultKind.ADDRESS_CHANGE));
         }
@@ -138,6 +142,7 @@ public final class Node {
 
     /** Adds a line to the report and the page of this run. It must be the same in each run of a seed. */
     public void log(String text) {
+        simulation.injector.logged();
         simulation.log.line(name(), text);
     }
 
@@ -183,6 +188,8 @@ public final class Node {
     void start() {
         host.spawn(name(), () -> {
             starts++;
+            started = simulation.now();
+            SimHandler.listenToOwnProcess(activity);
             try {
                 program.run(this);
             } catch (Exception | AssertionError e) {
@@ -199,6 +206,20 @@ public final class Node {
 
     boolean canHave(FaultKind kind) {
         return !excluded.contains(kind);
+    }
+
+    /** Returns whether the program has begun in this instant. */
+    boolean isStarting() {
+        return started.equals(simulation.now());
+    }
+
+    boolean isSeed() {
+        return equals(simulation.seedNode());
+    }
+
+    /** Returns whether both programs are the same class or the same lambda expression. */
+    boolean isReplicaOf(Node other) {
+        return program.getClass().equals(other.program.getClass());
     }
 
     NatKind nat() {

@@ -1,17 +1,16 @@
 package dev.starling.junit;
 
-import java.util.List;
-import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
+import java.util.Map;
+import java.util.List;
 
 /**
  * The outcome of one run.
  *
  * @param faultsBeganMs the time to which the starts of the faults are relative
  * @param nodes the nodes with their NATs, for people
- * @param effects the codes of the faults that had an effect
- * @param conditions whether each of the test's coverage conditions was reached
+ * @param trace a hash of the run's events and of whether it has failed
  * @param skipped whether a JUnit assumption has ended the run
  */
 record RunResult(
@@ -19,11 +18,20 @@ record RunResult(
         List<Fault> faults,
         long faultsBeganMs,
         String nodes,
-        Set<String> effects,
-        Map<String, Boolean> conditions,
+        Reached reached,
+        String trace,
         List<String> lastLines,
         boolean skipped,
         Optional<Failure> failure) {
+    /**
+     * What a run has covered.
+     *
+     * @param effects the codes of the faults that had an effect
+     * @param combinations whether each of the {@link Combinations} was reached
+     * @param conditions whether each of the test's own conditions was reached
+     */
+    record Reached(Set<String> effects, Map<String, Boolean> combinations, Map<String, Boolean> conditions) {}
+
     RunSpec spec() {
         return new RunSpec(seed, faults);
     }
@@ -32,16 +40,16 @@ record RunResult(
         return failure.map(Failure::signature);
     }
 
+    /** Drops the faults that would have begun after the failure, and so had no part in it. */
+    RunResult withoutLaterFaults() {
+        // Both times are rounded down, so their difference is never too small.
+        long failedMs = failure.orElseThrow().timeMs() - faultsBeganMs;
+        List<Fault> earlier = faults.stream().filter(fault -> fault.startMs() <= failedMs).toList();
+        return new RunResult(seed, earlier, faultsBeganMs, nodes, reached, trace, lastLines, skipped, failure);
+    }
+
     RunResult nondeterministic(String evidence) {
-        return new RunResult(
-                seed,
-                faults,
-                faultsBeganMs,
-                nodes,
-                effects,
-                conditions,
-                lastLines,
-                skipped,
-                Optional.of(Failure.nondeterministic(evidence, failure.orElse(null))));
+        Optional<Failure> marked = Optional.of(Failure.nondeterministic(evidence, failure.orElse(null)));
+        return new RunResult(seed, faults, faultsBeganMs, nodes, reached, trace, lastLines, skipped, marked);
     }
 }

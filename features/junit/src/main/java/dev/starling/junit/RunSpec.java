@@ -1,39 +1,58 @@
 package dev.starling.junit;
 
-import java.util.Arrays;
-import java.util.List;
-import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
+import java.util.StringJoiner;
+import java.util.ArrayList;
+import java.util.List;
 
 /**
- * Everything that determines a run. Its text form is the replay code: {@code SEED}, {@code SEED,none} or {@code SEED,FAULT,FAULT…}.
+ * Everything that determines a run. Its text form is the replay code: {@code SEED}, {@code SEED,search}, {@code SEED,none} or
+ * {@code SEED,FAULT,FAULT…}, optionally followed by {@code ,trace=HASH}.
  *
- * @param faults the schedule, or null to generate it from the seed
+ * @param faults the schedule, or null to derive it from the seed
+ * @param search whether {@link FaultSearch} derives it, and not {@link BareSeedSchedule}
+ * @param trace the trace of the run that has produced this code, or an empty string
  */
-record RunSpec(long seed, @Nullable List<Fault> faults) {
+record RunSpec(long seed, @Nullable List<Fault> faults, boolean search, String trace) {
+    private static final String TRACE = "trace=";
+
+    RunSpec(long seed, List<Fault> faults) {
+        this(seed, faults, false, "");
+    }
+
+    static RunSpec searching(long seed) {
+        return new RunSpec(seed, null, true, "");
+    }
+
     static RunSpec parse(String code) {
-        List<String> parts =
-                Arrays.stream(code.split(",", -1)).map(String::strip).toList();
+        List<String> parts = new ArrayList<>(List.of(code.split(",", -1)));
+        parts.replaceAll(String::strip);
         if (!parts.getFirst().matches("\\d{1,18}")) {
             throw new IllegalArgumentException("\"" + code
-                    + "\" is not a replay code; it must begin with a seed, as in 17 or 17,outage:alice@5000+2000");
+                    + "\" is not a replay code; it must begin with a seed, as in 17,search or 17,outage:alice@5000+2000");
         }
-        List<Fault> faults = parts.stream()
-                .skip(1)
-                .filter(part -> !part.equals("none"))
-                .map(Fault::parse)
-                .toList();
-        return new RunSpec(Long.parseLong(parts.getFirst()), parts.size() == 1 ? null : faults);
+        String trace = parts.getLast().startsWith(TRACE) ? parts.removeLast().substring(TRACE.length()) : "";
+        long seed = Long.parseLong(parts.removeFirst());
+        if (parts.isEmpty() || parts.equals(List.of("search"))) {
+            return new RunSpec(seed, null, !parts.isEmpty(), trace);
+        }
+        return new RunSpec(seed, parts.stream().filter(part -> !part.equals("none")).map(Fault::parse).toList(), false, trace);
+    }
+
+    RunSpec withTrace(String value) {
+        return new RunSpec(seed, faults, search, value);
     }
 
     @Override
     public String toString() {
-        if (faults == null) {
-            return Long.toString(seed);
+        StringJoiner code = new StringJoiner(",").add(Long.toString(seed));
+        if (search) {
+            code.add("search");
+        } else if (faults != null && faults.isEmpty()) {
+            code.add("none");
+        } else if (faults != null) {
+            faults.forEach(fault -> code.add(fault.toString()));
         }
-        return seed + ","
-                + (faults.isEmpty()
-                        ? "none"
-                        : faults.stream().map(Fault::toString).collect(Collectors.joining(",")));
+        return (trace.isEmpty() ? code : code.add(TRACE + trace)).toString();
     }
 }

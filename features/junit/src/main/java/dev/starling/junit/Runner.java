@@ -1,5 +1,6 @@
 package dev.starling.junit;
 
+import java.util.HexFormat;
 import dev.starling.inspector.Inspector;
 import dev.starling.sim.NatKind;
 import dev.starling.sim.SimulatedWorld;
@@ -99,6 +100,7 @@ final class Runner {
             failure = Optional.of(Failure.of(thrown, simulation.now().toMillis()));
         }
         simulation.checks.stop();
+        simulation.injector.stop();
         String nodes = simulation.nodes().stream()
                 .map(node -> node
                         + (node.nat() == NatKind.OPEN
@@ -111,8 +113,8 @@ final class Runner {
                 Objects.requireNonNullElse(simulation.spec.faults(), injector.schedule()),
                 injector.began().toMillis(),
                 nodes,
-                injector.reached(),
-                simulation.checks.conditions(),
+                new RunResult.Reached(injector.reached(), injector.combinations(), simulation.checks.conditions()),
+                HexFormat.of().toHexDigits((failure.isPresent() + simulation.world().traceHash()).hashCode()),
                 simulation.log.lastLines(),
                 skipped,
                 failure);

@@ -1,5 +1,8 @@
 package dev.starling.junit;
 
+import dev.starling.sim.handler.SimHandler;
+import java.util.Iterator;
+import java.util.ArrayList;
 import dev.starling.sim.Rule;
 import dev.starling.sim.SimulatedHost;
 import dev.starling.sim.SimulatedWorld;
@@ -17,9 +20,11 @@ final class ScheduleInjector {
     private final Map<String, Node> nodes;
     private final RunLog log;
     private final Set<String> reached = new TreeSet<>();
-    private List<Fault> schedule = List.of();
+    private final List<Fault> injected = new ArrayList<>();
+    private FaultSource source = new FixedSchedule(List.of());
     private Duration began = Duration.ZERO;
     private Duration end = Duration.ZERO;
+    private boolean stopped;
 
     ScheduleInjector(SimulatedWorld world, Map<String, Node> nodes, RunLog log) {
         this.world = world;
@@ -28,30 +33,57 @@ final class ScheduleInjector {
     }
 
     /** Starts a schedule now. Every fault is over by the end of the period. */
-    void start(List<Fault> faults, Duration period) {
-        began = log.now();
-        end = began.plus(period);
-        for (Fault fault : faults) {
+    void start(FaultSource faults, Duration period) {
+        for (Fault fault : faults.schedule()) {
+            Trigger trigger = fault.trigger();
             if (!nodes.keySet().containsAll(fault.allNodes())
-                    || fault.startMs() + fault.durationMs() > period.toMillis()) {
+                    || (trigger != null && !nodes.containsKey(trigger.node()))
+                    || fault.endMs() > period.toMillis()) {
                 throw new IllegalArgumentException(
                         "the fault " + fault + " does not fit this test, which has the nodes " + nodes.keySet()
                                 + " and " + period.toMillis() + " ms of faults; correct the replay code");
             }
         }
-        schedule = faults;
-        for (Fault fault : faults) {
-            if (fault.startMs() == 0) {
-                // This fault precedes the programs that have not run yet.
-                inject(fault);
-            } else {
-                world.at(began.plusMillis(fault.startMs()), () -> inject(fault));
-            }
+        began = log.now();
+        end = began.plus(period);
+        source = faults;
+        // Scheduling these first gives them the same place among simultaneous events in the search and in its replay.
+        for (long timeMs : source.timesMs().tailSet(1L)) {
+            world.at(began.plusMillis(timeMs), () -> injectAll(source.atTime(timeMs), ""));
+        }
+        // These faults precede the programs that have not run yet.
+        injectAll(source.atTime(0), "");
+    }
+
+    /** Starts no further fault at a step. */
+    void stop() {
+        stopped = true;
+    }
+
+    boolean isActive() {
+        return !stopped && world.simulator().nowNs() < end.toNanos();
+    }
+
+    long nowMs() {
+        return (world.simulator().nowNs() - began.toNanos()) / 1_000_000;
+    }
+
+    void step(Node node, Trigger step, String name) {
+        injectAll(source.atStep(node, step, name, nowMs()), name);
+    }
+
+    void logged() {
+        if (isActive() && SimHandler.isHandler()) {
+            source.logged();
         }
     }
 
     List<Fault> schedule() {
-        return schedule;
+        return source.schedule();
+    }
+
+    Map<String, Boolean> combinations() {
+        return Combinations.of(injected, List.copyOf(nodes.values()));
     }
 
     Duration began() {
@@ -65,26 +97,47 @@ final class ScheduleInjector {
         return all;
     }
 
-    private void inject(Fault fault) {
-        if (fault.kind() != FaultKind.CRASH_DURING_WRITE) {
-            record(fault);
+    private void injectAll(List<Fault> faults, String stepName) {
+        if (faults.isEmpty()) {
+            return;
         }
-        fault.nodes().forEach(name -> inject(fault, node(name)));
+        List<Runnable> effects = new ArrayList<>();
+        for (Fault fault : faults) {
+            if (fault.kind() != FaultKind.CRASH_DURING_WRITE) {
+                record(fault, stepName);
+            }
+            fault.nodes().forEach(name -> effects.add(() -> inject(fault, node(name))));
+        }
+        runAll(effects.iterator());
+    }
+
+    /** A fault that ends the calling task's process unwinds the task, and the remaining faults must still begin. */
+    private static void runAll(Iterator<Runnable> effects) {
+        try {
+            while (effects.hasNext()) {
+ effects.next().run();
+}
+        } finally {
+            if (effects.hasNext()) {
+                runAll(effects);
+            }
+        }
     }
 
     private void inject(Fault fault, Node node) {
         SimulatedHost host = node.host();
-        Duration duration = Duration.ofMillis(fault.durationMs());
+        Duration duration = durationOf(fault);
         Duration amount = Duration.ofMillis(fault.amount());
         switch (fault.kind()) {
             case CRASH -> node.crash(duration);
             case CRASH_DURING_WRITE ->
                 host.crashDuringWrite((int) fault.amount(), remaining(), () -> {
-                    Duration downtime = Collections.min(List.of(duration, remaining()));
+                    Duration downtime = durationOf(fault);
+ injected.add(fault.withSides(List.of(node.name()), List.of()).withTimes(nowMs(), downtime.toMillis()));
                     reached.add(fault.kind().code());
                     log.fault(
                             node + " loses power during a write, for " + Fault.seconds(downtime.toMillis()),
-                            fault.nodes(),
+List.of(node.name()),
                             downtime);
                     node.restartAfter(downtime);
                 });
@@ -119,14 +172,21 @@ final class ScheduleInjector {
             case SILENT_DNS -> host.silenceDns(duration);
             case DISK_FULL -> host.fillDisk(duration);
             case DISK_ERROR -> host.failDisk(fault.amount() / 100.0, duration);
+            case UNORDERED_DISK -> host.reorderDisk();
+            case SLOW_TASKS -> host.delayTasks(amount, duration);
         }
     }
 
-    private void record(Fault fault) {
-        log.fault(fault.describe(), fault.allNodes(), Duration.ofMillis(fault.durationMs()));
+    private void record(Fault fault, String stepName) {
+        injected.add(fault.withTimes(nowMs(), fault.durationMs()));
+        log.fault(fault.describe(stepName), fault.allNodes(), durationOf(fault));
         if (!fault.kind().isCountedByHost()) {
             reached.add(fault.kind().code());
         }
+    }
+
+    private Duration durationOf(Fault fault) {
+        return Collections.min(List.of(Duration.ofMillis(fault.durationMs()), remaining()));
     }
 
     private Duration remaining() {

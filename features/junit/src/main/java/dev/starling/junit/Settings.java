@@ -26,6 +26,7 @@ final class Settings {
     final int threads;
     final long shrinkSeconds;
     final boolean keepGoing;
+    final boolean requireSometimes;
     final Set<FaultKind> kinds = EnumSet.allOf(FaultKind.class);
     final List<RunSpec> regressions;
     final Optional<RunSpec> replay;
@@ -57,11 +58,8 @@ final class Settings {
         }
         shard = Integer.parseInt(share.group(1));
         shards = Integer.parseInt(share.group(2));
-        keepGoing = switch (get("keep-going").orElse("false")) {
-            case "true" -> true;
-            case "false" -> false;
-            default -> throw invalid("keep-going", "true or false");
-        };
+        keepGoing = flag("keep-going", false);
+        requireSometimes = flag("require-sometimes", annotation.requireSometimes());
         if (annotation.faults().length > 0) {
             kinds.retainAll(List.of(annotation.faults()));
         }
@@ -85,6 +83,14 @@ final class Settings {
                 .or(() -> Optional.ofNullable(System.getenv(variable(name))))
                 .map(String::strip)
                 .filter(value -> !value.isEmpty());
+    }
+
+    private boolean flag(String name, boolean otherwise) {
+        return switch (get(name).orElse(String.valueOf(otherwise))) {
+            case "true" -> true;
+            case "false" -> false;
+            default -> throw invalid(name, "true or false");
+        };
     }
 
     private long number(String name, long min, long otherwise) {

@@ -21,17 +21,13 @@ final class Shrinker {
     private boolean complete = true;
 
     Shrinker(RunResult failed, Function<RunSpec, RunResult> runner, BooleanSupplier timeIsUp) {
-        best = failed;
+        best = failed.withoutLaterFaults();
         this.runner = runner;
         this.timeIsUp = timeIsUp;
-        tried.add(failed.faults());
+        tried.add(best.faults());
     }
 
     RunResult shrink() {
-        long failedMs = best.failure().orElseThrow().timeMs() - best.faultsBeganMs();
-        attempt(best.faults().stream()
-                .filter(fault -> fault.startMs() <= failedMs)
-                .toList());
         List<Fault> before;
         do {
             before = best.faults();
@@ -64,6 +60,9 @@ final class Shrinker {
     }
 
     private void simplify(int index) {
+        if (index >= best.faults().size()) {
+            return;
+        }
         for (Fault simpler : simplerForms(best.faults().get(index))) {
             List<Fault> faults = new ArrayList<>(best.faults());
             faults.set(index, simpler);
@@ -76,9 +75,10 @@ final class Shrinker {
 
     private static List<Fault> simplerForms(Fault fault) {
         List<Fault> forms = new ArrayList<>();
+        forms.add(fault.withTrigger(null));
         for (String name : fault.allNodes()) {
             Fault narrower = fault.withSides(without(fault.nodes(), name), without(fault.others(), name));
-            if (!narrower.nodes().isEmpty() && !narrower.others().isEmpty()) {
+            if (!narrower.nodes().isEmpty() && narrower.others().isEmpty() == fault.others().isEmpty()) {
                 forms.add(narrower);
             }
         }
@@ -107,7 +107,7 @@ final class Shrinker {
 
     /** Adopts a schedule if it fails in the same place. */
     private boolean attempt(List<Fault> faults) {
-        if (!tried.add(faults)) {
+        if (faults.equals(best.faults()) || !tried.add(faults)) {
             return false;
         }
         if (timeIsUp.getAsBoolean()) {
@@ -117,7 +117,7 @@ final class Shrinker {
         RunResult result = runner.apply(new RunSpec(best.seed(), faults));
         boolean same = result.signature().equals(best.signature());
         if (same) {
-            best = result;
+            best = result.withoutLaterFaults();
         }
         return same;
     }

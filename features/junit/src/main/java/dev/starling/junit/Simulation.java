@@ -1,5 +1,6 @@
 package dev.starling.junit;
 
+import java.util.random.RandomGenerator;
 import dev.starling.core.Endpoint;
 import dev.starling.peer.PeerException;
 import dev.starling.seed.Seed;
@@ -30,6 +31,7 @@ import org.junit.jupiter.api.function.ThrowingSupplier;
  */
 public final class Simulation {
     private static final String SEED_HOST = "seed.test";
+    private static final int LONG_RUN_EVERY = 16;
     private static final Pattern NAME = Pattern.compile("[\\p{L}\\p{N}_.-]+");
     private static final List<NatKind> NATS = List.of(
             NatKind.OPEN,
@@ -42,7 +44,7 @@ public final class Simulation {
             NatKind.SYM);
 
     final RunLog log;
-    final Checks checks = new Checks();
+    final Checks checks = new Checks(this::isAnyTaskFrozen);
     final ScheduleInjector injector;
     private final SimulatedWorld world;
     final RunSpec spec;
@@ -137,7 +139,7 @@ public final class Simulation {
                 FaultKind.SLOW_DNS,
                 FaultKind.SILENT_DNS,
                 FaultKind.DISK_FULL,
-                FaultKind.DISK_ERROR,
+                FaultKind.DISK_ERROR, FaultKind.UNORDERED_DISK,
                 FaultKind.CRASH_DURING_WRITE);
     }
 
@@ -180,7 +182,7 @@ public final class Simulation {
 
     /**
      * Runs the simulation under this seed's schedule of faults. When this method returns, all nodes run and the network and the disks work.
-     * Only clock skew and changed addresses remain.
+     * Only clock skew, unordered disks and changed addresses remain.
      *
      * @throws IllegalArgumentException if the period is shorter than a second
      * @throws IllegalStateException if it has been called before, or there are no nodes
@@ -194,12 +196,31 @@ public final class Simulation {
                     "call runWithFaults once, after adding the application's nodes with Simulation.node");
         }
         faultsBegun = true;
-        ScheduleGenerator generator =
-                new ScheduleGenerator(world.simulator().random("schedule", 0), nodes.values(), period.toMillis());
-        injector.start(Objects.requireNonNullElseGet(spec.faults(), () -> generator.generate(kinds)), period);
+        injector.start(faultSource(period.toMillis()), period);
         world.run(period);
         healed = true;
         log("all faults have ended");
+    }
+
+    /**
+     * Like {@link #runWithFaults(Duration)}, but every 16th seed has the longer period. Choose one in which the application's leases,
+     * records and caches expire or are renewed.
+     */
+    public void runWithFaults(Duration usual, Duration occasional) {
+        runWithFaults(seed() % LONG_RUN_EVERY == 0 ? occasional : usual);
+    }
+
+    private FaultSource faultSource(long periodMs) {
+        RandomGenerator random = world.simulator().random("schedule", 0);
+        return spec.search()
+                ? new FaultSearch(random, kinds, nodes(), periodMs)
+                : new FixedSchedule(Objects.requireNonNullElseGet(
+                        spec.faults(), () -> new BareSeedSchedule(random, nodes(), periodMs).generate(kinds)));
+    }
+
+    /** Returns whether a task stands still at a fault point, where its state may be inconsistent or locked. */
+    private boolean isAnyTaskFrozen() {
+        return nodes.values().stream().anyMatch(node -> node.activity.isFrozen());
     }
 
     /** Returns whether {@link #runWithFaults} has finished. A workload usually stops then, so that the application can settle. */

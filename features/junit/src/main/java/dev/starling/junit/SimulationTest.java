@@ -25,6 +25,7 @@ import org.junit.jupiter.api.extension.ExtendWith;
  *   <li>{@code starling.shard}, such as {@code 2/4}, selects this machine's share of the seeds.
  *   <li>{@code starling.threads} is the number of parallel runs. The default is the number of processors.
  *   <li>{@code starling.keep-going=true} continues after a failure, and reports each distinct one.
+ *   <li>{@code starling.require-sometimes} overrides {@link #requireSometimes}.
  *   <li>{@code starling.shrink-seconds} limits the real time for shrinking a schedule. The default is 60.
  *   <li>{@code starling.replay} runs one seed, optionally with a given schedule, and writes its page even if it passes.
  *   <li>{@code starling.reports} is the folder for the pages. The default is {@code starling} in the build folder.
@@ -51,4 +52,7 @@ public @interface SimulationTest {
 
     /** The replay codes of earlier failures, which run before the seeds. */
     String[] regressions() default {};
+
+    /** Whether the test fails if no run has reached one of its {@linkplain Simulation#sometimes(String, boolean) conditions}. */
+    boolean requireSometimes() default false;
 }

@@ -22,7 +22,7 @@ class ShrinkerTest {
         Optional<Failure> failure = Optional.of(bug.apply(faults))
                 .filter(signature -> !signature.isEmpty())
                 .map(signature -> new Failure(signature, signature, null, 60_000, true));
-        return new RunResult(spec.seed(), faults, 0, "", Set.of(), Map.of(), List.of(), false, failure);
+        return new RunResult(spec.seed(), faults, 0, "", new RunResult.Reached(Set.of(), Map.of(), Map.of()), "", List.of(), false, failure);
     }
 
     private static String shrink(String faults, Function<List<Fault>, String> bug) {

@@ -1,5 +1,6 @@
 package dev.starling.junit;
 
+import java.util.EnumSet;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Collection;
@@ -10,18 +11,15 @@ import java.util.Set;
 import java.util.random.RandomGenerator;
 import org.jspecify.annotations.Nullable;
 
-/**
- * Draws a random schedule. Each seed uses only a subset of the kinds, because some faults mask others (Groce et al., "Swarm Testing",
- * ISSTA 2012). Many faults overlap the end of the previous one on the same node, because recovery is the least tested code.
- */
-final class ScheduleGenerator {
+/** Derives the schedule of a replay code that is only a seed. That is a released format, so no draw in this class may change. */
+final class BareSeedSchedule {
     private static final long DURATION_MS_MIN = 200;
 
     private final RandomGenerator random;
     private final Collection<Node> nodes;
     private final long periodMs;
 
-    ScheduleGenerator(RandomGenerator random, Collection<Node> nodes, long periodMs) {
+    BareSeedSchedule(RandomGenerator random, Collection<Node> nodes, long periodMs) {
         this.random = random;
         this.nodes = nodes;
         this.periodMs = periodMs;
@@ -30,6 +28,7 @@ final class ScheduleGenerator {
     /** Returns faults in order of their start. All end within the period. */
     List<Fault> generate(Set<FaultKind> allowed) {
         List<FaultKind> kinds = new ArrayList<>(allowed);
+        kinds.retainAll(EnumSet.range(FaultKind.CRASH, FaultKind.DISK_ERROR));
         kinds.removeIf(kind -> candidates(kind).size() < (kind.isPartition() ? 2 : 1));
         if (kinds.isEmpty()) {
             return List.of();
@@ -71,7 +70,8 @@ final class ScheduleGenerator {
                 List.copyOf(names.subList(split, end)),
                 startMs,
                 kind.hasDuration() ? Math.min(durationMs, periodMs - startMs) : 0,
-                amount(kind));
+                amount(kind),
+ null);
     }
 
     private long amount(FaultKind kind) {

@@ -1,0 +1,72 @@
+package dev.starling.junit;
+
+import dev.starling.sim.step.StepListener;
+import dev.starling.sim.step.Step;
+import java.util.EnumMap;
+import java.util.Map;
+
+/** Follows the steps of one node, and keeps what the search needs to know about it. */
+final class Activity implements StepListener {
+    /** The time in which the weight of a packet decays to 1/e. */
+    private static final double MEMORY_MS = 3_000;
+
+    private final Node node;
+    private final ScheduleInjector injector;
+    private final Map<Step, Integer> stepsInInstant = new EnumMap<>(Step.class);
+    private long instantMs = Long.MIN_VALUE;
+    private double load;
+    private long loadMs;
+    private boolean usesDisk;
+    private boolean readsWallClock;
+    private boolean frozen;
+
+    Activity(Node node, ScheduleInjector injector) {
+        this.node = node;
+        this.injector = injector;
+    }
+
+    @Override
+    public void step(Step step, String name) {
+        usesDisk |= step == Step.DISK;
+        if (!injector.isActive()) {
+            return;
+        }
+        long nowMs = injector.nowMs();
+        if (nowMs != instantMs) {
+            instantMs = nowMs;
+            stepsInInstant.clear();
+        }
+        if (step == Step.SEND) {
+            load = load() + 1;
+            loadMs = nowMs;
+        }
+        injector.step(node, new Trigger(node.name(), step, stepsInInstant.merge(step, 1, Integer::sum)), name);
+    }
+
+    @Override
+    public void wallClockRead() {
+        readsWallClock = true;
+    }
+
+    @Override
+    public void frozen(boolean value) {
+        frozen = value;
+    }
+
+    /** Returns about the number of packets that the node has sent in the last seconds. */
+    double load() {
+        return load * StrictMath.exp((loadMs - injector.nowMs()) / MEMORY_MS);
+    }
+
+    boolean usesDisk() {
+        return usesDisk;
+    }
+
+    boolean readsWallClock() {
+        return readsWallClock;
+    }
+
+    boolean isFrozen() {
+        return frozen;
+    }
+}

@@ -1,0 +1,91 @@
+package dev.starling.junit;
+
+import org.jspecify.annotations.Nullable;
+import java.util.random.RandomGenerator;
+import java.util.SortedSet;
+import java.util.TreeSet;
+import java.util.Set;
+import java.util.ArrayList;
+import java.util.List;
+
+/** Chooses the faults of one seed while it runs, and records them as a schedule (ADR 51). */
+final class FaultSearch implements FaultSource {
+    private enum Intensity {
+        NONE(1),
+        /** A few incidents at random times, between which the application can recover. */
+        LIGHT(14),
+        HEAVY(6),
+        /** Incidents at a few sites in the code, and at most one other. */
+        AIMED(16),
+        SAVAGE(3);
+
+        final int weight;
+
+        Intensity(int weight) {
+            this.weight = weight;
+        }
+    }
+
+    private final List<Fault> permanent;
+    private final TimedFaults timed;
+    private final @Nullable SiteFaults sites;
+    private final List<Fault> schedule = new ArrayList<>();
+
+    FaultSearch(RandomGenerator random, Set<FaultKind> kinds, List<Node> nodes, long periodMs) {
+        Dice dice = new Dice(random);
+        Intensity intensity = dice.weighted(List.of(Intensity.values()), one -> one.weight).orElseThrow();
+        FaultMix mix = new FaultMix(dice, kinds);
+        Incidents incidents = new Incidents(dice, mix, nodes, periodMs);
+        long minutes = Math.clamp(periodMs / 60_000, 1, 8);
+        long count = switch (intensity) {
+            case NONE -> 0;
+            case LIGHT -> dice.uniform(2, 5);
+            case HEAVY -> dice.logUniform(5, 12 * minutes);
+            case AIMED -> dice.uniform(0, 1);
+            case SAVAGE -> dice.logUniform(12, 30 * minutes);
+        };
+        permanent = intensity == Intensity.NONE ? List.of() : incidents.permanent();
+        timed = new TimedFaults(dice, mix, incidents, periodMs, count);
+        sites = intensity == Intensity.AIMED || intensity == Intensity.SAVAGE
+                ? new SiteFaults(dice, mix, incidents, periodMs, dice.logUniform(5, 30) / 100.0)
+                : null;
+    }
+
+    @Override
+    public SortedSet<Long> timesMs() {
+        SortedSet<Long> times = new TreeSet<>(timed.timesMs());
+        times.add(0L);
+        return times;
+    }
+
+    @Override
+    public List<Fault> atTime(long nowMs) {
+        List<Fault> faults = new ArrayList<>(nowMs == 0 ? permanent : List.of());
+        faults.addAll(timed.at(nowMs));
+        schedule.addAll(faults);
+        return faults;
+    }
+
+    @Override
+    public List<Fault> atStep(Node node, Trigger step, String name, long nowMs) {
+        if (sites == null) {
+            return List.of();
+        }
+        List<Fault> faults = new ArrayList<>(sites.at(node, step.step(), name, nowMs));
+        faults.replaceAll(fault -> fault.withTrigger(step));
+        schedule.addAll(faults);
+        return faults;
+    }
+
+    @Override
+    public void logged() {
+        if (sites != null) {
+            sites.logged();
+        }
+    }
+
+    @Override
+    public List<Fault> schedule() {
+        return List.copyOf(schedule);
+    }
+}

@@ -1,0 +1,22 @@
+package dev.starling.junit;
+
+import java.util.List;
+
+/**
+ * The pattern of faults that begin together. A run often repeats one pattern, with other victims and amounts.
+ *
+ * @param durationMs the duration of the faults, or their mean duration if they are staggered
+ * @param staggered whether each victim recovers at a time of its own
+ */
+record Incident(List<FaultKind> kinds, Scope scope, long durationMs, boolean staggered) {
+    /** The nodes that share the fate of the first victim. */
+    enum Scope {
+        ALONE,
+        /** Some of the nodes that run the same program. */
+        SOME_REPLICAS,
+        /** All nodes that run the same program. */
+        REPLICAS,
+        SOME_NODES,
+        ALL_NODES
+    }
+}

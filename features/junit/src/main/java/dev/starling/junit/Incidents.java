@@ -1,0 +1,121 @@
+package dev.starling.junit;
+
+import java.util.Optional;
+import java.util.ArrayList;
+import java.util.List;
+
+/** Draws the incidents of one run, and turns them into faults. */
+final class Incidents {
+    private final Dice dice;
+    private final FaultMix mix;
+    private final List<Node> nodes;
+    private final long periodMs;
+
+    Incidents(Dice dice, FaultMix mix, List<Node> nodes, long periodMs) {
+        this.dice = dice;
+        this.mix = mix;
+        this.nodes = nodes;
+        this.periodMs = periodMs;
+    }
+
+    /** Draws a node. A busy one is often a leader or in the middle of an operation, so it is preferred half of the time. */
+    Optional<Node> drawVictim() {
+        boolean busy = dice.chance(0.5);
+        return dice.weighted(nodes, node -> {
+            double load = busy ? 1 + node.activity.load() : 1;
+            return mix.allowsAny(node) ? load * load * load * (node.isSeed() ? 0.3 : 1) : 0;
+        });
+    }
+
+    Incident draw(List<FaultKind> kinds, long durationMs) {
+        // Replication hides the loss of one node's state, whereas a network fault needs survivors that continue without the victim.
+        boolean losesState = !kinds.isEmpty() && kinds.getFirst().endsProcess();
+        Incident.Scope scope = dice.weighted(List.of(Incident.Scope.values()), one -> switch (one) {
+                    case ALONE -> losesState ? 4 : 20;
+                    case SOME_REPLICAS -> 2;
+                    case REPLICAS -> 3;
+                    case SOME_NODES, ALL_NODES -> 1;
+                })
+                .orElseThrow();
+        return new Incident(kinds, scope, durationMs, dice.chance(0.7));
+    }
+
+    /** Returns the faults that hold for the whole run. */
+    List<Fault> permanent() {
+        List<Fault> faults = new ArrayList<>();
+        boolean skewed = dice.chance(0.25);
+        for (Node node : nodes) {
+            if (skewed && dice.chance(0.6)) {
+                add(faults, FaultKind.CLOCK_SKEW, List.of(node), List.of(), 0, 0);
+            }
+        }
+        if (dice.chance(0.5)) {
+            add(faults, FaultKind.UNORDERED_DISK, nodes, List.of(), 0, 0);
+        }
+        return faults;
+    }
+
+    /** Returns the faults of an incident. They end within the period. */
+    List<Fault> faults(Incident incident, Node first, long startMs) {
+        List<Node> victims = nodes.stream()
+                .filter(node -> node.equals(first) || isInScope(incident.scope(), first, node))
+                .toList();
+        List<Fault> faults = new ArrayList<>();
+        for (FaultKind kind : incident.kinds()) {
+            if (kind.isPartition()) {
+                addPartition(faults, kind, first, victims, startMs, incident.durationMs());
+            } else if (incident.staggered() && victims.size() > 1) {
+                for (Node victim : victims) {
+                    add(faults, kind, List.of(victim), List.of(), startMs, dice.uniform(1, 2 * incident.durationMs()));
+                }
+            } else {
+                add(faults, kind, victims, List.of(), startMs, incident.durationMs());
+            }
+        }
+        return faults;
+    }
+
+    private boolean isInScope(Incident.Scope scope, Node first, Node node) {
+        return switch (scope) {
+            case ALONE -> false;
+            case SOME_REPLICAS -> node.isReplicaOf(first) && dice.chance(0.5);
+            case REPLICAS -> node.isReplicaOf(first);
+            case SOME_NODES -> dice.chance(0.5);
+            case ALL_NODES -> true;
+        };
+    }
+
+    /** Mostly separates the victims from their replicas. Any other node joins either side, or reaches both. */
+    private void addPartition(List<Fault> faults, FaultKind kind, Node first, List<Node> victims, long startMs, long durationMs) {
+        List<Node> rest = nodes.stream().filter(node -> !node.equals(first) && mix.allows(node, kind)).toList();
+        List<Node> near = new ArrayList<>(List.of(first));
+        List<Node> far = new ArrayList<>();
+        boolean bridged = dice.chance(0.5);
+        for (Node node : rest) {
+            if (node.isReplicaOf(first) && !victims.contains(node) && dice.chance(0.9)) {
+                far.add(node);
+            } else if (!bridged || dice.chance(node.isSeed() ? 0.7 : 0.3)) {
+                (dice.chance(0.5) ? near : far).add(node);
+            }
+        }
+        if (far.isEmpty() && !rest.isEmpty()) {
+            far.add(dice.oneOf(rest));
+            near.removeAll(far);
+        }
+        boolean inbound = kind == FaultKind.ONE_WAY_PARTITION && dice.chance(0.5);
+        add(faults, kind, inbound ? far : near, inbound ? near : far, startMs, durationMs);
+    }
+
+    private void add(List<Fault> faults, FaultKind kind, List<Node> victims, List<Node> others, long startMs, long durationMs) {
+        List<String> one = names(kind, victims);
+        List<String> other = names(kind, others);
+        if (!one.isEmpty() && !(kind.isPartition() && other.isEmpty())) {
+            long lastsMs = kind.hasDuration() ? Math.min(durationMs, periodMs - startMs) : 0;
+            faults.add(new Fault(kind, one, other, startMs, lastsMs, mix.amount(kind), null));
+        }
+    }
+
+    private List<String> names(FaultKind kind, List<Node> group) {
+        return group.stream().filter(node -> mix.allows(node, kind)).map(Node::name).toList();
+    }
+}
