@@ -61,6 +61,18 @@ class ShrinkerTest {
     }
 
     @Test
+    void a_fault_loses_the_victims_and_the_step_that_do_not_matter() {
+        assertThat(shrink("kill:a+b+c@500+100:a:disk:2", failsWith(fault -> fault.nodes().contains("b"))))
+                .isEqualTo("1,kill:b@500+100");
+    }
+
+    @Test
+    void a_fault_after_the_failure_is_dropped_even_without_time() {
+        RunResult failed = run(RunSpec.parse("1,kill:a@60000+1,kill:b@60001+1"), faults -> "bug");
+        assertThat(new Shrinker(failed, spec -> failed, () -> true).shrink().spec()).hasToString("1,kill:a@60000+1");
+    }
+
+    @Test
     void an_amount_is_reduced_to_less_than_twice_the_least_that_fails() {
         assertThat(shrink("clock-jump:a@0+100=-86400000", failsWith(fault -> fault.amount() <= -60_000)))
                 .isEqualTo("1,clock-jump:a@0+100=-84000");

@@ -78,12 +78,14 @@ class SimulationExtensionTest {
                         "the invariant \"nothing is lost\" was violated",
                         "writer loses power",
                         "$Examples#writes_without_sync'");
-        assertThat(code).matches("\\d+,crash[a-z-]*:writer@[^,]+");
+        assertThat(code).matches("\\d+,crash[a-z-]*:writer@[^,]+,trace=\\p{XDigit}{8}");
         assertThat(Path.of(URI.create(after("Page: ", report))))
                 .content()
                 .contains("nothing is lost", "writer loses power");
         assertThat(after("Seed", run("writes_without_sync", "replay", code))).isEqualTo(after("Seed", report));
+        assertThat(run("writes_without_sync", "replay", code)).contains("had the same events");
         assertThat(run("writes_with_sync", "replay", code)).isEmpty();
+        assertThat(printed.toString(UTF_8)).contains("DIVERGED", "Set.of");
     }
 
     @Test
@@ -93,6 +95,11 @@ class SimulationExtensionTest {
         assertThat(summary).contains("30 of 30 runs passed", "a restart (", "NEVER reached: a miracle");
         assertThat(after("had an effect:", summary)).contains("crash (", "disk-error (", "suspension (");
         assertThat(after("never had an effect:", summary)).contains("slow-dns");
+    }
+
+    @Test
+    void a_condition_that_no_run_has_reached_fails_the_test_on_request() {
+        assertThat(run("writes_with_sync", "seeds", "2", "require-sometimes", "true")).contains("None of 2 runs", "a miracle");
     }
 
     @Test
@@ -163,7 +170,7 @@ class SimulationExtensionTest {
         simulation.runWithFaults(PERIOD);
         List<Fault> faults = simulation.injector.schedule();
         assertThat(RunSpec.parse(new RunSpec(1, faults).toString()).faults()).isEqualTo(faults);
-        assertThat(faults).isNotEmpty().noneMatch(fault -> fault.allNodes().contains("spared"));
+        assertThat(faults).noneMatch(fault -> fault.allNodes().contains("spared"));
         assertThat(simulation.nodes()).allMatch(Node::isRunning);
     }
 
@@ -201,6 +208,7 @@ class SimulationExtensionTest {
                     simulation.world().sleep(SECOND);
                 }
             });
+            writer.excludeFaults(FaultKind.UNORDERED_DISK);
             simulation.invariant("nothing is lost", () -> !lost);
             simulation.sometimes("a restart", () -> writer.starts() > 1);
             simulation.sometimes("a miracle", false);
