@@ -8,21 +8,16 @@ import java.io.IOException;
 import java.lang.reflect.Method;
 import java.net.URL;
 import java.net.URLClassLoader;
-import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
+import java.util.Map;
 import java.util.regex.Pattern;
-import java.util.stream.Collectors;
-import javax.tools.ToolProvider;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvFileSource;
 import org.junit.platform.engine.discovery.DiscoverySelectors;
-import org.junit.platform.launcher.core.LauncherDiscoveryRequestBuilder;
-import org.junit.platform.launcher.core.LauncherFactory;
-import org.junit.platform.launcher.listeners.SummaryGeneratingListener;
 
 /**
  * Shows that the tests can fail. It puts each fault of {@code reintroduced-faults.tsv} back into a copy of its class, and prints the first
@@ -39,23 +34,8 @@ class ReintroducedFaults {
             throws IOException, ClassNotFoundException {
         assumeTrue(
                 Pattern.compile(System.getProperty("fault", "")).matcher(fault).find());
-        String source = Files.readString(ROOT.resolve(file));
-        assertThat(source)
-                .withFailMessage("%s must contain \"%s\" once; update the table", file, fixed)
-                .containsOnlyOnce(fixed);
-        Path copy = Files.writeString(folder.resolve(Path.of(file).getFileName()), source.replace(fixed, faulty));
-        assertThat(ToolProvider.getSystemJavaCompiler()
-                        .run(
-                                null,
-                                null,
-                                null,
-                                "-proc:none",
-                                "-cp",
-                                CLASS_PATH,
-                                "-d",
-                                folder.toString(),
-                                copy.toString()))
-                .isZero();
+        Path source = ROOT.resolve(file);
+        new Variant(List.of(source)).replace(source, fixed, faulty).compile(folder);
 
         String report = firstFailure(test, folder);
         System.out.println("RESULT " + fault + " (fixed in " + commit + "): "
@@ -76,18 +56,9 @@ class ReintroducedFaults {
                     .filter(one -> one.getName().startsWith(parts[1]))
                     .findFirst()
                     .orElseThrow();
-            SummaryGeneratingListener listener = new SummaryGeneratingListener();
-            LauncherFactory.create()
-                    .execute(
-                            LauncherDiscoveryRequestBuilder.request()
-                                    .selectors(DiscoverySelectors.selectMethod(type, method))
-                                    .configurationParameter("starling.keep-going", "false")
-                                    .configurationParameter("starling.shrink-seconds", "0")
-                                    .build(),
-                            listener);
-            return listener.getSummary().getFailures().stream()
-                    .map(failure -> failure.getException().getMessage())
-                    .collect(Collectors.joining());
+            return Variant.firstFailure(DiscoverySelectors.selectMethod(type, method), Map.of())
+                    .map(Throwable::getMessage)
+                    .orElse("");
         }
     }
 
