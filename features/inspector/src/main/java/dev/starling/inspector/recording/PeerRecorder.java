@@ -147,7 +147,7 @@ final class PeerRecorder implements PeerObserver {
     public void connectFailed(PeerException cause) {
         synchronized (recorder) {
             recording.warnings.add(
-                    recording.note(lane, "warning", "connect failed: " + cause.getMessage(), recorder.servedSpan()));
+                    recording.note(lane, "network", "connect failed: " + cause.getMessage(), recorder.servedSpan()));
         }
     }
 
@@ -289,7 +289,7 @@ final class PeerRecorder implements PeerObserver {
     @Override
     public void warning(String what, String why) {
         synchronized (recorder) {
-            recording.warnings.add(recording.note(lane, "warning", what + ": " + why, null));
+            recording.warnings.add(recording.note(lane, "network", what + ": " + why, null));
         }
     }
 

@@ -14,7 +14,7 @@ const FAULTS_SHOWN = 4, EVENTS_SHOWN = 12;
 /** The arrow of a lost message ends after this time, although the loss may have been noticed minutes later. */
 const LOST_NS = 1e8;
 const HEADS_MAX = 3000;
-const NOTE_COLOURS = { log: 'text', warning: 'warm', up: 'blue', down: 'bad' };
+const NOTE_COLOURS = { log: 'text', warning: 'warm', network: 'faint', up: 'blue', down: 'bad' };
 
 const canvas = $('st-canvas');
 let scene = null;
@@ -110,12 +110,13 @@ function paintMessages(context) {
 function paintNotes(context) {
   const label = labeller(context, Math.max(0, Math.min(3, Math.floor((scene.rowHeight / 2 - 6) / 12))));
   for (const notes of Map.groupBy(scene.notes, note => note.lane).values()) {
+    const labels = notes.filter(note => note.type !== 'network').length;
     for (const { lane, start, type, text } of notes) {
       context.fillStyle = colour(NOTE_COLOURS[type]);
-      shape(context, { x: scene.x(start), y: yOf(lane) }, 3.5, type === 'log' || type === 'warning');
+      shape(context, { x: scene.x(start), y: yOf(lane) }, 3.5, type !== 'up' && type !== 'down');
       // Among many lines, the reader could not tell which one a label belongs to.
-      if (notes.length <= scene.size.w / 50 || type === 'down') {
-        label(lane, shorten(text, 36), scene.x(start) + 4, yOf(lane) + 17);
+      if (type !== 'network' && labels <= scene.size.w / 50 || type === 'down') {
+        label(lane, shorten(text, labels <= scene.size.w / 200 ? 80 : 36), scene.x(start) + 4, yOf(lane) + 17);
       }
     }
   }
