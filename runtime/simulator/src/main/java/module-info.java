@@ -8,4 +8,6 @@ module dev.starling.simulator {
     exports dev.starling.sim.crowd;
     exports dev.starling.sim.handler to
             dev.starling.junit;
+    exports dev.starling.sim.time to
+            dev.starling.junit;
 }

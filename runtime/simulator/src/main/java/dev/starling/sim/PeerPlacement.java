@@ -85,6 +85,7 @@ final class PeerPlacement {
         if (host.handle == null) {
             host.handle = new SimulatedHost(simulator, handlers, this, host, name);
             handles.add(host.handle);
+            simulator.time().context().nameHost(host.clock, name);
         }
         return host.handle;
     }

@@ -8,8 +8,10 @@ import dev.starling.core.Machine;
 import dev.starling.sim.link.SimTextServers;
 import dev.starling.sim.random.RandomStreams;
 import dev.starling.sim.time.ExecutionContext;
+import dev.starling.sim.time.Origin;
 import dev.starling.sim.time.OutputStack;
 import dev.starling.sim.time.SimEvent;
+import dev.starling.sim.time.SimProcess;
 import dev.starling.sim.time.VirtualTime;
 import java.time.Duration;
 import java.util.ArrayDeque;
@@ -92,7 +94,7 @@ public final class Simulator {
 
         @Override
         public void at(long timeNs, Runnable task) {
-            Simulator.this.schedule(timeNs, task);
+            Simulator.this.at(timeNs, task);
         }
 
         @Override
@@ -116,13 +118,13 @@ public final class Simulator {
         }
 
         @Override
-        public void noteTask() {
-            trace.event(nowNs, TASK, 0);
+        public void noteTask(@Nullable SimProcess process) {
+            trace.callbackRuns(nowNs, new Origin(context.hostName(process), null));
         }
 
         @Override
-        public void noteHandler(String name) {
-            trace.handlerRuns(nowNs, name);
+        public void noteHandler(String name, Origin origin) {
+            trace.handlerRuns(nowNs, name, origin);
         }
 
         @Override
@@ -438,7 +440,7 @@ public final class Simulator {
      * @throws IllegalArgumentException if that time is in the past
      */
     public void at(long timeNs, Runnable task) {
-        schedule(timeNs, task);
+        schedule(timeNs, context.withOrigin(task));
     }
 
     void schedule(long timeNs, Object event) {
@@ -474,8 +476,12 @@ public final class Simulator {
             case SimNode<?, ?> node -> node.tick();
             case DatagramNetwork.Arrival arrival -> network.arrive(arrival);
             case SimEvent happening -> happening.fire();
+            case Origin.Task(Runnable task, Origin origin) -> {
+                trace.callbackRuns(nowNs, origin);
+                task.run();
+            }
             case Runnable task -> {
-                trace.event(nowNs, TASK, 0);
+                trace.callbackRuns(nowNs, Origin.UNKNOWN);
                 task.run();
             }
             case null, default -> throw new IllegalStateException("no such event: " + event);

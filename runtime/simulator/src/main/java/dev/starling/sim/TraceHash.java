@@ -1,6 +1,7 @@
 package dev.starling.sim;
 
 import dev.starling.sim.tcp.TcpSegment;
+import dev.starling.sim.time.Origin;
 import java.lang.invoke.MethodHandles;
 import java.lang.invoke.VarHandle;
 import java.nio.ByteOrder;
@@ -54,9 +55,16 @@ public final class TraceHash {
         return this;
     }
 
-    void handlerRuns(long timeNs, String name) {
+    void callbackRuns(long timeNs, Origin origin) {
+        addHeader(timeNs, Simulator.TASK, 0);
         if (listener != null) {
-            listener.taskRuns(timeNs, () -> "the task \"" + name + "\" runs", state);
+            listener.event(timeNs, () -> "a callback runs" + origin.describe("scheduled"), state);
+        }
+    }
+
+    void handlerRuns(long timeNs, String name, Origin origin) {
+        if (listener != null) {
+            listener.taskRuns(timeNs, () -> "the task \"" + name + "\" runs" + origin.describe("after its wait"), state);
         }
     }
 
@@ -81,7 +89,7 @@ public final class TraceHash {
             case Simulator.ARRIVAL -> host + " receives a datagram of " + length + " bytes";
             case Simulator.TICK -> "a timer of " + host + " fires";
             case Simulator.LINK_CLOSED -> "a connection of " + host + " closes";
-            default -> "a scheduled callback runs";
+            default -> "a callback runs";
         };
     }
 

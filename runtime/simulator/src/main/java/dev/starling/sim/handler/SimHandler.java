@@ -2,6 +2,7 @@ package dev.starling.sim.handler;
 
 import dev.starling.identity.simulation.SimulationScope;
 import dev.starling.sim.time.ExecutionContext;
+import dev.starling.sim.time.Origin;
 import dev.starling.sim.time.SimProcess;
 import java.time.Duration;
 import java.util.concurrent.locks.LockSupport;
@@ -33,6 +34,7 @@ public final class SimHandler {
     private Runnable onEnd = () -> {};
     private @Nullable Throwable failure;
     private @Nullable Thread loop;
+    private Origin lastWait = Origin.UNKNOWN;
 
     SimHandler(HandlerScheduler scheduler, @Nullable SimProcess process, String name, Runnable body) {
         this.process = process;
@@ -46,6 +48,11 @@ public final class SimHandler {
     public static @Nullable SimHandler current(HandlerScheduler scheduler) {
         SimHandler handler = CURRENT.get();
         return handler != null && handler.scheduler == scheduler ? handler : null;
+    }
+
+    /** Returns the calling thread's handler, or null. */
+    public static @Nullable SimHandler current() {
+        return CURRENT.get();
     }
 
     /** Returns whether the caller is a handler, which may block, and not the event loop. */
@@ -76,6 +83,11 @@ public final class SimHandler {
     @Nullable
     SimProcess process() {
         return process;
+    }
+
+    /** Returns this handler's host, and the location at which it continues. */
+    Origin origin() {
+        return new Origin(scheduler.time().context().hostName(process), lastWait.frame());
     }
 
     private boolean abandoned() {
@@ -203,6 +215,7 @@ public final class SimHandler {
         if (abandoned()) {
             throw new Abandoned();
         }
+        lastWait = scheduler.time().context().origin();
         yieldToLoop();
         while (!running) {
             LockSupport.park(this);

@@ -184,7 +184,7 @@ public final class SimLinkLoop implements LinkLoop, SimulationScope.Simulated {
                 return;
             }
             deadlineNs = Env.NEVER;
-            time.noteTask();
+            time.noteTask(process);
             run(task);
         }
     }

@@ -1,7 +1,10 @@
 package dev.starling.sim.time;
 
 import dev.starling.sim.random.HandshakeKeySequence;
+import java.time.Clock;
+import java.util.HashMap;
 import java.util.List;
+import java.util.Map;
 import java.util.concurrent.CopyOnWriteArrayList;
 import org.jspecify.annotations.Nullable;
 
@@ -22,6 +25,53 @@ public final class ExecutionContext {
     private volatile @Nullable Thread active;
     private @Nullable SimProcess process;
     private final HostClock trueClock = new HostClock();
+    private final Map<HostClock, String> hostNames = new HashMap<>();
+    private boolean recordsOrigins;
+
+    /** Returns the context behind {@code SimulatedWorld.clock()}. This keeps it out of the exported API. */
+    public static ExecutionContext of(Clock worldClock) {
+        return ((VirtualClock) worldClock).context();
+    }
+
+    /** Names the host that has the given clock. */
+    public void nameHost(HostClock clock, String name) {
+        hostNames.put(clock, name);
+    }
+
+    /** Returns the name of the host whose code is running, or null for the test's own code or a host without a name. */
+    public @Nullable String hostName() {
+        return hostName(process);
+    }
+
+    public @Nullable String hostName(@Nullable SimProcess of) {
+        return of == null ? null : hostNames.get(of.clock());
+    }
+
+    /** Makes the descriptions of events name source locations. It costs a stack walk for each, and does not change the run. */
+    public void recordOrigins() {
+        recordsOrigins = true;
+    }
+
+    /** Returns the calling code, if origins are recorded. */
+    public Origin origin() {
+        return recordsOrigins ? Origin.ofCaller(hostName()) : Origin.UNKNOWN;
+    }
+
+    /** Returns the event to put in the queue. If origins are recorded, a task is wrapped together with its own. */
+    public Object withOrigin(Runnable task) {
+        return recordsOrigins ? new Origin.Task(task, origin()) : task;
+    }
+
+    /** Returns whether the calling thread is the one that may use the simulation now. Any thread may call this. */
+    public boolean callerHasTurn() {
+        Thread running = active;
+        return Thread.currentThread().equals(running == null ? creator : running);
+    }
+
+    /** Returns whether no thread is driving the simulation. */
+    public boolean isIdle() {
+        return active == null;
+    }
 
     /** Returns the clock of the host whose code is running. The test's own code sees the simulation's time. */
     public HostClock clock() {

@@ -14,6 +14,10 @@ public final class VirtualClock extends Clock {
         this.zone = zone;
     }
 
+    ExecutionContext context() {
+        return time.context();
+    }
+
     @Override
     public Instant instant() {
         return Instant.ofEpochMilli(time.context().clock().epochMs(time.epochMs()));

@@ -2,6 +2,7 @@ package dev.starling.sim.time;
 
 import java.time.Duration;
 import java.util.function.BooleanSupplier;
+import org.jspecify.annotations.Nullable;
 
 /** The clock and the event queue of a simulation, as its internal components use them. */
 public interface VirtualTime {
@@ -28,11 +29,11 @@ public interface VirtualTime {
     /** Runs an event immediately if no event is running, and otherwise after the current one. */
     void now(SimEvent event);
 
-    /** Records in the trace that a task is running. */
-    void noteTask();
+    /** Records in the trace that a timer of a process is running. */
+    void noteTask(@Nullable SimProcess process);
 
     /** Tells the trace's listener which handler runs. This does not change the hash. */
-    void noteHandler(String name);
+    void noteHandler(String name, Origin origin);
 
     /** Returns whether an event is running, in which case the caller is part of it. */
     boolean inEvent();
