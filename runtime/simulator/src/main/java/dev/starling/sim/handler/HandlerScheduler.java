@@ -81,7 +81,7 @@ public final class HandlerScheduler {
             process.clock().whenAwake(() -> run(handler));
             return;
         }
-        time.noteHandler(handler.name());
+        time.noteHandler(handler.name(), handler.origin());
         handler.resume();
         if (handler.ended() && alive.remove(handler)) {
             handler.notifyEnd();
