@@ -63,6 +63,8 @@
     <project.build.outputTimestamp>2026-01-01T00:00:00Z</project.build.outputTimestamp>
     <maven.compiler.release>25</maven.compiler.release>
 
+    <!-- The version that Chicory brings into the command line. -->
+    <asm.version>9.9.1</asm.version>
     <bouncycastle.version>1.86</bouncycastle.version>
     <d3.version>7.9.0</d3.version>
     <echarts.version>5.6.0</echarts.version>
@@ -86,6 +88,9 @@
     <junit.version>6.1.3</junit.version>
     <assertj.version>3.27.7</assertj.version>
     <archunit.version>1.5.0</archunit.version>
+    <caffeine.version>3.2.2</caffeine.version>
+    <kotlin.version>2.2.21</kotlin.version>
+    <logback.version>1.6.6</logback.version>
     <fabric8.version>8.0.0</fabric8.version>
     <playwright.version>1.62.0</playwright.version>
     <axe.version>4.11.0</axe.version>

@@ -1,29 +1,40 @@
 package dev.starling.junit;
 
 import dev.starling.inspector.Inspector;
+import dev.starling.junit.scope.RunScope;
 import dev.starling.peer.Peer;
 import dev.starling.sim.SimulatedWorld;
+import dev.starling.sim.time.ExecutionContext;
 import java.math.BigDecimal;
 import java.time.Duration;
 import java.util.ArrayDeque;
+import java.util.ArrayList;
 import java.util.Deque;
 import java.util.List;
 import java.util.Optional;
 import org.jspecify.annotations.Nullable;
 
 /** Passes the peers, log lines and faults of one run to its optional observers, and retains the last lines for a report. */
-final class RunLog {
-    private static final int LINES = 12;
+final class RunLog implements RunScope.Log {
+    private static final int LINES = 20;
+    private static final int STARLING_LINES = 3;
+    private static final int LOGGED_CHARACTERS_MAX = 300;
 
+    final RunScope scope;
     private final SimulatedWorld world;
     private final Optional<Inspector> inspector;
     private final Optional<EventRecording> events;
     private final Deque<String> last = new ArrayDeque<>();
+    private final Deque<String> lastOfStarling = new ArrayDeque<>();
 
     RunLog(SimulatedWorld world, Optional<Inspector> inspector, Optional<EventRecording> events) {
         this.world = world;
         this.inspector = inspector;
         this.events = events;
+        scope = new RunScope(world, this);
+        if (events.isPresent()) {
+            ExecutionContext.of(world.clock()).recordOrigins();
+        }
     }
 
     Duration now() {
@@ -35,27 +46,57 @@ final class RunLog {
     }
 
     void line(@Nullable String node, String text) {
-        String line = node == null ? text : node + ": " + text;
+        String line = named(node, text);
         inspector.ifPresent(page -> page.log(node, text));
         events.ifPresent(
                 recording -> recording.event(now().toNanos(), () -> "the log line \"" + line + '"', line.hashCode()));
-        retain(line);
+        retain(last, LINES, line);
+    }
+
+    /** A logger's lines are not compared between runs, because libraries log some only once, or with identity hash codes. */
+    @Override
+    public void applicationLine(@Nullable String node, String text) {
+        inspector.ifPresent(page -> page.log(node, text));
+        // The frames of a stack trace can arrive one by one, and would displace all other lines.
+        if (!text.startsWith("\t")) {
+            retain(last, LINES, named(node, headline(text)));
+        }
+    }
+
+    /** The page does not get these lines, because the inspector records the peers' warnings itself. */
+    @Override
+    public void starlingLine(@Nullable String node, String text) {
+        retain(lastOfStarling, STARLING_LINES, named(node, headline(text)));
+    }
+
+    private static String named(@Nullable String node, String text) {
+        return node == null ? text : node + ": " + text;
+    }
+
+    private static String headline(String text) {
+        String first = text.lines().findFirst().orElse("");
+        return first.length() > LOGGED_CHARACTERS_MAX ? first.substring(0, LOGGED_CHARACTERS_MAX) + "..." : first;
     }
 
     void fault(String text, List<String> nodes, Duration duration) {
         inspector.ifPresent(page -> page.fault(text, nodes, now(), duration));
-        retain("FAULT " + text);
+        retain(last, LINES, "FAULT " + text);
     }
 
-    private void retain(String line) {
-        if (last.size() == LINES) {
-            last.removeFirst();
+    private void retain(Deque<String> lines, int max, String line) {
+        if (lines.size() == max) {
+            lines.removeFirst();
         }
-        last.add(timed(now().toMillis(), line));
+        lines.add(timed(now().toMillis(), line));
     }
 
     List<String> lastLines() {
-        return List.copyOf(last);
+        List<String> lines = new ArrayList<>(last);
+        if (!lastOfStarling.isEmpty()) {
+            lines.add("Starling's own log ends with:");
+            lines.addAll(lastOfStarling);
+        }
+        return List.copyOf(lines);
     }
 
     /** Returns a line of a report. Control characters are replaced, so that the text cannot affect a terminal. */

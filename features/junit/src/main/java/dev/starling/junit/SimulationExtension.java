@@ -1,5 +1,7 @@
 package dev.starling.junit;
 
+import dev.starling.junit.logging.LogLines;
+import dev.starling.junit.scope.Escapes;
 import java.io.Closeable;
 import java.io.IOException;
 import java.lang.annotation.Annotation;
@@ -78,7 +80,10 @@ final class SimulationExtension implements InvocationInterceptor, ParameterResol
         Settings settings = new Settings(
                 AnnotationSupport.findAnnotation(test, SimulationTest.class).orElseThrow(),
                 context::getConfigurationParameter);
-        Runner runner = new Runner(simulation -> invoke(simulation, context), settings.kinds);
+        checkAgent(settings);
+        LogLines.install();
+        Escapes escapes = new Escapes();
+        Runner runner = new Runner(simulation -> invoke(simulation, context, escapes), settings.kinds);
         Consumer<String> output = text ->
                 System.out.println(context.getRequiredTestClass().getSimpleName() + "." + test.getName() + ": " + text);
         FailureReporter reporter =
@@ -104,6 +109,34 @@ final class SimulationExtension implements InvocationInterceptor, ParameterResol
             runner.cancel();
             workers.shutdown();
         }
+        escapes.describe().ifPresent(text -> reportEscapes(text, errors, settings, output));
+        throwAll(errors);
+    }
+
+    private static void checkAgent(Settings settings) {
+        if (settings.failOnEscapes() && !Escapes.areDetectable()) {
+            throw new ExtensionConfigurationException(
+                    "starling.escapes is \"fail\", which needs Starling's agent. " + Escapes.howToLoadAgent());
+        }
+        Escapes.takeNotice().ifPresent(System.out::println);
+    }
+
+    /** An escape may be the cause of a failure, so it becomes part of the report if there is one. */
+    private static void reportEscapes(
+            String text, List<AssertionError> errors, Settings settings, Consumer<String> output) {
+        if (!errors.isEmpty()) {
+            AssertionError last = errors.removeLast();
+            AssertionError extended = new AssertionError(last.getMessage() + "\n" + text, last.getCause());
+            extended.setStackTrace(last.getStackTrace());
+            errors.add(extended);
+        } else if (settings.failOnEscapes()) {
+            errors.add(new AssertionError(text));
+        } else {
+            output.accept(text);
+        }
+    }
+
+    private static void throwAll(List<AssertionError> errors) {
         if (errors.size() == 1) {
             throw errors.getFirst();
         }
@@ -113,9 +146,10 @@ final class SimulationExtension implements InvocationInterceptor, ParameterResol
     }
 
     /** Runs the test method on new instances of its class and of the enclosing classes, between their lifecycle methods. */
-    private static void invoke(Simulation simulation, ExtensionContext context) throws IOException {
+    private static void invoke(Simulation simulation, ExtensionContext context, Escapes escapes) throws IOException {
         ExecutableInvoker invoker = context.getExecutableInvoker();
         CURRENT.set(simulation);
+        simulation.log.scope.enter();
         List<Object> instances = new ArrayList<>();
         Closeable afterEach = () -> instances
                 .reversed()
@@ -140,6 +174,8 @@ final class SimulationExtension implements InvocationInterceptor, ParameterResol
             simulation.requireFaults();
         } finally {
             CURRENT.remove();
+            simulation.log.scope.leave();
+            escapes.addAll(simulation.log.scope.escapes());
         }
     }
 

@@ -87,6 +87,7 @@ record Exemption(String name, Forbidden forbidden, String reason) {
                     "posts spans that are over to the server that a user names; no peer speaks or waits there"),
             new Exemption("junit.SimulationExtension", Forbidden.EXECUTORS, "runs separate worlds on all processors"),
             new Exemption("junit.Campaign", Forbidden.EXECUTORS, "distributes seeds among those threads"),
+            new Exemption("junit.agent", Forbidden.EXECUTORS, "recognizes the JDK's pools, but starts none"),
             new Exemption("sim.SimulatedHost", Forbidden.FILES, "returns a path on the simulated disk"),
             new Exemption("sim.disk", Forbidden.FILES, "implements a file system in memory"),
             socketTypes("sim.disk"),

@@ -28,7 +28,7 @@ enum Room {
     /** The web page of an application's peers. */
     INSPECTOR("tools.jackson.core"),
     /** The JUnit extension. */
-    JUNIT("org.junit", "org.opentest4j"),
+    JUNIT("org.junit", "org.opentest4j", "org.objectweb.asm"),
     PROGRAMS,
     /** Chat rooms, and rooms for browsers over WebRTC. */
     CHAT,

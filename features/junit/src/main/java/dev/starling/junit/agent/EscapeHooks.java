@@ -1,0 +1,62 @@
+package dev.starling.junit.agent;
+
+import dev.starling.junit.scope.Escape;
+import java.nio.file.FileSystems;
+import java.nio.file.Path;
+import java.util.Arrays;
+import java.util.List;
+import java.util.concurrent.ForkJoinPool;
+import java.util.stream.Stream;
+
+/** Reports the timers, threads, files, sockets and processes that a run uses outside the simulation. The calls themselves proceed. */
+final class EscapeHooks {
+    private static final String CONCURRENT = "java/util/concurrent/";
+
+    private EscapeHooks() {}
+
+    static List<Hook> all() {
+        Hook.Action timer = call -> call.report(Escape.TIMER);
+        Hook.Action thread = call -> schedulesVirtualThreads(call.receiver()) ? null : call.report(Escape.THREAD);
+        Hook.Action file = call -> call.report(Escape.FILE);
+        Hook.Action path = call -> isReal(call.argument(0)) ? call.report(Escape.FILE) : null;
+        Hook.Action socket = call -> call.report(Escape.SOCKET);
+        return Stream.of(
+                        hooks(timer, "java/util/Timer", "schedule"),
+                        hooks(timer, CONCURRENT + "ScheduledThreadPoolExecutor", "schedule"),
+                        hooks(timer, CONCURRENT + "CompletableFuture$DelayedExecutor", "execute("),
+                        hooks(timer, CONCURRENT + "DelayScheduler", "pend("),
+                        hooks(thread, "java/lang/Thread", "start("),
+                        hooks(thread, "java/lang/VirtualThread", "start("),
+                        hooks(thread, CONCURRENT + "ThreadPoolExecutor", "execute("),
+                        hooks(thread, CONCURRENT + "ScheduledThreadPoolExecutor", "execute(", "submit("),
+                        hooks(thread, CONCURRENT + "ForkJoinPool", "poolSubmit("),
+                        hooks(thread, CONCURRENT + "ForkJoinTask", "fork("),
+                        hooks(file, "java/io/File", "create", "delete(", "exists(", "isDirectory(", "isFile("),
+                        hooks(file, "java/io/File", "length(", "list", "mkdir(", "renameTo("),
+                        hooks(file, "java/io/FileInputStream", "open("),
+                        hooks(file, "java/io/FileOutputStream", "open("),
+                        hooks(file, "java/io/RandomAccessFile", "open("),
+                        hooks(path, "java/nio/file/Files", "provider(", "newDirectoryStream("),
+                        hooks(path, "java/nio/channels/FileChannel", "open("),
+                        hooks(path, "java/nio/channels/AsynchronousFileChannel", "open("),
+                        hooks(socket, "sun/nio/ch/Net", "socket(", "serverSocket("),
+                        hooks(call -> call.report(Escape.PROCESS), "java/lang/ProcessBuilder", "start("))
+                .flatMap(List::stream)
+                .toList();
+    }
+
+    private static List<Hook> hooks(Hook.Action action, String owner, String... methods) {
+        return Arrays.stream(methods).map(method -> Hook.inRuns(owner, method, action)).toList();
+    }
+
+    /** Any code that releases a lock may wake a virtual thread, and thereby use the JDK's pool of carrier threads. */
+    private static boolean schedulesVirtualThreads(Object receiver) {
+        return receiver instanceof ForkJoinPool pool
+                ? pool.getFactory().getClass().getName().startsWith("java.lang.VirtualThread")
+                : receiver.getClass().getName().startsWith("jdk.internal.misc.");
+    }
+
+    private static boolean isReal(Object argument) {
+        return argument instanceof Path path && path.getFileSystem().equals(FileSystems.getDefault());
+    }
+}

@@ -1,0 +1,43 @@
+package dev.starling.junit.agent;
+
+import dev.starling.junit.scope.RunScope;
+import java.lang.reflect.InvocationHandler;
+import java.util.Objects;
+import java.util.function.BiConsumer;
+import java.util.function.Supplier;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Code that runs at the start of a method, or at the end of a constructor.
+ *
+ * @param owner the internal name of the class
+ * @param method the name and the beginning of the descriptor, such as {@code sleep(} for all overloads
+ * @param handler returns null if the hook does not apply to the calling thread; the handler's result is that of an {@link Action}
+ */
+record Hook(String owner, String method, Supplier<@Nullable InvocationHandler> handler) {
+    /** The result of an action that has replaced a void method. */
+    static final Object DONE = new Object();
+
+    @FunctionalInterface
+    interface Action {
+        /** Returns the result of the intercepted method, or null to let that method run. */
+        @Nullable
+        Object apply(Call call) throws Throwable;
+    }
+
+    /** Returns a hook for a method, which applies only to the threads of a run. */
+    static Hook inRuns(String owner, String method, Action action) {
+        InvocationHandler handler = (receiver, unused, arguments) ->
+                action.apply(new Call(Objects.requireNonNull(RunScope.current()), receiver, arguments));
+        return new Hook(owner, method, () -> RunScope.current() == null ? null : handler);
+    }
+
+    /** Returns a hook that observes the receiver and the arguments of a method or constructor on every thread. */
+    static Hook everywhere(String owner, String method, BiConsumer<Object, Object[]> observer) {
+        InvocationHandler handler = (receiver, unused, arguments) -> {
+            observer.accept(receiver, arguments);
+            return null;
+        };
+        return new Hook(owner, method, () -> handler);
+    }
+}

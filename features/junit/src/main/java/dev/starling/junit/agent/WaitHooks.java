@@ -1,0 +1,120 @@
+package dev.starling.junit.agent;
+
+import dev.starling.junit.scope.Caller;
+import dev.starling.junit.scope.Escape;
+import dev.starling.junit.scope.RunScope;
+import dev.starling.peer.PeerException;
+import dev.starling.peer.Pending;
+import dev.starling.sim.handler.SimHandler;
+import java.time.Duration;
+import java.util.List;
+import java.util.Map;
+import java.util.concurrent.ConcurrentHashMap;
+import org.jspecify.annotations.Nullable;
+
+/** Makes a task sleep in virtual time, and reports the timed waits that remain real. */
+final class WaitHooks {
+    private static final String THREAD = "java/lang/Thread";
+    private static final String LOCK_SUPPORT = "java/util/concurrent/locks/LockSupport";
+    private static final int NANOS_MAX = 999_999;
+
+    /** A thread that waits in virtual time. The handler is null for the test method. */
+    private record Waiter(RunScope scope, @Nullable SimHandler handler, Pending<Boolean> end, boolean parked) {}
+
+    private static final Map<Thread, Waiter> WAITERS = new ConcurrentHashMap<>();
+
+    private WaitHooks() {}
+
+    static List<Hook> all() {
+        return List.of(
+                Hook.inRuns(THREAD, "sleep(J)", call -> sleep(call, (long) call.argument(0), 0)),
+                Hook.inRuns(THREAD, "sleep(JI)", call -> sleep(call, (long) call.argument(0), (int) call.argument(1))),
+                Hook.inRuns(THREAD, "sleep(Ljava/time/Duration;)", call -> sleep(call, (Duration) call.argument(0))),
+                Hook.inRuns(THREAD, "interrupt()", WaitHooks::interrupt),
+                Hook.inRuns("java/lang/VirtualThread", "interrupt()", WaitHooks::interrupt),
+                Hook.inRuns(LOCK_SUPPORT, "parkNanos(", WaitHooks::park),
+                Hook.inRuns(LOCK_SUPPORT, "unpark(", WaitHooks::unpark),
+                Hook.inRuns(LOCK_SUPPORT, "parkUntil(", call -> call.report(Escape.WAIT)),
+                Hook.inRuns("java/lang/Object", "wait(J)", call -> (long) call.argument(0) > 0 ? call.report(Escape.WAIT) : null));
+    }
+
+    private static @Nullable Object sleep(Call call, long millis, int nanos) throws InterruptedException {
+        return millis < 0 || nanos < 0 || nanos > NANOS_MAX
+                ? null
+                : sleep(call, Duration.ofMillis(millis).plusNanos(nanos));
+    }
+
+    private static @Nullable Object sleep(Call call, Duration duration) throws InterruptedException {
+        if (!duration.isPositive()) {
+            return null;
+        }
+        if (!call.mayBlock()) {
+            return call.report(Escape.WAIT);
+        }
+        await(call.scope(), call.scope().world().pending(), duration, false);
+        if (Thread.interrupted()) {
+            throw new InterruptedException("sleep interrupted");
+        }
+        return Hook.DONE;
+    }
+
+    /** The JDK's own locks and queues measure their timeouts with the real clock, so only a direct call can wait in virtual time. */
+    private static @Nullable Object park(Call call) {
+        long nanos = (long) call.argument(call.arguments().length - 1);
+        Caller caller = Caller.find();
+        if (nanos <= 0 || caller == null) {
+            return null;
+        }
+        if (!caller.isDirect() || call.scope().usesRealThreads() || !call.mayBlock()) {
+            return call.report(Escape.WAIT);
+        }
+        await(call.scope(), call.scope().world().pending(), Duration.ofNanos(nanos), true);
+        return Hook.DONE;
+    }
+
+    private static @Nullable Object unpark(Call call) {
+        Waiter waiter = waiter(call, call.argument(0));
+        if (waiter == null || !waiter.parked() || Caller.find() == null) {
+            return null;
+        }
+        waiter.end().complete(true);
+        return Hook.DONE;
+    }
+
+    private static @Nullable Object interrupt(Call call) {
+        Waiter waiter = waiter(call, call.receiver());
+        SimHandler handler = waiter == null ? null : waiter.handler();
+        if (handler == null || Caller.find() == null) {
+            return null;
+        }
+        handler.interrupt();
+        return Hook.DONE;
+    }
+
+    private static @Nullable Waiter waiter(Call call, @Nullable Object candidate) {
+        Waiter waiter = candidate instanceof Thread thread ? WAITERS.get(thread) : null;
+        return waiter != null && waiter.scope().equals(call.scope()) ? waiter : null;
+    }
+
+    /**
+     * Waits in virtual time for a result, the timeout or an interrupt, whose flag stays set.
+     *
+     * @param parked whether {@code LockSupport.unpark} ends the wait
+     */
+    static void await(RunScope scope, Pending<Boolean> end, Duration timeout, boolean parked) {
+        Thread thread = Thread.currentThread();
+        if (thread.isInterrupted()) {
+            return;
+        }
+        WAITERS.put(thread, new Waiter(scope, SimHandler.current(), end, parked));
+        try {
+            var unused = end.await(timeout);
+        } catch (PeerException e) {
+            if (e.code() != PeerException.Code.INTERRUPTED) {
+                throw e;
+            }
+        } finally {
+            WAITERS.remove(thread);
+        }
+    }
+}

@@ -1,0 +1,124 @@
+package dev.starling.junit.scope;
+
+import dev.starling.sim.SimulatedWorld;
+import dev.starling.sim.handler.SimHandler;
+import dev.starling.sim.time.ExecutionContext;
+import java.lang.ref.WeakReference;
+import java.util.HashMap;
+import java.util.Map;
+import java.util.SplittableRandom;
+import java.util.random.RandomGenerator;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * One run of a test, for code that has no reference to it. A thread is in the scope only while it has the turn in that run's simulation,
+ * so the instance methods need no locks.
+ */
+public final class RunScope {
+    /** The destination of the lines that the run's code logs. The node is null for the test's own code. */
+    public interface Log {
+        void applicationLine(@Nullable String node, String text);
+
+        void starlingLine(@Nullable String node, String text);
+    }
+
+    private static final int CLOCK_READS_MAX = 1_000_000;
+
+    /** The simulator's threads inherit the scope. So does a JDK pool that outlives the run, which is why the reference is weak. */
+    private static final ThreadLocal<@Nullable WeakReference<RunScope>> CURRENT = new InheritableThreadLocal<>();
+
+    private final SimulatedWorld world;
+    private final ExecutionContext context;
+    private final Log log;
+    private final Map<String, RandomGenerator> generators = new HashMap<>();
+    private final Escapes escapes = new Escapes();
+    private boolean usesRealThreads;
+    private long lastReadAtNs;
+    private long lastReadAtStep;
+    private int clockReads;
+
+    public RunScope(SimulatedWorld world, Log log) {
+        this.world = world;
+        this.log = log;
+        context = ExecutionContext.of(world.clock());
+    }
+
+    /** Returns the run in which the calling thread has the turn, or null. */
+    public static @Nullable RunScope current() {
+        WeakReference<RunScope> reference = CURRENT.get();
+        RunScope scope = reference == null ? null : reference.get();
+        return scope != null && scope.context.callerHasTurn() ? scope : null;
+    }
+
+    /** Puts the thread that created the world in this scope, together with the tasks that it starts, until {@link #leave}. */
+    public void enter() {
+        CURRENT.set(new WeakReference<>(this));
+    }
+
+    public void leave() {
+        CURRENT.remove();
+    }
+
+    public SimulatedWorld world() {
+        return world;
+    }
+
+    /** Returns the name of the node whose code is running, or null for the test's own code. */
+    public @Nullable String node() {
+        return context.hostName();
+    }
+
+    public Log log() {
+        return log;
+    }
+
+    /** Returns whether the caller can wait in virtual time. A listener or an invariant cannot, because it runs on the event loop. */
+    public boolean mayBlock() {
+        return SimHandler.isHandler() || context.isIdle();
+    }
+
+    /**
+     * Returns the generator for a caller. Each calling method of each node has its own, so that code which runs only once in a JVM does not
+     * shift the other draws of its run. A static initializer gets the same values in whichever seed it runs.
+     */
+    public RandomGenerator random(Caller caller) {
+        String initializing = caller.initializingClass();
+        return initializing == null
+                ? generators.computeIfAbsent(
+                        node() + " " + caller.site(), key -> world.simulator().random(key, 0))
+                : generators.computeIfAbsent(initializing, key -> new SplittableRandom(key.hashCode()));
+    }
+
+    /** Ends a busy loop that waits for the clock, which would otherwise never end. */
+    public void countClockRead(Caller caller) {
+        if (lastReadAtNs != world.simulator().nowNs()
+                || lastReadAtStep != world.simulator().steps()) {
+            lastReadAtNs = world.simulator().nowNs();
+            lastReadAtStep = world.simulator().steps();
+            clockReads = 0;
+        }
+        if (++clockReads == CLOCK_READS_MAX) {
+            clockReads = 0;
+            throw new AssertionError(caller.location() + " has read the clock " + CLOCK_READS_MAX
+                    + " times without waiting. Virtual time passes only while a task waits; call Thread.sleep in the loop.");
+        }
+    }
+
+    /** Records a call that the simulation does not control. */
+    public void report(Escape escape, Caller caller) {
+        usesRealThreads |= escape == Escape.THREAD && caller.initializingClass() == null;
+        String location = caller.location();
+        if (escapes.add(escape, location)) {
+            log.applicationLine(node(), "NOT SIMULATED: " + escape.at(location));
+        }
+    }
+
+    /** Returns whether this run has passed work to a real thread, for which its tasks cannot wait in virtual time. */
+    public boolean usesRealThreads() {
+        return usesRealThreads;
+    }
+
+    public Escapes escapes() {
+        return escapes;
+    }
+}

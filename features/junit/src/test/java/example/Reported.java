@@ -1,0 +1,59 @@
+package example;
+
+import static example.Redirected.onNode;
+import static java.util.concurrent.TimeUnit.MILLISECONDS;
+import static org.assertj.core.api.Assertions.assertThat;
+
+import dev.starling.junit.Simulation;
+import dev.starling.junit.SimulationTest;
+import java.io.IOException;
+import java.nio.channels.DatagramChannel;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CountDownLatch;
+import java.util.concurrent.Executors;
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.atomic.AtomicInteger;
+import java.util.logging.Logger;
+import org.slf4j.LoggerFactory;
+
+/** Tests whose reports {@code AgentTest} reads. Most of them fail on purpose. */
+class Reported {
+    private static final AtomicInteger RUNS = new AtomicInteger();
+
+    @SimulationTest
+    void escapes(Simulation simulation) {
+        onNode(simulation, node -> {
+            var timer = Executors.newSingleThreadScheduledExecutor();
+            timer.schedule(() -> {}, 1, TimeUnit.HOURS);
+            timer.shutdownNow();
+            try (var pool = Executors.newFixedThreadPool(1)) {
+                assertThat(CompletableFuture.supplyAsync(System::nanoTime, pool).join()).isNotEqualTo(System.nanoTime());
+            }
+            assertThat(new CountDownLatch(1).await(50, MILLISECONDS)).isFalse();
+            assertThat(Files.exists(Path.of("absent"))).isFalse();
+            DatagramChannel.open().close();
+        });
+    }
+
+    @SimulationTest
+    void logs(Simulation simulation) {
+        onNode(simulation, node -> {
+            simulation.world().sleep(Duration.ofSeconds(7).minus(simulation.now()));
+            System.getLogger("dev.starling.rpc").log(System.Logger.Level.WARNING, "from Starling");
+            LoggerFactory.getLogger("example.Shop").warn("from {}", "SLF4J", new IOException("broken"));
+            LoggerFactory.getLogger("example.Shop").trace("below the level");
+            LoggerFactory.getLogger("example.Shop").atInfo().log("from the fluent API");
+            System.getLogger("example.Shop").log(System.Logger.Level.WARNING, "from {0}", "System.Logger");
+            Logger.getLogger("example.Shop").info("from JUL");
+            throw new AssertionError("on purpose");
+        });
+    }
+
+    @SimulationTest
+    void diverges(Simulation simulation) {
+        onNode(simulation, node -> simulation.world().sleep(Duration.ofMillis(RUNS.incrementAndGet())));
+    }
+}
