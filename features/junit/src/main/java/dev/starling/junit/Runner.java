@@ -120,6 +120,7 @@ final class Runner {
 
     /** Crashes the nodes first, so that their programs do not see the world close. */
     private static void close(Simulation simulation, RunResult result) {
+        simulation.log.scope.enter();
         try (SimulatedWorld world = simulation.world()) {
             world.simulator().trace().onEvent((timeNs, description, hash) -> {});
             simulation.nodes().forEach(Node::stop);
@@ -130,6 +131,8 @@ final class Runner {
                     .orElseThrow(() ->
                             new IllegalStateException("the world of seed " + result.seed() + " could not be closed", e))
                     .addSuppressed(e);
+        } finally {
+            simulation.log.scope.leave();
         }
     }
 

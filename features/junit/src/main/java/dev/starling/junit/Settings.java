@@ -74,6 +74,15 @@ final class Settings {
                 .toAbsolutePath();
     }
 
+    /** Returns whether a call that the agent reports fails the test. */
+    boolean failOnEscapes() {
+        return switch (get("escapes").orElse("warn")) {
+            case "fail" -> true;
+            case "warn" -> false;
+            default -> throw invalid("escapes", "warn or fail");
+        };
+    }
+
     /** Returns the environment variable for a setting. */
     static String variable(String name) {
         return "STARLING_" + name.toUpperCase(Locale.ROOT).replace('-', '_');
