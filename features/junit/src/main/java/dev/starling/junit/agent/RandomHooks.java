@@ -39,7 +39,7 @@ final class RandomHooks {
     static List<Hook> all() {
         // A subclass may have its own algorithm and seed. If it does not, its draws arrive at Random.next.
         Predicate<Object> unseededOfJdk =
-                generator -> Caller.isJdk(generator.getClass().getClassLoader()) && isUnseeded(generator);
+                generator -> Caller.isJdk(generator.getClass().getModule()) && isUnseeded(generator);
         List<Hook> hooks = new ArrayList<>(List.of(
                 constructor(RANDOM),
                 Hook.everywhere(RANDOM, "setSeed(", (generator, arguments) -> UNSEEDED.remove(generator)),

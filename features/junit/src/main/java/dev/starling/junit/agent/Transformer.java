@@ -63,6 +63,7 @@ final class Transformer implements ClassFileTransformer {
 
     @Override
     public byte @Nullable [] transform(
+            Module module,
             @Nullable ClassLoader loader,
             @Nullable String name,
             @Nullable Class<?> redefined,
@@ -71,7 +72,7 @@ final class Transformer implements ClassFileTransformer {
         if (name == null) {
             return null;
         }
-        boolean clocks = Caller.isJdk(loader) ? ClockHooks.JDK_READERS.contains(name) : mentionsClock(bytes);
+        boolean clocks = Caller.isJdk(module) ? ClockHooks.JDK_READERS.contains(name) : mentionsClock(bytes);
         try {
             return clocks || owners.contains(name) ? rewrite(name, bytes, clocks) : null;
         } catch (RuntimeException | LinkageError e) {

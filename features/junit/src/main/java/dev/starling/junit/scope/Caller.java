@@ -47,7 +47,7 @@ public final class Caller {
             if (ClassLoader.class.isAssignableFrom(type) || INFRASTRUCTURE.stream().anyMatch(isPrefix)) {
                 return Role.INFRASTRUCTURE;
             }
-            return isJdk(type.getClassLoader()) || LANGUAGES.stream().anyMatch(isPrefix)
+            return isJdk(type.getModule()) || LANGUAGES.stream().anyMatch(isPrefix)
                     ? Role.RUNTIME
                     : Role.APPLICATION;
         }
@@ -78,7 +78,7 @@ public final class Caller {
         for (StackFrame frame : frames) {
             if (frame.getMethodName().equals("<clinit>")) {
                 Class<?> type = frame.getDeclaringClass();
-                return isJdk(type.getClassLoader()) ? null : new Caller(frames, index, type);
+                return isJdk(type.getModule()) ? null : new Caller(frames, index, type);
             }
         }
         return new Caller(frames, index, null);
@@ -96,8 +96,12 @@ public final class Caller {
         return ROLES.get(frame.getDeclaringClass());
     }
 
-    public static boolean isJdk(@Nullable ClassLoader loader) {
-        return loader == null || loader.equals(ClassLoader.getPlatformClassLoader());
+    /** Some modules of the JDK, such as {@code jdk.random} on JDK 21, belong to the application's class loader. */
+    public static boolean isJdk(Module module) {
+        ClassLoader loader = module.getClassLoader();
+        return loader == null
+                || loader.equals(ClassLoader.getPlatformClassLoader())
+                || (module.isNamed() && module.getName().startsWith("jdk.") && module.getLayer() != null);
     }
 
     /** Returns the class whose static initializer is running, or null. */
