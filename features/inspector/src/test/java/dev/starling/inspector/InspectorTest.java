@@ -267,7 +267,7 @@ final class InspectorTest {
 
         assertThat(written().notes())
                 .anyMatch(line -> line.startsWith("bob warning the handler of /short/1 threw"))
-                .anyMatch(line -> line.startsWith("alice warning connect failed"))
+                .anyMatch(line -> line.startsWith("alice network connect failed"))
                 .anyMatch(line -> line.startsWith("alice connection cannot connect"));
     }
 
