@@ -34,7 +34,7 @@ export function drawLog() {
     reveal($('log'), current);
   }
   const range = !all.length ? 'No lines match.' : all.length > lines.length ? `${lines.length} of ${all.length} lines, around the selected time.` : '';
-  $('log-status').textContent = `${range} ${hidden ? `Select “Network” to see ${counted(hidden, 'warning')} from Starling.` : ''}`.trim();
+  $('log-status').textContent = `${range} ${hidden ? `Select “Transport” to see ${counted(hidden, 'warning')} from Starling.` : ''}`.trim();
 }
 
 ['log-search', 'log-connections'].forEach(id => $(id).addEventListener('input', () => update()));
