@@ -10,4 +10,6 @@ module dev.starling.simulator {
             dev.starling.junit;
     exports dev.starling.sim.handler to
             dev.starling.junit;
+    exports dev.starling.sim.time to
+            dev.starling.junit;
 }

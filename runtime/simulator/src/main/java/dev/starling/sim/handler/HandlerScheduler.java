@@ -93,7 +93,7 @@ public final class HandlerScheduler {
             process.clock().whenAwake(() -> runNow(handler));
             return;
         }
-        time.noteHandler(handler.name());
+        time.noteHandler(handler.name(), handler.origin());
         handler.resume();
         if (handler.ended() && alive.remove(handler)) {
             handler.notifyEnd();

@@ -4,6 +4,7 @@ import dev.starling.sim.step.StepListener;
 import java.util.Objects;
 import dev.starling.identity.simulation.SimulationScope;
 import dev.starling.sim.time.ExecutionContext;
+import dev.starling.sim.time.Origin;
 import dev.starling.sim.time.SimProcess;
 import java.time.Duration;
 import java.util.concurrent.locks.LockSupport;
@@ -35,6 +36,7 @@ public final class SimHandler {
     private Runnable onEnd = () -> {};
     private @Nullable Throwable failure;
     private @Nullable Thread loop;
+    private Origin lastWait = Origin.UNKNOWN;
 
     SimHandler(HandlerScheduler scheduler, @Nullable SimProcess process, String name, Runnable body) {
         this.process = process;
@@ -53,6 +55,11 @@ public final class SimHandler {
     /** Reports the further steps of the calling handler's process to a listener. */
     public static void listenToOwnProcess(StepListener listener) {
         Objects.requireNonNull(Objects.requireNonNull(CURRENT.get()).process).listen(listener);
+    }
+
+    /** Returns the calling thread's handler, or null. */
+    public static @Nullable SimHandler current() {
+        return CURRENT.get();
     }
 
     /** Returns whether the caller is a handler, which may block, and not the event loop. */
@@ -83,6 +90,11 @@ public final class SimHandler {
     @Nullable
     SimProcess process() {
         return process;
+    }
+
+    /** Returns this handler's host, and the location at which it continues. */
+    Origin origin() {
+        return new Origin(scheduler.time().context().hostName(process), lastWait.frame());
     }
 
     private boolean abandoned() {
@@ -210,6 +222,7 @@ public final class SimHandler {
         if (abandoned()) {
             throw new Abandoned();
         }
+        lastWait = scheduler.time().context().origin();
         yieldToLoop();
         while (!running) {
             LockSupport.park(this);

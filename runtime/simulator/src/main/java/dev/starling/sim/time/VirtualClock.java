@@ -15,6 +15,10 @@ public final class VirtualClock extends Clock {
         this.zone = zone;
     }
 
+    ExecutionContext context() {
+        return time.context();
+    }
+
     @Override
     public Instant instant() {
         SimProcess reader = time.context().process();
