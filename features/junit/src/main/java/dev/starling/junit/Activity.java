@@ -7,7 +7,7 @@ import java.util.Map;
 
 /** Follows the steps of one node, and keeps what the search needs to know about it. */
 final class Activity implements StepListener {
-    /** The time in which the weight of a packet decays to 1/e. */
+    /** The time in which the weight of a task's turn decays to 1/e. */
     private static final double MEMORY_MS = 3_000;
 
     private final Node node;
@@ -36,7 +36,7 @@ final class Activity implements StepListener {
             instantMs = nowMs;
             stepsInInstant.clear();
         }
-        if (step == Step.SEND) {
+        if (step == Step.TASK) {
             load = load() + 1;
             loadMs = nowMs;
         }
@@ -53,7 +53,7 @@ final class Activity implements StepListener {
         frozen = value;
     }
 
-    /** Returns about the number of packets that the node has sent in the last seconds. */
+    /** Returns about the number of turns that the node's tasks have had in the last seconds. */
     double load() {
         return load * StrictMath.exp((loadMs - injector.nowMs()) / MEMORY_MS);
     }

@@ -13,37 +13,62 @@ import java.util.List;
  * moves code does not change a campaign.
  */
 final class CodeSites {
+    /** A site that a node has not run for this long counts as rare. */
+    private static final double RARE_MS = 3_000;
+
     private static final int FRAMES = 12;
     private static final Pattern IDENTIFIER = Pattern.compile("\\p{Alnum}*\\d\\p{Alnum}*");
     private static final List<String> PLATFORM = List.of("java.", "jdk.", "sun.", "dev.starling.sim.");
 
-    private final Map<String, Long> tasks = new HashMap<>();
+    /**
+     * One execution of a site.
+     *
+     * @param interest how likely a site of this kind is to change the application's state, up to 1
+     * @param rarity how unusual the site has lately been on this node, up to 1
+     */
+    record Visit(Node node, Step step, long site, double interest, double rarity) {}
+
+    private record Key(Node node, long site) {}
+
+    private final Map<String, Integer> tasks = new HashMap<>();
+    private final Map<Key, Long> visitedMs = new HashMap<>();
     private final Set<Long> inTurn = new HashSet<>();
+    private boolean loggedInTurn;
 
-    /** Returns the site of a step. That of a task's turn includes the places at which the task has logged or used the disk. */
-    long of(Step step, String name) {
-        return switch (step) {
-            case SEND, RECEIVE -> 0;
-            case POINT -> name.hashCode();
-            case DISK -> noteCaller();
-            case TASK -> {
-                long site = tasks.computeIfAbsent(name, task -> (long) IDENTIFIER.matcher(task).replaceAll("").hashCode());
-                for (long place : inTurn) {
-                    site += place;
-                }
-                inTurn.clear();
-                yield site;
-            }
+    /** Classifies a step other than a packet. The site of a turn includes the places at which the task has logged or used the disk. */
+    Visit visit(Node node, Step step, String name, long nowMs) {
+        double interest = switch (step) {
+            case POINT -> 1;
+            case TASK -> loggedInTurn ? 0.8 : inTurn.isEmpty() ? 0.03 : 0.25;
+            default -> 0.06;
         };
+        long site = step == Step.DISK ? noteCaller() : step == Step.TASK ? endTurn(name) : name.hashCode();
+        Long previousMs = visitedMs.put(new Key(node, site), nowMs);
+        double absence = previousMs == null ? 1 : Math.min(1, (nowMs - previousMs) / RARE_MS);
+        return new Visit(node, step, site, interest, step == Step.POINT ? absence : absence * absence);
     }
 
-    /** Returns whether the running task has logged or used the disk in this turn. */
-    boolean isTurnEventful() {
-        return !inTurn.isEmpty();
+    void logged() {
+        noteCaller();
+        loggedInTurn = true;
     }
 
-    /** Adds the caller's stack to the turn of the running task, and returns its site. */
-    long noteCaller() {
+    /** Forgets the places of the current turn, which may never end because its process has crashed. */
+    void clearTurn() {
+        inTurn.clear();
+        loggedInTurn = false;
+    }
+
+    private long endTurn(String task) {
+        long site = tasks.computeIfAbsent(task, name -> IDENTIFIER.matcher(name).replaceAll("").hashCode());
+        for (long place : inTurn) {
+            site += place;
+        }
+        clearTurn();
+        return site;
+    }
+
+    private long noteCaller() {
         long site = StackWalker.getInstance().walk(frames -> frames
                 .filter(frame -> PLATFORM.stream().noneMatch(frame.getClassName()::startsWith))
                 .limit(FRAMES)

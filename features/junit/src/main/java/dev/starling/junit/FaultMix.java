@@ -28,11 +28,11 @@ final class FaultMix {
         temporary = allowed.stream().filter(kind -> !kind.isPermanent()).toList();
         double share = dice.oneOf(List.of(0.15, 0.3, 0.5, 1.0));
         for (FaultKind kind : temporary) {
-            if (dice.chance(share)) {
+            if (dice.chance(kind == FaultKind.PARTITION || kind == FaultKind.CRASH ? 0.7 : share)) {
                 enabled.add(kind);
             }
         }
-        combining = dice.oneOf(List.of(0.0, 0.3, 0.7, 0.9));
+        combining = dice.oneOf(List.of(0.0, 0.0, 0.3, 0.8));
     }
 
     boolean allows(Node node, FaultKind kind) {
@@ -43,17 +43,17 @@ final class FaultMix {
         return temporary.stream().anyMatch(node::canHave);
     }
 
-    /** Returns one or two kinds for an incident that begins at an arbitrary time. */
+    /** Returns the kinds for an incident that begins at an arbitrary time. */
     List<FaultKind> draw(Node victim) {
         return combine(victim, kind -> weight(victim, kind) * (enabled.contains(kind) ? 1 : LEFT_OUT));
     }
 
-    /** Returns one or two kinds for an incident that begins at a step. The first acts at once, and so can use a short window. */
+    /** Returns the kinds for an incident that begins at a step. The first acts at once, and so can use a short window. */
     List<FaultKind> drawAbrupt(Node victim, Step step) {
         return combine(victim, kind -> switch (kind) {
-            case CRASH -> 12;
+            case CRASH -> 16;
             case KILL -> 6;
-            case PAUSE -> step == Step.POINT ? 12 : 2;
+            case PAUSE -> step == Step.POINT ? 16 : 2;
             case OUTAGE, PARTITION -> 2;
             case ONE_WAY_PARTITION, CONNECTION_RESET, SUSPENSION -> 1;
             case DISK_ERROR, DISK_FULL -> step == Step.DISK ? 3 : LEFT_OUT;
@@ -68,34 +68,37 @@ final class FaultMix {
         if (dice.chance(combining)) {
             dice.weighted(options, kind -> kinds.contains(kind) ? 0 : companionWeight(victim, kind)).ifPresent(kinds::add);
         }
+        // A wrong clock hides no other fault, and it does harm mostly while another one makes the program rely on its timeouts.
+        if (victim.activity.readsWallClock() && options.contains(FaultKind.CLOCK_JUMP) && !kinds.contains(FaultKind.CLOCK_JUMP) && dice.chance(0.8)) {
+            kinds.add(FaultKind.CLOCK_JUMP);
+        }
         return kinds;
     }
 
     private static double weight(Node victim, FaultKind kind) {
         return switch (kind) {
             // A partition has many more shapes than any other kind.
-            case PARTITION -> 10;
+            case PARTITION -> 24;
             case CRASH -> 6;
-            case KILL, OUTAGE, ONE_WAY_PARTITION -> 4;
+            case KILL, OUTAGE, ONE_WAY_PARTITION -> 3;
             case PAUSE, PACKET_LOSS, PACKET_DELAY, SLOW_TASKS -> 2;
             case CRASH_DURING_WRITE, DISK_FULL, DISK_ERROR -> victim.activity.usesDisk() ? 2 : 0.2;
-            case CLOCK_JUMP -> victim.activity.readsWallClock() ? 4 : 1;
             default -> 1;
         };
     }
 
-    /** A second kind is useful if it does not hide the first. One that stops the victim hides most, and a wrong clock hides nothing. */
+    /** A second kind is useful if it does not hide the first. One that stops the victim hides most. */
     private static double companionWeight(Node victim, FaultKind kind) {
         return switch (kind) {
             case CRASH, KILL, OUTAGE, PAUSE, SUSPENSION -> 0.2;
             case PARTITION, ONE_WAY_PARTITION -> 2;
-            case CLOCK_JUMP -> victim.activity.readsWallClock() ? 40 : 2;
             default -> weight(victim, kind);
         };
     }
 
     long amount(FaultKind kind) {
-        long sign = dice.chance(0.5) ? 1 : -1;
+        // A pause already looks like a jump forwards.
+        long sign = dice.chance(kind == FaultKind.CLOCK_JUMP ? 0.3 : 0.5) ? 1 : -1;
         return switch (kind) {
             case CRASH_DURING_WRITE -> dice.logUniform(1, 20) - 1;
             case PACKET_LOSS -> dice.logUniform(5, 50);

@@ -10,14 +10,18 @@ import java.util.List;
 
 /** Chooses the faults of one seed while it runs, and records them as a schedule (ADR 51). */
 final class FaultSearch implements FaultSource {
-    private enum Intensity {
+    enum Intensity {
         NONE(1),
-        /** A few incidents at random times, between which the application can recover. */
-        LIGHT(14),
-        HEAVY(6),
-        /** Incidents at a few sites in the code, and at most one other. */
-        AIMED(16),
-        SAVAGE(3);
+        /** A few incidents at random times. */
+        LIGHT(5),
+        /** One incident after another, so that each hits a healthy system. */
+        ROUNDS(12),
+        HEAVY(3),
+        /** Incidents at a few sites in the code. */
+        AIMED(7),
+        /** One incident, repeated at any change of state. */
+        PURSUING(10),
+        SAVAGE(2);
 
         final int weight;
 
@@ -37,18 +41,21 @@ final class FaultSearch implements FaultSource {
         FaultMix mix = new FaultMix(dice, kinds);
         Incidents incidents = new Incidents(dice, mix, nodes, periodMs);
         long minutes = Math.clamp(periodMs / 60_000, 1, 8);
-        long count = switch (intensity) {
-            case NONE -> 0;
-            case LIGHT -> dice.uniform(2, 5);
-            case HEAVY -> dice.logUniform(5, 12 * minutes);
-            case AIMED -> dice.uniform(0, 1);
-            case SAVAGE -> dice.logUniform(12, 30 * minutes);
-        };
         permanent = intensity == Intensity.NONE ? List.of() : incidents.permanent();
-        timed = new TimedFaults(dice, mix, incidents, periodMs, count);
-        sites = intensity == Intensity.AIMED || intensity == Intensity.SAVAGE
-                ? new SiteFaults(dice, mix, incidents, periodMs, dice.logUniform(5, 30) / 100.0)
-                : null;
+        timed = new TimedFaults(dice, mix, incidents, periodMs);
+        switch (intensity) {
+            case NONE, PURSUING -> {}
+            case LIGHT -> timed.scatter(dice.uniform(1, 4));
+            case ROUNDS -> timed.alternate(dice.logUniform(2, 5 * minutes));
+            case HEAVY -> timed.scatter(dice.logUniform(5, 12 * minutes));
+            case AIMED -> timed.scatter(1);
+            case SAVAGE -> timed.scatter(dice.logUniform(12, 30 * minutes));
+        }
+        sites = switch (intensity) {
+            case AIMED, SAVAGE -> new SiteFaults(dice, incidents, new ArmedSites(dice, incidents));
+            case PURSUING -> new SiteFaults(dice, incidents, new Pursuit(dice, incidents));
+            default -> null;
+        };
     }
 
     @Override

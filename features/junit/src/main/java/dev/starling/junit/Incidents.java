@@ -1,5 +1,8 @@
 package dev.starling.junit;
 
+import java.util.stream.Collectors;
+import java.util.Collections;
+import dev.starling.sim.step.Step;
 import java.util.Optional;
 import java.util.ArrayList;
 import java.util.List;
@@ -18,9 +21,9 @@ final class Incidents {
         this.periodMs = periodMs;
     }
 
-    /** Draws a node. A busy one is often a leader or in the middle of an operation, so it is preferred half of the time. */
+    /** Draws a node. A busy one is often a leader or in the middle of an operation, so it is usually preferred. */
     Optional<Node> drawVictim() {
-        boolean busy = dice.chance(0.5);
+        boolean busy = dice.chance(0.7);
         return dice.weighted(nodes, node -> {
             double load = busy ? 1 + node.activity.load() : 1;
             return mix.allowsAny(node) ? load * load * load * (node.isSeed() ? 0.3 : 1) : 0;
@@ -33,11 +36,30 @@ final class Incidents {
         Incident.Scope scope = dice.weighted(List.of(Incident.Scope.values()), one -> switch (one) {
                     case ALONE -> losesState ? 4 : 20;
                     case SOME_REPLICAS -> 2;
-                    case REPLICAS -> 3;
+                    case REPLICAS -> losesState ? 7 : 2;
                     case SOME_NODES, ALL_NODES -> 1;
                 })
                 .orElseThrow();
-        return new Incident(kinds, scope, durationMs, dice.chance(0.7));
+        Incident.Recovery recovery = losesState && dice.chance(0.5)
+                ? Incident.Recovery.WITH_STRAGGLER
+                : dice.oneOf(List.of(Incident.Recovery.TOGETHER, Incident.Recovery.STAGGERED));
+        return new Incident(kinds, scope, durationMs, recovery);
+    }
+
+    /** Draws an incident that is meant to begin at a step. */
+    Incident drawAbrupt(Node victim, Step step) {
+        return draw(mix.drawAbrupt(victim, step), dice.logUniform(50, periodMs / (dice.chance(0.3) ? 3 : 15)));
+    }
+
+    boolean canHit(Node node) {
+        return mix.allowsAny(node);
+    }
+
+    /** Returns false if the incident would end a process between two disk operations, and the test has excluded that. */
+    boolean canBegin(Incident incident, Node node, Step step) {
+        return step != Step.DISK
+                || incident.kinds().stream().noneMatch(FaultKind::endsProcess)
+                || mix.allows(node, FaultKind.CRASH_DURING_WRITE);
     }
 
     /** Returns the faults that hold for the whole run. */
@@ -64,13 +86,18 @@ final class Incidents {
         for (FaultKind kind : incident.kinds()) {
             if (kind.isPartition()) {
                 addPartition(faults, kind, first, victims, startMs, incident.durationMs());
-            } else if (incident.staggered() && victims.size() > 1) {
+            } else if (incident.recovery() == Incident.Recovery.STAGGERED && victims.size() > 1) {
                 for (Node victim : victims) {
                     add(faults, kind, List.of(victim), List.of(), startMs, dice.uniform(1, 2 * incident.durationMs()));
                 }
             } else {
                 add(faults, kind, victims, List.of(), startMs, incident.durationMs());
             }
+        }
+        if (incident.recovery() == Incident.Recovery.WITH_STRAGGLER && victims.size() > 1) {
+            // The first victim knows the most about what has just happened.
+            Node straggler = dice.chance(0.6) ? first : dice.oneOf(victims);
+            add(faults, FaultKind.PAUSE, List.of(straggler), List.of(), startMs, incident.durationMs() + periodMs / 4);
         }
         return faults;
     }
@@ -85,17 +112,26 @@ final class Incidents {
         };
     }
 
-    /** Mostly separates the victims from their replicas. Any other node joins either side, or reaches both. */
+    /** Mostly separates the victims from their replicas. Both sides tend to get clients, and some nodes may reach both. */
     private void addPartition(List<Fault> faults, FaultKind kind, Node first, List<Node> victims, long startMs, long durationMs) {
-        List<Node> rest = nodes.stream().filter(node -> !node.equals(first) && mix.allows(node, kind)).toList();
+        List<Node> rest = nodes.stream().filter(node -> !node.equals(first) && mix.allows(node, kind)).collect(Collectors.toCollection(ArrayList::new));
         List<Node> near = new ArrayList<>(List.of(first));
         List<Node> far = new ArrayList<>();
-        boolean bridged = dice.chance(0.5);
+        Collections.shuffle(rest, dice.random());
+        double bridges = dice.chance(0.25) ? 0.6 : 0;
+        boolean nextIsNear = dice.chance(0.5);
         for (Node node : rest) {
-            if (node.isReplicaOf(first) && !victims.contains(node) && dice.chance(0.9)) {
-                far.add(node);
-            } else if (!bridged || dice.chance(node.isSeed() ? 0.7 : 0.3)) {
-                (dice.chance(0.5) ? near : far).add(node);
+            if (node.isReplicaOf(first)) {
+                (victims.contains(node) && dice.chance(0.5) ? near : far).add(node);
+            } else if (node.isSeed()) {
+                (dice.chance(0.25) ? near : far).add(node);
+            } else {
+                (nextIsNear ? near : far).add(node);
+                nextIsNear ^= dice.chance(0.8);
+            }
+            if (dice.chance(bridges)) {
+                near.remove(node);
+                far.remove(node);
             }
         }
         if (far.isEmpty() && !rest.isEmpty()) {

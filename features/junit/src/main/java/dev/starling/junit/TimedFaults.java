@@ -28,15 +28,28 @@ final class TimedFaults {
     private final NavigableMap<Long, Slot> slots = new TreeMap<>();
     private final Map<Long, Strike> latestOfSeries = new HashMap<>();
 
-    TimedFaults(Dice dice, FaultMix mix, Incidents incidents, long periodMs, long count) {
+    TimedFaults(Dice dice, FaultMix mix, Incidents incidents, long periodMs) {
         this.dice = dice;
         this.mix = mix;
         this.incidents = incidents;
         this.periodMs = periodMs;
+    }
+
+    /** Plans series of incidents that may overlap. */
+    void scatter(long count) {
         for (long series = 0; series < count; series++) {
             plan(series, count);
         }
         slots.tailMap(periodMs).clear();
+    }
+
+    /** Plans one incident after another, with time to recover between them, as Jepsen's nemesis does. */
+    void alternate(long rounds) {
+        long roundMs = periodMs / rounds;
+        for (long round = 0; round < rounds; round++) {
+            long calmMs = dice.uniform(roundMs / 5, 2 * roundMs / 5);
+            slots.put(round * roundMs + calmMs, new Slot(round, Relation.INDEPENDENT, roundMs - calmMs));
+        }
     }
 
     private void plan(long series, long count) {

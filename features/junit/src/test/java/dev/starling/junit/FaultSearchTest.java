@@ -14,7 +14,6 @@ import java.util.Set;
 import java.util.ArrayList;
 import java.util.List;
 import dev.starling.peer.World;
-import dev.starling.testing.Tier;
 import org.junit.jupiter.api.function.ThrowingConsumer;
 
 /** The search, and faults that begin at a step. */
@@ -69,7 +68,7 @@ final class FaultSearchTest {
     @Tag("large")
     void the_recorded_schedule_repeats_the_run_of_the_search_exactly() {
         ThrowingConsumer<Simulation> test = simulation -> replicas(simulation, /* connected= */ true);
-        for (RunResult found : search(Tier.count(12, 100), ALL, test)) {
+        for (RunResult found : search(20, ALL, test)) {
             RunSpec code = RunSpec.parse(found.spec().toString());
             assertThat(new Runner(test, ALL).run(code)).as("%s", code).isEqualTo(found);
         }

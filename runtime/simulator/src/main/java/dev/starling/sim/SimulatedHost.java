@@ -81,7 +81,7 @@ public final class SimulatedHost {
     SimProcess process() {
         SimProcess process = host.process;
         if (process == null || process.crashed()) {
-            process = new SimProcess(name, host.clock);
+            process = new SimProcess(host.clock);
             host.process = process;
         }
         return process;

@@ -37,7 +37,7 @@ final class SimulatedPeerDriver implements WorldDriver {
         this.handlers = handlers;
         this.onClose = onClose;
         this.simHost = simHost;
-        process = simHost.handle == null ? new SimProcess(simHost.toString(), simHost.clock) : simHost.handle.process();
+        process = simHost.handle == null ? new SimProcess(simHost.clock) : simHost.handle.process();
         simHost.process = process;
         process.onCrash(this::crashed);
         datagrams = new SimDatagramDriver(simulator, simHost);

@@ -100,8 +100,9 @@ public final class HandlerScheduler {
         }
         Throwable cause = handler.takeFailure();
         if (cause != null) {
+            String host = time.context().hostName(process);
             IllegalStateException failure =
-                    new IllegalStateException("the handler \"" + handler.name() + "\" failed" + (process == null ? "" : " on " + process), cause);
+                    new IllegalStateException("the handler \"" + handler.name() + "\" failed" + (host == null ? "" : " on " + host), cause);
             firstFailure = firstFailure == null ? failure : firstFailure;
             throw failure;
         }

@@ -8,14 +8,12 @@ import java.util.List;
 
 /** One run of a peer or a program, from its start to its crash. Handlers, callbacks and the tasks that they spawn belong to it. */
 public final class SimProcess {
-    private final String hostName;
     private final HostClock clock;
     private final List<Runnable> resources = new ArrayList<>(1);
     private boolean crashed;
     private @Nullable StepListener listener;
 
-    public SimProcess(String hostName, HostClock clock) {
-        this.hostName = hostName;
+    public SimProcess(HostClock clock) {
         this.clock = clock;
     }
 
@@ -54,10 +52,5 @@ public final class SimProcess {
             List.copyOf(resources).forEach(Runnable::run);
             resources.clear();
         }
-    }
-
-    @Override
-    public String toString() {
-        return hostName;
     }
 }

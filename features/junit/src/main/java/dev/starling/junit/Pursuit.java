@@ -1,0 +1,34 @@
+package dev.starling.junit;
+
+import org.jspecify.annotations.Nullable;
+import java.util.Optional;
+
+/** Repeats one incident at rare sites. Each recovery runs such code, so the faults follow the application from one to the next. */
+final class Pursuit implements SiteFaults.Strategy {
+    private final Dice dice;
+    private final Incidents incidents;
+    /** With a high value, only the most interesting sites are hit, so that a recovery also reaches its later stages. */
+    private final int selectivity;
+
+    private double interestMax = 0.5;
+    private @Nullable Incident incident;
+
+    Pursuit(Dice dice, Incidents incidents) {
+        this.dice = dice;
+        this.incidents = incidents;
+        selectivity = dice.chance(0.3) ? 1 : 4;
+    }
+
+    @Override
+    public Optional<Incident> at(CodeSites.Visit visit) {
+        interestMax = Math.max(interestMax, visit.interest());
+        double preference = StrictMath.pow(visit.interest() / interestMax, selectivity);
+        if (!dice.chance(0.9 * preference * visit.rarity() * (visit.node().isStarting() ? 0.1 : 1))) {
+            return Optional.empty();
+        }
+        if (incident == null) {
+            incident = incidents.drawAbrupt(visit.node(), visit.step());
+        }
+        return Optional.of(incident);
+    }
+}
