@@ -123,14 +123,23 @@ public final class ResumableStreams {
             InFlight.of(host).opened(stream.get());
             return InFlight.of(host).claim(stream.get());
         }
-        return connection.open(openTimeout.minusNanos(host.eventLoop().nowNs() - beganNs), protocol);
+        Duration left = openTimeout.minusNanos(host.eventLoop().nowNs() - beganNs);
+        // A carrier that was lost with its connection, or by a reset, does not show that the remote peer lacks resumption.
+        boolean worthRepeating = carrying(connection)
+                .filter(next -> next.number() != carrying.number()
+                        || (!announced && next.supportsProtocol(ResumeCodec.openProtocol(protocol))))
+                .isPresent();
+        return worthRepeating ? open(connection, protocol, resumeTimeout, left) : connection.open(left, protocol);
     }
 
-    /** Like an ordinary stream, a resumable one begins on a direct connection if there is one. */
+    /**
+     * Like an ordinary stream, a resumable one begins on a direct connection if there is one, and otherwise on the given one even if that
+     * has been retired.
+     */
     private Optional<HostConnection> carrying(Connection given) {
         return host.connections().stream()
-                .filter(one -> one.remote().equals(given.remote()) && one.isOpen())
-                .filter(one -> one.number() == given.number() || (given.relayed() && !one.relayed()))
+                .filter(one -> one.remote().equals(given.remote()))
+                .filter(one -> one.number() == given.number() || (given.relayed() && !one.relayed() && one.isOpen()))
                 .reduce((older, newer) -> newer.relayed() ? older : newer);
     }
 

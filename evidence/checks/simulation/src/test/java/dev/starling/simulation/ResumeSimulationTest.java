@@ -53,7 +53,7 @@ class ResumeSimulationTest {
         Baseline.check(simulation);
     }
 
-    @SimulationTest(seeds = 2)
+    @SimulationTest(seeds = 2, regressions = "26350759,kill:client@5221+3634,one-way-partition:server/seed@11022+1500")
     void a_stream_whose_other_side_has_crashed_fails_and_never_ends_cleanly(Simulation simulation) {
         start(simulation, /* bulk= */ false, /* mayFail= */ true);
         simulation.runWithFaults(ofSeconds(45));
