@@ -1,5 +1,6 @@
 package dev.starling.cli.transfer;
 
+import dev.starling.net.disk.FileSync;
 import dev.starling.cli.frame.CommandFailed;
 import dev.starling.cli.frame.FileAccess;
 import dev.starling.cli.frame.PathConverter;
@@ -42,7 +43,7 @@ public record Destination(Path path, boolean folder) {
                 throw new CommandFailed(path + " is not a folder; choose another path with --output");
             }
             try {
-                Files.createDirectories(whole);
+                FileSync.createFolders(whole);
             } catch (IOException e) {
                 throw new CommandFailed("cannot make the folder " + path + ": " + FileProblems.text(e));
             }

@@ -47,7 +47,7 @@ class JobSimulationTest {
     private String address = "";
     private boolean finished;
 
-    @SimulationTest(seeds = 2)
+    @SimulationTest(regressions = "1,unordered-disk:owner@0,crash:owner@5732+100", seeds = 2)
     void an_interrupted_job_resumes_and_ends_with_every_result_within_ten_minutes_after_the_faults(
             Simulation simulation) throws IOException {
         boolean lines = simulation.seed() % 2 == 0;

@@ -64,8 +64,8 @@ final class IpfsBlockFolder implements BlockStorage {
         Path real = null;
         FileChannel lock = null;
         try {
-            Files.createDirectories(given.resolve("blocks"));
-            Files.createDirectories(given.resolve("pins"));
+            FileSync.createFolders(given.resolve("blocks"));
+            FileSync.createFolders(given.resolve("pins"));
             Path folder = given.toRealPath();
             // A simulated crash releases the lock, but would leave the entry in the set.
             if (folder.getFileSystem() instanceof VirtualDisk || OPEN.add(folder)) {

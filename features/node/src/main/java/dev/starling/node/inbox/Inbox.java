@@ -1,5 +1,6 @@
 package dev.starling.node.inbox;
 
+import dev.starling.net.disk.FileSync;
 import dev.starling.core.Bytes;
 import dev.starling.encoding.PeerId;
 import dev.starling.net.FileProblems;
@@ -120,7 +121,7 @@ public final class Inbox {
         this.folder = new InboxFolder(folder, profileData, bytesMax, listener::note);
         try {
             if (!Files.isDirectory(folder)) {
-                Files.createDirectories(folder);
+                FileSync.createFolders(folder);
             }
             this.folder.removeAbandoned(Set.of(), world.clock().instant(), sender -> true);
             if (bytesMax != UNLIMITED && status().usedBytes() >= bytesMax) {

@@ -42,7 +42,7 @@ public record FolderUnits(
         List<String> names = new ArrayList<>();
         List<String> others = new ArrayList<>();
         Map<String, Path> undecodable = new HashMap<>();
-        Files.createDirectories(results);
+        FileSync.createFolders(results);
         if (Files.isSameFile(inputs, results)) {
             throw new PeerException(
                     PeerException.Code.STORAGE,

@@ -48,6 +48,7 @@ public final class LineLog {
     void sync() throws IOException {
         if (exists()) {
             FileSync.file(file);
+ FileSync.folder(file.resolveSibling("."));
         }
     }
 

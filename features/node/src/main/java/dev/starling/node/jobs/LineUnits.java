@@ -106,7 +106,7 @@ public final class LineUnits implements WorkUnits {
             String text = line.text();
             lines.add(text.endsWith("\r") ? text.substring(0, text.length() - 1) : text);
         }
-        Files.createDirectories(folder);
+        FileSync.createFolders(folder);
         Path whole = folder.resolve(file.getFileName().toString());
         if (Files.exists(whole) && Files.isSameFile(file, whole)) {
             throw new PeerException(

@@ -1,5 +1,6 @@
 package dev.starling.node.jobs;
 
+import dev.starling.net.disk.FileSync;
 import dev.starling.peer.PeerException;
 import java.io.IOException;
 import java.math.BigInteger;
@@ -34,7 +35,7 @@ public final class ResultFolder implements AutoCloseable {
      * @throws PeerException if the folder is in use or contains other results
      */
     public static ResultFolder open(Path folder, String program, WorkUnits units) throws IOException {
-        Files.createDirectories(folder);
+        FileSync.createFolders(folder);
         Path file = folder.resolve(RECORD);
         boolean resumed = Files.exists(file);
         if (!resumed) {
@@ -61,6 +62,7 @@ public final class ResultFolder implements AutoCloseable {
             if (known.isEmpty() || torn || allowsAsMuch(program, known)) {
                 record.write(StandardCharsets.UTF_8.encode(program + "\n"), 0);
                 record.force(false);
+ FileSync.folder(folder);
             } else if (!known.equals(program)) {
                 throw new PeerException(
                         PeerException.Code.STORAGE,

@@ -1,5 +1,6 @@
 package dev.starling.node.profile;
 
+import dev.starling.net.disk.FileSync;
 import dev.starling.net.FileProblems;
 import dev.starling.net.disk.HomeFolder;
 import dev.starling.net.disk.OwnerOnly;
@@ -145,7 +146,7 @@ public record UserFolders(Path config, Path data) {
             if (Files.isDirectory(folder)) {
                 return;
             }
-            Files.createDirectories(folder, OwnerOnly.folder());
+            FileSync.createFolders(folder, OwnerOnly.folder());
         } catch (IOException e) {
             throw new PeerException(
                     PeerException.Code.STORAGE,

@@ -1,5 +1,6 @@
 package dev.starling.net.disk;
 
+import java.nio.file.attribute.FileAttribute;
 import dev.starling.peer.disk.VirtualDisk;
 import java.io.IOException;
 import java.io.UncheckedIOException;
@@ -86,14 +87,19 @@ public final class FileSync {
 
     /** Creates a folder and its missing parents, which only the owner can use, and makes their names durable. */
     public static void createPrivateFolders(Path folder) throws IOException {
+        createFolders(folder, OwnerOnly.folder());
+    }
+
+    /** Creates a folder and its missing parents, and makes their names durable. A sync of the files in it need not do that. */
+    public static void createFolders(Path folder, FileAttribute<?>... attributes) throws IOException {
         Path parent = folder.toAbsolutePath().getParent();
         if (parent == null) {
             return;
         }
-        if (!Files.isDirectory(parent)) {
-            createPrivateFolders(parent);
+        if (Files.notExists(parent, LinkOption.NOFOLLOW_LINKS)) {
+            createFolders(parent, attributes);
         }
-        Files.createDirectories(folder, OwnerOnly.folder());
+        Files.createDirectories(folder, attributes);
         folder(parent);
     }
 

@@ -1,5 +1,6 @@
 package dev.starling.net.torrent.store;
 
+import dev.starling.net.disk.FileSync;
 import dev.starling.bittorrent.Metainfo;
 import dev.starling.display.SizeText;
 import dev.starling.net.FileProblems;
@@ -44,7 +45,7 @@ public final class DownloadTarget {
                     PeerException.Code.STORAGE, folder + " is not a folder; " + FileMessages.OTHER_PATH);
         }
         try {
-            Files.createDirectories(folder);
+            FileSync.createFolders(folder);
         } catch (IOException e) {
             throw new PeerException(
                     PeerException.Code.STORAGE, "cannot create the folder " + folder + ": " + FileProblems.text(e), e);
