@@ -21,14 +21,17 @@ final class FaultMix {
     private final List<FaultKind> temporary;
     private final Set<FaultKind> enabled = EnumSet.noneOf(FaultKind.class);
     private final double combining;
+    private final boolean even;
 
-    FaultMix(Dice dice, Set<FaultKind> allowed) {
+    /** Creates a mix. An even one does not favour crashes and partitions, so that the rarer kinds also occur often. */
+    FaultMix(Dice dice, Set<FaultKind> allowed, boolean even) {
+        this.even = even;
         this.dice = dice;
         this.allowed = allowed;
         temporary = allowed.stream().filter(kind -> !kind.isPermanent()).toList();
         double share = dice.oneOf(List.of(0.15, 0.3, 0.5, 1.0));
         for (FaultKind kind : temporary) {
-            if (dice.chance(kind == FaultKind.PARTITION || kind == FaultKind.CRASH ? 0.7 : share)) {
+            if (dice.chance(!even && (kind == FaultKind.PARTITION || kind == FaultKind.CRASH) ? 0.7 : share)) {
                 enabled.add(kind);
             }
         }
@@ -45,7 +48,7 @@ final class FaultMix {
 
     /** Returns the kinds for an incident that begins at an arbitrary time. */
     List<FaultKind> draw(Node victim) {
-        return combine(victim, kind -> weight(victim, kind) * (enabled.contains(kind) ? 1 : LEFT_OUT));
+        return combine(victim, kind -> (even ? Math.min(1, weight(victim, kind)) : weight(victim, kind)) * (enabled.contains(kind) ? 1 : LEFT_OUT));
     }
 
     /** Returns the kinds for an incident that begins at a step. The first acts at once, and so can use a short window. */

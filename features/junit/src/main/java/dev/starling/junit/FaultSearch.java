@@ -38,14 +38,14 @@ final class FaultSearch implements FaultSource {
     FaultSearch(RandomGenerator random, Set<FaultKind> kinds, List<Node> nodes, long periodMs) {
         Dice dice = new Dice(random);
         Intensity intensity = dice.weighted(List.of(Intensity.values()), one -> one.weight).orElseThrow();
-        FaultMix mix = new FaultMix(dice, kinds);
+        FaultMix mix = new FaultMix(dice, kinds, intensity != Intensity.ROUNDS);
         Incidents incidents = new Incidents(dice, mix, nodes, periodMs);
         long minutes = Math.clamp(periodMs / 60_000, 1, 8);
         permanent = intensity == Intensity.NONE ? List.of() : incidents.permanent();
         timed = new TimedFaults(dice, mix, incidents, periodMs);
         switch (intensity) {
             case NONE, PURSUING -> {}
-            case LIGHT -> timed.scatter(dice.uniform(1, 4));
+            case LIGHT -> timed.scatter(dice.uniform(2, 5));
             case ROUNDS -> timed.alternate(dice.logUniform(2, 5 * minutes));
             case HEAVY -> timed.scatter(dice.logUniform(5, 12 * minutes));
             case AIMED -> timed.scatter(1);
