@@ -10,7 +10,9 @@ import dev.starling.junit.Simulation;
 import dev.starling.junit.SimulationTest;
 import dev.starling.peer.Peer;
 import java.util.List;
+import org.junit.jupiter.api.Tag;
 
+@Tag("large")
 class ConnectSimulationTest {
     private boolean connected;
 

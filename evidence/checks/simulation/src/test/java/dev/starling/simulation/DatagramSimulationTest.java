@@ -19,7 +19,9 @@ import java.util.HashSet;
 import java.util.Map;
 import java.util.Random;
 import java.util.Set;
+import org.junit.jupiter.api.Tag;
 
+@Tag("large")
 class DatagramSimulationTest {
     private final Map<String, Node> nodes = new HashMap<>();
     private final Map<Long, Duration> inFlight = new HashMap<>();

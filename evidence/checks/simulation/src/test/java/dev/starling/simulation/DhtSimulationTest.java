@@ -21,7 +21,9 @@ import java.util.HashSet;
 import java.util.List;
 import java.util.Optional;
 import java.util.Set;
+import org.junit.jupiter.api.Tag;
 
+@Tag("large")
 class DhtSimulationTest {
     private static final Multihash CONTENT = Multihash.sha2_256(Bytes.utf8("0123456789abcdef0123456789abcdef"));
     private static final Duration TIMEOUT = ofSeconds(20);

@@ -15,7 +15,9 @@ import java.util.Map;
 import java.util.Set;
 import java.util.TreeMap;
 import java.util.TreeSet;
+import org.junit.jupiter.api.Tag;
 
+@Tag("large")
 class DocumentSimulationTest {
     private final Map<String, OpenDocument> replicas = new TreeMap<>();
     private final Set<String> stored = new TreeSet<>();

@@ -17,7 +17,9 @@ import java.util.Map;
 import java.util.Set;
 import java.util.TreeMap;
 import java.util.TreeSet;
+import org.junit.jupiter.api.Tag;
 
+@Tag("large")
 class GroupSimulationTest {
     private static final ClusterKeys KEYS = ClusterKeys.derive("club", "secret");
 

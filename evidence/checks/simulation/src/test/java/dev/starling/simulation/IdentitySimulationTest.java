@@ -12,7 +12,9 @@ import dev.starling.net.StateFolder;
 import dev.starling.peer.PeerException;
 import java.util.HashMap;
 import java.util.Map;
+import org.junit.jupiter.api.Tag;
 
+@Tag("large")
 class IdentitySimulationTest {
     private final Map<Integer, PeerId> identities = new HashMap<>();
     private int created;

@@ -26,7 +26,9 @@ import java.util.List;
 import java.util.Optional;
 import java.util.Set;
 import java.util.stream.Stream;
+import org.junit.jupiter.api.Tag;
 
+@Tag("large")
 class InboxSimulationTest {
     /** A transfer resumes in pieces of 1 MiB. */
     private final SampleFolder folder = new SampleFolder(3, 450_000);

@@ -40,7 +40,9 @@ import java.util.SplittableRandom;
 import java.util.concurrent.atomic.AtomicReference;
 import java.util.function.Supplier;
 import java.util.stream.Collectors;
+import org.junit.jupiter.api.Tag;
 
+@Tag("large")
 class IpfsSimulationTest {
     private static final long STORE_BYTES = 1 << 20;
 

@@ -38,7 +38,9 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.stream.IntStream;
+import org.junit.jupiter.api.Tag;
 
+@Tag("large")
 class JobSimulationTest {
     private static final int UNITS = 12;
 

@@ -19,7 +19,9 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import org.junit.jupiter.api.Tag;
 
+@Tag("large")
 class PrivateChatSimulationTest {
     private static final int MESSAGES = 12;
 

@@ -20,7 +20,9 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.function.Consumer;
 import java.util.random.RandomGenerator;
+import org.junit.jupiter.api.Tag;
 
+@Tag("large")
 class ResumeSimulationTest {
     private static final String PROTOCOL = "/session/1.0.0";
 

@@ -24,8 +24,10 @@ import java.util.ArrayList;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Set;
+import org.junit.jupiter.api.Tag;
 
 /** A server that drains and restarts at random moments, and a client that cancels its operations at random moments. */
+@Tag("large")
 class ShutdownSimulationTest {
     private static final RpcMethod<String, String> STORE =
             RpcMethod.of("/store/1.0.0", RpcCodec.text(), RpcCodec.text());

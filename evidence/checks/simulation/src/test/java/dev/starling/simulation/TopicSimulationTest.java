@@ -18,7 +18,9 @@ import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import java.util.TreeSet;
+import org.junit.jupiter.api.Tag;
 
+@Tag("large")
 class TopicSimulationTest {
     private static final List<String> NAMES = List.of("ann", "ben", "cat");
 

@@ -25,7 +25,9 @@ import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
 import java.util.function.Consumer;
+import org.junit.jupiter.api.Tag;
 
+@Tag("large")
 class TorrentSimulationTest {
     private final SampleFolder folder = new SampleFolder(3, 70_000);
     private Endpoint tracker;

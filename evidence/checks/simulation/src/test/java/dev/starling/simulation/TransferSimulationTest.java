@@ -17,7 +17,9 @@ import dev.starling.transfer.Transfers;
 import dev.starling.wormhole.Code;
 import java.io.IOException;
 import java.time.Duration;
+import org.junit.jupiter.api.Tag;
 
+@Tag("large")
 class TransferSimulationTest {
     /** A transfer resumes in pieces of 1 MiB. */
     private final SampleFolder folder = new SampleFolder(3, 450_000);

@@ -26,7 +26,9 @@ import java.util.Objects;
 import java.util.Optional;
 import java.util.Set;
 import org.jspecify.annotations.Nullable;
+import org.junit.jupiter.api.Tag;
 
+@Tag("large")
 class TunnelSimulationTest {
     private final Set<Integer> recovered = new HashSet<>();
     private @Nullable Exposure exposure;

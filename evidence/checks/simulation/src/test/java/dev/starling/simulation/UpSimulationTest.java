@@ -23,8 +23,10 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
+import org.junit.jupiter.api.Tag;
 
 /** The logic of {@code starling up}. The simulator has no local sockets, so access is tested without connecting to a target. */
+@Tag("large")
 class UpSimulationTest {
     private final Map<String, Ticket> contacts = new HashMap<>();
     private final Map<String, ProfileHost> hosts = new HashMap<>();
