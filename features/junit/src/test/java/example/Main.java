@@ -13,13 +13,17 @@ public final class Main {
     public static void main(String[] arguments) {
         var request = LauncherDiscoveryRequestBuilder.request();
         for (String name : arguments) {
-            request.selectors(name.contains("#")
-                    ? DiscoverySelectors.selectMethod("example." + name + "(" + Simulation.class.getName() + ")")
-                    : DiscoverySelectors.selectClass("example." + name));
+            request.selectors(
+                    name.contains("#")
+                            ? DiscoverySelectors.selectMethod(
+                                    "example." + name + "(" + Simulation.class.getName() + ")")
+                            : DiscoverySelectors.selectClass("example." + name));
         }
         SummaryGeneratingListener listener = new SummaryGeneratingListener();
         LauncherFactory.create().execute(request.build(), listener);
-        listener.getSummary().getFailures().forEach(failure -> System.out.println("\nFAILED "
-                + failure.getTestIdentifier().getDisplayName() + " " + failure.getException()));
+        listener.getSummary()
+                .getFailures()
+                .forEach(failure -> System.out.println(
+                        "\nFAILED " + failure.getTestIdentifier().getDisplayName() + " " + failure.getException()));
     }
 }

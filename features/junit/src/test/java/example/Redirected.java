@@ -61,10 +61,12 @@ class Redirected {
     static void onNode(Simulation simulation, Node.Program program) {
         Pending<Boolean> done = simulation.world().pending();
         simulation.seedNode().excludeFaults(FaultKind.values());
-        simulation.node("alice", node -> {
-            program.run(node);
-            done.complete(true);
-        }).excludeFaults(FaultKind.values());
+        simulation
+                .node("alice", node -> {
+                    program.run(node);
+                    done.complete(true);
+                })
+                .excludeFaults(FaultKind.values());
         simulation.runWithFaults(Duration.ofSeconds(1));
         simulation.eventually("the program ends", Duration.ofMinutes(5), done::isDone);
     }
@@ -116,7 +118,8 @@ class Redirected {
     void random_values_depend_only_on_the_seed(Simulation simulation) {
         onNode(simulation, node -> {
             Thread.sleep(simulation.seed());
-            List<Integer> shuffled = new ArrayList<>(IntStream.range(0, 20).boxed().toList());
+            List<Integer> shuffled =
+                    new ArrayList<>(IntStream.range(0, 20).boxed().toList());
             Collections.shuffle(shuffled);
             Supplier<Random> constructor = Random::new;
             List<Object> values = List.of(
@@ -132,7 +135,10 @@ class Redirected {
                     new SplittableRandom().split().nextLong(),
                     RandomGenerator.getDefault().nextLong(),
                     RandomGenerator.of("Xoshiro256PlusPlus").nextLong(),
-                    Arrays.hashCode(KeyPairGenerator.getInstance("X25519").generateKeyPair().getPublic().getEncoded()),
+                    Arrays.hashCode(KeyPairGenerator.getInstance("X25519")
+                            .generateKeyPair()
+                            .getPublic()
+                            .getEncoded()),
                     kotlin.random.Random.Default.nextLong());
             node.log(values.toString());
             System.out.println("values of " + simulation.seed() + ": " + values);
@@ -156,8 +162,12 @@ class Redirected {
     void futures_run_and_time_out_in_virtual_time(Simulation simulation) {
         onNode(simulation, node -> {
             assertThatThrownBy(() -> new CompletableFuture<>().get(10, SECONDS)).isInstanceOf(TimeoutException.class);
-            assertThatThrownBy(new CompletableFuture<>().orTimeout(10, SECONDS)::join).hasCauseInstanceOf(TimeoutException.class);
-            assertThat(new CompletableFuture<>().completeOnTimeout("late", 10, SECONDS).get()).isEqualTo("late");
+            assertThatThrownBy(new CompletableFuture<>().orTimeout(10, SECONDS)::join)
+                    .hasCauseInstanceOf(TimeoutException.class);
+            assertThat(new CompletableFuture<>()
+                            .completeOnTimeout("late", 10, SECONDS)
+                            .get())
+                    .isEqualTo("late");
             long endNs = CompletableFuture.runAsync(() -> {}, CompletableFuture.delayedExecutor(10, SECONDS))
                     .thenApplyAsync(nothing -> System.nanoTime())
                     .join();
@@ -168,7 +178,9 @@ class Redirected {
     @SimulationTest
     void a_default_cache_expires(Simulation simulation) {
         onNode(simulation, node -> {
-            Cache<String, String> cache = Caffeine.newBuilder().expireAfterWrite(Duration.ofSeconds(30)).build();
+            Cache<String, String> cache = Caffeine.newBuilder()
+                    .expireAfterWrite(Duration.ofSeconds(30))
+                    .build();
             cache.put("key", "value");
             Files.writeString(node.folder().resolve("file"), "A simulated file is not reported.");
             SECONDS.sleep(29);
@@ -184,7 +196,8 @@ class Redirected {
             node.openPeer();
             simulation.world().sleep(Duration.ofSeconds(5));
         });
-        System.out.println("trace of " + simulation.seed() + ": " + simulation.world().traceHash());
+        System.out.println(
+                "trace of " + simulation.seed() + ": " + simulation.world().traceHash());
     }
 
     @Test
@@ -192,7 +205,12 @@ class Redirected {
         long beganNs = System.nanoTime();
         Thread.sleep(2);
         assertThat(System.nanoTime()).isGreaterThan(beganNs);
-        assertThat(Instant.now()).isAfter(ProcessHandle.current().info().startInstant().orElseThrow().minusSeconds(60));
+        assertThat(Instant.now())
+                .isAfter(ProcessHandle.current()
+                        .info()
+                        .startInstant()
+                        .orElseThrow()
+                        .minusSeconds(60));
         System.out.println("outside: " + SHARED.nextLong());
     }
 }

@@ -30,7 +30,8 @@ class Reported {
             timer.schedule(() -> {}, 1, TimeUnit.HOURS);
             timer.shutdownNow();
             try (var pool = Executors.newFixedThreadPool(1)) {
-                assertThat(CompletableFuture.supplyAsync(System::nanoTime, pool).join()).isNotEqualTo(System.nanoTime());
+                assertThat(CompletableFuture.supplyAsync(System::nanoTime, pool).join())
+                        .isNotEqualTo(System.nanoTime());
             }
             assertThat(new CountDownLatch(1).await(50, MILLISECONDS)).isFalse();
             assertThat(Files.exists(Path.of("absent"))).isFalse();

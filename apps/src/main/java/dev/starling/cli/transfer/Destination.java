@@ -1,11 +1,11 @@
 package dev.starling.cli.transfer;
 
-import dev.starling.net.disk.FileSync;
 import dev.starling.cli.frame.CommandFailed;
 import dev.starling.cli.frame.FileAccess;
 import dev.starling.cli.frame.PathConverter;
 import dev.starling.cli.frame.Shell;
 import dev.starling.net.FileProblems;
+import dev.starling.net.disk.FileSync;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;

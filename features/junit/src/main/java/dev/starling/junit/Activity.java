@@ -1,7 +1,7 @@
 package dev.starling.junit;
 
-import dev.starling.sim.step.StepListener;
 import dev.starling.sim.step.Step;
+import dev.starling.sim.step.StepListener;
 import java.util.EnumMap;
 import java.util.Map;
 
@@ -17,6 +17,7 @@ final class Activity implements StepListener {
     private double load;
     private long loadMs;
     private boolean usesDisk;
+    private long firstClockReadMs = Long.MAX_VALUE;
     private boolean readsWallClock;
     private boolean frozen;
 
@@ -43,9 +44,13 @@ final class Activity implements StepListener {
         injector.step(node, new Trigger(node.name(), step, stepsInInstant.merge(step, 1, Integer::sum)), name);
     }
 
+    /** A single read does not count, because it may belong to an initialization that happens only in the JVM's first run. */
     @Override
     public void wallClockRead() {
-        readsWallClock = true;
+        if (injector.isActive()) {
+            firstClockReadMs = Math.min(firstClockReadMs, injector.nowMs());
+            readsWallClock = injector.nowMs() > firstClockReadMs;
+        }
     }
 
     @Override

@@ -1,10 +1,10 @@
 package dev.starling.junit;
 
-import java.util.Optional;
-import java.util.HashSet;
-import java.util.Set;
 import java.util.HashMap;
+import java.util.HashSet;
 import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
 
 /** Arms a few sites for the whole run, each with an incident of its own, as FoundationDB's BUGGIFY does. */
 final class ArmedSites implements SiteFaults.Strategy {
@@ -25,7 +25,8 @@ final class ArmedSites implements SiteFaults.Strategy {
     @Override
     public Optional<Incident> at(CodeSites.Visit visit) {
         if (seen.add(visit.site()) && dice.chance(share * Math.sqrt(visit.interest()))) {
-            armed.put(visit.site(), new Armed(incidents.drawAbrupt(visit.node(), visit.step()), dice.logUniform(1, 24)));
+            armed.put(
+                    visit.site(), new Armed(incidents.drawAbrupt(visit.node(), visit.step()), dice.logUniform(1, 24)));
         }
         Armed site = armed.get(visit.site());
         // The square root gives a frequent site as many strikes in a second as a rare one can get.

@@ -1,11 +1,11 @@
 package dev.starling.junit;
 
-import java.util.EnumSet;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Collection;
 import java.util.Collections;
 import java.util.Comparator;
+import java.util.EnumSet;
 import java.util.List;
 import java.util.Set;
 import java.util.random.RandomGenerator;
@@ -71,7 +71,7 @@ final class BareSeedSchedule {
                 startMs,
                 kind.hasDuration() ? Math.min(durationMs, periodMs - startMs) : 0,
                 amount(kind),
- null);
+                null);
     }
 
     private long amount(FaultKind kind) {

@@ -53,9 +53,12 @@ final class Campaign {
             throw new TestAbortedException(
                     coverage.runs == 0 ? "this shard has no seeds" : "an assumption has skipped every seed");
         }
-        if (settings.requireSometimes && failures.isEmpty() && !coverage.unreachedConditions().isEmpty()) {
-            throw new AssertionError("None of " + coverage.runs + " runs reached the conditions " + coverage.unreachedConditions()
-                    + ". Run more seeds, change the workload, or set starling.require-sometimes to false.");
+        if (settings.requireSometimes
+                && failures.isEmpty()
+                && !coverage.unreachedConditions().isEmpty()) {
+            throw new AssertionError(
+                    "None of " + coverage.runs + " runs reached the conditions " + coverage.unreachedConditions()
+                            + ". Run more seeds, change the workload, or set starling.require-sometimes to false.");
         }
         return failures.values().stream()
                 .sorted(Comparator.comparingLong(Found::index))

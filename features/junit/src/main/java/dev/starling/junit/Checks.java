@@ -20,16 +20,16 @@ final class Checks {
     private @Nullable Violation violation;
 
     Checks(BooleanSupplier postponed) {
- this.postponed = postponed;
-}
+        this.postponed = postponed;
+    }
 
     void start(Simulator simulator, Runnable alsoEachTime) {
         simulator.at(simulator.nowNs() + INTERVAL.toNanos(), () -> {
             start(simulator, alsoEachTime);
             alsoEachTime.run();
             if (!postponed.getAsBoolean()) {
- evaluate();
-}
+                evaluate();
+            }
         });
     }
 

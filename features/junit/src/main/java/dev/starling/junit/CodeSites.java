@@ -1,12 +1,12 @@
 package dev.starling.junit;
 
 import dev.starling.sim.step.Step;
-import java.util.regex.Pattern;
-import java.util.HashSet;
-import java.util.Set;
 import java.util.HashMap;
-import java.util.Map;
+import java.util.HashSet;
 import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import java.util.regex.Pattern;
 
 /**
  * Recognizes a place in the application's code when it runs again, on any node. The numbers serve only for comparison, so an edit that
@@ -60,7 +60,8 @@ final class CodeSites {
     }
 
     private long endTurn(String task) {
-        long site = tasks.computeIfAbsent(task, name -> IDENTIFIER.matcher(name).replaceAll("").hashCode());
+        long site = tasks.computeIfAbsent(
+                task, name -> IDENTIFIER.matcher(name).replaceAll("").hashCode());
         for (long place : inTurn) {
             site += place;
         }
@@ -69,11 +70,11 @@ final class CodeSites {
     }
 
     private long noteCaller() {
-        long site = StackWalker.getInstance().walk(frames -> frames
-                .filter(frame -> PLATFORM.stream().noneMatch(frame.getClassName()::startsWith))
-                .limit(FRAMES)
-                .mapToLong(frame -> ((long) frame.getMethodName().hashCode() << 16) + frame.getByteCodeIndex())
-                .reduce(0, (hash, frame) -> (hash + frame) * 0x9e3779b97f4a7c15L));
+        long site = StackWalker.getInstance()
+                .walk(frames -> frames.filter(frame -> PLATFORM.stream().noneMatch(frame.getClassName()::startsWith))
+                        .limit(FRAMES)
+                        .mapToLong(frame -> ((long) frame.getMethodName().hashCode() << 16) + frame.getByteCodeIndex())
+                        .reduce(0, (hash, frame) -> (hash + frame) * 0x9e3779b97f4a7c15L));
         inTurn.add(site);
         return site;
     }

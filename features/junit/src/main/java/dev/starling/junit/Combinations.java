@@ -1,12 +1,12 @@
 package dev.starling.junit;
 
-import java.util.stream.Collectors;
-import java.util.function.BiPredicate;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
 import java.util.Objects;
 import java.util.Set;
-import java.util.HashMap;
-import java.util.Map;
-import java.util.List;
+import java.util.function.BiPredicate;
+import java.util.stream.Collectors;
 
 /** Finds the situations that the faults of a run have caused together. */
 final class Combinations {
@@ -17,22 +17,43 @@ final class Combinations {
 
     /** Returns whether each situation has occurred. The faults have their actual times. */
     static Map<String, Boolean> of(List<Fault> faults, List<Node> nodes) {
-        List<Fault> temporary = faults.stream().filter(fault -> !fault.kind().isPermanent()).toList();
-        List<Fault> stops = faults.stream().filter(fault -> fault.kind().endsProcess()).toList();
-        List<Set<String>> down = stops.stream().map(stop -> victimsAt(stop.startMs(), stops)).toList();
+        List<Fault> temporary =
+                faults.stream().filter(fault -> !fault.kind().isPermanent()).toList();
+        List<Fault> stops =
+                faults.stream().filter(fault -> fault.kind().endsProcess()).toList();
+        List<Set<String>> down =
+                stops.stream().map(stop -> victimsAt(stop.startMs(), stops)).toList();
         Map<String, Boolean> reached = new HashMap<>();
         reached.put("several nodes down", down.stream().anyMatch(names -> names.size() > 1));
-        reached.put("all nodes down", down.stream().anyMatch(names -> nodes.stream().allMatch(node -> node.isSeed() || names.contains(node.name()))));
+        reached.put(
+                "all nodes down",
+                down.stream()
+                        .anyMatch(names ->
+                                nodes.stream().allMatch(node -> node.isSeed() || names.contains(node.name()))));
         for (Node node : nodes) {
-            List<String> replicas = nodes.stream().filter(node::isReplicaOf).map(Node::name).toList();
+            List<String> replicas =
+                    nodes.stream().filter(node::isReplicaOf).map(Node::name).toList();
             if (replicas.size() > 1) {
-                reached.merge("all replicas down", down.stream().anyMatch(names -> names.containsAll(replicas)), Boolean::logicalOr);
+                reached.merge(
+                        "all replicas down",
+                        down.stream().anyMatch(names -> names.containsAll(replicas)),
+                        Boolean::logicalOr);
             }
         }
         reached.put("three restarts in 10 s", occurs(stops, 3, (one, other) -> starts(other, one.startMs(), RAPID_MS)));
-        reached.put("a fault during recovery", occurs(temporary, 1, (one, other) -> starts(other, one.endMs() + 1, RECOVERY_MS)));
-        reached.put("two kinds on one node", occurs(temporary, 1, (one, other) -> one.kind() != other.kind() && starts(other, one.startMs(), one.durationMs())));
-        faults.stream().map(Fault::trigger).filter(Objects::nonNull).forEach(trigger -> reached.put("a fault at a " + Trigger.code(trigger.step()) + " step", true));
+        reached.put(
+                "a fault during recovery",
+                occurs(temporary, 1, (one, other) -> starts(other, one.endMs() + 1, RECOVERY_MS)));
+        reached.put(
+                "two kinds on one node",
+                occurs(
+                        temporary,
+                        1,
+                        (one, other) -> one.kind() != other.kind() && starts(other, one.startMs(), one.durationMs())));
+        faults.stream()
+                .map(Fault::trigger)
+                .filter(Objects::nonNull)
+                .forEach(trigger -> reached.put("a fault at a " + Trigger.code(trigger.step()) + " step", true));
         return reached;
     }
 
@@ -51,7 +72,11 @@ final class Combinations {
     private static boolean occurs(List<Fault> faults, int count, BiPredicate<Fault, Fault> related) {
         for (Fault one : faults) {
             for (String node : one.nodes()) {
-                if (faults.stream().filter(other -> related.test(one, other) && other.nodes().contains(node)).count() >= count) {
+                if (faults.stream()
+                                .filter(other -> related.test(one, other)
+                                        && other.nodes().contains(node))
+                                .count()
+                        >= count) {
                     return true;
                 }
             }

@@ -34,7 +34,10 @@ final class Coverage {
     }
 
     List<String> unreachedConditions() {
-        return conditions.entrySet().stream().filter(entry -> entry.getValue() == 0).map(Map.Entry::getKey).toList();
+        return conditions.entrySet().stream()
+                .filter(entry -> entry.getValue() == 0)
+                .map(Map.Entry::getKey)
+                .toList();
     }
 
     String counts() {

@@ -1,10 +1,10 @@
 package dev.starling.junit;
 
-import java.util.random.RandomGenerator;
-import java.util.function.ToDoubleFunction;
 import java.util.Collection;
-import java.util.Optional;
 import java.util.List;
+import java.util.Optional;
+import java.util.function.ToDoubleFunction;
+import java.util.random.RandomGenerator;
 
 /** The distributions of the search. They give the same values on every JVM. */
 record Dice(RandomGenerator random) {

@@ -70,7 +70,8 @@ final class FailureReporter {
     /** Says whether a replay was the run that its user has in mind. */
     private static String remark(RunSpec spec, RunResult replayed) {
         if (spec.faults() == null && !spec.search()) {
-            return "\nA seed alone has a fixed schedule. For the faults that a campaign gives this seed, replay " + RunSpec.searching(spec.seed()) + ".";
+            return "\nA seed alone has a fixed schedule. For the faults that a campaign gives this seed, replay "
+                    + RunSpec.searching(spec.seed()) + ".";
         } else if (spec.trace().isEmpty()) {
             return "";
         }
@@ -111,10 +112,20 @@ final class FailureReporter {
                             lines.add(RunLog.timed(result.faultsBeganMs() + fault.startMs(), fault.describe(""))));
         }
         lines.add(
-                (failure.repeatable() || settings.replay.isPresent() || settings.regressions.stream().anyMatch(code -> code.seed() == result.seed())
-                        ? "Replay: " + command("replay=" + result.spec().withTrace(failure.repeatable() ? result.trace() : ""))
+                (failure.repeatable()
+                                || settings.replay.isPresent()
+                                || settings.regressions.stream().anyMatch(code -> code.seed() == result.seed())
+                        ? "Replay: " + command("replay=" + replayCode(result))
                         : "Repeat: " + command("first-seed=" + result.seed(), "seeds=1")));
         return String.join("\n", lines);
+    }
+
+    /** A trace belongs to the form of the code that has run, because the search also wakes up at times at which it injects nothing. */
+    private RunSpec replayCode(RunResult result) {
+        return settings.replay
+                .filter(RunSpec::search)
+                .orElse(result.spec())
+                .withTrace(isRepeatable(result) ? result.trace() : "");
     }
 
     /** Returns the command that runs this test with the given settings. Gradle passes only the environment on to tests. */

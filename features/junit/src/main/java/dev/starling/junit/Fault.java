@@ -17,9 +17,16 @@ import org.jspecify.annotations.Nullable;
  * @param amount a percentage, a time in milliseconds or a number of disk operations, depending on the kind
  * @param trigger the step for which the fault waits after its start
  */
-record Fault(FaultKind kind, List<String> nodes, List<String> others, long startMs, long durationMs, long amount, @Nullable Trigger trigger) {
-    private static final Pattern TEXT =
-            Pattern.compile("([a-z-]+):([^/@]+)(?:/([^@]+))?@(\\d{1,12})(?:\\+(\\d{1,12}))?(?:=(-?\\d{1,12}))?(?::(.*))?");
+record Fault(
+        FaultKind kind,
+        List<String> nodes,
+        List<String> others,
+        long startMs,
+        long durationMs,
+        long amount,
+        @Nullable Trigger trigger) {
+    private static final Pattern TEXT = Pattern.compile(
+            "([a-z-]+):([^/@]+)(?:/([^@]+))?@(\\d{1,12})(?:\\+(\\d{1,12}))?(?:=(-?\\d{1,12}))?(?::(.*))?");
 
     static Fault parse(String text) {
         Matcher parts = TEXT.matcher(text);
@@ -57,7 +64,7 @@ record Fault(FaultKind kind, List<String> nodes, List<String> others, long start
                 number(parts.group(4)),
                 number(parts.group(5)),
                 amount,
- parts.group(7) == null ? null : Trigger.parse(parts.group(7)));
+                parts.group(7) == null ? null : Trigger.parse(parts.group(7)));
     }
 
     private static List<String> names(@Nullable String text) {
@@ -136,6 +143,7 @@ record Fault(FaultKind kind, List<String> nodes, List<String> others, long start
     @Override
     public String toString() {
         return kind.code() + ":" + String.join("+", nodes) + (others.isEmpty() ? "" : "/" + String.join("+", others))
-                + "@" + startMs + (durationMs == 0 ? "" : "+" + durationMs) + (amount == 0 ? "" : "=" + amount) + (trigger == null ? "" : ":" + trigger);
+                + "@" + startMs + (durationMs == 0 ? "" : "+" + durationMs) + (amount == 0 ? "" : "=" + amount)
+                + (trigger == null ? "" : ":" + trigger);
     }
 }

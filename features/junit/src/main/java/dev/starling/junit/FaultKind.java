@@ -65,7 +65,11 @@ public enum FaultKind {
     }
 
     boolean hasTimeAmount() {
-        return this == PACKET_DELAY || this == CLOCK_SKEW || this == CLOCK_JUMP || this == SLOW_DNS || this == SLOW_TASKS;
+        return this == PACKET_DELAY
+                || this == CLOCK_SKEW
+                || this == CLOCK_JUMP
+                || this == SLOW_DNS
+                || this == SLOW_TASKS;
     }
 
     boolean isPartition() {

@@ -2,11 +2,11 @@ package dev.starling.junit;
 
 import dev.starling.sim.step.Step;
 import java.time.Duration;
-import java.util.function.ToDoubleFunction;
-import java.util.EnumSet;
-import java.util.Set;
 import java.util.ArrayList;
+import java.util.EnumSet;
 import java.util.List;
+import java.util.Set;
+import java.util.function.ToDoubleFunction;
 
 /**
  * The kinds of faults of one run. It leaves out a random subset, because some faults mask others (Groce et al., "Swarm Testing", ISSTA
@@ -48,7 +48,10 @@ final class FaultMix {
 
     /** Returns the kinds for an incident that begins at an arbitrary time. */
     List<FaultKind> draw(Node victim) {
-        return combine(victim, kind -> (even ? Math.min(1, weight(victim, kind)) : weight(victim, kind)) * (enabled.contains(kind) ? 1 : LEFT_OUT));
+        return combine(
+                victim,
+                kind -> (even ? Math.min(1, weight(victim, kind)) : weight(victim, kind))
+                        * (enabled.contains(kind) ? 1 : LEFT_OUT));
     }
 
     /** Returns the kinds for an incident that begins at a step. The first acts at once, and so can use a short window. */
@@ -69,10 +72,15 @@ final class FaultMix {
         List<FaultKind> kinds = new ArrayList<>();
         dice.weighted(options, weights).ifPresent(kinds::add);
         if (dice.chance(combining)) {
-            dice.weighted(options, kind -> kinds.contains(kind) ? 0 : companionWeight(victim, kind)).ifPresent(kinds::add);
+            dice.weighted(options, kind -> kinds.contains(kind) ? 0 : companionWeight(victim, kind))
+                    .ifPresent(kinds::add);
         }
-        // A wrong clock hides no other fault, and it does harm mostly while another one makes the program rely on its timeouts.
-        if (victim.activity.readsWallClock() && options.contains(FaultKind.CLOCK_JUMP) && !kinds.contains(FaultKind.CLOCK_JUMP) && dice.chance(0.8)) {
+        // A wrong clock hides no other fault, and it does harm mostly while another one makes the program rely on its
+        // timeouts.
+        if (victim.activity.readsWallClock()
+                && options.contains(FaultKind.CLOCK_JUMP)
+                && !kinds.contains(FaultKind.CLOCK_JUMP)
+                && dice.chance(0.8)) {
             kinds.add(FaultKind.CLOCK_JUMP);
         }
         return kinds;
@@ -107,7 +115,8 @@ final class FaultMix {
             case PACKET_LOSS -> dice.logUniform(5, 50);
             case PACKET_DELAY -> 100 * dice.logUniform(1, 30);
             case CLOCK_SKEW -> sign * 100 * dice.logUniform(1, 300);
-            case CLOCK_JUMP -> sign * 1_000 * dice.logUniform(1, Duration.ofDays(2).toSeconds());
+            case CLOCK_JUMP ->
+                sign * 1_000 * dice.logUniform(1, Duration.ofDays(2).toSeconds());
             case SLOW_DNS -> 1_000 * dice.logUniform(1, 20);
             case DISK_ERROR -> dice.chance(0.5) ? 100 : dice.logUniform(5, 50);
             case SLOW_TASKS -> dice.logUniform(10, 1_000);

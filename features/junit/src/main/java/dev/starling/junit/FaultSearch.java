@@ -1,12 +1,12 @@
 package dev.starling.junit;
 
-import org.jspecify.annotations.Nullable;
-import java.util.random.RandomGenerator;
-import java.util.SortedSet;
-import java.util.TreeSet;
-import java.util.Set;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Set;
+import java.util.SortedSet;
+import java.util.TreeSet;
+import java.util.random.RandomGenerator;
+import org.jspecify.annotations.Nullable;
 
 /** Chooses the faults of one seed while it runs, and records them as a schedule (ADR 51). */
 final class FaultSearch implements FaultSource {
@@ -37,7 +37,8 @@ final class FaultSearch implements FaultSource {
 
     FaultSearch(RandomGenerator random, Set<FaultKind> kinds, List<Node> nodes, long periodMs) {
         Dice dice = new Dice(random);
-        Intensity intensity = dice.weighted(List.of(Intensity.values()), one -> one.weight).orElseThrow();
+        Intensity intensity =
+                dice.weighted(List.of(Intensity.values()), one -> one.weight).orElseThrow();
         FaultMix mix = new FaultMix(dice, kinds, intensity != Intensity.ROUNDS);
         Incidents incidents = new Incidents(dice, mix, nodes, periodMs);
         long minutes = Math.clamp(periodMs / 60_000, 1, 8);

@@ -1,7 +1,7 @@
 package dev.starling.junit;
 
-import java.util.SortedSet;
 import java.util.List;
+import java.util.SortedSet;
 
 /** Decides which faults begin when. Times are in milliseconds since the faults began. */
 interface FaultSource {

@@ -1,11 +1,11 @@
 package dev.starling.junit;
 
-import java.util.stream.Stream;
-import java.util.stream.Collectors;
-import java.util.SortedSet;
-import java.util.TreeSet;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.SortedSet;
+import java.util.TreeSet;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
 
 /** The faults of a replay code. */
 final class FixedSchedule implements FaultSource {

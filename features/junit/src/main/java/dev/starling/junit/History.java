@@ -135,7 +135,8 @@ public final class History<I, O> {
                     "a history cannot mix operations with and without a key; pass a key to every call of History.begin, or to none");
         }
         return partitions.computeIfAbsent(
-                key, unused -> new Partition(key.map(one -> " on the key " + one).orElse("")));
+                key,
+                unused -> new Partition(key.map(one -> " on the key " + one).orElse("")));
     }
 
     private void check() {
@@ -184,8 +185,8 @@ public final class History<I, O> {
             switch (search.check(operations, changedFrom, stepsMax)) {
                 case LINEARIZABLE -> changedFrom = UNCHANGED;
                 case VIOLATED ->
-                    throw new AssertionError(HistoryConflict.reduce(operations, search, stepsMax)
-                            .describe(scope));
+                    throw new AssertionError(
+                            HistoryConflict.reduce(operations, search, stepsMax).describe(scope));
                 case UNDECIDED -> throw undecided();
             }
         }
@@ -194,9 +195,10 @@ public final class History<I, O> {
             long unknown = operations.stream()
                     .filter(operation -> operation.outcome() == Outcome.UNKNOWN)
                     .count();
-            return new AssertionError("the check is undecided after " + stepsMax + " steps, so the application may be correct. Of "
-                    + operations.size() + " operations" + scope + ", " + unknown
-                    + " have an unknown outcome. Use more keys or fewer concurrent operations, or raise History.stepsMax");
+            return new AssertionError(
+                    "the check is undecided after " + stepsMax + " steps, so the application may be correct. Of "
+                            + operations.size() + " operations" + scope + ", " + unknown
+                            + " have an unknown outcome. Use more keys or fewer concurrent operations, or raise History.stepsMax");
         }
     }
 }

@@ -3,7 +3,13 @@ package dev.starling.junit;
 import org.jspecify.annotations.Nullable;
 
 /** One operation of a {@link History}. Only a completed operation has an output, and one with an unknown outcome never ends. */
-record HistoryOperation<I>(String client, I input, Moment began, Outcome outcome, @Nullable Object output, Moment ended) {
+record HistoryOperation<I>(
+        String client,
+        I input,
+        Moment began,
+        Outcome outcome,
+        @Nullable Object output,
+        Moment ended) {
     enum Outcome {
         UNKNOWN,
         COMPLETED,

@@ -1,11 +1,11 @@
 package dev.starling.junit;
 
-import java.util.stream.Collectors;
-import java.util.Collections;
 import dev.starling.sim.step.Step;
-import java.util.Optional;
 import java.util.ArrayList;
+import java.util.Collections;
 import java.util.List;
+import java.util.Optional;
+import java.util.stream.Collectors;
 
 /** Draws the incidents of one run, and turns them into faults. */
 final class Incidents {
@@ -31,7 +31,8 @@ final class Incidents {
     }
 
     Incident draw(List<FaultKind> kinds, long durationMs) {
-        // Replication hides the loss of one node's state, whereas a network fault needs survivors that continue without the victim.
+        // Replication hides the loss of one node's state, whereas a network fault needs survivors that continue without
+        // the victim.
         boolean losesState = !kinds.isEmpty() && kinds.getFirst().endsProcess();
         Incident.Scope scope = dice.weighted(List.of(Incident.Scope.values()), one -> switch (one) {
                     case ALONE -> losesState ? 4 : 20;
@@ -52,7 +53,7 @@ final class Incidents {
     }
 
     boolean canHit(Node node) {
-        return mix.allowsAny(node);
+        return nodes.contains(node) && mix.allowsAny(node);
     }
 
     /** Returns false if the incident would end a process between two disk operations, and the test has excluded that. */
@@ -113,8 +114,11 @@ final class Incidents {
     }
 
     /** Mostly separates the victims from their replicas. Both sides tend to get clients, and some nodes may reach both. */
-    private void addPartition(List<Fault> faults, FaultKind kind, Node first, List<Node> victims, long startMs, long durationMs) {
-        List<Node> rest = nodes.stream().filter(node -> !node.equals(first) && mix.allows(node, kind)).collect(Collectors.toCollection(ArrayList::new));
+    private void addPartition(
+            List<Fault> faults, FaultKind kind, Node first, List<Node> victims, long startMs, long durationMs) {
+        List<Node> rest = nodes.stream()
+                .filter(node -> !node.equals(first) && mix.allows(node, kind))
+                .collect(Collectors.toCollection(ArrayList::new));
         List<Node> near = new ArrayList<>(List.of(first));
         List<Node> far = new ArrayList<>();
         Collections.shuffle(rest, dice.random());
@@ -142,7 +146,8 @@ final class Incidents {
         add(faults, kind, inbound ? far : near, inbound ? near : far, startMs, durationMs);
     }
 
-    private void add(List<Fault> faults, FaultKind kind, List<Node> victims, List<Node> others, long startMs, long durationMs) {
+    private void add(
+            List<Fault> faults, FaultKind kind, List<Node> victims, List<Node> others, long startMs, long durationMs) {
         List<String> one = names(kind, victims);
         List<String> other = names(kind, others);
         if (!one.isEmpty() && !(kind.isPartition() && other.isEmpty())) {
@@ -152,6 +157,9 @@ final class Incidents {
     }
 
     private List<String> names(FaultKind kind, List<Node> group) {
-        return group.stream().filter(node -> mix.allows(node, kind)).map(Node::name).toList();
+        return group.stream()
+                .filter(node -> mix.allows(node, kind))
+                .map(Node::name)
+                .toList();
     }
 }

@@ -100,7 +100,8 @@ final class LinearizationSearch<S, I> {
             addLevels(open, operation.began().order());
             if (operation.outcome() == Outcome.UNKNOWN) {
                 unknownInputs.add(operation.input());
-            } else if (operation.outcome() == Outcome.COMPLETED && operation.ended().order() > changedFrom) {
+            } else if (operation.outcome() == Outcome.COMPLETED
+                    && operation.ended().order() > changedFrom) {
                 open.add(operation);
                 open.sort(Comparator.comparingLong(one -> one.ended().order()));
             }
@@ -133,7 +134,11 @@ final class LinearizationSearch<S, I> {
 
         private int entered;
 
-        Level(List<Configuration<S>> entries, HistoryOperation<I> returning, List<HistoryOperation<I>> concurrent, int unknownCount) {
+        Level(
+                List<Configuration<S>> entries,
+                HistoryOperation<I> returning,
+                List<HistoryOperation<I>> concurrent,
+                int unknownCount) {
             this.entries = entries;
             this.returning = returning;
             this.concurrent = concurrent;
@@ -202,7 +207,8 @@ final class LinearizationSearch<S, I> {
             for (int i = 0; i < unknownCount; i++) {
                 if (!configuration.used().testBit(i) && tried.add(unknownInputs.get(i))) {
                     S state = apply(position.state(), unknownInputs.get(i)).state();
-                    visit(new Configuration<>(state, position.early(), configuration.used().setBit(i)));
+                    visit(new Configuration<>(
+                            state, position.early(), configuration.used().setBit(i)));
                 }
             }
         }

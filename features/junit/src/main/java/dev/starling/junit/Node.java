@@ -1,12 +1,12 @@
 package dev.starling.junit;
 
-import dev.starling.sim.handler.SimHandler;
 import dev.starling.encoding.PeerId;
 import dev.starling.identity.Identity;
 import dev.starling.peer.Peer;
 import dev.starling.peer.PeerOptions;
 import dev.starling.sim.NatKind;
 import dev.starling.sim.SimulatedHost;
+import dev.starling.sim.handler.SimHandler;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.EnumSet;

@@ -1,9 +1,9 @@
 package dev.starling.junit;
 
+import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
-import java.util.Map;
-import java.util.List;
 
 /**
  * The outcome of one run.
@@ -44,7 +44,8 @@ record RunResult(
     RunResult withoutLaterFaults() {
         // Both times are rounded down, so their difference is never too small.
         long failedMs = failure.orElseThrow().timeMs() - faultsBeganMs;
-        List<Fault> earlier = faults.stream().filter(fault -> fault.startMs() <= failedMs).toList();
+        List<Fault> earlier =
+                faults.stream().filter(fault -> fault.startMs() <= failedMs).toList();
         return new RunResult(seed, earlier, faultsBeganMs, nodes, reached, trace, lastLines, skipped, failure);
     }
 

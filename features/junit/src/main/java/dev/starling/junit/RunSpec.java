@@ -1,9 +1,9 @@
 package dev.starling.junit;
 
-import org.jspecify.annotations.Nullable;
-import java.util.StringJoiner;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.StringJoiner;
+import org.jspecify.annotations.Nullable;
 
 /**
  * Everything that determines a run. Its text form is the replay code: {@code SEED}, {@code SEED,search}, {@code SEED,none} or
@@ -28,15 +28,23 @@ record RunSpec(long seed, @Nullable List<Fault> faults, boolean search, String t
         List<String> parts = new ArrayList<>(List.of(code.split(",", -1)));
         parts.replaceAll(String::strip);
         if (!parts.getFirst().matches("\\d{1,18}")) {
-            throw new IllegalArgumentException("\"" + code
-                    + "\" is not a replay code; it must begin with a seed, as in 17,search or 17,outage:alice@5000+2000");
+            throw new IllegalArgumentException(
+                    "\"" + code
+                            + "\" is not a replay code; it must begin with a seed, as in 17,search or 17,outage:alice@5000+2000");
         }
         String trace = parts.getLast().startsWith(TRACE) ? parts.removeLast().substring(TRACE.length()) : "";
         long seed = Long.parseLong(parts.removeFirst());
         if (parts.isEmpty() || parts.equals(List.of("search"))) {
             return new RunSpec(seed, null, !parts.isEmpty(), trace);
         }
-        return new RunSpec(seed, parts.stream().filter(part -> !part.equals("none")).map(Fault::parse).toList(), false, trace);
+        return new RunSpec(
+                seed,
+                parts.stream()
+                        .filter(part -> !part.equals("none"))
+                        .map(Fault::parse)
+                        .toList(),
+                false,
+                trace);
     }
 
     RunSpec withTrace(String value) {

@@ -1,10 +1,10 @@
 package dev.starling.junit;
 
-import java.util.HexFormat;
 import dev.starling.inspector.Inspector;
 import dev.starling.sim.NatKind;
 import dev.starling.sim.SimulatedWorld;
 import java.time.Duration;
+import java.util.HexFormat;
 import java.util.List;
 import java.util.Objects;
 import java.util.Optional;
@@ -114,7 +114,8 @@ final class Runner {
                 injector.began().toMillis(),
                 nodes,
                 new RunResult.Reached(injector.reached(), injector.combinations(), simulation.checks.conditions()),
-                HexFormat.of().toHexDigits((failure.isPresent() + simulation.world().traceHash()).hashCode()),
+                HexFormat.of()
+                        .toHexDigits((failure.isPresent() + simulation.world().traceHash()).hashCode()),
                 simulation.log.lastLines(),
                 skipped,
                 failure);

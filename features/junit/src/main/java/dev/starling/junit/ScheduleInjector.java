@@ -1,13 +1,13 @@
 package dev.starling.junit;
 
-import dev.starling.sim.handler.SimHandler;
-import java.util.Iterator;
-import java.util.ArrayList;
 import dev.starling.sim.Rule;
 import dev.starling.sim.SimulatedHost;
 import dev.starling.sim.SimulatedWorld;
+import dev.starling.sim.handler.SimHandler;
 import java.time.Duration;
+import java.util.ArrayList;
 import java.util.Collections;
+import java.util.Iterator;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
@@ -115,8 +115,8 @@ final class ScheduleInjector {
     private static void runAll(Iterator<Runnable> effects) {
         try {
             while (effects.hasNext()) {
- effects.next().run();
-}
+                effects.next().run();
+            }
         } finally {
             if (effects.hasNext()) {
                 runAll(effects);
@@ -133,11 +133,12 @@ final class ScheduleInjector {
             case CRASH_DURING_WRITE ->
                 host.crashDuringWrite((int) fault.amount(), remaining(), () -> {
                     Duration downtime = durationOf(fault);
- injected.add(fault.withSides(List.of(node.name()), List.of()).withTimes(nowMs(), downtime.toMillis()));
+                    injected.add(
+                            fault.withSides(List.of(node.name()), List.of()).withTimes(nowMs(), downtime.toMillis()));
                     reached.add(fault.kind().code());
                     log.fault(
                             node + " loses power during a write, for " + Fault.seconds(downtime.toMillis()),
-List.of(node.name()),
+                            List.of(node.name()),
                             downtime);
                     node.restartAfter(downtime);
                 });

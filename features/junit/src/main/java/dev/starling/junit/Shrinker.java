@@ -78,7 +78,8 @@ final class Shrinker {
         forms.add(fault.withTrigger(null));
         for (String name : fault.allNodes()) {
             Fault narrower = fault.withSides(without(fault.nodes(), name), without(fault.others(), name));
-            if (!narrower.nodes().isEmpty() && narrower.others().isEmpty() == fault.others().isEmpty()) {
+            if (!narrower.nodes().isEmpty()
+                    && narrower.others().isEmpty() == fault.others().isEmpty()) {
                 forms.add(narrower);
             }
         }

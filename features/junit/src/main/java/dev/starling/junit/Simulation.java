@@ -1,6 +1,5 @@
 package dev.starling.junit;
 
-import java.util.random.RandomGenerator;
 import dev.starling.core.Endpoint;
 import dev.starling.peer.PeerException;
 import dev.starling.seed.Seed;
@@ -16,6 +15,7 @@ import java.util.Objects;
 import java.util.Set;
 import java.util.function.BooleanSupplier;
 import java.util.function.Consumer;
+import java.util.random.RandomGenerator;
 import java.util.regex.Pattern;
 import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.function.Executable;
@@ -139,7 +139,8 @@ public final class Simulation {
                 FaultKind.SLOW_DNS,
                 FaultKind.SILENT_DNS,
                 FaultKind.DISK_FULL,
-                FaultKind.DISK_ERROR, FaultKind.UNORDERED_DISK,
+                FaultKind.DISK_ERROR,
+                FaultKind.UNORDERED_DISK,
                 FaultKind.CRASH_DURING_WRITE);
     }
 

@@ -1,10 +1,10 @@
 package dev.starling.junit;
 
 import dev.starling.sim.step.Step;
-import java.util.Optional;
 import java.util.HashMap;
-import java.util.Map;
 import java.util.List;
+import java.util.Map;
+import java.util.Optional;
 
 /** Starts incidents at places in the application's code, or a few steps after them. The application need not mark those places. */
 final class SiteFaults {

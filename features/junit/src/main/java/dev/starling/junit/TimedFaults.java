@@ -1,11 +1,11 @@
 package dev.starling.junit;
 
-import java.util.Set;
-import java.util.NavigableMap;
-import java.util.TreeMap;
 import java.util.HashMap;
-import java.util.Map;
 import java.util.List;
+import java.util.Map;
+import java.util.NavigableMap;
+import java.util.Set;
+import java.util.TreeMap;
 
 /** Starts incidents at random times. It draws the times in advance, and the victims and kinds when a time has come. */
 final class TimedFaults {
@@ -53,7 +53,9 @@ final class TimedFaults {
     }
 
     private void plan(long series, long count) {
-        long startMs = dice.chance(0.1) ? dice.logUniform(1, Math.min(periodMs, 3_000)) - 1 : dice.uniform(0, periodMs * 9 / 10);
+        long startMs = dice.chance(0.1)
+                ? dice.logUniform(1, Math.min(periodMs, 3_000)) - 1
+                : dice.uniform(0, periodMs * 9 / 10);
         if (dice.chance(0.12)) {
             long durationMs = dice.logUniform(20, 2_000);
             for (long left = dice.uniform(3, 6); left > 0; left--) {

@@ -1,9 +1,9 @@
 package dev.starling.junit;
 
 import dev.starling.sim.step.Step;
-import java.util.Locale;
 import java.util.Arrays;
 import java.util.List;
+import java.util.Locale;
 
 /**
  * The step at which a fault begins. Its text form is {@code NODE:STEP:NUMBER}.
@@ -15,7 +15,8 @@ record Trigger(String node, Step step, int number) {
         String[] parts = text.split(":", -1);
         List<String> codes = Arrays.stream(Step.values()).map(Trigger::code).toList();
         if (parts.length != 3 || !codes.contains(parts[1]) || !parts[2].matches("[1-9]\\d{0,8}")) {
-            throw new IllegalArgumentException("\"" + text + "\" is not a step; write NODE:STEP:NUMBER, such as alice:disk:2, where STEP is one of: "
+            throw new IllegalArgumentException("\"" + text
+                    + "\" is not a step; write NODE:STEP:NUMBER, such as alice:disk:2, where STEP is one of: "
                     + String.join(", ", codes));
         }
         return new Trigger(parts[0], Step.values()[codes.indexOf(parts[1])], Integer.parseInt(parts[2]));
@@ -33,7 +34,8 @@ record Trigger(String node, Step step, int number) {
             case RECEIVE -> "just after " + node + " has received a packet";
             case TASK -> "just after " + node + " has run " + (name.isEmpty() ? "a task" : "the task" + quoted);
             case DISK -> "just before a disk operation of " + node;
-            case POINT -> "when " + node + " reaches " + (name.isEmpty() ? "a fault point" : "the fault point" + quoted);
+            case POINT ->
+                "when " + node + " reaches " + (name.isEmpty() ? "a fault point" : "the fault point" + quoted);
         };
     }
 

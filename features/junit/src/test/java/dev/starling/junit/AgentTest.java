@@ -49,7 +49,8 @@ class AgentTest {
                 .collect(Collectors.joining(File.pathSeparator));
 
         withAgent = run(List.of(agent, "-cp", CLASS_PATH, "-Xverify:all"), "Redirected", "Reported");
-        withoutAgent = run(List.of("-cp", CLASS_PATH), "Redirected#peers_connect", "Reported#logs", "Reported#diverges");
+        withoutAgent =
+                run(List.of("-cp", CLASS_PATH), "Redirected#peers_connect", "Reported#logs", "Reported#diverges");
         second = run(
                 List.of(agent, "-cp", withoutLogback, "-Dstarling.first-seed=2", "-Dstarling.escapes=fail"),
                 "Redirected",
@@ -69,9 +70,14 @@ class AgentTest {
         command.addAll(options);
         command.add(example.Main.class.getName());
         command.addAll(List.of(tests));
-        Process process = new ProcessBuilder(command).redirectErrorStream(true).redirectOutput(output.toFile()).start();
+        Process process = new ProcessBuilder(command)
+                .redirectErrorStream(true)
+                .redirectOutput(output.toFile())
+                .start();
         try {
-            assertThat(process.waitFor(5, TimeUnit.MINUTES)).as("the JVM has ended").isTrue();
+            assertThat(process.waitFor(5, TimeUnit.MINUTES))
+                    .as("the JVM has ended")
+                    .isTrue();
             assertThat(process.exitValue()).as(Files.readString(output)).isZero();
             return Files.readString(output);
         } finally {
@@ -81,7 +87,10 @@ class AgentTest {
 
     /** Returns the rest of the lines with a prefix, which must all be equal. */
     private static String value(String output, String prefix) {
-        List<String> lines = output.lines().filter(line -> line.startsWith(prefix)).distinct().toList();
+        List<String> lines = output.lines()
+                .filter(line -> line.startsWith(prefix))
+                .distinct()
+                .toList();
         assertThat(lines).as(output).hasSize(1);
         return lines.getFirst().substring(prefix.length());
     }
@@ -103,7 +112,8 @@ class AgentTest {
         assertThat(value(second, "values of 2: ")).isEqualTo(value(withAgent, "values of 2: "));
         assertThat(value(second, "constants: ")).isEqualTo(value(withAgent, "constants: "));
         assertThat(value(second, "outside: ")).isNotEqualTo(value(withAgent, "outside: "));
-        assertThat(value(second, "values of 2: ").split(",")).doesNotContain(value(second, "values of 3: ").split(","));
+        assertThat(value(second, "values of 2: ").split(","))
+                .doesNotContain(value(second, "values of 3: ").split(","));
     }
 
     @Test
@@ -133,14 +143,19 @@ class AgentTest {
             String report = failures(output).get("logs");
             for (String line : List.of("from SLF4J", "from the fluent API", "from System.Logger", "from JUL")) {
                 assertThat(output).containsOnlyOnce(line).doesNotContain("below the level");
-                assertThat(report).containsPattern("7\\.000 s  alice: .*" + line).containsSubsequence(line, "from Starling");
-                assertThat(Path.of(URI.create(value(report, "Page: ")))).content().contains(line);
+                assertThat(report)
+                        .containsPattern("7\\.000 s  alice: .*" + line)
+                        .containsSubsequence(line, "from Starling");
+                assertThat(Path.of(URI.create(value(report, "Page: "))))
+                        .content()
+                        .contains(line);
             }
         }
     }
 
     @Test
     void a_divergence_names_the_node_and_the_location() {
-        assertThat(failures(withoutAgent).get("diverges")).containsPattern("first run .* on alice, scheduled at Reported\\.java:\\d+");
+        assertThat(failures(withoutAgent).get("diverges"))
+                .containsPattern("first run .* on alice, scheduled at Reported\\.java:\\d+");
     }
 }

@@ -3,17 +3,17 @@ package dev.starling.junit;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
-import org.junit.jupiter.api.Tag;
-import org.junit.jupiter.api.Test;
+import dev.starling.peer.World;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.time.Duration;
-import java.util.stream.LongStream;
-import java.util.EnumSet;
-import java.util.Set;
 import java.util.ArrayList;
+import java.util.EnumSet;
 import java.util.List;
-import dev.starling.peer.World;
+import java.util.Set;
+import java.util.stream.LongStream;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.function.ThrowingConsumer;
 
 /** The search, and faults that begin at a step. */
@@ -35,7 +35,9 @@ final class FaultSearchTest {
                     simulation.world().sleep(SECOND);
                     simulation.world().faultPoint("before the write");
                     try {
-                        Files.writeString(node.folder().resolve("time"), simulation.world().clock().instant().toString());
+                        Files.writeString(
+                                node.folder().resolve("time"),
+                                simulation.world().clock().instant().toString());
                     } catch (IOException e) {
                         node.log("cannot write");
                     }
@@ -56,10 +58,13 @@ final class FaultSearchTest {
     }
 
     private static RunResult replay(String code, ThrowingConsumer<Simulation> setup) {
-        RunResult result = new Runner(simulation -> {
-                    setup.accept(simulation);
-                    simulation.runWithFaults(PERIOD);
-                }, ALL).run(RunSpec.parse(code));
+        RunResult result = new Runner(
+                        simulation -> {
+                            setup.accept(simulation);
+                            simulation.runWithFaults(PERIOD);
+                        },
+                        ALL)
+                .run(RunSpec.parse(code));
         assertThat(result.failure()).isEmpty();
         return result;
     }
@@ -78,10 +83,21 @@ final class FaultSearchTest {
     @Tag("large")
     void a_default_campaign_ranges_from_no_fault_to_dozens_and_reaches_each_combination_repeatedly() {
         List<RunResult> results = search(100, ALL, simulation -> replicas(simulation, /* connected= */ false));
-        assertThat(results).anyMatch(run -> run.faults().isEmpty()).anyMatch(run -> run.faults().size() > 40);
-        for (String combination : List.of("all replicas down", "all nodes down", "three restarts in 10 s", "a fault during recovery",
-                "two kinds on one node", "a fault at a point step", "a fault at a task step", "a fault at a disk step")) {
-            assertThat(results.stream().filter(run -> run.reached().combinations().getOrDefault(combination, false)).count())
+        assertThat(results)
+                .anyMatch(run -> run.faults().isEmpty())
+                .anyMatch(run -> run.faults().size() > 40);
+        for (String combination : List.of(
+                "all replicas down",
+                "all nodes down",
+                "three restarts in 10 s",
+                "a fault during recovery",
+                "two kinds on one node",
+                "a fault at a point step",
+                "a fault at a task step",
+                "a fault at a disk step")) {
+            assertThat(results.stream()
+                            .filter(run -> run.reached().combinations().getOrDefault(combination, false))
+                            .count())
                     .as(combination)
                     .isGreaterThanOrEqualTo(3);
         }
@@ -90,7 +106,10 @@ final class FaultSearchTest {
     @Test
     @Tag("large")
     void no_process_ends_between_disk_operations_if_that_kind_is_excluded() {
-        assertThat(search(40, EnumSet.of(FaultKind.CRASH, FaultKind.KILL), simulation -> replicas(simulation, /* connected= */ false)))
+        assertThat(search(
+                        40,
+                        EnumSet.of(FaultKind.CRASH, FaultKind.KILL),
+                        simulation -> replicas(simulation, /* connected= */ false)))
                 .flatMap(RunResult::faults)
                 .allMatch(fault -> fault.kind() == FaultKind.CRASH || fault.kind() == FaultKind.KILL)
                 .noneMatch(fault -> fault.toString().contains(":disk:"));
@@ -136,7 +155,7 @@ final class FaultSearchTest {
     @Test
     void a_fault_whose_step_comes_late_still_ends_with_the_period() {
         replay("1,kill:a@0+15000:a:point:1", simulation -> {
-                        simulation.node("a", node -> {
+            simulation.node("a", node -> {
                 seen.add("starts at " + simulation.now().toSeconds());
                 simulation.world().sleep(Duration.ofSeconds(10));
                 simulation.world().faultPoint("late");
@@ -148,23 +167,65 @@ final class FaultSearchTest {
     @Test
     void slow_tasks_overtake_each_other_until_the_fault_ends() {
         List<String> names = List.of("1", "2", "3", "4", "5", "6");
-        replay("1,slow-tasks:a@0+5000=500", simulation -> simulation.node("a", node -> {
-            for (int round = 0; round < 2; round++) {
-                names.forEach(name -> simulation.world().spawn(name, () -> seen.add(name)));
-                simulation.world().sleep(Duration.ofSeconds(6));
-            }
-        }));
-        assertThat(seen.subList(0, 6)).containsExactlyInAnyOrderElementsOf(names).isNotEqualTo(names);
+        replay(
+                "1,slow-tasks:a@0+5000=500",
+                simulation -> simulation.node("a", node -> {
+                    for (int round = 0; round < 2; round++) {
+                        names.forEach(name -> simulation.world().spawn(name, () -> seen.add(name)));
+                        simulation.world().sleep(Duration.ofSeconds(6));
+                    }
+                }));
+        assertThat(seen.subList(0, 6))
+                .containsExactlyInAnyOrderElementsOf(names)
+                .isNotEqualTo(names);
         assertThat(seen.subList(6, 12)).isEqualTo(names);
     }
 
     @Test
+    void a_disk_error_at_a_step_hits_that_very_operation() {
+        replay(
+                "1,disk-error:a@0+1000=100:a:disk:1",
+                simulation -> simulation.node("a", node -> {
+                    assertThatThrownBy(() -> Files.createDirectory(node.folder().resolve("new")))
+                            .isInstanceOf(IOException.class);
+                    seen.add("refused");
+                }));
+        assertThat(seen).containsExactly("refused");
+    }
+
+    @Test
+    void a_slow_program_has_begun_when_the_faults_end() {
+        replay(
+                "1,slow-tasks:a@0+20000=1000,kill:a@19000+999",
+                simulation -> simulation.node("a", node -> seen.add("starts")));
+        assertThat(seen).hasSize(2);
+    }
+
+    @Test
+    void a_node_that_is_added_during_the_faults_has_no_part_in_them() {
+        assertThat(search(20, ALL, simulation -> {
+                    simulation.node(
+                            "early",
+                            node -> simulation.node("late" + node.starts(), late -> {
+                                while (true) {
+                                    simulation.world().sleep(SECOND);
+                                    simulation.world().faultPoint("tempting");
+                                }
+                            }));
+                    simulation.runWithFaults(PERIOD);
+                }))
+                .noneMatch(run -> run.spec().toString().contains("late"));
+    }
+
+    @Test
     void every_sixteenth_seed_has_the_longer_period() {
-        Runner runner = new Runner(simulation -> {
-            simulation.seedNode();
-            simulation.runWithFaults(SECOND, PERIOD);
-            seen.add(simulation.now().toSeconds() + " s");
-        }, ALL);
+        Runner runner = new Runner(
+                simulation -> {
+                    simulation.seedNode();
+                    simulation.runWithFaults(SECOND, PERIOD);
+                    seen.add(simulation.now().toSeconds() + " s");
+                },
+                ALL);
         LongStream.of(31, 32).mapToObj(RunSpec::searching).forEach(runner::run);
         assertThat(seen).containsExactly("1 s", "20 s");
     }

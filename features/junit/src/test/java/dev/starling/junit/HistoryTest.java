@@ -18,7 +18,8 @@ class HistoryTest {
     private static Optional<Failure> run(BiConsumer<Simulation, History<String, String>> test) {
         Runner runner = new Runner(
                 simulation -> {
-                    test.accept(simulation, History.linearizable(simulation, "the store", "none", HistoryTest::register));
+                    test.accept(
+                            simulation, History.linearizable(simulation, "the store", "none", HistoryTest::register));
                     simulation.endChecks();
                 },
                 Set.of());
@@ -62,14 +63,16 @@ class HistoryTest {
     @Test
     void a_long_history_is_checked_in_small_steps_and_an_unfinished_reduction_says_so() {
         assertThat(staleRead("x", 2000, 1000).text())
-                .contains("operations (raise History.stepsMax", "put 1999 begins", "put 2000 begins", "get returns 1999")
+                .contains(
+                        "operations (raise History.stepsMax", "put 1999 begins", "put 2000 begins", "get returns 1999")
                 .hasLineCount(8);
     }
 
     @Test
     void all_violations_have_one_signature_and_an_undecided_check_fails_with_another() {
         Failure undecided = staleRead("x", 5, 3);
-        assertThat(undecided.text()).contains("undecided after 3 steps", "10 operations on the key x", "History.stepsMax");
+        assertThat(undecided.text())
+                .contains("undecided after 3 steps", "10 operations on the key x", "History.stepsMax");
         assertThat(staleRead("x", 5, 1000).signature())
                 .isEqualTo(staleRead("y", 20, 1000).signature())
                 .isNotEqualTo(undecided.signature());
@@ -87,7 +90,8 @@ class HistoryTest {
 
     @Test
     void an_operation_with_an_unknown_outcome_takes_effect_late_or_never_but_not_twice() {
-        assertThat(run((simulation, history) -> readSomeOfManyOpenWrites(history))).isEmpty();
+        assertThat(run((simulation, history) -> readSomeOfManyOpenWrites(history)))
+                .isEmpty();
         assertThat(failure((simulation, history) -> {
                     readSomeOfManyOpenWrites(history);
                     history.begin("reader", "get").complete("50");

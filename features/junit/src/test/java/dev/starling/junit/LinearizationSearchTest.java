@@ -75,7 +75,9 @@ class LinearizationSearchTest {
             }
             if (changedFrom != Long.MAX_VALUE && random.nextInt(3) == 0) {
                 Verdict expected = oracle(model, 0, history) ? Verdict.LINEARIZABLE : Verdict.VIOLATED;
-                assertThat(search.check(history, changedFrom, Long.MAX_VALUE)).as("%s", history).isEqualTo(expected);
+                assertThat(search.check(history, changedFrom, Long.MAX_VALUE))
+                        .as("%s", history)
+                        .isEqualTo(expected);
                 changedFrom = Long.MAX_VALUE;
                 if (expected == Verdict.VIOLATED) {
                     long stepsMax = random.nextBoolean() ? Long.MAX_VALUE : random.nextInt(50);
@@ -87,7 +89,8 @@ class LinearizationSearchTest {
         return false;
     }
 
-    private static void assertExplains(Model model, List<HistoryOperation<Integer>> history, HistoryConflict<Integer> conflict) {
+    private static void assertExplains(
+            Model model, List<HistoryOperation<Integer>> history, HistoryConflict<Integer> conflict) {
         List<HistoryOperation<Integer>> relaxed = new ArrayList<>(history);
         relaxed.subList(conflict.unexamined(), relaxed.size())
                 .replaceAll(one -> conflict.operations().contains(one) ? one : one.withUnknownOutcome());

@@ -22,7 +22,16 @@ class ShrinkerTest {
         Optional<Failure> failure = Optional.of(bug.apply(faults))
                 .filter(signature -> !signature.isEmpty())
                 .map(signature -> new Failure(signature, signature, null, 60_000, true));
-        return new RunResult(spec.seed(), faults, 0, "", new RunResult.Reached(Set.of(), Map.of(), Map.of()), "", List.of(), false, failure);
+        return new RunResult(
+                spec.seed(),
+                faults,
+                0,
+                "",
+                new RunResult.Reached(Set.of(), Map.of(), Map.of()),
+                "",
+                List.of(),
+                false,
+                failure);
     }
 
     private static String shrink(String faults, Function<List<Fault>, String> bug) {
@@ -62,14 +71,17 @@ class ShrinkerTest {
 
     @Test
     void a_fault_loses_the_victims_and_the_step_that_do_not_matter() {
-        assertThat(shrink("kill:a+b+c@500+100:a:disk:2", failsWith(fault -> fault.nodes().contains("b"))))
+        assertThat(shrink(
+                        "kill:a+b+c@500+100:a:disk:2",
+                        failsWith(fault -> fault.nodes().contains("b"))))
                 .isEqualTo("1,kill:b@500+100");
     }
 
     @Test
     void a_fault_after_the_failure_is_dropped_even_without_time() {
         RunResult failed = run(RunSpec.parse("1,kill:a@60000+1,kill:b@60001+1"), faults -> "bug");
-        assertThat(new Shrinker(failed, spec -> failed, () -> true).shrink().spec()).hasToString("1,kill:a@60000+1");
+        assertThat(new Shrinker(failed, spec -> failed, () -> true).shrink().spec())
+                .hasToString("1,kill:a@60000+1");
     }
 
     @Test

@@ -99,7 +99,8 @@ class SimulationExtensionTest {
 
     @Test
     void a_condition_that_no_run_has_reached_fails_the_test_on_request() {
-        assertThat(run("writes_with_sync", "seeds", "2", "require-sometimes", "true")).contains("None of 2 runs", "a miracle");
+        assertThat(run("writes_with_sync", "seeds", "2", "require-sometimes", "true"))
+                .contains("None of 2 runs", "a miracle");
     }
 
     @Test

@@ -124,7 +124,8 @@ public final class ResumableStreams {
             return InFlight.of(host).claim(stream.get());
         }
         Duration left = openTimeout.minusNanos(host.eventLoop().nowNs() - beganNs);
-        // A carrier that was lost with its connection, or by a reset, does not show that the remote peer lacks resumption.
+        // A carrier that was lost with its connection, or by a reset, does not show that the remote peer lacks
+        // resumption.
         boolean worthRepeating = carrying(connection)
                 .filter(next -> next.number() != carrying.number()
                         || (!announced && next.supportsProtocol(ResumeCodec.openProtocol(protocol))))

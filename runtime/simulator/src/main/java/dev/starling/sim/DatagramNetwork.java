@@ -1,10 +1,10 @@
 package dev.starling.sim;
 
-import dev.starling.sim.step.Step;
 import dev.starling.core.Endpoint;
 import dev.starling.core.IpAddress;
 import dev.starling.sim.link.PacketType;
 import dev.starling.sim.random.RandomStreams;
+import dev.starling.sim.step.Step;
 import java.util.Optional;
 import java.util.SplittableRandom;
 import org.jspecify.annotations.Nullable;

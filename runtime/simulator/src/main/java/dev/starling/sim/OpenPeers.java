@@ -89,4 +89,17 @@ final class OpenPeers {
         peerListeners.add(listener);
         all().forEach(listener);
     }
+
+    /** Separates the groups from each other, and from all other peers. */
+    void partition(List<List<Peer>> groups) {
+        peers.values().forEach(open -> simulator.partitionGroup(open.driver().node(), 0));
+        int group = 1;
+        for (List<Peer> members : groups) {
+            for (Peer peer : members) {
+                simulator.partitionGroup(get(peer).driver().node(), group);
+            }
+            group++;
+        }
+        simulator.partitioned(true);
+    }
 }

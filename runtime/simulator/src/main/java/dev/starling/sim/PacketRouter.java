@@ -1,6 +1,5 @@
 package dev.starling.sim;
 
-import dev.starling.sim.step.Step;
 import dev.starling.core.Endpoint;
 import dev.starling.core.IpAddress;
 import dev.starling.doors.Door;
@@ -8,6 +7,7 @@ import dev.starling.doors.PortService;
 import dev.starling.doors.PortTable;
 import dev.starling.sim.link.PacketType;
 import dev.starling.sim.random.RandomStreams;
+import dev.starling.sim.step.Step;
 import java.util.Objects;
 import java.util.OptionalInt;
 import org.jspecify.annotations.Nullable;

@@ -1,9 +1,9 @@
 package dev.starling.sim;
 
-import dev.starling.sim.step.Step;
 import dev.starling.core.Endpoint;
 import dev.starling.sim.link.PacketType;
 import dev.starling.sim.random.RandomStreams;
+import dev.starling.sim.step.Step;
 import dev.starling.sim.tcp.TcpConnection;
 import dev.starling.sim.tcp.TcpNetwork;
 import dev.starling.sim.tcp.TcpNode;

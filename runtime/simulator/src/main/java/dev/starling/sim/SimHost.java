@@ -1,8 +1,8 @@
 package dev.starling.sim;
 
-import dev.starling.sim.step.Step;
 import dev.starling.core.Endpoint;
 import dev.starling.core.IpAddress;
+import dev.starling.sim.step.Step;
 import dev.starling.sim.tcp.TcpNode;
 import dev.starling.sim.tcp.TcpStack;
 import dev.starling.sim.time.HostClock;

@@ -1,13 +1,12 @@
 package dev.starling.sim;
 
-import java.util.random.RandomGenerator;
-import dev.starling.sim.step.Step;
 import dev.starling.core.Env;
 import dev.starling.core.IpAddress;
 import dev.starling.discovery.DnsaddrOutput;
 import dev.starling.sim.disk.Disk;
 import dev.starling.sim.handler.HandlerScheduler;
 import dev.starling.sim.handler.SimHandler;
+import dev.starling.sim.step.Step;
 import dev.starling.sim.time.SimProcess;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -15,6 +14,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.SortedMap;
 import java.util.TreeMap;
+import java.util.random.RandomGenerator;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -109,8 +109,9 @@ public final class SimulatedHost {
     }
 
     private void reportDiskChange() {
-        if (callingTask() != null) {
-            process().report(Step.DISK, "");
+        SimProcess process = host.process;
+        if (process != null && process.listener() != null && callingTask() != null) {
+            process.report(Step.DISK, "");
         }
     }
 
@@ -274,8 +275,9 @@ public final class SimulatedHost {
     /** Makes this host's tasks slow. Each time that one is ready, it first waits for a random time, so tasks also overtake each other. */
     public void delayTasks(Duration max, Duration duration) {
         long maxNs = requireNotNegative(max).toNanos();
-        RandomGenerator random = simulator.random("tasks of " + name + " until " + endNs(duration), 0);
-        after(duration, host.clock.delayTasks(() -> random.nextLong(maxNs + 1)));
+        long endNs = endNs(duration);
+        RandomGenerator random = simulator.random("tasks of " + name + " until " + endNs, 0);
+        after(duration, host.clock.delayTasks(() -> Math.min(random.nextLong(maxNs + 1), endNs - simulator.nowNs())));
     }
 
     void resume() {

@@ -434,15 +434,7 @@ public final class SimulatedWorld implements World {
      * @throws PeerException with {@code UNKNOWN_PEER} if a peer is not open in this world
      */
     public void partition(List<List<Peer>> groups) {
-        peers.all().forEach(peer -> simulator.partitionGroup(node(peer), 0));
-        int group = 1;
-        for (List<Peer> members : groups) {
-            for (Peer peer : members) {
-                simulator.partitionGroup(node(peer), group);
-            }
-            group++;
-        }
-        simulator.partitioned(true);
+        peers.partition(groups);
     }
 
     /** Ends the partition. */

@@ -64,7 +64,8 @@ public final class TraceHash {
 
     void handlerRuns(long timeNs, String name, Origin origin) {
         if (listener != null) {
-            listener.taskRuns(timeNs, () -> "the task \"" + name + "\" runs" + origin.describe("after its wait"), state);
+            listener.taskRuns(
+                    timeNs, () -> "the task \"" + name + "\" runs" + origin.describe("after its wait"), state);
         }
     }
 

@@ -39,7 +39,16 @@ final class ModulesTest {
             Map.entry("webrtc", Set.of("host")),
             Map.entry("transfer", Set.of("host", "tools.jackson.core")),
             Map.entry("inspector", Set.of("host", "net", "simulator", "tools.jackson.core")),
-            Map.entry("junit", Set.of("simulator", "seed", "inspector", "org.junit.jupiter.api", "org.objectweb.asm", "java.instrument", "java.logging")),
+            Map.entry(
+                    "junit",
+                    Set.of(
+                            "simulator",
+                            "seed",
+                            "inspector",
+                            "org.junit.jupiter.api",
+                            "org.objectweb.asm",
+                            "java.instrument",
+                            "java.logging")),
             Map.entry("chat", Set.of("documents", "transfer", "webrtc")),
             Map.entry("ipfs", Set.of("host", "tools.jackson.core")),
             Map.entry("torrent", Set.of("host", "bittorrent", "transfer")),

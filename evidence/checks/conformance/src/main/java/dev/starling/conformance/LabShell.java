@@ -29,10 +29,12 @@ final class LabShell {
                 .redirectError(ProcessBuilder.Redirect.INHERIT)
                 .start();
         requests = shell.outputWriter();
-        Thread.ofPlatform().daemon().start(() -> shell.inputReader()
-                .lines()
-                .map(line -> line.split(" ", 2))
-                .forEach(fields -> exitCode(fields[0]).complete(fields[1])));
+        Thread.ofPlatform()
+                .daemon()
+                .start(() -> shell.inputReader()
+                        .lines()
+                        .map(line -> line.split(" ", 2))
+                        .forEach(fields -> exitCode(fields[0]).complete(fields[1])));
     }
 
     /** Waits for the commands, and throws if one of them fails. */

@@ -24,8 +24,10 @@ record BenchmarkApplication(String name, String testClass, Variant correct, List
             String name = table.getFileName().toString().replace(".tsv", "");
             List<Path> sources = files(root.resolve("examples/" + name + "/src"), ".java");
             Path test = only(sources, "Test.java");
-            String testClass = test.getParent().getFileName() + "." + test.getFileName().toString().replace(".java", "");
-            applications.add(new BenchmarkApplication(name, testClass, new Variant(sources), readBugs(name, table, sources)));
+            String testClass = test.getParent().getFileName() + "."
+                    + test.getFileName().toString().replace(".java", "");
+            applications.add(
+                    new BenchmarkApplication(name, testClass, new Variant(sources), readBugs(name, table, sources)));
         }
         return applications;
     }
@@ -51,12 +53,16 @@ record BenchmarkApplication(String name, String testClass, Variant correct, List
 
     private static List<Path> files(Path folder, String suffix) throws IOException {
         try (Stream<Path> files = Files.walk(folder)) {
-            return files.filter(file -> file.toString().endsWith(suffix)).sorted().toList();
+            return files.filter(file -> file.toString().endsWith(suffix))
+                    .sorted()
+                    .toList();
         }
     }
 
     private static Path only(List<Path> sources, String suffix) {
-        List<Path> found = sources.stream().filter(file -> file.toString().endsWith(suffix)).toList();
+        List<Path> found = sources.stream()
+                .filter(file -> file.toString().endsWith(suffix))
+                .toList();
         if (found.size() != 1) {
             throw new IllegalStateException("exactly one of " + sources + " must end with " + suffix);
         }

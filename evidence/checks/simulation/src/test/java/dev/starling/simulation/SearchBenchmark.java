@@ -51,7 +51,8 @@ public final class SearchBenchmark {
         }
         for (String name : selected) {
             if (!names.contains(name)) {
-                System.err.println("there is no application or bug \"" + name + "\"; use one of: " + String.join(", ", names));
+                System.err.println(
+                        "there is no application or bug \"" + name + "\"; use one of: " + String.join(", ", names));
                 return 2;
             }
         }
@@ -60,7 +61,9 @@ public final class SearchBenchmark {
         System.setOut(new PrintStream(Files.newOutputStream(log), true, UTF_8));
         for (BenchmarkApplication application : applications) {
             List<Bug> bugs = application.bugs().stream()
-                    .filter(bug -> selected.isEmpty() || selected.contains(application.name()) || selected.contains(bug.name()))
+                    .filter(bug -> selected.isEmpty()
+                            || selected.contains(application.name())
+                            || selected.contains(bug.name()))
                     .toList();
             if (!bugs.isEmpty() && (correctSeeds > 0 || replays)) {
                 load(application, application.correct(), test -> checkCorrect(application.name(), bugs, test));
@@ -81,7 +84,8 @@ public final class SearchBenchmark {
             throws IOException, ClassNotFoundException {
         Path folder = Files.createTempDirectory(work, application.name());
         variant.compile(folder);
-        try (URLClassLoader loader = new URLClassLoader(new URL[] {folder.toUri().toURL()})) {
+        try (URLClassLoader loader =
+                new URLClassLoader(new URL[] {folder.toUri().toURL()})) {
             action.accept(loader.loadClass(application.testClass()));
         }
     }
@@ -92,7 +96,9 @@ public final class SearchBenchmark {
         }
         for (Bug bug : bugs) {
             if (replays && !bug.replay().isEmpty()) {
-                expectPass(application + ", correct, replay of " + bug.name(), execute(test, Map.of("starling.replay", bug.replay())));
+                expectPass(
+                        application + ", correct, replay of " + bug.name(),
+                        execute(test, Map.of("starling.replay", bug.replay())));
             }
         }
     }
@@ -133,7 +139,9 @@ public final class SearchBenchmark {
                 error(label, "this is no repeatable failure of one of the campaign's seeds: " + failure.get());
             }
         }
-        print("RESULT " + bug.name(), "found from " + found.size() + " of " + starts + " starts, median " + median(found, starts, runsMax));
+        print(
+                "RESULT " + bug.name(),
+                "found from " + found.size() + " of " + starts + " starts, median " + median(found, starts, runsMax));
     }
 
     static OptionalLong runsUntil(String failure, long firstSeed, int runsMax) {
@@ -149,18 +157,21 @@ public final class SearchBenchmark {
             runs.add((long) runsMax);
         }
         long sum = runs.get((starts - 1) / 2) + runs.get(starts / 2);
-        return (found.size() > starts / 2 ? "" : "above ") + BigDecimal.valueOf(sum).divide(BigDecimal.TWO);
+        return (found.size() > starts / 2 ? "" : "above ")
+                + BigDecimal.valueOf(sum).divide(BigDecimal.TWO);
     }
 
     private static Optional<String> campaign(Class<?> test, long seed, int runs) {
-        return execute(test, Map.of("starling.first-seed", Long.toString(seed), "starling.seeds", Integer.toString(runs)));
+        return execute(
+                test, Map.of("starling.first-seed", Long.toString(seed), "starling.seeds", Integer.toString(runs)));
     }
 
     /** Logs the whole failure, and returns its first line. */
     private static Optional<String> execute(Class<?> test, Map<String, String> settings) {
         Optional<Throwable> failure = Variant.firstFailure(DiscoverySelectors.selectClass(test), settings);
         failure.ifPresent(thrown -> thrown.printStackTrace(System.out));
-        return failure.map(thrown -> String.valueOf(thrown.getMessage()).lines().findFirst().orElse(""));
+        return failure.map(thrown ->
+                String.valueOf(thrown.getMessage()).lines().findFirst().orElse(""));
     }
 
     private void error(String label, String text) {

@@ -17,9 +17,12 @@ class SearchBenchmarkTest {
 
     @Test
     void only_a_repeatable_failure_of_a_seed_in_the_campaign_counts() {
-        assertThat(SearchBenchmark.runsUntil("Seed 57 failed at 3 s: lost", 51, 7)).hasValue(7);
-        assertThat(SearchBenchmark.runsUntil("Seed 58 failed at 3 s: lost", 51, 7)).isEmpty();
-        assertThat(SearchBenchmark.runsUntil("Seed 51 failed: the test is not deterministic", 51, 7)).isEmpty();
+        assertThat(SearchBenchmark.runsUntil("Seed 57 failed at 3 s: lost", 51, 7))
+                .hasValue(7);
+        assertThat(SearchBenchmark.runsUntil("Seed 58 failed at 3 s: lost", 51, 7))
+                .isEmpty();
+        assertThat(SearchBenchmark.runsUntil("Seed 51 failed: the test is not deterministic", 51, 7))
+                .isEmpty();
     }
 
     @Test

@@ -24,13 +24,19 @@ public final class Agent {
     public static void premain(@Nullable String options, Instrumentation instrumentation)
             throws ReflectiveOperationException, UnmodifiableClassException {
         if (options != null && !options.isEmpty()) {
-            throw new IllegalArgumentException("Starling's agent has no options; remove \"=" + options + "\" from -javaagent");
+            throw new IllegalArgumentException(
+                    "Starling's agent has no options; remove \"=" + options + "\" from -javaagent");
         }
         if (Escapes.areDetectable()) {
             return;
         }
         List<Hook> hooks = Stream.of(
-                        ClockHooks.all(), RandomHooks.all(), WaitHooks.all(), FutureHooks.all(), EscapeHooks.all(), Slf4jHooks.all())
+                        ClockHooks.all(),
+                        RandomHooks.all(),
+                        WaitHooks.all(),
+                        FutureHooks.all(),
+                        EscapeHooks.all(),
+                        Slf4jHooks.all())
                 .flatMap(List::stream)
                 .toList();
         // Loading a class reads a file, which calls a hook, so the classes on that path must be loaded first.

@@ -27,8 +27,16 @@ final class ClockHooks {
         Instant start = Instant.ofEpochMilli(Simulator.EPOCH_MS);
         return List.of(
                 clock(Bridge.NAME, "nanoTime(", 0L, world -> world.elapsed().toNanos()),
-                clock(Bridge.NAME, "currentTimeMillis(", Simulator.EPOCH_MS, world -> world.clock().millis()),
-                clock("java/time/Clock", "currentInstant(", start, world -> world.clock().instant()));
+                clock(
+                        Bridge.NAME,
+                        "currentTimeMillis(",
+                        Simulator.EPOCH_MS,
+                        world -> world.clock().millis()),
+                clock(
+                        "java/time/Clock",
+                        "currentInstant(",
+                        start,
+                        world -> world.clock().instant()));
     }
 
     private static Hook clock(String owner, String method, Object atStart, Function<SimulatedWorld, Object> now) {

@@ -46,7 +46,9 @@ final class EscapeHooks {
     }
 
     private static List<Hook> hooks(Hook.Action action, String owner, String... methods) {
-        return Arrays.stream(methods).map(method -> Hook.inRuns(owner, method, action)).toList();
+        return Arrays.stream(methods)
+                .map(method -> Hook.inRuns(owner, method, action))
+                .toList();
     }
 
     /** Any code that releases a lock may wake a virtual thread, and thereby use the JDK's pool of carrier threads. */

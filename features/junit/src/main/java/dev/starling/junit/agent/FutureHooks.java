@@ -38,7 +38,10 @@ final class FutureHooks {
                 Hook.inRuns(
                         FUTURE,
                         "orTimeout(",
-                        call -> onTimeout(call, call.duration(0), future -> future.completeExceptionally(new TimeoutException()))),
+                        call -> onTimeout(
+                                call,
+                                call.duration(0),
+                                future -> future.completeExceptionally(new TimeoutException()))),
                 Hook.inRuns(
                         FUTURE,
                         "completeOnTimeout(",
@@ -48,7 +51,8 @@ final class FutureHooks {
 
     private static @Nullable Object execute(Call call) {
         if (!(call.argument(0) instanceof Runnable task)
-                || (task instanceof CompletableFuture.AsynchronousCompletionTask && call.scope().usesRealThreads())
+                || (task instanceof CompletableFuture.AsynchronousCompletionTask
+                        && call.scope().usesRealThreads())
                 || !call.maySchedule()) {
             return null;
         }
@@ -121,7 +125,8 @@ final class FutureHooks {
         return task -> {
             RunScope scope = RunScope.current();
             if (scope == null || scope.usesRealThreads()) {
-                CompletableFuture.delayedExecutor(delay.toNanos(), TimeUnit.NANOSECONDS, base).execute(task);
+                CompletableFuture.delayedExecutor(delay.toNanos(), TimeUnit.NANOSECONDS, base)
+                        .execute(task);
             } else {
                 scope.world().spawn("delayed task", () -> {
                     scope.world().sleep(delay);

@@ -109,7 +109,11 @@ final class HookInserter extends MethodVisitor {
             if (isPrimitive(parameter)) {
                 Type box = box(parameter);
                 super.visitMethodInsn(
-                        Opcodes.INVOKESTATIC, box.getInternalName(), "valueOf", Type.getMethodDescriptor(box, parameter), false);
+                        Opcodes.INVOKESTATIC,
+                        box.getInternalName(),
+                        "valueOf",
+                        Type.getMethodDescriptor(box, parameter),
+                        false);
             }
             super.visitInsn(Opcodes.AASTORE);
             slot += parameter.getSize();
@@ -130,7 +134,11 @@ final class HookInserter extends MethodVisitor {
             String box = box(result).getInternalName();
             super.visitTypeInsn(Opcodes.CHECKCAST, box);
             super.visitMethodInsn(
-                    Opcodes.INVOKEVIRTUAL, box, result.getClassName().concat("Value"), Type.getMethodDescriptor(result), false);
+                    Opcodes.INVOKEVIRTUAL,
+                    box,
+                    result.getClassName().concat("Value"),
+                    Type.getMethodDescriptor(result),
+                    false);
         } else {
             super.visitTypeInsn(Opcodes.CHECKCAST, result.getInternalName());
         }

@@ -56,8 +56,8 @@ final class Transformer implements ClassFileTransformer {
                 .map(hook -> hook.owner() + "." + hook.method())
                 .toList();
         if (!missing.isEmpty()) {
-            throw new IllegalStateException("Starling's agent cannot intercept " + missing + " on JDK " + Runtime.version()
-                    + "; use JDK 21 or 25, or remove -javaagent");
+            throw new IllegalStateException("Starling's agent cannot intercept " + missing + " on JDK "
+                    + Runtime.version() + "; use JDK 21 or 25, or remove -javaagent");
         }
     }
 
@@ -77,7 +77,8 @@ final class Transformer implements ClassFileTransformer {
             return clocks || owners.contains(name) ? rewrite(name, bytes, clocks) : null;
         } catch (RuntimeException | LinkageError e) {
             // The JVM would discard the exception, and a logger might load further classes.
-            System.err.println("Starling's agent cannot rewrite " + name + ", so simulations do not see its calls: " + e);
+            System.err.println(
+                    "Starling's agent cannot rewrite " + name + ", so simulations do not see its calls: " + e);
             return null;
         }
     }
@@ -95,7 +96,11 @@ final class Transformer implements ClassFileTransformer {
         ClassVisitor visitor = new ClassVisitor(Opcodes.ASM9, writer) {
             @Override
             public MethodVisitor visitMethod(
-                    int access, String name, String descriptor, @Nullable String signature, String @Nullable [] exceptions) {
+                    int access,
+                    String name,
+                    String descriptor,
+                    @Nullable String signature,
+                    String @Nullable [] exceptions) {
                 MethodVisitor method = super.visitMethod(access, name, descriptor, signature, exceptions);
                 if ((access & (Opcodes.ACC_NATIVE | Opcodes.ACC_ABSTRACT)) != 0) {
                     return method;

@@ -35,7 +35,10 @@ final class WaitHooks {
                 Hook.inRuns(LOCK_SUPPORT, "parkNanos(", WaitHooks::park),
                 Hook.inRuns(LOCK_SUPPORT, "unpark(", WaitHooks::unpark),
                 Hook.inRuns(LOCK_SUPPORT, "parkUntil(", call -> call.report(Escape.WAIT)),
-                Hook.inRuns("java/lang/Object", "wait(J)", call -> (long) call.argument(0) > 0 ? call.report(Escape.WAIT) : null));
+                Hook.inRuns(
+                        "java/lang/Object",
+                        "wait(J)",
+                        call -> (long) call.argument(0) > 0 ? call.report(Escape.WAIT) : null));
     }
 
     private static @Nullable Object sleep(Call call, long millis, int nanos) throws InterruptedException {

@@ -21,7 +21,9 @@ public final class LogLines {
     /** While one thread initializes SLF4J, it collects the lines of all others and logs them itself, which would mix parallel runs. */
     private static void initializeSlf4j() {
         try {
-            Class.forName("org.slf4j.LoggerFactory").getMethod("getILoggerFactory").invoke(null);
+            Class.forName("org.slf4j.LoggerFactory")
+                    .getMethod("getILoggerFactory")
+                    .invoke(null);
         } catch (ClassNotFoundException absent) {
             // The application does not use SLF4J.
         } catch (ReflectiveOperationException e) {
@@ -30,10 +32,13 @@ public final class LogLines {
     }
 
     public static void add(RunScope scope, String level, String logger, String text, @Nullable Throwable thrown) {
-        StringBuilder line = new StringBuilder(level + " " + logger.substring(logger.lastIndexOf('.') + 1) + ": " + text);
+        StringBuilder line =
+                new StringBuilder(level + " " + logger.substring(logger.lastIndexOf('.') + 1) + ": " + text);
         if (thrown != null) {
             line.append(": ").append(thrown);
-            Arrays.stream(thrown.getStackTrace()).limit(3).forEach(frame -> line.append("\n  at ").append(frame));
+            Arrays.stream(thrown.getStackTrace())
+                    .limit(3)
+                    .forEach(frame -> line.append("\n  at ").append(frame));
             if (thrown.getCause() != null) {
                 line.append("\n  caused by ").append(thrown.getCause());
             }

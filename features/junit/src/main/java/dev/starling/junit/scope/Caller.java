@@ -44,16 +44,16 @@ public final class Caller {
             if (AGENT.stream().anyMatch(isPrefix)) {
                 return Role.AGENT;
             }
-            if (ClassLoader.class.isAssignableFrom(type) || INFRASTRUCTURE.stream().anyMatch(isPrefix)) {
+            if (ClassLoader.class.isAssignableFrom(type)
+                    || INFRASTRUCTURE.stream().anyMatch(isPrefix)) {
                 return Role.INFRASTRUCTURE;
             }
-            return isJdk(type.getModule()) || LANGUAGES.stream().anyMatch(isPrefix)
-                    ? Role.RUNTIME
-                    : Role.APPLICATION;
+            return isJdk(type.getModule()) || LANGUAGES.stream().anyMatch(isPrefix) ? Role.RUNTIME : Role.APPLICATION;
         }
     };
 
-    private static final StackWalker WALKER = StackWalker.getInstance(Set.of(StackWalker.Option.RETAIN_CLASS_REFERENCE), 32);
+    private static final StackWalker WALKER =
+            StackWalker.getInstance(Set.of(StackWalker.Option.RETAIN_CLASS_REFERENCE), 32);
 
     /** The stack, beginning with the intercepted method. */
     private final List<StackFrame> frames;
@@ -140,7 +140,8 @@ public final class Caller {
     }
 
     private static String format(StackFrame frame) {
-        return new StackTraceElement(frame.getClassName(), frame.getMethodName(), frame.getFileName(), frame.getLineNumber())
+        return new StackTraceElement(
+                        frame.getClassName(), frame.getMethodName(), frame.getFileName(), frame.getLineNumber())
                 .toString();
     }
 }

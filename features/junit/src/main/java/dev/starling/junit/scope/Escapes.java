@@ -29,8 +29,9 @@ public final class Escapes {
     public static Optional<String> takeNotice() {
         return detectable || NOTICE_GIVEN.getAndSet(true)
                 ? Optional.empty()
-                : Optional.of("Starling's agent is not loaded, so simulation tests cannot see the system clock, Thread.sleep,"
-                        + " unseeded randomness, JDK timers, threads or real files. " + howToLoadAgent());
+                : Optional.of(
+                        "Starling's agent is not loaded, so simulation tests cannot see the system clock, Thread.sleep,"
+                                + " unseeded randomness, JDK timers, threads or real files. " + howToLoadAgent());
     }
 
     public static String howToLoadAgent() {

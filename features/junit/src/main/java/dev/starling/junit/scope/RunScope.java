@@ -99,8 +99,9 @@ public final class RunScope {
         }
         if (++clockReads == CLOCK_READS_MAX) {
             clockReads = 0;
-            throw new AssertionError(caller.location() + " has read the clock " + CLOCK_READS_MAX
-                    + " times without waiting. Virtual time passes only while a task waits; call Thread.sleep in the loop.");
+            throw new AssertionError(
+                    caller.location() + " has read the clock " + CLOCK_READS_MAX
+                            + " times without waiting. Virtual time passes only while a task waits; call Thread.sleep in the loop.");
         }
     }
 

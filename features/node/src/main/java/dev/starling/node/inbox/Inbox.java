@@ -1,9 +1,9 @@
 package dev.starling.node.inbox;
 
-import dev.starling.net.disk.FileSync;
 import dev.starling.core.Bytes;
 import dev.starling.encoding.PeerId;
 import dev.starling.net.FileProblems;
+import dev.starling.net.disk.FileSync;
 import dev.starling.net.files.DownloadFolder;
 import dev.starling.node.host.ContactNetwork;
 import dev.starling.node.host.Registration;

@@ -48,7 +48,7 @@ public final class LineLog {
     void sync() throws IOException {
         if (exists()) {
             FileSync.file(file);
- FileSync.folder(file.resolveSibling("."));
+            FileSync.folder(file.resolveSibling("."));
         }
     }
 

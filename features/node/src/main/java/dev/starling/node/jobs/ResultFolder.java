@@ -62,7 +62,7 @@ public final class ResultFolder implements AutoCloseable {
             if (known.isEmpty() || torn || allowsAsMuch(program, known)) {
                 record.write(StandardCharsets.UTF_8.encode(program + "\n"), 0);
                 record.force(false);
- FileSync.folder(folder);
+                FileSync.folder(folder);
             } else if (!known.equals(program)) {
                 throw new PeerException(
                         PeerException.Code.STORAGE,

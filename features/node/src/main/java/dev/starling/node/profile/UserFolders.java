@@ -1,7 +1,7 @@
 package dev.starling.node.profile;
 
-import dev.starling.net.disk.FileSync;
 import dev.starling.net.FileProblems;
+import dev.starling.net.disk.FileSync;
 import dev.starling.net.disk.HomeFolder;
 import dev.starling.net.disk.OwnerOnly;
 import dev.starling.peer.PeerException;

@@ -22,8 +22,10 @@ public final class Disk {
     /** The age at which Linux writes back a dirty page ({@code vm.dirty_expire_centisecs}). */
     static final long WRITEBACK_NS = 30_000_000_000L;
 
+    static final String IMPOSSIBLE_NAME = "<simulated>";
+
     /** A library that passes this name to the real file system fails, because neither Unix nor Windows can create it. */
-    private static final List<String> HOME = List.of("dev", "null", "<simulated>", "data");
+    private static final List<String> HOME = List.of("dev", "null", IMPOSSIBLE_NAME, "data");
 
     final Inode root;
     final World world;
@@ -45,7 +47,13 @@ public final class Disk {
     private Runnable interrupt = () -> {};
 
     /** Creates an empty disk, which reports the name of each effect of a fault to {@code effects}. */
-    public Disk(World world, VirtualTime time, HostClock clock, RandomGenerator random, Consumer<String> effects, Runnable beforeChange) {
+    public Disk(
+            World world,
+            VirtualTime time,
+            HostClock clock,
+            RandomGenerator random,
+            Consumer<String> effects,
+            Runnable beforeChange) {
         this.world = world;
         this.time = time;
         this.clock = clock;
@@ -135,8 +143,8 @@ public final class Disk {
     }
 
     void beginChange(Path path) throws IOException {
-        beginRead(path);
         beforeChange.run();
+        beginRead(path);
         if (time.nowNs() < interruptUntilNs && operationsUntilInterrupt-- <= 0) {
             interrupt.run();
         }
@@ -195,10 +203,11 @@ public final class Disk {
     void rename(Inode fromFolder, String fromName, Inode toFolder, String toName) {
         Runnable restoreTarget = replace(toFolder, toName, fromFolder.entries.get(fromName));
         Runnable restoreSource = replace(fromFolder, fromName, null);
-        journal.append(List.of(new FolderJournal.Name(fromFolder, fromName), new FolderJournal.Name(toFolder, toName)), () -> {
-            restoreSource.run();
-            restoreTarget.run();
-        });
+        journal.append(
+                List.of(new FolderJournal.Name(fromFolder, fromName), new FolderJournal.Name(toFolder, toName)), () -> {
+                    restoreSource.run();
+                    restoreTarget.run();
+                });
     }
 
     /** Changes an entry as part of the next transaction, and returns the action that undoes it. */

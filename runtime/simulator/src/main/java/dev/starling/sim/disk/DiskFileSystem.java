@@ -93,8 +93,13 @@ final class DiskFileSystem extends FileSystem implements VirtualDisk {
 
     @Override
     public PathMatcher getPathMatcher(String pattern) {
-        PathMatcher matcher = FileSystems.getDefault().getPathMatcher(pattern);
-        return path -> matcher.matches(Path.of(path.toString()));
+        PathMatcher matcher = FileSystems.getDefault().getPathMatcher(portable(pattern));
+        return path -> matcher.matches(Path.of(portable(path.toString())));
+    }
+
+    /** Replaces the part of the home folder's name that Windows rejects. */
+    private static String portable(String text) {
+        return text.replace(Disk.IMPOSSIBLE_NAME, "_simulated_");
     }
 
     @Override

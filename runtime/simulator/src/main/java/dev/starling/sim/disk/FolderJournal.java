@@ -47,7 +47,8 @@ final class FolderJournal {
         if (ordered) {
             commitUpTo(inode.journalPosition);
         } else if (inode.type == Inode.Type.FOLDER) {
-            commit(transaction -> transaction.names().stream().anyMatch(name -> name.folder().equals(inode)));
+            commit(transaction ->
+                    transaction.names().stream().anyMatch(name -> name.folder().equals(inode)));
         }
     }
 

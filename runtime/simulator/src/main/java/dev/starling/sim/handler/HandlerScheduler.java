@@ -1,9 +1,9 @@
 package dev.starling.sim.handler;
 
-import dev.starling.sim.step.StepListener;
-import dev.starling.sim.step.Step;
 import dev.starling.identity.simulation.SimulationScope;
 import dev.starling.peer.host.WaitPoint;
+import dev.starling.sim.step.Step;
+import dev.starling.sim.step.StepListener;
 import dev.starling.sim.time.SimProcess;
 import dev.starling.sim.time.VirtualTime;
 import java.time.Duration;
@@ -79,7 +79,8 @@ public final class HandlerScheduler {
     /** Runs a handler until it waits or ends. Called on the event loop. */
     public void run(SimHandler handler) {
         SimProcess process = handler.process();
-        long delayNs = process == null || process.crashed() ? 0 : process.clock().nextTaskDelayNs();
+        long delayNs =
+                process == null || process.crashed() ? 0 : process.clock().nextTaskDelayNs();
         if (delayNs == 0) {
             runNow(handler);
         } else {
@@ -89,7 +90,7 @@ public final class HandlerScheduler {
 
     private void runNow(SimHandler handler) {
         SimProcess process = handler.process();
-        if (process != null && process.clock().suspended()) {
+        if (process != null && !process.crashed() && process.clock().suspended()) {
             process.clock().whenAwake(() -> runNow(handler));
             return;
         }
@@ -101,8 +102,8 @@ public final class HandlerScheduler {
         Throwable cause = handler.takeFailure();
         if (cause != null) {
             String host = time.context().hostName(process);
-            IllegalStateException failure =
-                    new IllegalStateException("the handler \"" + handler.name() + "\" failed" + (host == null ? "" : " on " + host), cause);
+            IllegalStateException failure = new IllegalStateException(
+                    "the handler \"" + handler.name() + "\" failed" + (host == null ? "" : " on " + host), cause);
             firstFailure = firstFailure == null ? failure : firstFailure;
             throw failure;
         }

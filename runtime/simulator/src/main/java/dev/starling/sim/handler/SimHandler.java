@@ -1,12 +1,12 @@
 package dev.starling.sim.handler;
 
-import dev.starling.sim.step.StepListener;
-import java.util.Objects;
 import dev.starling.identity.simulation.SimulationScope;
+import dev.starling.sim.step.StepListener;
 import dev.starling.sim.time.ExecutionContext;
 import dev.starling.sim.time.Origin;
 import dev.starling.sim.time.SimProcess;
 import java.time.Duration;
+import java.util.Objects;
 import java.util.concurrent.locks.LockSupport;
 import org.jspecify.annotations.Nullable;
 

@@ -1,8 +1,8 @@
 package dev.starling.sim.time;
 
-import java.util.function.LongSupplier;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.function.LongSupplier;
 
 /**
  * The clocks of one host, which differ from the simulation's time after a fault, and the work that waits while the host is suspended.

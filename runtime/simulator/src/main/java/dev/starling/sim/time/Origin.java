@@ -23,7 +23,8 @@ public record Origin(@Nullable String host, @Nullable StackFrame frame) {
         return new Origin(
                 host,
                 StackWalker.getInstance()
-                        .walk(frames -> frames.takeWhile(each -> !each.getMethodName().equals("runEvent"))
+                        .walk(frames -> frames.takeWhile(
+                                        each -> !each.getMethodName().equals("runEvent"))
                                 .filter(each -> NOT_APPLICATION.stream().noneMatch(each.getClassName()::startsWith))
                                 .findFirst())
                         .orElse(null));

@@ -1,10 +1,10 @@
 package dev.starling.sim.time;
 
-import org.jspecify.annotations.Nullable;
-import dev.starling.sim.step.StepListener;
 import dev.starling.sim.step.Step;
+import dev.starling.sim.step.StepListener;
 import java.util.ArrayList;
 import java.util.List;
+import org.jspecify.annotations.Nullable;
 
 /** One run of a peer or a program, from its start to its crash. Handlers, callbacks and the tasks that they spawn belong to it. */
 public final class SimProcess {

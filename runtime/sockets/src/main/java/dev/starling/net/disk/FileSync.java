@@ -1,6 +1,5 @@
 package dev.starling.net.disk;
 
-import java.nio.file.attribute.FileAttribute;
 import dev.starling.peer.disk.VirtualDisk;
 import java.io.IOException;
 import java.io.UncheckedIOException;
@@ -12,6 +11,7 @@ import java.nio.file.NoSuchFileException;
 import java.nio.file.Path;
 import java.nio.file.StandardOpenOption;
 import java.nio.file.attribute.BasicFileAttributes;
+import java.nio.file.attribute.FileAttribute;
 import java.util.Collection;
 import java.util.List;
 import java.util.Objects;

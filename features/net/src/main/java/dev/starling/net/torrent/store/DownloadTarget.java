@@ -1,9 +1,9 @@
 package dev.starling.net.torrent.store;
 
-import dev.starling.net.disk.FileSync;
 import dev.starling.bittorrent.Metainfo;
 import dev.starling.display.SizeText;
 import dev.starling.net.FileProblems;
+import dev.starling.net.disk.FileSync;
 import dev.starling.net.files.DownloadFolder;
 import dev.starling.net.files.SeededFiles;
 import dev.starling.peer.PeerException;
