@@ -54,6 +54,6 @@ final class LabShell {
     }
 
     private CompletableFuture<String> exitCode(String number) {
-        return exitCodes.computeIfAbsent(number, unused -> new CompletableFuture<>());
+        return exitCodes.computeIfAbsent(number, absent -> new CompletableFuture<>());
     }
 }
