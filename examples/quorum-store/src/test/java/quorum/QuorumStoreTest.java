@@ -1,7 +1,7 @@
 package quorum;
 
 import dev.starling.encoding.PeerId;
-import dev.starling.junit.History;
+import dev.starling.junit.OperationHistory;
 import dev.starling.junit.Node;
 import dev.starling.junit.Simulation;
 import dev.starling.junit.SimulationTest;
@@ -22,20 +22,20 @@ class QuorumStoreTest {
 
     private final List<PeerId> replicas = new ArrayList<>();
     private final List<PeerId> clients = new ArrayList<>();
-    private History<Request, Integer> history;
+    private OperationHistory<Request, Integer> history;
     private int writes;
     private int finished;
 
-    private static History.Step<Integer, Integer> register(int state, Request request) {
+    private static OperationHistory.Step<Integer, Integer> register(int state, Request request) {
         return switch (request) {
-            case Get() -> new History.Step<>(state, state);
-            case Put(int value) -> new History.Step<>(value, null);
+            case Get() -> new OperationHistory.Step<>(state, state);
+            case Put(int value) -> new OperationHistory.Step<>(value, null);
         };
     }
 
     @SimulationTest(seeds = 3)
     void reads_and_writes_are_linearizable(Simulation simulation) {
-        history = History.linearizable(simulation, "the store", 0, QuorumStoreTest::register);
+        history = OperationHistory.linearizable(simulation, "the store", 0, QuorumStoreTest::register);
         for (String name : List.of("a", "b", "c")) {
             replicas.add(simulation.node(name, this::serve).peerId());
         }
@@ -71,7 +71,7 @@ class QuorumStoreTest {
     }
 
     private boolean attempt(Node node, Client client, String key, Request request) {
-        History.Call<Integer> call = history.begin(node.name(), key, request);
+        OperationHistory.Call<Integer> call = history.begin(node.name(), key, request);
         try {
             switch (request) {
                 case Get() -> call.complete(client.get(key));

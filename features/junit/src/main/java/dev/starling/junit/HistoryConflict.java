@@ -59,7 +59,8 @@ record HistoryConflict<I>(List<HistoryOperation<I>> operations, int unexamined) 
         List<String> lines = new ArrayList<>();
         lines.add("no order of these operations" + scope + " fits the model, whichever others took effect:");
         if (unexamined > 0) {
-            lines.add("    the first " + unexamined + " operations (raise History.stepsMax to reduce them too)");
+            lines.add(
+                    "    the first " + unexamined + " operations (raise OperationHistory.stepsMax to reduce them too)");
         }
         events.forEach((moment, text) -> lines.add(RunLog.timed(moment.timeMs(), text)));
         return String.join("\n", lines);

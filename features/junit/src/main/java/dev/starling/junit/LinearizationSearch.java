@@ -1,7 +1,7 @@
 package dev.starling.junit;
 
-import dev.starling.junit.History.Step;
 import dev.starling.junit.HistoryOperation.Outcome;
+import dev.starling.junit.OperationHistory.Step;
 import java.math.BigInteger;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
@@ -118,7 +118,8 @@ final class LinearizationSearch<S, I> {
 
     private Step<S, ?> apply(S state, I input) {
         steps++;
-        return Objects.requireNonNull(model.apply(state, input), "the model returned null instead of a History.Step");
+        return Objects.requireNonNull(
+                model.apply(state, input), "the model returned null instead of a OperationHistory.Step");
     }
 
     /** The search at one return. Its entries are the exits of the level before it. */

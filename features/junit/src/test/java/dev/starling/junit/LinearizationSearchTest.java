@@ -2,10 +2,10 @@ package dev.starling.junit;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import dev.starling.junit.History.Step;
 import dev.starling.junit.HistoryOperation.Moment;
 import dev.starling.junit.HistoryOperation.Outcome;
 import dev.starling.junit.LinearizationSearch.Verdict;
+import dev.starling.junit.OperationHistory.Step;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Objects;

@@ -25,7 +25,7 @@ import org.jspecify.annotations.Nullable;
  * @param <I> the type of an operation's input
  * @param <O> the type of an operation's output
  */
-public final class History<I, O> {
+public final class OperationHistory<I, O> {
     /**
      * The effect of one operation on a model.
      *
@@ -39,10 +39,10 @@ public final class History<I, O> {
      * open after a timeout.
      */
     public static final class Call<O> {
-        private final History<?, O>.Partition partition;
+        private final OperationHistory<?, O>.Partition partition;
         private final int index;
 
-        private Call(History<?, O>.Partition partition, int index) {
+        private Call(OperationHistory<?, O>.Partition partition, int index) {
             this.partition = partition;
             this.index = index;
         }
@@ -74,7 +74,7 @@ public final class History<I, O> {
     private long stepsMax = DEFAULT_STEPS_MAX;
     private long events;
 
-    private History(Simulation simulation, Supplier<LinearizationSearch<?, I>> searches) {
+    private OperationHistory(Simulation simulation, Supplier<LinearizationSearch<?, I>> searches) {
         this.simulation = simulation;
         this.searches = searches;
     }
@@ -85,12 +85,13 @@ public final class History<I, O> {
      * @param initial the model's state before the first operation
      * @param model a pure function from a state and an input to the operation's effect. It must accept every input in every state
      */
-    public static <S, I, O> History<I, O> linearizable(
+    public static <S, I, O> OperationHistory<I, O> linearizable(
             Simulation simulation, String name, S initial, BiFunction<S, I, Step<S, O>> model) {
         Objects.requireNonNull(name, "name");
         Objects.requireNonNull(initial, "initial");
         Objects.requireNonNull(model, "model");
-        History<I, O> history = new History<>(simulation, () -> new LinearizationSearch<>(initial, model));
+        OperationHistory<I, O> history =
+                new OperationHistory<>(simulation, () -> new LinearizationSearch<>(initial, model));
         simulation.invariant(name + " is linearizable", history::check);
         return history;
     }
@@ -101,7 +102,7 @@ public final class History<I, O> {
      *
      * @throws IllegalArgumentException if the limit is less than 1
      */
-    public History<I, O> stepsMax(long steps) {
+    public OperationHistory<I, O> stepsMax(long steps) {
         if (steps < 1) {
             throw new IllegalArgumentException("stepsMax must be at least 1, but is " + steps);
         }
@@ -132,7 +133,7 @@ public final class History<I, O> {
     private Partition partition(Optional<Object> key) {
         if (!partitions.isEmpty() && partitions.containsKey(Optional.empty()) == key.isPresent()) {
             throw new IllegalStateException(
-                    "a history cannot mix operations with and without a key; pass a key to every call of History.begin, or to none");
+                    "a history cannot mix operations with and without a key; pass a key to every call of OperationHistory.begin, or to none");
         }
         return partitions.computeIfAbsent(
                 key,
@@ -182,13 +183,13 @@ public final class History<I, O> {
             if (changedFrom == UNCHANGED) {
                 return;
             }
-            switch (search.check(operations, changedFrom, stepsMax)) {
-                case LINEARIZABLE -> changedFrom = UNCHANGED;
+            changedFrom = switch (search.check(operations, changedFrom, stepsMax)) {
+                case LINEARIZABLE -> UNCHANGED;
                 case VIOLATED ->
                     throw new AssertionError(
                             HistoryConflict.reduce(operations, search, stepsMax).describe(scope));
                 case UNDECIDED -> throw undecided();
-            }
+            };
         }
 
         private AssertionError undecided() {
@@ -198,7 +199,7 @@ public final class History<I, O> {
             return new AssertionError(
                     "the check is undecided after " + stepsMax + " steps, so the application may be correct. Of "
                             + operations.size() + " operations" + scope + ", " + unknown
-                            + " have an unknown outcome. Use more keys or fewer concurrent operations, or raise History.stepsMax");
+                            + " have an unknown outcome. Use more keys or fewer concurrent operations, or raise OperationHistory.stepsMax");
         }
     }
 }

@@ -2,31 +2,33 @@ package dev.starling.junit;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import dev.starling.junit.History.Call;
-import dev.starling.junit.History.Step;
+import dev.starling.junit.OperationHistory.Call;
+import dev.starling.junit.OperationHistory.Step;
 import java.time.Duration;
 import java.util.Optional;
 import java.util.Set;
 import java.util.function.BiConsumer;
 import org.junit.jupiter.api.Test;
 
-class HistoryTest {
+class OperationHistoryTest {
     private static Step<String, String> register(String state, String input) {
         return input.equals("get") ? new Step<>(state, state) : new Step<>(input.substring("put ".length()), "ok");
     }
 
-    private static Optional<Failure> run(BiConsumer<Simulation, History<String, String>> test) {
+    private static Optional<Failure> run(BiConsumer<Simulation, OperationHistory<String, String>> test) {
         Runner runner = new Runner(
                 simulation -> {
                     test.accept(
-                            simulation, History.linearizable(simulation, "the store", "none", HistoryTest::register));
+                            simulation,
+                            OperationHistory.linearizable(
+                                    simulation, "the store", "none", OperationHistoryTest::register));
                     simulation.endChecks();
                 },
                 Set.of());
         return runner.run(RunSpec.parse("1")).failure();
     }
 
-    private static String failure(BiConsumer<Simulation, History<String, String>> test) {
+    private static String failure(BiConsumer<Simulation, OperationHistory<String, String>> test) {
         return run(test).orElseThrow().text();
     }
 
@@ -64,7 +66,10 @@ class HistoryTest {
     void a_long_history_is_checked_in_small_steps_and_an_unfinished_reduction_says_so() {
         assertThat(staleRead("x", 2000, 1000).text())
                 .contains(
-                        "operations (raise History.stepsMax", "put 1999 begins", "put 2000 begins", "get returns 1999")
+                        "operations (raise OperationHistory.stepsMax",
+                        "put 1999 begins",
+                        "put 2000 begins",
+                        "get returns 1999")
                 .hasLineCount(8);
     }
 
@@ -72,13 +77,13 @@ class HistoryTest {
     void all_violations_have_one_signature_and_an_undecided_check_fails_with_another() {
         Failure undecided = staleRead("x", 5, 3);
         assertThat(undecided.text())
-                .contains("undecided after 3 steps", "10 operations on the key x", "History.stepsMax");
+                .contains("undecided after 3 steps", "10 operations on the key x", "OperationHistory.stepsMax");
         assertThat(staleRead("x", 5, 1000).signature())
                 .isEqualTo(staleRead("y", 20, 1000).signature())
                 .isNotEqualTo(undecided.signature());
     }
 
-    private static void readSomeOfManyOpenWrites(History<String, String> history) {
+    private static void readSomeOfManyOpenWrites(OperationHistory<String, String> history) {
         for (int i = 0; i < 60; i++) {
             history.begin("writer", "put " + i);
         }
