@@ -71,11 +71,20 @@ public final class TunnelHostOptions {
         bootstrap = peers;
     }
 
-    /** Returns the listen addresses, and makes later hosts listen at free ports instead. */
-    public List<Multiaddr> takeListenAddresses() {
-        List<Multiaddr> taken = listen;
-        listen = List.of();
-        return taken;
+    public List<Multiaddr> listen() {
+        return listen;
+    }
+
+    /** Replaces the listen addresses of the hosts that open later. */
+    public void listen(List<Multiaddr> addresses) {
+        listen = addresses;
+    }
+
+    /** Returns the listen addresses with free ports, which are on the interfaces that the user chose. */
+    public List<Multiaddr> listenAtFreePorts() {
+        return listen.stream()
+                .map(address -> Multiaddr.parse(address.toString().replaceFirst("/(tcp|udp)/[0-9]+", "/$1/0")))
+                .toList();
     }
 
     public boolean usesMdns() {
@@ -113,8 +122,7 @@ public final class TunnelHostOptions {
     /** Listens at free ports, which hole punching needs. */
     void applyFreePorts(PeerOptions options, List<Multiaddr> nodes, Console console) {
         if (!listen.isEmpty()) {
-            // A second peer of this process stays on the interfaces that the user chose.
-            listen.forEach(address -> options.listen(address.toString().replaceFirst("/(tcp|udp)/[0-9]+", "/$1/0")));
+            listenAtFreePorts().forEach(address -> options.listen(address.toString()));
         } else if (!mdns && router.mapPorts.isZero() && isLocal(nodes)) {
             DualStack.listenOnTcp(options, DualStack.LOOPBACK);
         } else {

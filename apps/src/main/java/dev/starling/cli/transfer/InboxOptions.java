@@ -10,7 +10,7 @@ import dev.starling.encoding.PeerId;
 import dev.starling.node.host.OptionalParts;
 import dev.starling.node.host.Registration;
 import dev.starling.node.inbox.Inbox;
-import dev.starling.node.inbox.InboxLocation;
+import dev.starling.node.profile.FolderLocation;
 import dev.starling.node.profile.UserFolders;
 import dev.starling.peer.Subscription;
 import java.nio.file.Path;
@@ -61,9 +61,9 @@ public final class InboxOptions {
             CliCommand command, Console console, ProfileSession session, Consumer<Optional<Inbox>> current) {
         return Optional.ofNullable(folder)
                 .map(path -> new OptionalParts.Part("the inbox", List.of(path, limitBytes), () -> {
-                    Path data =
-                            UserFolders.required(command.shell().environment()).data();
-                    InboxLocation location = new InboxLocation(data, path);
+                    UserFolders profile = UserFolders.required(command.shell().environment());
+                    Path data = profile.data();
+                    FolderLocation location = new FolderLocation(profile, "up.inbox", path);
                     location.requireDisk();
                     Inbox inbox =
                             new Inbox(session.world(), data, path, limitBytes, new Logged(session, console.json()));

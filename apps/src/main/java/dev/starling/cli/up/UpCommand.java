@@ -16,10 +16,12 @@ import dev.starling.cli.tunnel.TunnelTables;
 import dev.starling.encoding.Multiaddr;
 import dev.starling.node.host.AppliedSettings;
 import dev.starling.node.host.ProfileProcess;
+import dev.starling.node.profile.FolderLocation;
 import dev.starling.node.profile.RunningCommand;
 import dev.starling.node.profile.UserFolders;
 import dev.starling.peer.PeerException;
 import java.util.List;
+import java.util.Optional;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
 
@@ -84,9 +86,12 @@ public final class UpCommand extends CliCommand {
             network.bootstrap(initial.bootstrap());
             settings.dials(initial.bootstrap(), List.of());
         }
+        Optional<FolderLocation> state = configuredState();
+        state.ifPresent(FolderLocation::requireDisk);
         try (ProfileSession session = new ProfileSession(this, console, settings, network, RunningCommand.Rank.UP)) {
             session.process().ifPresentOrElse(UpCommand::requireNoOther, () -> checkOtherIdentity(console));
             UpParts parts = new UpParts(this, console, session, connect(session));
+            state.ifPresent(location -> location.remember(session.log()::note));
             try (UpRun run = new UpRun(this, console, session, settings, initial, applied, parts)) {
                 run.serve(() -> ((UpCommand) reread()).currentSettings(initial.bootstrap()), drain);
                 return ExitCode.DONE;
@@ -94,19 +99,43 @@ public final class UpCommand extends CliCommand {
         }
     }
 
-    /** Opens the host, at free ports if a configured address is unavailable. Returns the addresses that remain to be bound. */
+    /** Without its disk, the state folder would be created again, with an identity that no contact knows. */
+    private Optional<FolderLocation> configuredState() {
+        return Optional.ofNullable(settings.state())
+                .filter(_ -> configuration().provides("--state"))
+                .flatMap(folder -> UserFolders.of(shell().environment())
+                        .map(profile -> new FolderLocation(profile.owned(), "up.state", folder)));
+    }
+
+    /**
+     * Opens the host. If a configured address is unavailable, the host gets free ports on the configured interfaces, or else on loopback.
+     * Returns the addresses that remain to be bound.
+     */
     private List<Multiaddr> connect(ProfileSession session) {
+        List<Multiaddr> configured = network.listen();
+        if (tryToConnect(session)) {
+            return List.of();
+        }
+        network.listen(network.listenAtFreePorts());
+        if (tryToConnect(session)) {
+            session.log().note("listening at free ports too, because a configured port is unavailable");
+        } else {
+            network.listen(List.of(Multiaddr.parse("/ip4/127.0.0.1/tcp/0")));
+            session.connect();
+            session.log().note("listening on loopback too, because a configured address is unavailable");
+        }
+        return configured;
+    }
+
+    private boolean tryToConnect(ProfileSession session) {
         try {
             session.connect();
-            return List.of();
+            return true;
         } catch (PeerException e) {
             if (e.code() != PeerException.Code.CANNOT_BIND || !configuration().provides("--listen")) {
                 throw e;
             }
-            List<Multiaddr> unbound = network.takeListenAddresses();
-            session.log().note("listening at free ports too, because a configured address is unavailable");
-            session.connect();
-            return unbound;
+            return false;
         }
     }
 

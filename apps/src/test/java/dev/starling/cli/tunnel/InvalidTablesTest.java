@@ -23,6 +23,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /** The access that a file with mistakes grants. Each step is a new run of {@code up} with the stored grants. */
 @NullMarked
@@ -149,6 +150,42 @@ class InvalidTablesTest {
         Files.writeString(folders.contactsFile(), "nas.old\na = '" + peer(1) + "'\n");
         Contacts.remove(folders, "a");
         assertThat(folders.contactsFile()).hasContent("nas.old");
+    }
+
+    @ParameterizedTest
+    @ValueSource(strings = {"i", ":wq", "x ", "'", "]", "\u00e4"})
+    void stray_characters_before_a_header_lock_no_peer_out_of_that_table_or_the_one_above(String stray)
+            throws IOException {
+        String web = "[expose.web];target = 80;allow = ['c'];";
+        admitted(BOTH + web);
+        assertThat(admitted(BOTH + stray + web)).isEqualTo("ab");
+        assertThat(admitted(web + stray + BOTH)).isEqualTo("ab");
+        assertThat(admitted(stray + BOTH + web)).isEqualTo("ab");
+    }
+
+    @ParameterizedTest
+    @ValueSource(strings = {"//", "-- "})
+    void a_header_behind_the_comment_marker_of_another_language_ends_only_its_own_tunnel(String marker)
+            throws IOException {
+        String web = "[expose.web];target = 80;allow = ['c'];";
+        admitted(BOTH + web);
+        assertThat(admitted(BOTH + marker + web)).isEqualTo("ab");
+        assertThat(admitted(web + marker + BOTH)).isEmpty();
+    }
+
+    @ParameterizedTest
+    @ValueSource(strings = {"[", "[friends", "friends]", "nas.old", "[c = 'ticket'"})
+    void a_malformed_line_in_the_contacts_does_not_affect_the_entries_below_it(String line) throws IOException {
+        Contacts read = Contacts.readFile(Files.writeString(
+                folders.contactsFile(), "a = '" + peer(1) + "'\n" + line + "\nb = '" + peer(2) + "'\n"));
+        assertThat(read.all()).containsOnlyKeys("a", "b");
+        assertThat(read.problems()).singleElement().asString().contains("line 2");
+    }
+
+    @Test
+    void a_contact_below_a_valid_header_has_no_access() throws IOException {
+        Path file = Files.writeString(folders.contactsFile(), "x =\n[removed]\na = '" + peer(1) + "'\n");
+        assertThat(Contacts.readFile(file).all()).isEmpty();
     }
 
     @Test

@@ -361,6 +361,31 @@ class UpCommandTest {
     }
 
     @ParameterizedTest
+    @CsvSource({"127.0.0.1:PORT", "192.0.2.1:4001"})
+    @Tag("system")
+    void an_unavailable_listen_address_opens_no_other_interface(String address) throws IOException {
+        declare("echo");
+        append("desktop", "[up]\nmdns = true\nlisten = '" + address.replace("PORT", port) + "'\n");
+        Object listening = Json.object(up("desktop").firstLine()).get("addrs");
+        assertThat((List<?>) listening).singleElement().asString().startsWith("/ip4/127.0.0.1/tcp/");
+        assertEchoes("echo");
+    }
+
+    @Test
+    @Tag("system")
+    void up_creates_no_new_identity_while_the_disk_of_its_state_folder_is_absent()
+            throws IOException, InterruptedException {
+        append("desktop", "[up]\nstate = 'disk/state'\n");
+        end(up("desktop"));
+        Path disk = folder.resolve("desktop/disk");
+        Files.move(disk, folder.resolve("unplugged"));
+        Cli.Result refused = as("desktop").call("up");
+        assertThat(refused.exitCode()).isNotZero();
+        assertThat(refused.err()).contains(disk + " is missing; connect its disk");
+        assertThat(disk).doesNotExist();
+    }
+
+    @ParameterizedTest
     @CsvSource({"up, config.toml", "up, contacts.toml", "expose, config.toml"})
     @Tag("system")
     void access_is_withdrawn_during_a_drain(String command, String name) throws IOException, InterruptedException {

@@ -15,6 +15,7 @@ import java.net.InetSocketAddress;
 import java.net.SocketAddress;
 import java.net.UnixDomainSocketAddress;
 import java.net.UnknownHostException;
+import java.nio.file.Files;
 import java.nio.file.InvalidPathException;
 import java.nio.file.Path;
 import java.util.ArrayList;
@@ -210,6 +211,9 @@ public final class TunnelAddress {
                         text,
                         "the path is too long for a Unix socket; give it a name of at most "
                                 + SocketPaths.NAME_BYTES_MAX + " bytes");
+            }
+            if (Files.isDirectory(socket)) {
+                throw invalid(text, "it is a folder, so add the name of the socket in it");
             }
             return unix(socket);
         } catch (InvalidPathException e) {

@@ -108,6 +108,12 @@ class TunnelAddressTest {
     }
 
     @Test
+    void a_folder_is_not_a_socket(@TempDir Path top) throws IOException {
+        Files.createDirectory(top.resolve("run"));
+        assertThatThrownBy(() -> TunnelAddress.parse("unix:run", top)).hasMessageContaining("it is a folder");
+    }
+
+    @Test
     void only_a_port_without_a_host_stands_for_both_loopback_addresses() throws IOException {
         assertThat(TunnelAddress.parse("5173").resolve())
                 .containsExactly(new InetSocketAddress("127.0.0.1", 5173), new InetSocketAddress("::1", 5173));

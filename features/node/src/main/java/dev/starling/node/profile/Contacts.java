@@ -56,7 +56,7 @@ public final class Contacts {
 
     /** Like {@link #read}, with a given file. */
     public static Contacts readFile(Path file) {
-        return ProfileFiles.mayExist(file) ? of(TomlContent.read(file)) : NONE;
+        return ProfileFiles.mayExist(file) ? of(TomlContent.read(file, TomlContent.Layout.FLAT)) : NONE;
     }
 
     /** Reads the contacts, or returns none if that fails. The caller's {@link WatchedContacts} reports the failure. */
@@ -232,7 +232,7 @@ public final class Contacts {
         change(folders, () -> {
             Path file = folders.contactsFile();
             if (Files.notExists(file)
-                    || !new TomlRecovery(file, TomlFile.bytesOf(file))
+                    || !new TomlRecovery(file, TomlFile.bytesOf(file), TomlContent.Layout.FLAT)
                             .remove(key -> normalize(key).equals(normalize(name)))) {
                 throw new PeerException(
                         PeerException.Code.NOT_FOUND,

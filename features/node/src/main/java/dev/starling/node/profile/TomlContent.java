@@ -15,14 +15,26 @@ import java.util.stream.Stream;
 public record TomlContent(List<Setting> settings, List<Mistake> mistakes, boolean blank) {
     public static final TomlContent NONE = new TomlContent(List.of(), List.of(), /* blank= */ false);
 
+    /** What a file normally contains, which decides how a malformed line is understood. */
+    enum Layout {
+        /** A line that resembles a header ends the table above it. */
+        TABLES,
+        /** Only a valid header begins a table, so a malformed line does not affect the keys below it. */
+        FLAT
+    }
+
     /** Reads as much of a file as possible, or throws with {@code STORAGE} if that is nothing. */
     public static TomlContent read(Path file) {
+        return read(file, Layout.TABLES);
+    }
+
+    static TomlContent read(Path file, Layout layout) {
         byte[] bytes = TomlFile.bytesOf(file);
         try {
             String text = TomlFile.decode(file, bytes);
             return new TomlContent(new TomlFile(file, text, 0).settings(), List.of(), text.isBlank());
         } catch (PeerException invalid) {
-            return new TomlRecovery(file, bytes).read(invalid);
+            return new TomlRecovery(file, bytes, layout).read(invalid);
         }
     }
 

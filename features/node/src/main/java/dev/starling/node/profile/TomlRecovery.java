@@ -13,6 +13,7 @@ import java.util.Set;
 import java.util.function.Predicate;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
+import org.tomlj.Toml;
 
 /**
  * Reads an invalid TOML file one statement at a time, so that each mistake concerns only its own key or table. The parser's own error
@@ -36,10 +37,12 @@ final class TomlRecovery {
 
     private final Path file;
     private final String text;
+    private final TomlContent.Layout layout;
     private final List<Mistake> mistakes = new ArrayList<>();
 
-    TomlRecovery(Path file, byte[] bytes) {
+    TomlRecovery(Path file, byte[] bytes, TomlContent.Layout layout) {
         this.file = file;
+        this.layout = layout;
         String decoded;
         try {
             decoded = TomlFile.decode(file, bytes);
@@ -59,7 +62,7 @@ final class TomlRecovery {
         List<Section> sections = new ArrayList<>();
         sections.add(new Section(setting(List.of(""), List.of(), file.toString()), new ArrayList<>()));
         for (TomlStatement statement : TomlStatement.split(text)) {
-            if (statement.isHeader()) {
+            if (beginsTable(statement)) {
                 sections.add(new Section(parse(statement, List.of()).getFirst(), new ArrayList<>()));
             } else {
                 sections.getLast()
@@ -77,6 +80,12 @@ final class TomlRecovery {
         return new TomlContent(settings, List.copyOf(mistakes), /* blank= */ false);
     }
 
+    private boolean beginsTable(TomlStatement statement) {
+        return statement.isHeader()
+                && (layout == TomlContent.Layout.TABLES
+                        || !Toml.parse(statement.text()).hasErrors());
+    }
+
     private List<Setting> parse(TomlStatement statement, List<String> table) {
         try {
             List<Setting> parsed = new TomlFile(file, statement.text(), statement.from())
@@ -90,7 +99,7 @@ final class TomlRecovery {
             return parsed;
         } catch (PeerException malformed) {
             String origin = file + ", line " + (statement.from() + 1);
-            Setting apparent = statement.isHeader()
+            Setting apparent = beginsTable(statement)
                     ? setting(join(statement.apparentName(), List.of("")), List.of(), origin)
                     : setting(join(table, statement.apparentName()), statement.apparentValues(), origin);
             mistakes.add(Mistake.of(apparent, String.valueOf(malformed.getMessage())));
@@ -137,7 +146,7 @@ final class TomlRecovery {
     boolean remove(Predicate<String> key) {
         List<String> lines = new ArrayList<>(List.of(text.split("\n", -1)));
         List<TomlStatement> matching = TomlStatement.split(text).stream()
-                .filter(statement -> !statement.isHeader())
+                .filter(statement -> !beginsTable(statement))
                 .filter(statement ->
                         parse(statement, List.of()).stream().map(Setting::name).anyMatch(key))
                 .toList();

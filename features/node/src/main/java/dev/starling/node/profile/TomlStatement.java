@@ -15,9 +15,12 @@ record TomlStatement(int from, int to, String text) {
     private static final String NAME = "[\\p{L}\\p{M}\\p{N}_-]++";
     private static final String QUOTED = "\"(?:[^\"\\\\\n]++|\\\\.)*+\"|'[^'\n]*+'";
 
-    /** A header may have lost its brackets, and the keys below it still do not belong to the table above. */
-    private static final Pattern HEADER =
-            Pattern.compile("[\\s\\p{Z}\\p{Cf}]*+(?:\\[.*|[\\w-]++(?:\\.[\\w.\"-]++]*+|]++)\\s*+(?:#.*)?)");
+    /** A few characters that were typed before a header, such as a command of an editor. */
+    private static final String STRAY = "[^\\s\\[=#]{1,4}+ ?(?=\\[\\w[\\w.\"-]*+]\\s*+(?:#.*)?$)";
+
+    /** A header may have lost its brackets or gained characters, and the keys below it still do not belong to the table above. */
+    private static final Pattern HEADER = Pattern.compile(
+            "[\\s\\p{Z}\\p{Cf}]*+(?:(?:" + STRAY + ")?\\[.*|[\\w-]++(?:\\.[\\w.\"-]++]*+|]++)\\s*+(?:#.*)?)");
 
     private static final Pattern ASSIGNMENT = Pattern.compile("\\s*+(?:" + NAME + "|" + QUOTED + "|\\.)++\\s*+=.*");
     private static final Pattern TOKEN =
@@ -71,9 +74,9 @@ record TomlStatement(int from, int to, String text) {
 
     /** Returns the dotted name with which the statement appears to begin. It has at least one part. */
     List<String> apparentName() {
-        String name = isHeader()
-                ? firstLine().split("[\\]#=]", 2)[0]
-                : withoutComments().strip().split("[\\s=:#]", 2)[0];
+        String code = withoutComments().strip();
+        String name =
+                isHeader() ? code.replaceFirst("^" + STRAY, "").split("[\\]=\n]", 2)[0] : code.split("[\\s=:]", 2)[0];
         List<String> parts = KEY_PART.matcher(name)
                 .results()
                 .map(part -> part.group().replaceAll("[\"']", ""))
