@@ -200,8 +200,8 @@ final class RelayReservation {
                     granted(granted.get(), connection);
                 } else {
                     host.incrementCounter(code.equals(StreamUse.DONE) ? "relay-no-reservation-given" : code);
-                    failed(code.equals(StreamUse.DONE) ? "its response has no reservation" : reason);
                     refused = connection.isOpen();
+                    failed(code.equals(StreamUse.DONE) ? "its response has no reservation" : reason);
                     onRefused.run();
                 }
             });
@@ -274,13 +274,18 @@ final class RelayReservation {
             return;
         }
         problems.failed(relay, named, cause);
-        if (!named && failures >= ATTEMPTS) {
+        // An abandoned relay that stays connected is not asked for minutes, which only a refusal justifies.
+        if (!named && failures >= ATTEMPTS && (refused || !isConnected())) {
             abandon();
             return;
         }
         long backoffNs = Math.min(MAX_BACKOFF_NS, INITIAL_BACKOFF_NS << Math.min(failures - 1, 10));
         long jitterNs = host.eventLoop().random().nextLong(backoffNs / 4 + 1);
         next.at(host.eventLoop().nowNs() + backoffNs + jitterNs);
+    }
+
+    private boolean isConnected() {
+        return host.connections().stream().anyMatch(one -> one.remote().equals(relay) && one.isOpen());
     }
 
     /** Called when the last connection to the relay has closed, which ends the reservation. */

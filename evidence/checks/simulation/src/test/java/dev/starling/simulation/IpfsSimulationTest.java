@@ -57,7 +57,7 @@ class IpfsSimulationTest {
 
     private final Set<Cid> removed = new HashSet<>();
 
-    @SimulationTest(seeds = 2)
+    @SimulationTest(seeds = 2, regressions = "227639619,crash:getter@2202+1400:getter:send:1")
     void a_folder_is_found_and_arrives_intact_after_the_faults(Simulation simulation) throws IOException {
         download(simulation);
         Baseline.check(simulation);
