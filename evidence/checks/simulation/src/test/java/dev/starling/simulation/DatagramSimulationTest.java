@@ -17,14 +17,26 @@ import java.time.Duration;
 import java.util.HashMap;
 import java.util.HashSet;
 import java.util.Map;
+import java.util.Optional;
 import java.util.Random;
 import java.util.Set;
 import org.junit.jupiter.api.Tag;
 
 @Tag("large")
 class DatagramSimulationTest {
+    /** The time for which a sender uses one connection without interruption. */
+    private static final class Flow {
+        Optional<Duration> shortestDelay = Optional.empty();
+    }
+
+    private record Sent(Duration time, Flow flow) {}
+
+    /** The socket's maximum delay, and a margin for the drift that it allows. */
+    private static final Duration QUEUING_MAX = ofMillis(600);
+
+    private final Map<String, Flow> flows = new HashMap<>();
     private final Map<String, Node> nodes = new HashMap<>();
-    private final Map<Long, Duration> inFlight = new HashMap<>();
+    private final Map<Long, Sent> inFlight = new HashMap<>();
     private final Set<String> recovered = new HashSet<>();
     private long sent;
     private Duration longestDelay = Duration.ZERO;
@@ -37,10 +49,16 @@ class DatagramSimulationTest {
         Baseline.check(simulation);
     }
 
-    /** A flow that opens during a delay takes it for the path's travel time, and a sleeping machine's clock stands still. */
+    /**
+     * Under packet delay, a sender alternates between flows faster than this test can follow, and a sleep of less than a second is not
+     * detected. The regression opens a flow behind the retransmissions of a relay.
+     */
     @SimulationTest(
             seeds = 3,
-            excludedFaults = {FaultKind.PACKET_DELAY, FaultKind.SUSPENSION})
+            excludedFaults = {FaultKind.PACKET_DELAY, FaultKind.SUSPENSION},
+            regressions =
+                    "227639617,address-change:bob@2249,partition:ann+bob/seed@10818+7000,partition:bob/seed@21107+5893,"
+                            + "one-way-partition:seed/bob@29419+6581")
     void no_datagram_is_delivered_late(Simulation simulation) {
         run(simulation);
         assertThat(longestDelay).as("the maximum delay and a relayed path").isLessThan(ofSeconds(1));
@@ -60,14 +78,27 @@ class DatagramSimulationTest {
                 check(simulation, otherName, socket.receive());
             }
         });
+        Optional<Connection> before = Optional.empty();
+        flows.put(node.name(), new Flow());
         while (!stopped) {
             simulation.world().sleep(ofMillis(100));
-            inFlight.put(++sent, simulation.now());
+            Optional<Connection> connection =
+                    socket.connection(nodes.get(otherName).peerId());
+            if (!connection.equals(before)) {
+                flows.put(node.name(), new Flow());
+                before = connection;
+            }
+            inFlight.put(++sent, new Sent(simulation.now(), flows.get(node.name())));
             socket.send(nodes.get(otherName).peerId(), payload(sent));
-            socket.connection(nodes.get(otherName).peerId())
+            connection
                     .map(Connection::relayed)
                     .ifPresent(relayed -> simulation.sometimes(relayed ? "a relayed flow" : "a direct flow", true));
         }
+    }
+
+    /** Without synchronized clocks, a receiver cannot tell the shortest delay of a flow from the path's travel time. */
+    private static boolean mayBeTravelTime(Duration delay, Flow flow) {
+        return delay.minus(flow.shortestDelay.orElse(delay)).compareTo(QUEUING_MAX) <= 0;
     }
 
     private static byte[] payload(long number) {
@@ -84,8 +115,14 @@ class DatagramSimulationTest {
         assertThat(inFlight.containsKey(number))
                 .as("datagram %d is new", number)
                 .isTrue();
-        Duration delay = simulation.now().minus(inFlight.remove(number));
-        if (delay.compareTo(longestDelay) > 0) {
+        Sent departure = inFlight.remove(number);
+        Duration delay = simulation.now().minus(departure.time());
+        // A queued datagram may have taken the sender's next flow.
+        boolean travelTime = mayBeTravelTime(delay, departure.flow()) || mayBeTravelTime(delay, flows.get(sender));
+        if (departure.flow().shortestDelay.orElse(delay).compareTo(delay) >= 0) {
+            departure.flow().shortestDelay = Optional.of(delay);
+        }
+        if (!travelTime && delay.compareTo(longestDelay) > 0) {
             longestDelay = delay;
             simulation.log("datagram " + number + " from " + sender + " took " + delay.toMillis() + " ms");
         }
