@@ -59,7 +59,7 @@ final class PublishHandler {
     private final FragmentChains chains;
     private final DeliveryQueue deliveries;
     /** The restored packets that have not been read and must still be delivered. The set is never iterated. */
-    private Set<Bytes> unread = Set.of();
+    private final Set<Bytes> unread = new HashSet<>(0);
     /** The unread packets whose group has not been joined yet. */
     private final Set<Bytes> undelivered = new HashSet<>(0);
 
@@ -199,7 +199,7 @@ final class PublishHandler {
         return SrpPacketFields.INSTANCE.withRemainingTtl(packet, ttlMs);
     }
 
-    /** Verifies and caches the packets of the previous run, without delivering or relaying them. */
+    /** Verifies and caches the packets of the previous run, without relaying them. It delivers only unread ones of joined groups. */
     void restore(List<SrpPacket> packets) {
         List<SrpPacket> ordered = new ArrayList<>();
         List<Bytes> discarded = new ArrayList<>();
@@ -242,6 +242,13 @@ final class PublishHandler {
         }
         if (!discarded.isEmpty()) {
             context.emit(new SrpEvent.Removed(discarded));
+        }
+        for (SrpPacket packet : ordered) {
+            if (context.groups.joined(packet)
+                    && undelivered.remove(packet.packetId())
+                    && !deliveries.wasDelivered(packet.packetId())) {
+                deliver(packet);
+            }
         }
     }
 
@@ -294,7 +301,7 @@ final class PublishHandler {
     }
 
     void unread(Set<Bytes> packetIds) {
-        unread = Set.copyOf(packetIds);
+        unread.addAll(packetIds);
         undelivered.addAll(packetIds);
     }
 

@@ -9,7 +9,7 @@ import org.jspecify.annotations.Nullable;
  * {@link SrpEvent}s echo them.
  */
 public sealed interface SrpCommand {
-    /** Restores the state of an earlier run. It must precede all other commands and may be given at most once. */
+    /** Restores the state of an earlier run, before all other commands. A later one adds the packets that could not be read then. */
     record Restore(SrpState state) implements SrpCommand {}
 
     /** Adds a publicly reachable bootstrap peer. */

@@ -29,7 +29,13 @@ class GroupSimulationTest {
     private final Map<String, String> authors = new TreeMap<>();
     private int published;
 
-    @SimulationTest(seeds = 2, regressions = "320")
+    @SimulationTest(
+            seeds = 2,
+            regressions = {
+                "320",
+                "227639638,crash:cat@46911+800:ann:disk:4,crash:ann@48492+1600:ann:task:1,disk-error:cat@54329+100=1:cat:receive:1,"
+                        + "crash:cat@56435+100:ben:task:4,disk-error:cat@57243+100=21"
+            })
     void every_stored_message_reaches_every_member_within_five_minutes_after_the_faults(Simulation simulation) {
         ClusterKeys keys = simulation.seed() % 2 == 0 ? KEYS : KEYS.strict();
         for (String name : List.of("ann", "ben", "cat")) {

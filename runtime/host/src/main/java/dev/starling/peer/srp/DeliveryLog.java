@@ -3,6 +3,7 @@ package dev.starling.peer.srp;
 import dev.starling.core.Bytes;
 import dev.starling.peer.Message;
 import dev.starling.peer.ProtocolStore;
+import dev.starling.peer.journal.PartialLoad;
 import dev.starling.srp.SrpEvent;
 import dev.starling.srp.SrpPacket;
 import java.util.HashMap;
@@ -47,12 +48,24 @@ final class DeliveryLog {
                 store.remove(id);
             }
         }
-        if (store.readBlob().isEmpty()) {
+        if (store.readBlob().isEmpty() && !(store instanceof PartialLoad.OfRecords load && load.isIncomplete())) {
             carriedOver.forEach(this::markRead);
             carriedOver.clear();
             store.writeBlob(INITIALIZED);
         }
         return Set.copyOf(carriedOver);
+    }
+
+    /** Adds packets that the store has read after the start, and returns the ids of the new ones. They count as unread. */
+    synchronized Set<Bytes> addRestored(List<SrpPacket> restored) {
+        Set<Bytes> added = new HashSet<>();
+        for (SrpPacket packet : restored) {
+            if (packet.index() <= 0 && stored.putIfAbsent(packet.packetId(), false) == null) {
+                added.add(packet.packetId());
+            }
+        }
+        carriedOver.addAll(added);
+        return added;
     }
 
     synchronized void onEvent(SrpEvent event) {

@@ -24,6 +24,7 @@ import dev.starling.peer.Subscription;
 import dev.starling.peer.host.Mailbox;
 import dev.starling.peer.host.WaitPoint;
 import dev.starling.peer.host.WorldDriver;
+import dev.starling.peer.journal.PartialLoad;
 import dev.starling.peer.link.DatagramJob;
 import dev.starling.peer.link.DatagramRun;
 import dev.starling.peer.link.LocalNetwork;
@@ -245,10 +246,20 @@ public final class SrpHost {
                     withMachine(srp -> srp.unread(ids));
                 }
             }
+            if (store instanceof PartialLoad.OfPackets partial) {
+                partial.onLaterLoad(this::restoreLate);
+            }
         }
         for (Endpoint endpoint : options.bootstrapEndpoints()) {
             run().command(new SrpCommand.AddBootstrap(endpoint));
         }
+    }
+
+    private void restoreLate(List<SrpPacket> packets) {
+        if (!options.isSrpBootstrapNode()) {
+            withMachine(srp -> srp.unread(deliveryLog.addRestored(packets)));
+        }
+        run().command(new SrpCommand.Restore(new SrpState(List.of(), packets, 0)));
     }
 
     WorldDriver driver() {

@@ -5,6 +5,7 @@ import dev.starling.identity.Hashes;
 import dev.starling.peer.ProtocolStore;
 import dev.starling.peer.Shelf;
 import dev.starling.peer.journal.Journal;
+import dev.starling.peer.journal.PartialLoad;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.NoSuchFileException;
@@ -21,7 +22,7 @@ import org.jspecify.annotations.Nullable;
  * {@link SegmentLog}, and a {@link FileJournal}. Any thread may change it, and the store's thread writes it.
  */
 @SuppressWarnings("deprecation") // PeerStore.shelf returns the released interface.
-final class FolderProtocolStore implements Shelf, Journal.Source {
+final class FolderProtocolStore implements Shelf, Journal.Source, PartialLoad.OfRecords {
     private static final String WHOLE = "whole";
     private static final byte[] HEAD = "starling shelf 1\n".getBytes(StandardCharsets.US_ASCII);
     /** The limit on pending changes while the folder is not writable. Beyond it, the oldest are dropped. */
@@ -38,6 +39,7 @@ final class FolderProtocolStore implements Shelf, Journal.Source {
 
     private final List<Bytes> loadedRecords = new ArrayList<>();
     private volatile Bytes snapshot = Bytes.EMPTY;
+    private volatile boolean incomplete;
 
     /** The pending records: true for an addition, false for a removal. Guarded by the lock. */
     private Map<Bytes, Boolean> waiting = new LinkedHashMap<>();
@@ -78,9 +80,16 @@ final class FolderProtocolStore implements Shelf, Journal.Source {
                         + found.size() + " are intact.");
             }
         } catch (IOException e) {
+            incomplete = true;
             warnings.accept("cannot read " + folder.path() + ": " + StorageProblem.reason(e)
                     + ". Continuing without its content.");
         }
+    }
+
+    /** Returns whether {@link #read} has failed. */
+    @Override
+    public boolean isIncomplete() {
+        return incomplete;
     }
 
     private Bytes readWhole(Consumer<? super String> warnings) throws IOException {

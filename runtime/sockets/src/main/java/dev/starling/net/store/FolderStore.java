@@ -4,6 +4,7 @@ import dev.starling.core.Bytes;
 import dev.starling.core.Env;
 import dev.starling.peer.PeerStore;
 import dev.starling.peer.Shelf;
+import dev.starling.peer.journal.PartialLoad;
 import dev.starling.srp.SrpPacket;
 import dev.starling.srp.SrpState;
 import java.util.ArrayList;
@@ -23,7 +24,7 @@ import org.jspecify.annotations.Nullable;
  * Stores a peer's state in a folder without blocking the peer's event loop. Changes enter a bounded queue, and the
  * store's thread commits them in groups: after 64 packets or 50 ms, or immediately when a caller waits for durability.
  */
-public final class FolderStore implements PeerStore {
+public final class FolderStore implements PeerStore, PartialLoad.OfPackets {
     private static final Pattern SHELF = Pattern.compile("[a-z0-9-]{1,32}");
 
     private final StateWriter writer;
@@ -36,6 +37,7 @@ public final class FolderStore implements PeerStore {
     private final StoreRuntime runtime;
     private final Runnable awaitEnd;
     private final CompletableFuture<SrpState> opened = new CompletableFuture<>();
+    private final CompletableFuture<Consumer<List<SrpPacket>>> laterLoads = new CompletableFuture<>();
 
     private final Lock lock;
     private final Condition workAvailable;
@@ -84,6 +86,11 @@ public final class FolderStore implements PeerStore {
     @Override
     public SrpState load() {
         return opened.join();
+    }
+
+    @Override
+    public void onLaterLoad(Consumer<List<SrpPacket>> receiver) {
+        laterLoads.complete(receiver);
     }
 
     @Override
@@ -291,6 +298,10 @@ public final class FolderStore implements PeerStore {
                     }
                     boolean asked = !group.callbacks().isEmpty();
                     durable = writer.commit(group.changes(), group.peers(), asked, group.last(), runtime.nowNs());
+                    List<SrpPacket> late = writer.takeLoadedLater();
+                    if (!late.isEmpty() && !group.last()) {
+                        laterLoads.thenAccept(receiver -> receiver.accept(late));
+                    }
                     releaseShelves();
                     status = writer.status(group.dropped());
                 } catch (RuntimeException | Error broken) {

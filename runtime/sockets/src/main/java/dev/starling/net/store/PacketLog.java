@@ -97,6 +97,12 @@ final class PacketLog {
                 + " are intact; peers send lost ones again.");
     }
 
+    /** Returns the reason why a file was left out on opening, or null if all were read. */
+    @Nullable
+    IOException readError() {
+        return log.readError();
+    }
+
     SegmentLog.@Nullable Tail tail() {
         return log.tail();
     }

@@ -23,6 +23,9 @@ final class Segment {
     /** The index in {@link #keys} before which no key is live. */
     int evicted;
 
+    /** Whether the file could not be read. Its records may be intact, so nothing may overwrite them. */
+    boolean unreadable;
+
     Segment(long number) {
         this.number = number;
     }

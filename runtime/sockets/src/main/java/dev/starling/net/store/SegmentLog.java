@@ -86,6 +86,7 @@ final class SegmentLog implements Closeable {
     private final Map<Bytes, Location> index = new HashMap<>();
     private final ByteBuffer buffer;
     private Recovery recovery = new Recovery(0, 0, 0, 0, 0);
+    private @Nullable IOException readError;
     private long liveBytes;
     private @Nullable LogFile active;
     private boolean activeIsNew;
@@ -121,6 +122,12 @@ final class SegmentLog implements Closeable {
         return recovery;
     }
 
+    /** Returns the error of a segment that could not be read, or null if there is none. */
+    @Nullable
+    IOException readError() {
+        return readError;
+    }
+
     private void recover(@Nullable Tail distrusted) throws IOException {
         TreeSet<Long> numbers = new TreeSet<>();
         for (String name : folder.names()) {
@@ -143,6 +150,8 @@ final class SegmentLog implements Closeable {
                     throw e;
                 }
                 unreadable++;
+                segment.unreadable = true;
+                readError = e;
                 data = new byte[0];
             }
             if (distrusted != null && distrusted.segment() == number && distrusted.forcedBytes() < data.length) {
@@ -407,7 +416,7 @@ final class SegmentLog implements Closeable {
     /** Reopens the newest segment of the previous run and truncates a torn append. */
     private void resume() throws IOException {
         Segment newest = segments.peekLast();
-        if (newest == null) {
+        if (newest == null || newest.unreadable) {
             begin();
             return;
         }

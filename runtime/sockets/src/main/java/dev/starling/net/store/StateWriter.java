@@ -29,6 +29,9 @@ final class StateWriter {
     /** The interval at which an idle writer checks that the folder still exists. */
     private static final long CHECK_INTERVAL_NS = 10_000_000_000L;
 
+    /** The number of attempts, which take about two minutes, after which an unreadable file counts as damaged. */
+    private static final int READ_ATTEMPTS = 8;
+
     private final LogFolder root;
     private final LogFolder packetsFolder;
     private final PeersFile peersFile;
@@ -45,6 +48,12 @@ final class StateWriter {
 
     private @Nullable PacketLog log;
     private SegmentLog.@Nullable Tail distrusted;
+    private int failedReads;
+
+    /** Whether all stored packets that can be read have been loaded. */
+    private boolean loaded;
+
+    private List<SrpPacket> loadedLater = List.of();
     private PeersFile.@Nullable Content peersToWrite;
     private @Nullable Bytes peerStoreToWrite;
     /** The content that was written last, in case the folder must be recreated. */
@@ -98,8 +107,7 @@ final class StateWriter {
             failed(e, nowNs);
         }
         try {
-            log = openLog(packets::add);
-            log.damage(packetsFolder.path()).ifPresent(warnings);
+            log = openLog(packets::add, /* last= */ false);
         } catch (IOException e) {
             failed(e, nowNs);
         }
@@ -132,8 +140,28 @@ final class StateWriter {
         peerStoreToWrite = changed;
     }
 
-    private PacketLog openLog(Consumer<? super SrpPacket> packets) throws IOException {
-        return PacketLog.open(packetsFolder, settings.log(), distrusted, packets);
+    /** Returns the packets that a commit has read because {@link #open} could not, and forgets them. */
+    List<SrpPacket> takeLoadedLater() {
+        List<SrpPacket> packets = loadedLater;
+        loadedLater = List.of();
+        return packets;
+    }
+
+    /** Opens the log. A read error may pass, so it is a failure like that of a write, unless it has persisted. */
+    private PacketLog openLog(Consumer<? super SrpPacket> packets, boolean last) throws IOException {
+        PacketLog opened = PacketLog.open(packetsFolder, settings.log(), distrusted, packets);
+        IOException error = opened.readError();
+        if (error == null) {
+            failedReads = 0;
+        } else if (!last && ++failedReads < READ_ATTEMPTS) {
+            opened.close();
+            throw error;
+        }
+        if (!loaded) {
+            loaded = true;
+            opened.damage(packetsFolder.path()).ifPresent(warnings);
+        }
+        return opened;
     }
 
     /**
@@ -158,7 +186,7 @@ final class StateWriter {
             if (upkeep.renewed()) {
                 reopen();
             }
-            writePackets();
+            writePackets(last);
             writePeers(asked || last, nowNs);
             for (FolderProtocolStore store : protocolStores) {
                 if (store.isWaiting()) {
@@ -197,11 +225,13 @@ final class StateWriter {
         protocolStores.forEach(FolderProtocolStore::renewed);
     }
 
-    private void writePackets() throws IOException {
+    private void writePackets(boolean last) throws IOException {
         PacketLog to = log;
         if (to == null) {
-            to = openLog(packet -> {});
+            List<SrpPacket> packets = new ArrayList<>();
+            to = openLog(loaded ? packet -> {} : packets::add, last);
             log = to;
+            loadedLater = packets;
         }
         if (backlog.size() > 0) {
             to.write(backlog.entries());

@@ -8,9 +8,11 @@ import dev.starling.core.Env;
 import dev.starling.srp.SrpPacket;
 import dev.starling.srp.SrpState;
 import dev.starling.testing.Tier;
+import java.io.IOException;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.SplittableRandom;
+import java.util.concurrent.atomic.AtomicBoolean;
 import org.junit.jupiter.api.Test;
 
 class StateWriterTest {
@@ -60,6 +62,48 @@ class StateWriterTest {
         assertThat(remove(0, A)).isTrue();
         assertThat(reopen().packets()).containsExactly(C);
         assertThat(warnings).isEmpty();
+    }
+
+    private StateWriter writerWithUnreadableLog(AtomicBoolean unreadable) {
+        LogFolder failing = new ForwardingFolder(packets) {
+            @Override
+            public byte[] read(String name, int bytesMax) throws IOException {
+                if (unreadable.get() && name.equals(Segment.name(1))) {
+                    throw new IOException("Input/output error");
+                }
+                return super.read(name, bytesMax);
+            }
+        };
+        writer.open(0);
+        put(0, A);
+        writer.close();
+        return new StateWriter(root, failing, StoreSettings.DEFAULT, warnings::add);
+    }
+
+    @Test
+    void packets_that_could_not_be_read_at_the_start_are_loaded_by_a_retry() {
+        AtomicBoolean unreadable = new AtomicBoolean(true);
+        writer = writerWithUnreadableLog(unreadable);
+        assertThat(writer.open(0).packets()).isEmpty();
+        assertThat(put(SECOND, B)).isFalse();
+        unreadable.set(false);
+        assertThat(nothing(writer.wakeAtNs())).isTrue();
+        assertThat(writer.takeLoadedLater()).containsExactly(A);
+        assertThat(writer.takeLoadedLater()).isEmpty();
+        assertThat(reopen().packets()).containsExactly(A, B);
+    }
+
+    @Test
+    void a_file_that_stays_unreadable_stops_writes_only_for_minutes_and_is_not_overwritten() {
+        writer = writerWithUnreadableLog(new AtomicBoolean(true));
+        writer.open(0);
+        long nowNs = 0;
+        while (!put(nowNs, B)) {
+            nowNs = writer.wakeAtNs();
+            assertThat(nowNs).isLessThan(180 * SECOND);
+        }
+        assertThat(warnings).anyMatch(warning -> warning.contains("1 unreadable files"));
+        assertThat(reopen().packets()).containsExactly(A, B);
     }
 
     @Test
