@@ -163,7 +163,11 @@ class PrivateChatSimulationTest {
         awaitReader(simulation, users.get(ben));
     }
 
-    @SimulationTest(seeds = 2)
+    @SimulationTest(
+            seeds = 2,
+            regressions =
+                    "1000037,unordered-disk:ben@0,crash:ann@0+114:ann:disk:1,crash:ben@1636+100,packet-loss:ann@2513+3000=8,"
+                            + "kill:ben@5348+98:ben:disk:2,crash:ben@11446+88")
     void what_the_service_of_the_reader_has_acknowledged_survives_a_power_cut_without_the_writer(
             Simulation simulation) {
         Node ann = simulation.node("ann", node -> {

@@ -55,6 +55,7 @@ final class LineJournal {
     private final Reader reader;
     private byte[] head = new byte[0];
     private byte[] syncedHead = head;
+    private boolean folderSynced;
     /** The end of the last complete line. */
     private long end;
 
@@ -83,8 +84,10 @@ final class LineJournal {
     /** Excludes the other processes until the result is closed, and reads what they have written. The methods below require this. */
     Closeable lock() throws IOException {
         Path folder = file.resolveSibling(".").normalize();
-        if (!Files.isDirectory(folder)) {
+        if (!folderSynced || !Files.isDirectory(folder)) {
+            folderSynced = false;
             FileSync.createPrivateFolders(folder);
+            folderSynced = true;
         }
         Path lockFile = file.resolveSibling(file.getFileName() + ".lock");
         FileChannel channel = FileChannel.open(lockFile, StandardOpenOption.CREATE, StandardOpenOption.WRITE);

@@ -120,9 +120,7 @@ public final class Inbox {
         receipts = new Receipts(profileData);
         this.folder = new InboxFolder(folder, profileData, bytesMax, listener::note);
         try {
-            if (!Files.isDirectory(folder)) {
-                FileSync.createFolders(folder);
-            }
+            FileSync.createFolders(folder);
             this.folder.removeAbandoned(Set.of(), world.clock().instant(), sender -> true);
             if (bytesMax != UNLIMITED && status().usedBytes() >= bytesMax) {
                 listener.note("the inbox " + folder + " is already full, because everything in it counts towards its"

@@ -143,7 +143,8 @@ public record UserFolders(Path config, Path data) {
     public void create(Path folder) {
         ProfileOwner.requireNoSudo(this);
         try {
-            if (Files.isDirectory(folder)) {
+            // Each command asks for this folder, whose content need not outlast a power cut.
+            if (folder.equals(running()) && Files.isDirectory(folder)) {
                 return;
             }
             FileSync.createFolders(folder, OwnerOnly.folder());

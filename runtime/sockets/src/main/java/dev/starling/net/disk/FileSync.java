@@ -90,13 +90,17 @@ public final class FileSync {
         createFolders(folder, OwnerOnly.folder());
     }
 
-    /** Creates a folder and its missing parents, and makes their names durable. A sync of the files in it need not do that. */
+    /**
+     * Creates a folder and its missing parents, and makes their names durable. A sync of the files in it need not do that. Call this also
+     * for an existing folder, because the process that created it may have ended before the sync.
+     */
     public static void createFolders(Path folder, FileAttribute<?>... attributes) throws IOException {
         Path parent = folder.toAbsolutePath().getParent();
         if (parent == null) {
             return;
         }
-        if (Files.notExists(parent, LinkOption.NOFOLLOW_LINKS)) {
+        // Each name is durable before the next is created, so only that of the deepest existing folder can be in doubt.
+        if (Files.notExists(folder, LinkOption.NOFOLLOW_LINKS)) {
             createFolders(parent, attributes);
         }
         Files.createDirectories(folder, attributes);

@@ -1,5 +1,6 @@
 package dev.starling.net.store;
 
+import dev.starling.net.disk.FileSync;
 import dev.starling.net.disk.OwnerOnly;
 import java.io.IOException;
 import java.nio.ByteBuffer;
@@ -18,27 +19,39 @@ import java.util.SortedSet;
 import java.util.TreeSet;
 
 /** A folder on the real file system. It creates files with mode 0600 and folders with mode 0700. */
-record DiskFolder(Path root) implements LogFolder {
+final class DiskFolder implements LogFolder {
     private static final int SLICE_BYTES = 256 << 10;
     private static final boolean POSIX =
             FileSystems.getDefault().supportedFileAttributeViews().contains("posix");
 
-    /** Creates this folder and its missing parents, and syncs each parent. */
-    void create() throws IOException {
-        create(root.toAbsolutePath());
+    private final Path root;
+
+    /** Whether the folder's own name is known to be durable. The process that created it may have ended before the sync. */
+    private volatile boolean linked;
+
+    DiskFolder(Path root) {
+        this.root = root;
     }
 
-    private static void create(Path folder) throws IOException {
-        if (Files.isDirectory(folder)) {
-            return;
+    Path root() {
+        return root;
+    }
+
+    /** Creates this folder and its missing parents, and syncs each parent. */
+    void create() throws IOException {
+        if (!Files.isDirectory(root)) {
+            linked = false;
+            FileSync.createPrivateFolders(root);
+            linked = true;
         }
-        Path above = folder.getParent();
-        if (above != null) {
-            create(above);
-        }
-        Files.createDirectory(folder, OwnerOnly.folder());
-        if (above != null) {
-            force(above);
+    }
+
+    /** Makes the folder's own name durable. */
+    void forceName() throws IOException {
+        Path parent = root.toAbsolutePath().getParent();
+        if (!linked && parent != null) {
+            FileSync.folder(parent);
+            linked = true;
         }
     }
 
@@ -109,14 +122,11 @@ record DiskFolder(Path root) implements LogFolder {
 
     @Override
     public void force() throws IOException {
-        force(root);
-    }
-
-    private static void force(Path folder) throws IOException {
+        forceName();
         // Linux and macOS can sync a folder that is opened for reading. Windows cannot, and journals directory entries
         // itself.
         if (POSIX) {
-            try (FileChannel channel = FileChannel.open(folder, StandardOpenOption.READ)) {
+            try (FileChannel channel = FileChannel.open(root, StandardOpenOption.READ)) {
                 channel.force(true);
             }
         }

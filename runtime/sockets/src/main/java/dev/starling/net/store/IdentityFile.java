@@ -84,6 +84,7 @@ final class IdentityFile {
     /** Stores an existing identity, for example after its file was removed. */
     void write(Identity identity) throws IOException {
         folder.create();
+        folder.forceName();
         // Earlier releases leave this file after a crash.
         folder.delete(NAME + ".new");
         StagedFile.create(file, KeyFormat.IDENTITY.encode(identity), StagedFile.Access.OWNER_ONLY);

@@ -37,10 +37,7 @@ public final class DownloadTarget {
 
     /** Creates the folder if it is missing. */
     public void createFolder() {
-        if (Files.isDirectory(folder)) {
-            return;
-        }
-        if (Files.exists(folder)) {
+        if (Files.exists(folder) && !Files.isDirectory(folder)) {
             throw Subcode.UNUSABLE_TARGET.exception(
                     PeerException.Code.STORAGE, folder + " is not a folder; " + FileMessages.OTHER_PATH);
         }
