@@ -193,7 +193,7 @@ final class JoinHandler {
             return;
         }
         Long deadline = join.rendezvousDeadline();
-        if (deadline != null && deadline < context.epochMs()) {
+        if (deadline != null && deadline < context.epochMsOf(from)) {
             context.reject(SrpRejection.STALE, "rendezvous deadline");
             return;
         }
@@ -451,7 +451,8 @@ final class JoinHandler {
             context.reject(SrpRejection.HOPS);
             return;
         }
-        if (olderThan(packet.usr1(), context.config.timers().keepalive() / MS)) {
+        if (isBefore(
+                packet.usr1(), context.epochMsOf(from) - context.config.timers().keepalive() / MS)) {
             context.reject(SrpRejection.STALE, "introduction");
             return;
         }
@@ -478,12 +479,9 @@ final class JoinHandler {
         traversal.introduced(intro.requesterPeerId(), to, intro.natType(), introducer, companion ? group : null);
     }
 
-    /**
-     * Returns whether the decimal timestamp in a user field is older than the given age. An unparsable value counts as
-     * too old.
-     */
-    private boolean olderThan(Bytes field, long ageMs) {
+    /** Returns whether the decimal timestamp in a user field is before the given time, or cannot be parsed. */
+    private static boolean isBefore(Bytes field, long epochMs) {
         Long time = DecimalField.parse(field);
-        return time == null || time < context.epochMs() - ageMs;
+        return time == null || time < epochMs;
     }
 }

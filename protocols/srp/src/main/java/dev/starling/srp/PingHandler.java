@@ -210,6 +210,10 @@ final class PingHandler {
                 return;
             }
             known.hasFewConnections = GroupMembership.hasFewConnections(packet);
+            Long timestamp = ping.timestamp();
+            if (timestamp != null && timestamp >= 0) {
+                known.clockLagMs = Math.max(0, context.epochMs() - timestamp);
+            }
             if (known.choosesFeeders) {
                 // The pong counts as this peer's keep-alive.
                 known.sentNs = context.now();

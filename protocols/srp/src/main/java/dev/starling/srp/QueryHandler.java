@@ -113,7 +113,7 @@ final class QueryHandler {
     private void onRequest(int socket, Endpoint from, SrpPacket packet) {
         Long asked = DecimalField.parse(packet.usr1());
         long age = context.config.timers().queryAge() / 1_000_000;
-        if (asked == null || asked < context.epochMs() - age) {
+        if (asked == null || asked < context.epochMsOf(from) - age) {
             context.reject(SrpRejection.STALE, "question");
             return;
         }

@@ -181,6 +181,12 @@ final class SrpContext {
         return env().epochMs();
     }
 
+    /** Returns the earlier of the local time and that of a sender, by which the timestamps in its packets are judged. */
+    long epochMsOf(Endpoint sender) {
+        KnownPeer peer = peers.at(sender);
+        return epochMs() - (peer == null ? 0 : peer.clockLagMs);
+    }
+
     RandomGenerator random() {
         return env().random();
     }

@@ -200,7 +200,7 @@ class ProblemLogTest {
         assertLogged("WARNING no bootstrap peer is connected: the peer id in .* does not match.*");
     }
 
-    @SimulationTest(seeds = 2)
+    @SimulationTest(seeds = 2, regressions = "106517971,clock-skew:seed@0=-5000,clock-skew:ann@0=25300")
     void every_warning_is_followed_by_one_recovery_after_the_faults(Simulation simulation) {
         List<List<String>> logs = new ArrayList<>();
         for (String name : List.of("ann", "bob")) {
@@ -212,15 +212,16 @@ class ProblemLogTest {
             });
         }
         simulation.runWithFaults(ofMinutes(3));
-        simulation.eventually(
-                "all problems have ended",
-                ofMinutes(20),
-                () -> logs.stream()
-                        .allMatch(log -> log.stream()
-                                                .filter(line -> line.startsWith("WARNING"))
-                                                .count()
-                                        * 2
-                                == log.size()));
+        simulation.eventually("all problems have ended", ofMinutes(20), () -> {
+            for (List<String> log : logs) {
+                assertThat(log.stream()
+                                        .filter(line -> line.startsWith("WARNING"))
+                                        .count()
+                                * 2)
+                        .as("twice the warnings in %s", log)
+                        .isEqualTo(log.size());
+            }
+        });
         simulation.sometimes("a problem is logged", logs.stream().anyMatch(log -> !log.isEmpty()));
     }
 }

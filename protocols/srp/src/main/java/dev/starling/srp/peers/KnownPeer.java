@@ -89,6 +89,9 @@ public final class KnownPeer {
     /** The number of datagrams received from the peer, which is reported to it for loss detection. It wraps around. */
     public int received;
 
+    /** The time by which the peer's wall clock was behind the local one in its last ping. It is never negative. */
+    public long clockLagMs;
+
     /** The number of packets in the peer's cache, as last reported. */
     public long packets;
 
