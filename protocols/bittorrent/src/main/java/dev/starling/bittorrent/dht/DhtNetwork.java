@@ -77,7 +77,7 @@ final class DhtNetwork {
         return next;
     }
 
-    /** Contacts bootstrap nodes, and remembers some of them for when the table becomes empty. */
+    /** Contacts bootstrap nodes, and remembers some of them for when the table is almost empty. */
     void bootstrap(List<Endpoint> nodes, Env<? super DatagramOutput<DhtEvent>> env) {
         for (Endpoint at : nodes) {
             if (bootstrapNodes.size() < BOOTSTRAP_NODES_MAX) {
@@ -321,7 +321,8 @@ final class DhtNetwork {
         if (env.nowNs() >= refreshAtNs) {
             boolean alone = table.size() == 0;
             refreshAtNs = env.nowNs() + (alone ? BOOTSTRAP_INTERVAL_NS : REFRESH_INTERVAL_NS);
-            if (alone) {
+            // A few nodes that know only each other would otherwise remain an island.
+            if (table.size() < RoutingTable.BUCKET_NODES) {
                 bootstrapNodes.forEach(at -> query(null, new DhtNode(table.own(), at), env));
             }
             table.questionable(env.nowNs()).forEach(node -> query(null, node, env));

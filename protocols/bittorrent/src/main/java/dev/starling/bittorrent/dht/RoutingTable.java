@@ -65,6 +65,9 @@ final class RoutingTable {
                 return;
             }
         }
+        // A node changes its id when it restarts or learns its address. Its old entry would never fail, because the
+        // address responds.
+        buckets.forEach(others -> others.removeIf(one -> one.node.at().equals(node.at())));
         // A bucket holds one node per IP address, which limits Sybil attacks.
         if (bucket.stream().anyMatch(one -> isSame(one.node.at().ip(), node.at().ip()))) {
             return;
@@ -125,11 +128,11 @@ final class RoutingTable {
                 .toList();
     }
 
-    /** Returns the questionable nodes, which have not responded recently. */
+    /** Returns the questionable nodes, which have not responded recently or to the last query. */
     List<DhtNode> questionable(long nowNs) {
         return buckets.stream()
                 .flatMap(List::stream)
-                .filter(one -> nowNs - one.heardNs > GOOD_NS)
+                .filter(one -> one.failures > 0 || nowNs - one.heardNs > GOOD_NS)
                 .map(one -> one.node)
                 .toList();
     }

@@ -72,6 +72,26 @@ class DhtMachineTest {
         }
     }
 
+    @Test
+    void a_node_that_returns_with_another_id_replaces_its_old_entry() {
+        RoutingTable table = new RoutingTable(id("local"));
+        for (int restart = 0; restart < 20; restart++) {
+            DhtNode node = new DhtNode(id("run " + restart), STRANGER);
+            table.answered(node, nowNs);
+            assertThat(table.nearest(SWARM, 8)).containsExactly(node);
+        }
+    }
+
+    @Test
+    void a_node_that_has_missed_one_query_is_asked_again_at_the_next_refresh() {
+        RoutingTable table = new RoutingTable(id("local"));
+        DhtNode node = new DhtNode(id("remote"), STRANGER);
+        table.answered(node, nowNs);
+        assertThat(table.questionable(nowNs)).isEmpty();
+        table.failed(node);
+        assertThat(table.questionable(nowNs)).containsExactly(node);
+    }
+
     private void run(int seconds) {
         for (int i = 0; i <= seconds; i++) {
             while (!underWay.isEmpty()) {

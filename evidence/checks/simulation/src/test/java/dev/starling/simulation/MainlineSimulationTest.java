@@ -1,0 +1,87 @@
+package dev.starling.simulation;
+
+import static java.time.Duration.ofMinutes;
+import static org.assertj.core.api.Assertions.assertThat;
+
+import dev.starling.bittorrent.dht.DhtCommand;
+import dev.starling.bittorrent.dht.DhtEvent;
+import dev.starling.bittorrent.dht.DhtMachine;
+import dev.starling.core.Bytes;
+import dev.starling.core.Endpoint;
+import dev.starling.junit.FaultKind;
+import dev.starling.junit.Node;
+import dev.starling.junit.Simulation;
+import dev.starling.junit.SimulationTest;
+import dev.starling.peer.link.DatagramJob;
+import dev.starling.peer.link.DatagramRun;
+import dev.starling.sim.NatKind;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.function.Consumer;
+import org.junit.jupiter.api.Tag;
+
+/** The DHT of BitTorrent (BEP 5). Each node is told about the first two once, at its start. */
+@Tag("large")
+class MainlineSimulationTest {
+    private static final int ID_BYTES = 20;
+    private static final int DHT_PORT = 6881;
+    private static final int PEER_PORT = 7777;
+    private static final Bytes INFO_HASH = Bytes.utf8("x".repeat(ID_BYTES));
+
+    private final List<Endpoint> routers = new ArrayList<>();
+    private boolean found;
+
+    /** The longer period outlasts the announcements and the tokens. */
+    @SimulationTest(seeds = 2, regressions = "1,crash:node4+node3+node2+node1@89272+15000")
+    void a_seeker_finds_the_only_announced_peer_after_the_faults(Simulation simulation) {
+        Variety variety = new Variety(simulation);
+        simulation.seedNode().excludeFaults(FaultKind.values());
+        for (int number = variety.between("nodes", 2, 10); number > 0; number--) {
+            Node router = simulation.node("node" + number, NatKind.OPEN, node -> start(simulation, node, event -> {}));
+            if (routers.size() < 2) {
+                routers.add(new Endpoint(router.host().ip(), DHT_PORT));
+            }
+        }
+        Node announcer = simulation.node(
+                "announcer",
+                NatKind.OPEN,
+                node -> start(simulation, node, event -> {}).command(new DhtCommand.Seek(INFO_HASH, PEER_PORT)));
+        simulation.node(
+                "seeker",
+                node -> start(simulation, node, event -> {
+                            if (event instanceof DhtEvent.Found result) {
+                                assertThat(result.peers())
+                                        .containsOnly(
+                                                new Endpoint(announcer.host().ip(), PEER_PORT));
+                                found |= simulation.isHealed();
+                            }
+                        })
+                        .command(new DhtCommand.Seek(INFO_HASH, 0)));
+        simulation.runWithFaults(ofMinutes(2), ofMinutes(45));
+        simulation.eventually("a new lookup finds the peer", ofMinutes(30), () -> found);
+    }
+
+    private DatagramRun<DhtCommand> start(Simulation simulation, Node node, Consumer<DhtEvent> events) {
+        DatagramRun<DhtCommand> run = simulation
+                .world()
+                .newDatagramDriver()
+                .open(new DatagramJob<>(
+                        node.name(),
+                        new DhtMachine(randomId(node), randomId(node), /* privateAddresses= */ false),
+                        List.of(Endpoint.parse("0.0.0.0:" + DHT_PORT)),
+                        2_000,
+                        events,
+                        failure -> {
+                            throw new AssertionError(failure);
+                        }));
+        run.begin();
+        run.command(new DhtCommand.AddNodes(routers));
+        return run;
+    }
+
+    private static Bytes randomId(Node node) {
+        byte[] id = new byte[ID_BYTES];
+        node.random().nextBytes(id);
+        return Bytes.wrap(id);
+    }
+}

@@ -1,0 +1,66 @@
+package dev.starling.simulation;
+
+import dev.starling.junit.Node;
+import dev.starling.junit.Simulation;
+import dev.starling.mux.YamuxConfig;
+import dev.starling.peer.Peer;
+import dev.starling.peer.PeerOptions;
+import java.util.List;
+import java.util.function.Consumer;
+import java.util.random.RandomGenerator;
+import java.util.stream.IntStream;
+
+/**
+ * Lets the seed choose a test's options, limits and number of parties. Each choice depends only on the seed and its name, so a node makes
+ * the same one after a restart, and a new choice changes no other.
+ */
+final class Variety {
+    private final Simulation simulation;
+
+    Variety(Simulation simulation) {
+        this.simulation = simulation;
+    }
+
+    <T> T oneOf(String name, List<T> options) {
+        RandomGenerator random = simulation.world().simulator().random("variety of " + name, 0);
+        T chosen = options.get(random.nextInt(options.size()));
+        simulation.log(name + ": " + chosen);
+        return chosen;
+    }
+
+    boolean chooses(String name) {
+        return oneOf(name, List.of(false, true));
+    }
+
+    int between(String name, int min, int max) {
+        return oneOf(name, IntStream.rangeClosed(min, max).boxed().toList());
+    }
+
+    /** Adds replicas that are named PREFIX1, PREFIX2 and so on. */
+    List<Node> nodes(String prefix, int min, int max, Node.Program program) {
+        return IntStream.rangeClosed(1, between(prefix + " nodes", min, max))
+                .mapToObj(number -> simulation.node(prefix + number, program))
+                .toList();
+    }
+
+    Peer openPeer(Node node) {
+        return openPeer(node, options -> {});
+    }
+
+    /** Opens a node's peer with options that must not change the behaviour of any feature. */
+    Peer openPeer(Node node, Consumer<PeerOptions> more) {
+        List<String> security = oneOf("security of " + node, List.of(List.of("noise", "tls"), List.of("tls", "noise")));
+        boolean fixedWindows = chooses("fixed windows of " + node);
+        boolean onlyTcp = oneOf("only TCP at " + node, List.of(false, false, true));
+        return node.openPeer(options -> {
+            options.security(security);
+            if (onlyTcp) {
+                options.listen("/ip4/0.0.0.0/tcp/0");
+            }
+            if (fixedWindows) {
+                options.yamux(yamux -> yamux.windows(YamuxConfig.Windows.fixed()));
+            }
+            more.accept(options);
+        });
+    }
+}
