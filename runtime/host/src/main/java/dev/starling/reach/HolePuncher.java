@@ -19,6 +19,7 @@ import dev.starling.peerstore.PeerBook;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.HashMap;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -44,6 +45,7 @@ final class HolePuncher implements HostProtocol {
     private static final long DIRECT_HEAD_START_NS = 1_000_000_000L;
 
     private static final Duration PUNCH_TIMEOUT = Duration.ofSeconds(6);
+    private static final long DIRECT_CHECK_NS = 10_000_000_000L;
     private static final int ADDRESSES_MAX = 8;
     private static final int PORT_MIN = 1024;
 
@@ -56,6 +58,9 @@ final class HolePuncher implements HostProtocol {
      * have a failed path.
      */
     private final Map<PeerId, Long> inProgress = new HashMap<>();
+
+    /** The numbers of the relayed connections that have stayed open beside a direct one. */
+    private final Set<Long> standingBy = new HashSet<>();
 
     private final PunchBackoff backoff = new PunchBackoff(/* soon= */ false);
     /** The peers that this host is dialing at their request, with at most one dial each. Accessed from any thread. */
@@ -235,7 +240,27 @@ final class HolePuncher implements HostProtocol {
 
     /** Restarts hole punching because the direct connection to this peer has failed. */
     void restart(HostConnection relayed) {
+        standingBy.remove(relayed.number());
         punch(relayed, 1);
+    }
+
+    /**
+     * Restarts hole punching if the direct connection ends while this relayed one is still open. Only one side's probe may find that the
+     * direct path has failed, and the other side then sees an ordinary reset.
+     */
+    private void standBy(HostConnection relayed) {
+        LinkLoop home = host().eventLoop();
+        home.timer(() -> {
+                    boolean due = standingBy.remove(relayed.number()) && relayed.isOpen();
+                    if (due && done(relayed)) {
+                        standingBy.add(relayed.number());
+                        standBy(relayed);
+                    } else if (due) {
+                        host().findProtocol(PathMonitor.class)
+                                .ifPresent(monitor -> monitor.lostDirect(relayed.remote()));
+                    }
+                })
+                .at(home.nowNs() + DIRECT_CHECK_NS);
     }
 
     private boolean done(HostConnection connection) {
@@ -254,6 +279,8 @@ final class HolePuncher implements HostProtocol {
             if (attempt > ATTEMPTS && !done(connection)) {
                 LinkLoop home = host().eventLoop();
                 home.timer(() -> punch(connection, 1)).at(home.nowNs() + backoff.failed(connection.remote()));
+            } else if (connection.isOpen() && done(connection) && standingBy.add(connection.number())) {
+                standBy(connection);
             }
             return;
         }
@@ -304,8 +331,18 @@ final class HolePuncher implements HostProtocol {
             if (!agreed) {
                 host().eventLoop().execute(() -> {
                     host().incrementCounter(code);
-                    inProgress.remove(connection.remote(), connection.number());
+                    if (inProgress.remove(connection.remote(), connection.number()) && connection.isOpen()) {
+                        LinkLoop home = host().eventLoop();
+                        home.timer(this::retry).at(home.nowNs() + backoff.failed(connection.remote()));
+                    }
                 });
+            }
+        }
+
+        /** An outage may have ended the stream, and no identify push need follow. */
+        private void retry() {
+            if (connection.isOpen() && inProgress.putIfAbsent(connection.remote(), connection.number()) == null) {
+                punch(connection, 1);
             }
         }
     }
