@@ -1,0 +1,180 @@
+package dev.starling.simulation;
+
+import static java.time.Duration.ofMillis;
+import static java.time.Duration.ofMinutes;
+import static java.time.Duration.ofSeconds;
+import static org.assertj.core.api.Assertions.assertThat;
+
+import dev.starling.core.Bytes;
+import dev.starling.document.Awareness;
+import dev.starling.document.Document;
+import dev.starling.document.SyncMessages;
+import dev.starling.document.wire.ByteReader;
+import dev.starling.document.wire.ByteWriter;
+import dev.starling.documents.Browser;
+import dev.starling.documents.BrowserRooms;
+import dev.starling.documents.Visit;
+import dev.starling.junit.Node;
+import dev.starling.junit.Simulation;
+import dev.starling.junit.SimulationTest;
+import java.util.ArrayDeque;
+import java.util.ArrayList;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Queue;
+import org.junit.jupiter.api.Tag;
+
+/** A room with one page at each peer. A page outlives its peer's crashes, as a browser on another machine does. */
+@Tag("large")
+class RoomSimulationTest {
+    private static final byte SYNC = 0;
+    private static final byte AWARENESS = 1;
+
+    private final Map<Node, Page> pages = new LinkedHashMap<>();
+    private final List<String> typed = new ArrayList<>();
+    private long clients;
+
+    @SimulationTest(seeds = 2)
+    void all_pages_get_each_edit_once_and_show_exactly_the_visitors_that_are_present(Simulation simulation) {
+        Variety variety = new Variety(simulation);
+        List<Node> nodes =
+                variety.nodes("peer", 2, 3, node -> serve(simulation, node, BrowserRooms.on(variety.openPeer(node))));
+        simulation.runWithFaults(ofSeconds(30));
+        simulation.eventually("the pages agree", ofMinutes(3), () -> {
+            assertThat(pages).containsOnlyKeys(nodes);
+            List<Long> present = pages.values().stream()
+                    .map(page -> page.document.clientId())
+                    .toList();
+            pages.forEach((node, page) -> {
+                assertThat(page.text().lines()).as("the lines at %s", node).containsExactlyInAnyOrderElementsOf(typed);
+                assertThat(page.text()).isEqualTo(pages.get(nodes.getFirst()).text());
+                assertThat(page.awareness.states())
+                        .as("the visitors at %s", node)
+                        .containsOnlyKeys(present);
+            });
+        });
+    }
+
+    private void serve(Simulation simulation, Node node, BrowserRooms rooms) {
+        Page page = pages.computeIfAbsent(node, key -> new Page(++clients, simulation));
+        Session session = new Session(rooms, page);
+        while (true) {
+            session.exchange();
+            if (!simulation.isHealed() && node.random().nextInt(12) == 0) {
+                typed.add(node + " " + typed.size());
+                page.type(typed.getLast() + "\n");
+            }
+            if (!simulation.isHealed() && node.random().nextInt(100) == 0) {
+                node.log("the page reconnects");
+                session.visit.onClose();
+                session = new Session(rooms, page);
+            }
+            simulation.world().sleep(ofMillis(250));
+        }
+    }
+
+    /** The state of a page with Yjs and y-websocket. */
+    private static final class Page {
+        final Document document;
+        final Awareness awareness;
+        final Queue<Bytes> outgoing = new ArrayDeque<>();
+        private final Simulation simulation;
+
+        Page(long client, Simulation simulation) {
+            this.simulation = simulation;
+            document = new Document(client);
+            awareness = new Awareness(client, nowMs());
+            awareness.setLocalStateField("user", "visitor " + client, nowMs());
+            awareness.onChange(change -> {
+                if (!change.different() && change.updated().contains(client)) {
+                    announce();
+                }
+            });
+            document.onUpdate((update, origin) -> {
+                if (origin != this) {
+                    send(SYNC, SyncMessages.update(update));
+                }
+            });
+        }
+
+        private long nowMs() {
+            return simulation.now().toMillis();
+        }
+
+        void type(String line) {
+            document.text("text").insert(0, line);
+        }
+
+        String text() {
+            return document.text("text").toString();
+        }
+
+        void connect() {
+            outgoing.clear();
+            send(SYNC, SyncMessages.syncStep1(document));
+            announce();
+        }
+
+        private void announce() {
+            ByteWriter out = new ByteWriter();
+            out.block(awareness.encode(List.of(document.clientId())));
+            send(AWARENESS, out.toBytes());
+        }
+
+        private void send(byte type, byte[] content) {
+            outgoing.add(Bytes.concat(Bytes.of(type), Bytes.wrap(content)));
+        }
+
+        void receive(Bytes message) {
+            byte[] content = message.slice(1, message.length()).toArray();
+            if (message.at(0) == SYNC) {
+                SyncMessages.handle(content, document, this).ifPresent(response -> send(SYNC, response));
+            } else if (message.at(0) == AWARENESS) {
+                awareness.apply(new ByteReader(content).block(), this, nowMs());
+            }
+        }
+
+        void tick() {
+            awareness.tick(nowMs());
+        }
+    }
+
+    /** One WebSocket connection of a page. */
+    private static final class Session implements Browser {
+        final Visit visit;
+        private final Page page;
+        private final Queue<Bytes> incoming = new ArrayDeque<>();
+
+        Session(BrowserRooms rooms, Page page) {
+            this.page = page;
+            page.connect();
+            visit = rooms.joinRoom("plan", "", this);
+        }
+
+        void exchange() {
+            page.tick();
+            for (Bytes message = incoming.poll(); message != null; message = incoming.poll()) {
+                page.receive(message);
+            }
+            for (Bytes message = page.outgoing.poll(); message != null; message = page.outgoing.poll()) {
+                visit.onMessage(message);
+            }
+        }
+
+        @Override
+        public void send(Bytes message) {
+            incoming.add(message);
+        }
+
+        @Override
+        public void send(String text) {
+            throw new AssertionError("y-websocket has no text messages: " + text);
+        }
+
+        @Override
+        public void dismiss(int code, String why) {
+            throw new AssertionError("the page was dismissed with " + code + ": " + why);
+        }
+    }
+}
