@@ -13,8 +13,8 @@ import java.util.regex.Pattern;
 final class Baseline {
     private static final Duration RELEASE = Duration.ofMinutes(3);
     private static final Duration STEP = Duration.ofSeconds(5);
-    private static final Pattern GAUGE =
-            Pattern.compile("resources\\.system\\.(streams\\.\\w+|memory|connections\\.in\\w*)");
+    private static final Pattern GAUGE = Pattern.compile(
+            "resources\\.system\\.(streams\\.\\w+|memory|connections\\.in\\w*)|swarm\\.now\\.(peers|pending\\.in)");
 
     private Baseline() {}
 

@@ -45,7 +45,8 @@ class DocumentSimulationTest {
                 FaultKind.CRASH_DURING_WRITE,
                 FaultKind.KILL,
                 FaultKind.DISK_FULL,
-                FaultKind.DISK_ERROR
+                FaultKind.DISK_ERROR,
+                FaultKind.UNORDERED_DISK
             })
     void a_lone_replica_keeps_its_stored_edits_on_a_failing_disk(Simulation simulation) {
         simulation.seedNode().excludeFaults(FaultKind.values());

@@ -199,7 +199,7 @@ class RecoverySimulationTest {
                 FaultKind.DISK_ERROR,
                 FaultKind.UNORDERED_DISK
             })
-    void a_lone_member_keeps_the_messages_that_were_reported_as_stored(Simulation simulation) {
+    void a_lone_member_keeps_its_stored_messages_and_stores_the_others_once_the_disk_works(Simulation simulation) {
         simulation.seedNode().excludeFaults(FaultKind.values());
         Map<Bytes, String> stored = new LinkedHashMap<>();
         Node ann = simulation.node("ann", NatKind.OPEN, node -> {
@@ -215,10 +215,15 @@ class RecoverySimulationTest {
             }
         });
         simulation.runWithFaults(ofSeconds(30));
-        simulation.world().run(ofSeconds(10));
+        // The store retries a failed write within a minute, and then has what it has kept in memory too.
+        simulation.world().run(ofSeconds(70));
+        int cached = ann.peer().orElseThrow().status().cachePackets();
         ann.crash(ofSeconds(1));
         simulation.world().run(ofSeconds(2));
         PeerGroup group = ann.peer().orElseThrow().joinGroup("club");
+        assertThat(ann.peer().orElseThrow().status().cachePackets())
+                .as("the cached packets after a power cut")
+                .isEqualTo(cached);
         simulation.sometimes("a message is stored", !stored.isEmpty());
         stored.forEach((id, text) ->
                 assertThat(group.fetch(id).await(TIMEOUT).map(Message::text)).contains(text));

@@ -38,7 +38,7 @@ class ReintroducedFaults {
         new Variant(List.of(source)).replace(source, fixed, faulty).compile(folder);
 
         String report = firstFailure(test, folder);
-        System.out.println("RESULT " + fault + " (fixed in " + commit + "): "
+        System.out.println("RESULT " + fault + (commit.equals("none") ? " (planted): " : " (fixed in " + commit + "): ")
                 + report.lines().findFirst().orElse("not found"));
         assertThat(report).startsWith("Seed ");
     }
