@@ -19,13 +19,11 @@ import dev.starling.peerstore.PeerBook;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.HashMap;
-import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
-import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
@@ -53,14 +51,8 @@ final class HolePuncher implements HostProtocol {
     private final ObservedAddresses observed;
     private final PathTracker paths;
     private volatile @Nullable ProtocolHost host;
-    /**
-     * The peers with a hole punch in progress, each with the number of its newest relayed connection. An older one may
-     * have a failed path.
-     */
-    private final Map<PeerId, Long> inProgress = new HashMap<>();
-
-    /** The numbers of the relayed connections that have stayed open beside a direct one. */
-    private final Set<Long> standingBy = new HashSet<>();
+    /** The upgrade of each peer's newest relayed connection. An older connection may have a failed path. */
+    private final Map<PeerId, Upgrade> upgrades = new HashMap<>();
 
     private final PunchBackoff backoff = new PunchBackoff(/* soon= */ false);
     /** The peers that this host is dialing at their request, with at most one dial each. Accessed from any thread. */
@@ -203,127 +195,167 @@ final class HolePuncher implements HostProtocol {
     @Override
     public void identified(HostConnection connection, Identified identified) {
         offered = candidateAddresses();
+        Upgrade before = upgrades.get(connection.remote());
         if (!connection.relayed()
                 || connection.outbound()
-                || inProgress.getOrDefault(connection.remote(), -1L) >= connection.number()) {
+                || (before != null && !before.interrupted && before.connection.number() >= connection.number())) {
             return;
         }
-        inProgress.put(connection.remote(), connection.number());
-        List<Multiaddr> open =
-                done(connection) ? List.of() : toBeDialed(identified.message().listenAddresses(), connection);
-        if (open.isEmpty()) {
-            punch(connection, 1);
-            return;
-        }
-        AtomicBoolean punching = new AtomicBoolean();
-        Runnable otherwise = () -> {
-            if (punching.compareAndSet(false, true)) {
-                punch(connection, 1);
-            }
-        };
-        LinkLoop home = host().eventLoop();
-        home.timer(otherwise).at(home.nowNs() + DIRECT_HEAD_START_NS);
-        host().connectDirectly(connection.remote(), open, false, DIRECT_DIAL_TIMEOUT, new ProtocolHost.Answer() {
-            @Override
-            public void connected(HostConnection direct) {
-                if (punching.compareAndSet(false, true)) {
-                    host().incrementCounter("punch-not-needed");
-                }
-            }
-
-            @Override
-            public void failed(PeerException why) {
-                otherwise.run();
-            }
-        });
+        replaceUpgrade(connection).begin(identified.message().listenAddresses());
     }
 
     /** Restarts hole punching because the direct connection to this peer has failed. */
     void restart(HostConnection relayed) {
-        standingBy.remove(relayed.number());
-        punch(relayed, 1);
+        replaceUpgrade(relayed).punch(1);
     }
 
-    /**
-     * Restarts hole punching if the direct connection ends while this relayed one is still open. Only one side's probe may find that the
-     * direct path has failed, and the other side then sees an ordinary reset.
-     */
-    private void standBy(HostConnection relayed) {
-        LinkLoop home = host().eventLoop();
-        home.timer(() -> {
-                    boolean due = standingBy.remove(relayed.number()) && relayed.isOpen();
-                    if (due && done(relayed)) {
-                        standingBy.add(relayed.number());
-                        standBy(relayed);
-                    } else if (due) {
-                        host().findProtocol(PathMonitor.class)
-                                .ifPresent(monitor -> monitor.lostDirect(relayed.remote()));
-                    }
-                })
-                .at(home.nowNs() + DIRECT_CHECK_NS);
+    private Upgrade replaceUpgrade(HostConnection relayed) {
+        Upgrade upgrade = new Upgrade(relayed);
+        upgrades.put(relayed.remote(), upgrade);
+        return upgrade;
     }
 
-    private boolean done(HostConnection connection) {
-        return !connection.isOpen() || PathMonitor.isDirect(host(), connection.remote());
-    }
+    /** The attempts on one relayed connection. They end when it closes, or when another upgrade replaces this one. */
+    private final class Upgrade {
+        private final HostConnection connection;
+        private boolean dialing;
 
-    private void punch(HostConnection connection, int attempt) {
-        if (inProgress.getOrDefault(connection.remote(), -1L) > connection.number()) {
-            return;
+        /** Whether the last DCUtR stream has failed, so that an identify push may start again before the backoff has elapsed. */
+        private boolean interrupted;
+
+        Upgrade(HostConnection connection) {
+            this.connection = connection;
         }
-        if (attempt > ATTEMPTS || done(connection) || !connection.supportsProtocol(HolePunchStream.PROTOCOL)) {
-            // The peer stays marked as in progress until it disconnects. Otherwise each identify push would restart the
-            // attempts.
-            paths.punchEnded(connection.remote());
-            host().incrementCounter(done(connection) ? "punch-done" : "punch-given-up");
-            if (attempt > ATTEMPTS && !done(connection)) {
-                LinkLoop home = host().eventLoop();
-                home.timer(() -> punch(connection, 1)).at(home.nowNs() + backoff.failed(connection.remote()));
-            } else if (connection.isOpen() && done(connection) && standingBy.add(connection.number())) {
-                standBy(connection);
+
+        private boolean isCurrent() {
+            return equals(upgrades.get(connection.remote()));
+        }
+
+        private boolean isDone() {
+            return !connection.isOpen() || PathMonitor.isDirect(host(), connection.remote());
+        }
+
+        private void after(long delayNs, Runnable step) {
+            LinkLoop home = host().eventLoop();
+            home.timer(step).at(home.nowNs() + delayNs);
+        }
+
+        /** Dials the peer's own addresses first, because a public peer needs no hole punch. */
+        void begin(List<Multiaddr> listenAddresses) {
+            List<Multiaddr> open = isDone() ? List.of() : toBeDialed(listenAddresses, connection);
+            if (open.isEmpty()) {
+                punch(1);
+                return;
             }
-            return;
+            dialing = true;
+            after(DIRECT_HEAD_START_NS, this::endHeadStart);
+            host().connectDirectly(connection.remote(), open, false, DIRECT_DIAL_TIMEOUT, new ProtocolHost.Answer() {
+                @Override
+                public void connected(HostConnection direct) {
+                    if (dialing) {
+                        dialing = false;
+                        host().incrementCounter("punch-not-needed");
+                        standBy();
+                    }
+                }
+
+                @Override
+                public void failed(PeerException why) {
+                    endHeadStart();
+                }
+            });
         }
-        HolePunchStream talk = HolePunchStream.initiator(candidateAddresses());
-        connection
-                .loop()
-                .execute(() -> connection.open(
-                        List.of(HolePunchStream.PROTOCOL),
-                        new StreamUse<>(talk, new PunchAttempt(connection, attempt))));
+
+        private void endHeadStart() {
+            if (dialing) {
+                dialing = false;
+                punch(1);
+            }
+        }
+
+        void punch(int attempt) {
+            if (!isCurrent()) {
+                return;
+            }
+            interrupted = false;
+            if (attempt <= ATTEMPTS && !isDone() && connection.supportsProtocol(HolePunchStream.PROTOCOL)) {
+                HolePunchStream talk = HolePunchStream.initiator(candidateAddresses());
+                connection
+                        .loop()
+                        .execute(() -> connection.open(
+                                List.of(HolePunchStream.PROTOCOL),
+                                new StreamUse<>(talk, new PunchAttempt(this, attempt))));
+                return;
+            }
+            paths.punchEnded(connection.remote());
+            host().incrementCounter(isDone() ? "punch-done" : "punch-given-up");
+            if (isDone()) {
+                standBy();
+            } else if (attempt > ATTEMPTS) {
+                retryLater();
+            }
+        }
+
+        /** An outage may have ended the stream, and no identify push need follow. */
+        void onStreamFailure() {
+            interrupted = true;
+            if (isCurrent() && connection.isOpen()) {
+                retryLater();
+            }
+        }
+
+        private void retryLater() {
+            after(backoff.failed(connection.remote()), () -> punch(1));
+        }
+
+        /**
+         * Starts again if the direct connection ends while the relayed one is still open. Only one side's probe may find that the direct
+         * path has failed, and the other side then sees an ordinary reset.
+         */
+        private void standBy() {
+            if (!isCurrent() || !connection.isOpen()) {
+                return;
+            }
+            after(DIRECT_CHECK_NS, () -> {
+                if (isDone()) {
+                    standBy();
+                } else if (isCurrent()) {
+                    host().findProtocol(PathMonitor.class)
+                            .ifPresent(monitor -> monitor.lostDirect(connection.remote()));
+                }
+            });
+        }
     }
 
     /** One attempt. Its stream runs on the connection's event loop, and the dials on the host's event loop. */
     private final class PunchAttempt implements StreamUse.Result<HolePunchPlan> {
-        private final HostConnection connection;
+        private final Upgrade upgrade;
         private final int attempt;
         private boolean agreed;
 
-        PunchAttempt(HostConnection connection, int attempt) {
-            this.connection = connection;
+        PunchAttempt(Upgrade upgrade, int attempt) {
+            this.upgrade = upgrade;
             this.attempt = attempt;
         }
 
         @Override
         public void ready(HolePunchPlan plan) {
             agreed = true;
-            host().eventLoop().execute(() -> {
-                LinkLoop home = host().eventLoop();
-                home.timer(() -> meet(toBeDialed(plan.addresses(), connection))).at(home.nowNs() + plan.waitNs());
-            });
+            host().eventLoop()
+                    .execute(() ->
+                            upgrade.after(plan.waitNs(), () -> meet(toBeDialed(plan.addresses(), upgrade.connection))));
         }
 
         private void meet(List<Multiaddr> addresses) {
-            paths.punchStarted(connection.remote(), /* sprayed= */ false);
+            paths.punchStarted(upgrade.connection.remote(), /* sprayed= */ false);
             List<Dialing> dials = new ArrayList<>();
             for (Multiaddr address : addresses) {
                 dials.add(host().acceptHolePunch(address, (code, reason) -> host().incrementCounter("punch-" + code)));
             }
-            LinkLoop home = host().eventLoop();
-            home.timer(() -> {
-                        dials.forEach(Dialing::cancel);
-                        punch(connection, attempt + 1);
-                    })
-                    .at(home.nowNs() + (addresses.isEmpty() ? 0 : PUNCH_TIMEOUT.toNanos()));
+            upgrade.after(addresses.isEmpty() ? 0 : PUNCH_TIMEOUT.toNanos(), () -> {
+                dials.forEach(Dialing::cancel);
+                upgrade.punch(attempt + 1);
+            });
         }
 
         @Override
@@ -331,25 +363,15 @@ final class HolePuncher implements HostProtocol {
             if (!agreed) {
                 host().eventLoop().execute(() -> {
                     host().incrementCounter(code);
-                    if (inProgress.remove(connection.remote(), connection.number()) && connection.isOpen()) {
-                        LinkLoop home = host().eventLoop();
-                        home.timer(this::retry).at(home.nowNs() + backoff.failed(connection.remote()));
-                    }
+                    upgrade.onStreamFailure();
                 });
-            }
-        }
-
-        /** An outage may have ended the stream, and no identify push need follow. */
-        private void retry() {
-            if (connection.isOpen() && inProgress.putIfAbsent(connection.remote(), connection.number()) == null) {
-                punch(connection, 1);
             }
         }
     }
 
     @Override
     public void disconnected(PeerId peer) {
-        inProgress.remove(peer);
+        upgrades.remove(peer);
         backoff.forget(peer);
     }
 }
