@@ -10,6 +10,9 @@ public final class PartialLoad {
 
     /** A {@code PeerStore} that reads its packets again after a failure. */
     public interface OfPackets {
+        /** Returns whether {@code load} has returned no packets because of a failure. */
+        boolean hasLoadFailed();
+
         /** Sets the receiver of each later read. It runs on any thread, must not block, and can get packets that it already has. */
         void onLaterLoad(Consumer<List<SrpPacket>> receiver);
     }

@@ -36,16 +36,25 @@ final class DeliveryLog {
     /** Null if the peer has no store. */
     private @Nullable ProtocolStore shelf;
 
-    /** Loads the log and returns the ids of those restored packets that earlier runs left unread. */
-    synchronized Set<Bytes> open(ProtocolStore store, List<SrpPacket> restored) {
+    /** The ids of processed messages whose packets the store has yet to load. */
+    private final Set<Bytes> awaited = new HashSet<>(0);
+
+    /**
+     * Loads the log and returns the ids of those restored packets that earlier runs left unread.
+     *
+     * @param complete false if further packets may follow through {@link #addRestored}
+     */
+    synchronized Set<Bytes> open(ProtocolStore store, List<SrpPacket> restored, boolean complete) {
         shelf = store;
         restored.stream().filter(packet -> packet.index() <= 0).forEach(packet -> carriedOver.add(packet.packetId()));
         carriedOver.forEach(id -> stored.put(id, false));
         for (Bytes id : store.records()) {
             if (carriedOver.remove(id)) {
                 stored.put(id, true);
-            } else {
+            } else if (complete) {
                 store.remove(id);
+            } else {
+                awaited.add(id);
             }
         }
         if (store.readBlob().isEmpty() && !(store instanceof PartialLoad.OfRecords load && load.isIncomplete())) {
@@ -56,14 +65,17 @@ final class DeliveryLog {
         return Set.copyOf(carriedOver);
     }
 
-    /** Adds packets that the store has read after the start, and returns the ids of the new ones. They count as unread. */
+    /** Adds packets that the store has read after the start, and returns the ids of those that earlier runs left unread. */
     synchronized Set<Bytes> addRestored(List<SrpPacket> restored) {
         Set<Bytes> added = new HashSet<>();
         for (SrpPacket packet : restored) {
-            if (packet.index() <= 0 && stored.putIfAbsent(packet.packetId(), false) == null) {
+            boolean read = awaited.contains(packet.packetId());
+            if (packet.index() <= 0 && stored.putIfAbsent(packet.packetId(), read) == null && !read) {
                 added.add(packet.packetId());
             }
         }
+        // The next start removes the marks of packets that no longer exist.
+        awaited.clear();
         carriedOver.addAll(added);
         return added;
     }

@@ -241,7 +241,9 @@ public final class SrpHost {
             stored = SrpState.EMPTY;
             run().command(new SrpCommand.Restore(state));
             if (!options.isSrpBootstrapNode()) {
-                Set<Bytes> ids = deliveryLog.open(store.protocolStore(DeliveryLog.STORE_NAME), state.packets());
+                boolean complete = !(store instanceof PartialLoad.OfPackets partial && partial.hasLoadFailed());
+                Set<Bytes> ids =
+                        deliveryLog.open(store.protocolStore(DeliveryLog.STORE_NAME), state.packets(), complete);
                 if (!ids.isEmpty()) {
                     withMachine(srp -> srp.unread(ids));
                 }

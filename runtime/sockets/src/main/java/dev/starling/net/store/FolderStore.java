@@ -54,6 +54,7 @@ public final class FolderStore implements PeerStore, PartialLoad.OfPackets {
     /** False after a bug. Accessed only by the store's thread. */
     private boolean usable = true;
 
+    private volatile boolean loadFailed;
     private volatile StoreStatus status = StoreStatus.NEW;
 
     /**
@@ -86,6 +87,11 @@ public final class FolderStore implements PeerStore, PartialLoad.OfPackets {
     @Override
     public SrpState load() {
         return opened.join();
+    }
+
+    @Override
+    public boolean hasLoadFailed() {
+        return loadFailed;
     }
 
     @Override
@@ -277,7 +283,9 @@ public final class FolderStore implements PeerStore, PartialLoad.OfPackets {
 
     private void open() {
         try {
-            opened.complete(writer.open(runtime.nowNs()));
+            SrpState state = writer.open(runtime.nowNs());
+            loadFailed = !writer.isLoaded();
+            opened.complete(state);
         } catch (RuntimeException | Error broken) {
             usable = reportBug(broken);
             opened.complete(SrpState.EMPTY);

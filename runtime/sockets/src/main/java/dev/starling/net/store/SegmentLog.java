@@ -80,6 +80,9 @@ final class SegmentLog implements Closeable {
         }
     }
 
+    /** The name under which the latest segment that could not be read is kept for a manual recovery. */
+    private static final String UNREADABLE = "unreadable";
+
     private final LogFolder folder;
     private final Limits limits;
     private final ArrayDeque<Segment> segments = new ArrayDeque<>();
@@ -456,7 +459,11 @@ final class SegmentLog implements Closeable {
             copied++;
         });
         force();
-        folder.delete(oldest.name());
+        if (oldest.unreadable) {
+            folder.rename(oldest.name(), UNREADABLE);
+        } else {
+            folder.delete(oldest.name());
+        }
         folder.force();
         segments.removeFirst();
     }

@@ -50,9 +50,7 @@ final class StateWriter {
     private SegmentLog.@Nullable Tail distrusted;
     private int failedReads;
 
-    /** Whether all stored packets that can be read have been loaded. */
     private boolean loaded;
-
     private List<SrpPacket> loadedLater = List.of();
     private PeersFile.@Nullable Content peersToWrite;
     private @Nullable Bytes peerStoreToWrite;
@@ -109,6 +107,8 @@ final class StateWriter {
         try {
             log = openLog(packets::add, /* last= */ false);
         } catch (IOException e) {
+            // The peer would discard the fragments of a message whose head is missing.
+            packets.clear();
             failed(e, nowNs);
         }
         return new SrpState(known.peers(), packets, known.clock());
@@ -138,6 +138,11 @@ final class StateWriter {
     /** Sets the peer store snapshot for the next commit. */
     void book(Bytes changed) {
         peerStoreToWrite = changed;
+    }
+
+    /** Returns whether all stored packets that can be read have been loaded. */
+    boolean isLoaded() {
+        return loaded;
     }
 
     /** Returns the packets that a commit has read because {@link #open} could not, and forgets them. */

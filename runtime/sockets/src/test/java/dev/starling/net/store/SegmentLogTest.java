@@ -309,7 +309,7 @@ class SegmentLogTest {
             next.append(value(i, 1000));
         }
         next.force();
-        assertThat(folder.names()).doesNotContain("seg-00000001");
+        assertThat(folder.names()).doesNotContain("seg-00000001").contains("unreadable");
     }
 
     @Test
