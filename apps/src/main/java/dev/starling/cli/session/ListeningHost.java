@@ -92,7 +92,7 @@ public final class ListeningHost implements AutoCloseable {
     /** Returns the ticket. With a seed, it has only addresses that will be valid again. */
     public Ticket ticket() {
         List<Multiaddr> hints =
-                network.bootstrap().isEmpty() || network.hasListenAddress() ? peer().addresses() : List.of();
+                network.bootstrap().isEmpty() || network.hasLastingAddresses() ? peer().addresses() : List.of();
         return Ticket.of(peer().peerId(), hints, network.bootstrap());
     }
 

@@ -49,6 +49,8 @@ public final class TunnelHostOptions {
     @Mixin
     private final RouterOptions router = new RouterOptions();
 
+    private boolean substituted;
+
     public TunnelHostOptions() {}
 
     /** Returns the options of a command that declares its network options itself. */
@@ -75,9 +77,15 @@ public final class TunnelHostOptions {
         return listen;
     }
 
-    /** Replaces the listen addresses of the hosts that open later. */
-    public void listen(List<Multiaddr> addresses) {
+    /** Makes the hosts that open later listen at substitutes for the chosen addresses. */
+    public void listenInstead(List<Multiaddr> addresses) {
         listen = addresses;
+        substituted = true;
+    }
+
+    /** Returns whether the hosts listen at addresses that the user has chosen, which will be valid in the next run too. */
+    boolean hasLastingAddresses() {
+        return hasListenAddress() && !substituted;
     }
 
     /** Returns the listen addresses with free ports, which are on the interfaces that the user chose. */

@@ -22,6 +22,7 @@ import dev.starling.cli.transfer.ContactTarget;
 import dev.starling.documents.Documents;
 import dev.starling.documents.OpenDocument;
 import dev.starling.net.FileProblems;
+import dev.starling.net.disk.FileSync;
 import dev.starling.peer.Connection;
 import dev.starling.peer.PeerException;
 import dev.starling.transfer.address.MailboxUrl;
@@ -261,7 +262,7 @@ public final class ChatCommand extends CliCommand {
             throw usage("--into must be a folder, but " + into + " is a file");
         }
         try {
-            Files.createDirectories(folder);
+            FileSync.createFolders(folder);
         } catch (IOException e) {
             throw new CommandFailed("cannot create the folder " + into + " for --into: " + FileProblems.text(e));
         }

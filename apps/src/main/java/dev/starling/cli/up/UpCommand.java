@@ -116,11 +116,11 @@ public final class UpCommand extends CliCommand {
         if (tryToConnect(session)) {
             return List.of();
         }
-        network.listen(network.listenAtFreePorts());
+        network.listenInstead(network.listenAtFreePorts());
         if (tryToConnect(session)) {
             session.log().note("listening at free ports too, because a configured port is unavailable");
         } else {
-            network.listen(List.of(Multiaddr.parse("/ip4/127.0.0.1/tcp/0")));
+            network.listenInstead(List.of(Multiaddr.parse("/ip4/127.0.0.1/tcp/0")));
             session.connect();
             session.log().note("listening on loopback too, because a configured address is unavailable");
         }

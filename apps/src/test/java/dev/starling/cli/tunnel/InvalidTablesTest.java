@@ -139,6 +139,14 @@ class InvalidTablesTest {
     }
 
     @Test
+    void a_stored_socket_that_has_become_a_folder_does_not_erase_the_access_to_other_tunnels() throws IOException {
+        Path socket = folders.data().resolve("app.sock");
+        admitted(BOTH + "[expose.app];target = 'unix:" + socket + "';allow = ['c']");
+        Files.createDirectory(socket);
+        assertThat(admitted(BOTH + "x =")).isEqualTo("ab");
+    }
+
+    @Test
     void a_host_that_is_named_like_a_protocol_is_stored() throws IOException {
         String table = BOTH.replace("22", "'/dns/http/tcp/80'");
         admitted(table);
@@ -153,7 +161,7 @@ class InvalidTablesTest {
     }
 
     @ParameterizedTest
-    @ValueSource(strings = {"i", ":wq", "x ", "'", "]", "\u00e4"})
+    @ValueSource(strings = {"i", ":wq", "'", "]", "\u00e4"})
     void stray_characters_before_a_header_lock_no_peer_out_of_that_table_or_the_one_above(String stray)
             throws IOException {
         String web = "[expose.web];target = 80;allow = ['c'];";
@@ -164,7 +172,7 @@ class InvalidTablesTest {
     }
 
     @ParameterizedTest
-    @ValueSource(strings = {"//", "-- "})
+    @ValueSource(strings = {"//", "-- ", "REM ", "<!-- ", "%", "OFF "})
     void a_header_behind_the_comment_marker_of_another_language_ends_only_its_own_tunnel(String marker)
             throws IOException {
         String web = "[expose.web];target = 80;allow = ['c'];";
@@ -174,7 +182,7 @@ class InvalidTablesTest {
     }
 
     @ParameterizedTest
-    @ValueSource(strings = {"[", "[friends", "friends]", "nas.old", "[c = 'ticket'"})
+    @ValueSource(strings = {"[", "nas.old", "[c = 'ticket'"})
     void a_malformed_line_in_the_contacts_does_not_affect_the_entries_below_it(String line) throws IOException {
         Contacts read = Contacts.readFile(Files.writeString(
                 folders.contactsFile(), "a = '" + peer(1) + "'\n" + line + "\nb = '" + peer(2) + "'\n"));
@@ -182,9 +190,10 @@ class InvalidTablesTest {
         assertThat(read.problems()).singleElement().asString().contains("line 2");
     }
 
-    @Test
-    void a_contact_below_a_valid_header_has_no_access() throws IOException {
-        Path file = Files.writeString(folders.contactsFile(), "x =\n[removed]\na = '" + peer(1) + "'\n");
+    @ParameterizedTest
+    @ValueSource(strings = {"[removed]", "[old friends]", "[fr\u00fcher]", "i[removed]", "[removed", "removed]"})
+    void a_contact_below_a_header_has_no_access_even_if_the_header_is_malformed(String header) throws IOException {
+        Path file = Files.writeString(folders.contactsFile(), "x =\n" + header + "\na = '" + peer(1) + "'\n");
         assertThat(Contacts.readFile(file).all()).isEmpty();
     }
 

@@ -52,21 +52,28 @@ public final class AppliedSettings {
             bootstrap = words(BOOTSTRAP).map(Multiaddr::parse).toList();
             for (String key : stored.stringPropertyNames()) {
                 if (key.startsWith(TARGET)) {
-                    String name = key.substring(TARGET.length());
-                    granted.put(
-                            name,
-                            new TunnelDeclaration(
-                                    name,
-                                    TunnelAddress.parse(stored.getProperty(key, "")),
-                                    words(ALLOW + name)
-                                            .map(id -> PeerId.parse(id).toString())
-                                            .toList(),
-                                    Boolean.parseBoolean(stored.getProperty(PUBLIC + name))));
+                    readGrant(key.substring(TARGET.length()));
                 }
             }
         } catch (IOException | IllegalArgumentException | PeerException missingOrDamaged) {
             // An invalid table then admits no peer, which is reported with its mistake.
             granted.clear();
+        }
+    }
+
+    private void readGrant(String name) {
+        try {
+            granted.put(
+                    name,
+                    new TunnelDeclaration(
+                            name,
+                            TunnelAddress.parse(stored.getProperty(TARGET + name, "")),
+                            words(ALLOW + name)
+                                    .map(id -> PeerId.parse(id).toString())
+                                    .toList(),
+                            Boolean.parseBoolean(stored.getProperty(PUBLIC + name))));
+        } catch (IllegalArgumentException | PeerException unusable) {
+            // Only this table then admits no peer while it is invalid.
         }
     }
 

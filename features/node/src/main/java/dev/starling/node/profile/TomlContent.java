@@ -19,7 +19,7 @@ public record TomlContent(List<Setting> settings, List<Mistake> mistakes, boolea
     enum Layout {
         /** A line that resembles a header ends the table above it. */
         TABLES,
-        /** Only a valid header begins a table, so a malformed line does not affect the keys below it. */
+        /** Only a name with a bracket begins a table, so any other malformed line does not affect the keys below it. */
         FLAT
     }
 

@@ -13,7 +13,6 @@ import java.util.Set;
 import java.util.function.Predicate;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
-import org.tomlj.Toml;
 
 /**
  * Reads an invalid TOML file one statement at a time, so that each mistake concerns only its own key or table. The parser's own error
@@ -81,9 +80,7 @@ final class TomlRecovery {
     }
 
     private boolean beginsTable(TomlStatement statement) {
-        return statement.isHeader()
-                && (layout == TomlContent.Layout.TABLES
-                        || !Toml.parse(statement.text()).hasErrors());
+        return statement.isHeader() && (layout == TomlContent.Layout.TABLES || statement.isBracketedName());
     }
 
     private List<Setting> parse(TomlStatement statement, List<String> table) {

@@ -22,6 +22,9 @@ record TomlStatement(int from, int to, String text) {
     private static final Pattern HEADER = Pattern.compile(
             "[\\s\\p{Z}\\p{Cf}]*+(?:(?:" + STRAY + ")?\\[.*|[\\w-]++(?:\\.[\\w.\"-]++]*+|]++)\\s*+(?:#.*)?)");
 
+    /** A header behind a separate word or a comment marker, as in {@code REM [a]} or {@code %[a]}. The user means to disable the table. */
+    private static final Pattern DISABLED = Pattern.compile("(?:[^\\s\\[]++ |[%!*/<-]++)\\[");
+
     private static final Pattern ASSIGNMENT = Pattern.compile("\\s*+(?:" + NAME + "|" + QUOTED + "|\\.)++\\s*+=.*");
     private static final Pattern TOKEN =
             Pattern.compile("(?s:\"\"\".*?\"\"\"|'{3}.*?'{3})|" + QUOTED + "|#[^\n]*+|[\\[\\]{}\n]");
@@ -68,6 +71,12 @@ record TomlStatement(int from, int to, String text) {
         return HEADER.matcher(firstLine()).matches();
     }
 
+    /** Returns whether the statement has a bracket and a name, and no value. */
+    boolean isBracketedName() {
+        String code = firstLine().split("#", 2)[0];
+        return code.matches("[^=]*[\\[\\]][^=]*") && WORD.matcher(code).find();
+    }
+
     private String firstLine() {
         return text.lines().findFirst().orElse("");
     }
@@ -75,6 +84,9 @@ record TomlStatement(int from, int to, String text) {
     /** Returns the dotted name with which the statement appears to begin. It has at least one part. */
     List<String> apparentName() {
         String code = withoutComments().strip();
+        if (isHeader() && DISABLED.matcher(code).lookingAt()) {
+            return List.of("?");
+        }
         String name =
                 isHeader() ? code.replaceFirst("^" + STRAY, "").split("[\\]=\n]", 2)[0] : code.split("[\\s=:]", 2)[0];
         List<String> parts = KEY_PART.matcher(name)
