@@ -10,6 +10,7 @@ import dev.starling.peer.Connection.Identified;
 import dev.starling.peer.PeerException;
 import dev.starling.peer.link.Dialing;
 import dev.starling.peer.link.LinkLoop;
+import dev.starling.peer.listen.PartialDisconnectListener;
 import dev.starling.peer.protocol.HostConnection;
 import dev.starling.peer.protocol.HostProtocol;
 import dev.starling.peer.protocol.ProtocolHost;
@@ -31,7 +32,7 @@ import org.jspecify.annotations.Nullable;
  * Upgrades relayed connections to direct ones with DCUtR. Both peers dial each other at the same time, so each NAT
  * treats the other peer's packets as responses. Runs on the host's event loop unless a method states otherwise.
  */
-final class HolePuncher implements HostProtocol {
+final class HolePuncher implements HostProtocol, PartialDisconnectListener {
     /** In field measurements, 97.6 % of successful hole punches succeed at the first attempt (arXiv 2510.27500). */
     private static final int ATTEMPTS = 3;
 
@@ -43,7 +44,6 @@ final class HolePuncher implements HostProtocol {
     private static final long DIRECT_HEAD_START_NS = 1_000_000_000L;
 
     private static final Duration PUNCH_TIMEOUT = Duration.ofSeconds(6);
-    private static final long DIRECT_CHECK_NS = 10_000_000_000L;
     private static final int ADDRESSES_MAX = 8;
     private static final int PORT_MIN = 1024;
 
@@ -209,6 +209,24 @@ final class HolePuncher implements HostProtocol {
         replaceUpgrade(relayed).punch(1);
     }
 
+    /**
+     * Starts again on a remaining relayed connection. Only one side's probe may find that a direct path has failed, and the other side then
+     * sees an ordinary reset.
+     */
+    @Override
+    public void onPartialDisconnect(HostConnection closed) {
+        PeerId peer = closed.remote();
+        Upgrade upgrade = upgrades.get(peer);
+        if (upgrade != null && (upgrade.over || upgrade.connection.equals(closed))) {
+            upgrade.over = true;
+            upgrade.after(0, () -> {
+                if (upgrade.isCurrent() && !PathMonitor.isDirect(host(), peer)) {
+                    host().findProtocol(PathMonitor.class).ifPresent(monitor -> monitor.lostDirect(peer));
+                }
+            });
+        }
+    }
+
     private Upgrade replaceUpgrade(HostConnection relayed) {
         Upgrade upgrade = new Upgrade(relayed);
         upgrades.put(relayed.remote(), upgrade);
@@ -219,6 +237,9 @@ final class HolePuncher implements HostProtocol {
     private final class Upgrade {
         private final HostConnection connection;
         private boolean dialing;
+
+        /** Whether a direct connection has made further attempts unnecessary, or the relayed one has closed. */
+        private boolean over;
 
         /** Whether the last DCUtR stream has failed, so that an identify push may start again before the backoff has elapsed. */
         private boolean interrupted;
@@ -255,7 +276,7 @@ final class HolePuncher implements HostProtocol {
                     if (dialing) {
                         dialing = false;
                         host().incrementCounter("punch-not-needed");
-                        standBy();
+                        over = true;
                     }
                 }
 
@@ -290,7 +311,7 @@ final class HolePuncher implements HostProtocol {
             paths.punchEnded(connection.remote());
             host().incrementCounter(isDone() ? "punch-done" : "punch-given-up");
             if (isDone()) {
-                standBy();
+                over = true;
             } else if (attempt > ATTEMPTS) {
                 retryLater();
             }
@@ -306,24 +327,6 @@ final class HolePuncher implements HostProtocol {
 
         private void retryLater() {
             after(backoff.failed(connection.remote()), () -> punch(1));
-        }
-
-        /**
-         * Starts again if the direct connection ends while the relayed one is still open. Only one side's probe may find that the direct
-         * path has failed, and the other side then sees an ordinary reset.
-         */
-        private void standBy() {
-            if (!isCurrent() || !connection.isOpen()) {
-                return;
-            }
-            after(DIRECT_CHECK_NS, () -> {
-                if (isDone()) {
-                    standBy();
-                } else if (isCurrent()) {
-                    host().findProtocol(PathMonitor.class)
-                            .ifPresent(monitor -> monitor.lostDirect(connection.remote()));
-                }
-            });
         }
     }
 

@@ -8,6 +8,7 @@ import dev.starling.peer.Connection.Identified;
 import dev.starling.peer.link.DatagramDriver;
 import dev.starling.peer.link.LinkLoop;
 import dev.starling.peer.link.LocalNetwork;
+import dev.starling.peer.listen.PartialDisconnectListener;
 import dev.starling.peer.protocol.HostConnection;
 import dev.starling.peer.protocol.HostProtocol;
 import dev.starling.peer.protocol.OpenedStream;
@@ -33,7 +34,7 @@ import org.jspecify.annotations.Nullable;
  * one. It closes the first only after proving that the path has failed and that neither side is just busy. Runs on the
  * host's event loop unless a method states otherwise.
  */
-final class PathMonitor implements HostProtocol {
+final class PathMonitor implements HostProtocol, PartialDisconnectListener {
     /** The probe protocol, in which one {@link LivenessProbe.ProbeType} is sent and echoed. */
     static final String PROTOCOL = "/starling/pulse/1.0.0";
 
@@ -271,6 +272,14 @@ final class PathMonitor implements HostProtocol {
                         present.findProtocol(UdpTraversalService.class)
                                 .ifPresent(traversal -> traversal.begin(relayed));
                     });
+        }
+    }
+
+    @Override
+    public void onPartialDisconnect(HostConnection closed) {
+        ProtocolHost present = host;
+        if (present != null) {
+            present.findProtocol(RelayClient.class).ifPresent(relays -> relays.onPartialDisconnect(closed));
         }
     }
 

@@ -187,6 +187,13 @@ public final class RelayClient implements HostProtocol, Transport {
         }
     }
 
+    void onPartialDisconnect(HostConnection closed) {
+        RelayReservation reservation = reservationsByRelay.get(closed.remote());
+        if (reservation != null) {
+            reservation.onPartialDisconnect(closed);
+        }
+    }
+
     @Override
     public void hostChanged() {
         if (host != null) {

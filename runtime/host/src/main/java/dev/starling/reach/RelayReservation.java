@@ -288,6 +288,13 @@ final class RelayReservation {
         return host.connections().stream().anyMatch(one -> one.remote().equals(relay) && one.isOpen());
     }
 
+    /** Renews the reservation if its connection has closed. The remaining one may lead to a relay that has restarted meanwhile. */
+    void onPartialDisconnect(HostConnection closed) {
+        if (closed.equals(grantedOn) && !asking && !ended) {
+            next.at(host.eventLoop().nowNs());
+        }
+    }
+
     /** Called when the last connection to the relay has closed, which ends the reservation. */
     void lost() {
         addresses = List.of();

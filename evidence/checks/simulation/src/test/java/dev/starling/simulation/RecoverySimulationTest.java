@@ -37,7 +37,10 @@ class RecoverySimulationTest {
     private static final String TCP = "/ip4/0.0.0.0/tcp/4001";
 
     /** The longer period outlasts a reservation, which is valid for an hour. */
-    @SimulationTest(seeds = 2)
+    @SimulationTest(
+            seeds = 2,
+            regressions =
+                    "140,kill:seed@29176+1214,kill:seed@30668+1214,slow-tasks:seed@30668+1214=328,kill:seed@33679+1214")
     void an_idle_host_behind_a_nat_regains_its_relay_reservation(Simulation simulation) {
         Variety variety = new Variety(simulation);
         NatKind nat = variety.oneOf("NAT", List.of(NatKind.PRC, NatKind.PRC_PRC, NatKind.SYM));

@@ -7,6 +7,7 @@ import dev.starling.peer.Connection.Identified;
 import dev.starling.peer.PeerException;
 import dev.starling.peer.Pending;
 import dev.starling.peer.link.Transport;
+import dev.starling.peer.listen.PartialDisconnectListener;
 import dev.starling.peer.protocol.HostProtocol;
 import dev.starling.peer.protocol.PeerSearch;
 import dev.starling.peer.protocol.ProtocolHost;
@@ -195,6 +196,15 @@ final class ProtocolRegistry {
         if (connectedPeers.contains(connection.remote())) {
             each(protocol -> protocol.identified(connection, identified));
         }
+    }
+
+    /** Runs on the host's event loop. */
+    void partialDisconnect(HostedConnection closed) {
+        each(protocol -> {
+            if (protocol instanceof PartialDisconnectListener listener) {
+                listener.onPartialDisconnect(closed);
+            }
+        });
     }
 
     /** Runs on the host's event loop. */

@@ -324,10 +324,8 @@ final class SwarmDriver implements ConnectionLifecycleListener {
                 return;
             }
             if (established.remove(connection.number())) {
-
                 host.publishEvent(new ConnectionEvent.Closed(connection, code, reason));
-                searches.connectionIdentified(connection);
-                changed();
+                removed(connection);
             } else if (!connection.outbound()) {
                 host.publishEvent(new ConnectionEvent.Refused(connection.remoteAddress(), code, reason));
             } else if (CloseCode.TIMEOUT.isAtAnyLayer(code)) {
@@ -378,6 +376,14 @@ final class SwarmDriver implements ConnectionLifecycleListener {
         changed();
     }
 
+    private void removed(HostedConnection connection) {
+        searches.connectionIdentified(connection);
+        changed();
+        if (established.open(connection.remote()) != null) {
+            host.protocols().partialDisconnect(connection);
+        }
+    }
+
     private void drop(long link, String code, String reason) {
         attempts.remove(link);
         connectionResources.release(link);
@@ -393,8 +399,7 @@ final class SwarmDriver implements ConnectionLifecycleListener {
         Optional<ConnectionEvent> end = Optional.empty();
         if (established.remove(link)) {
             end = Optional.of(new ConnectionEvent.Closed(connection, code, reason));
-            searches.connectionIdentified(connection);
-            changed();
+            removed(connection);
         } else if (!connection.outbound()) {
             end = Optional.of(new ConnectionEvent.Refused(connection.remoteAddress(), code, reason));
         }
