@@ -125,6 +125,7 @@ final class PingService implements HostProtocol {
      * ten seconds after it was opened.
      */
     private Duration sendPing(HostedConnection connection, PingQueue queue, Duration timeout) {
+        long beganNs = home.nowNs();
         Stream left = queue.stream;
         queue.stream = null;
         if (left != null) {
@@ -136,13 +137,21 @@ final class PingService implements HostProtocol {
                 }
             }
         }
-        return sendPing(connection, queue, connection.open(timeout, PingResponder.PROTOCOL), timeout);
+        Stream opened = connection.open(remaining(timeout, beganNs), PingResponder.PROTOCOL);
+        return sendPing(connection, queue, opened, remaining(timeout, beganNs));
+    }
+
+    /** Returns the rest of a timeout. It is always positive, so that the next wait reports the timeout. */
+    private Duration remaining(Duration timeout, long beganNs) {
+        Duration left = timeout.minusNanos(home.nowNs() - beganNs);
+        return left.isPositive() ? left : Duration.ofMillis(1);
     }
 
     private Duration sendPing(HostedConnection connection, PingQueue queue, Stream stream, Duration timeout) {
         try {
+            long beganNs = home.nowNs();
             byte[] payload = randomBytes(PingResponder.PING_BYTES, timeout);
-            stream.timeout(timeout);
+            stream.timeout(remaining(timeout, beganNs));
             long sentNs = home.nowNs();
             stream.write(payload);
             byte[] echo = stream.readExactly(payload.length);
