@@ -19,12 +19,13 @@ select_scopes() {
 REPORTS=$ROOT/target/test-strength
 TOOLS=$REPORTS/tools.classpath
 
-# read_scope NAME: sets `module`, `classes`, `test_modules` and `tests`.
+# read_scope NAME: sets `sample`, `module`, `classes`, `test_modules`, `tests` and `long_tests`.
 read_scope() {
   local modules
-  IFS=$'\t' read -r _ module classes modules tests < <(awk -F '\t' -v name="$1" '$1 == name' "$HERE/scopes.tsv")
+  IFS=$'\t' read -r _ sample module classes modules tests long_tests < <(awk -F '\t' -v name="$1" '$1 == name' "$HERE/scopes.tsv")
   IFS=, read -r -a test_modules <<<"$modules"
   classes=dev.starling.${classes//,/,dev.starling.} tests=dev.starling.${tests//,/,dev.starling.}
+  long_tests=${long_tests:+dev.starling.${long_tests//,/,dev.starling.}}
 }
 
 # tool PATTERN: prints the jars of the tools whose paths match.
