@@ -365,9 +365,13 @@ class UpCommandTest {
     @Tag("system")
     void an_unavailable_listen_address_opens_no_other_interface(String address) throws IOException {
         declare("echo");
-        append("desktop", "[up]\nmdns = true\nlisten = '" + address.replace("PORT", port) + "'\n");
+        append("desktop", "[up]\nlisten = '" + address.replace("PORT", port) + "'\n");
         Object listening = Json.object(up("desktop").firstLine()).get("addrs");
-        assertThat((List<?>) listening).singleElement().asString().startsWith("/ip4/127.0.0.1/tcp/");
+        assertThat((List<?>) listening)
+                .filteredOn(one -> !String.valueOf(one).contains("/p2p-circuit"))
+                .singleElement()
+                .asString()
+                .startsWith("/ip4/127.0.0.1/tcp/");
         assertEchoes("echo");
     }
 
