@@ -175,7 +175,7 @@ class RecoverySimulationTest {
                     Operations operations = new Operations(simulation, node);
                     while (!simulation.isHealed()) {
                         // The query runs only once, because no caller waits for it.
-                        var unused = dht.findClosestPeers(Bytes.utf8(node.name()));
+                        var _ = dht.findClosestPeers(Bytes.utf8(node.name()));
                         operations.pause(ofSeconds(5));
                     }
                 }))
