@@ -73,8 +73,8 @@ record TomlStatement(int from, int to, String text) {
 
     /** Returns whether the statement has a bracket and a name, and no value. */
     boolean isBracketedName() {
-        String code = firstLine().split("#", 2)[0];
-        return code.matches("[^=]*[\\[\\]][^=]*") && WORD.matcher(code).find();
+        String line = firstLine().split("#", 2)[0];
+        return line.matches("[^=]*[\\[\\]][^=]*") && WORD.matcher(line).find();
     }
 
     private String firstLine() {
