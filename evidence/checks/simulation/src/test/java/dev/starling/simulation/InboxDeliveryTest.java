@@ -45,7 +45,6 @@ import org.junit.jupiter.api.Test;
 class InboxDeliveryTest implements Delivery.Listener {
     private static final Listing FILE = Listing.file("a", 3, 0644, 1);
     private static final Listing FOLDER = new Listing("f", true, FILE.entries());
-    private static final Runnable NOTHING = () -> {};
 
     private final SimulatedWorld world = SimulatedWorld.seeded(1).latency(ofMillis(5), ofMillis(5));
     private final Peer desk = world.peer(options -> options.srp(false).listen("/ip4/0.0.0.0/tcp/4001"));
@@ -126,7 +125,7 @@ class InboxDeliveryTest implements Delivery.Listener {
     void a_delivery_to_an_offline_contact_reports_its_wait_once_and_fails_after_the_longest_wait() {
         network.failure = new PeerException(PeerException.Code.UNREACHABLE, "offline");
         List<Throwable> failures = new ArrayList<>();
-        world.spawn("delivery", () -> failures.add(catchThrowable(() -> deliver(contents(FILE, NOTHING)))));
+        world.spawn("delivery", () -> failures.add(catchThrowable(() -> deliver(contents(FILE, () -> {})))));
         world.sleep(ofSeconds(59));
         assertThat(failures).isEmpty();
         world.sleep(ofSeconds(5));
@@ -170,10 +169,10 @@ class InboxDeliveryTest implements Delivery.Listener {
         disk.reorderDisk();
         for (int round = 1; round <= 8; round++) {
             endsBeforeConfirmation = true;
-            assertThatThrownBy(() -> deliver(contents(FILE, NOTHING))).hasMessage("the command has ended");
+            assertThatThrownBy(() -> deliver(contents(FILE, () -> {}))).hasMessage("the command has ended");
             disk.crash();
             endsBeforeConfirmation = false;
-            deliver(contents(FILE, NOTHING));
+            deliver(contents(FILE, () -> {}));
             disk.crash();
             assertThat(arrivals.all).hasSize(round);
         }
@@ -183,7 +182,7 @@ class InboxDeliveryTest implements Delivery.Listener {
     @Test
     void a_second_command_with_the_same_files_is_refused_while_the_first_runs() {
         List<Throwable> refusals = new ArrayList<>();
-        deliver(contents(FILE, () -> refusals.add(catchThrowable(() -> deliver(contents(FILE, NOTHING))))));
+        deliver(contents(FILE, () -> refusals.add(catchThrowable(() -> deliver(contents(FILE, () -> {}))))));
         assertThat(refusals.getFirst()).hasMessageContaining("another command is already sending");
         assertThat(events).containsExactly("delivered");
     }
@@ -191,7 +190,7 @@ class InboxDeliveryTest implements Delivery.Listener {
     @Test
     void files_are_delivered_with_a_warning_if_the_id_of_the_delivery_cannot_be_stored() throws IOException {
         Files.createFile(disk.folder().resolve("laptop"));
-        deliver(contents(FILE, NOTHING));
+        deliver(contents(FILE, () -> {}));
         assertThat(events.getFirst()).contains("the files may arrive twice");
         assertThat(Files.readString(folder.resolve("a"))).isEqualTo("xxx");
     }
@@ -203,9 +202,9 @@ class InboxDeliveryTest implements Delivery.Listener {
                 "stalled", () -> failures.add(catchThrowable(() -> send(1, FILE, () -> world.sleep(ofSeconds(20))))));
         world.sleep(ofSeconds(1));
         assertThat(inbox.status().partials()).singleElement().matches(PartialTransfer::running);
-        assertThatThrownBy(() -> send(2, FILE, NOTHING)).hasMessageContaining("it is receiving other files from you");
+        assertThatThrownBy(() -> send(2, FILE, () -> {})).hasMessageContaining("it is receiving other files from you");
         Duration began = world.elapsed();
-        assertThat(send(1, FILE, NOTHING)).isTrue();
+        assertThat(send(1, FILE, () -> {})).isTrue();
         assertThat(world.elapsed().minus(began)).isLessThan(ofSeconds(2));
         world.sleep(ofSeconds(20));
         assertThat(failures).singleElement().isInstanceOf(PeerException.class);
@@ -214,8 +213,8 @@ class InboxDeliveryTest implements Delivery.Listener {
     @Test
     void an_inbox_for_a_single_transfer_refuses_a_second_one() {
         inbox.single(Optional.empty());
-        send(1, FILE, NOTHING);
-        assertThatThrownBy(() -> send(2, FILE, NOTHING)).hasMessageContaining("already received other files");
+        send(1, FILE, () -> {});
+        assertThatThrownBy(() -> send(2, FILE, () -> {})).hasMessageContaining("already received other files");
         assertThat(arrivals.all).hasSize(1);
     }
 
@@ -239,7 +238,7 @@ class InboxDeliveryTest implements Delivery.Listener {
         Path staged = leavePartialTransfer().folder();
         Files.delete(staged.resolve("record"));
         Files.writeString(Files.createDirectory(staged.resolve("data")).resolve("a"), "old");
-        assertThat(send(2, FOLDER, NOTHING)).isTrue();
+        assertThat(send(2, FOLDER, () -> {})).isTrue();
         assertThat(Files.readString(folder.resolve("f/a"))).isEqualTo("xxx");
     }
 
@@ -248,10 +247,10 @@ class InboxDeliveryTest implements Delivery.Listener {
         long bytes = leavePartialTransfer().bytes();
         sender = desk.peerId();
         inbox = inbox(4 * bytes);
-        assertThatThrownBy(() -> send(2, Listing.file("b", 4 * bytes, 0644, 1), NOTHING))
+        assertThatThrownBy(() -> send(2, Listing.file("b", 4 * bytes, 0644, 1), () -> {}))
                 .hasMessageContaining("limit");
         inbox = inbox(2 * bytes);
-        assertThat(send(3, Listing.file("c", bytes, 0644, 1), NOTHING)).isTrue();
+        assertThat(send(3, Listing.file("c", bytes, 0644, 1), () -> {})).isTrue();
         assertThat(inbox.partials()).hasSize(1);
     }
 
@@ -267,7 +266,7 @@ class InboxDeliveryTest implements Delivery.Listener {
         for (int number = 0; number < 1000; number++) {
             Files.setLastModifiedTime(Files.createFile(receipts.resolve("r" + number)), FileTime.fromMillis(-number));
         }
-        send(1, FILE, NOTHING);
+        send(1, FILE, () -> {});
         try (Stream<Path> kept = Files.list(receipts)) {
             assertThat(kept.map(path -> path.getFileName().toString()))
                     .hasSize(1000)
