@@ -9,7 +9,10 @@ import org.jspecify.annotations.Nullable;
  * {@link SrpEvent}s echo them.
  */
 public sealed interface SrpCommand {
-    /** Restores the state of an earlier run, before all other commands. A later one adds the packets that could not be read then. */
+    /**
+     * Restores stored state. The first {@code Restore} precedes all other commands. A further {@code Restore} adds the packets that
+     * the store could not read at startup.
+     */
     record Restore(SrpState state) implements SrpCommand {}
 
     /** Adds a publicly reachable bootstrap peer. */

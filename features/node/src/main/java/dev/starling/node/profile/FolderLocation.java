@@ -105,7 +105,7 @@ public final class FolderLocation {
         }
     }
 
-    /** Windows has no device numbers, but the parent folder is missing there if the drive is. */
+    /** Windows has no device numbers. On Windows, an absent drive shows as a missing parent folder. */
     private static boolean beginsDevice(Path path) {
         try {
             return !Files.getAttribute(path, "unix:dev")
