@@ -14,6 +14,8 @@ final class DelayEstimator {
     private long remoteMs;
     private long baseNs;
     private long updatedNs;
+    /** The length of the suspensions that may have been only changes of the wall clock. */
+    private long unconfirmedSleepNs;
 
     /** Adds a sample and returns its delay beyond the base. */
     long delayNs(int timestamp, long nowNs) {
@@ -29,6 +31,7 @@ final class DelayEstimator {
     /** Accounts for time that has passed while the local clock stood still. */
     void onSuspension(long sleptNs) {
         baseNs -= sleptNs;
+        unconfirmedSleepNs += sleptNs;
     }
 
     /**
@@ -38,7 +41,11 @@ final class DelayEstimator {
     void onResponse(int timestamp, long roundTripNs, long nowNs) {
         long delayNs = delayNs(timestamp, nowNs);
         if (delayNs > roundTripNs) {
-            baseNs += delayNs;
+            // The response itself may have waited, so the base from before a false suspension is the better estimate.
+            baseNs += delayNs - unconfirmedSleepNs <= roundTripNs ? Math.min(delayNs, unconfirmedSleepNs) : delayNs;
+            unconfirmedSleepNs = 0;
+        } else if (roundTripNs < unconfirmedSleepNs) {
+            unconfirmedSleepNs = 0;
         }
     }
 }
