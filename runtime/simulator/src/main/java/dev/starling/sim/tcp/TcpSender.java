@@ -3,7 +3,10 @@ package dev.starling.sim.tcp;
 import dev.starling.sim.time.SimEvent;
 import java.nio.ByteBuffer;
 import java.util.ArrayDeque;
+import java.util.Comparator;
 import java.util.Deque;
+import java.util.LinkedHashSet;
+import java.util.Set;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -20,7 +23,13 @@ public final class TcpSender implements SimEvent {
      */
     private record Ack(long atNs, int bytes, long edge) {}
 
+    /** One lost transmission of a segment. */
+    private record Loss(TcpSegment segment, long sentNs, int attempt) {}
+
     private final TcpConnection connection;
+    /** The losses of a QUIC connection that wait for their timeouts. */
+    private final Set<Loss> undetected = new LinkedHashSet<>();
+
     private @Nullable Deque<byte[]> written;
     /** The number of bytes of the first array that have been sent. */
     private int headAt;
@@ -321,8 +330,39 @@ public final class TcpSender implements SimEvent {
     /** Schedules the detection of a lost flight or part of a flight. */
     public void lost(TcpSegment segment, long atNs) {
         segment.timedOut = !segment.lossWasTransient || segment.attempts > 0;
-        long knownNs = segment.timedOut ? timeoutNs(segment) : atNs + connection.roundTripNs() / 2;
+        if (segment.timedOut) {
+            awaitTimeout(segment);
+            return;
+        }
+        long knownNs = atNs + connection.roundTripNs() / 2;
         connection.time().schedule(Math.max(nowNs(), knownNs), segment.lossDetected());
+    }
+
+    private void awaitTimeout(TcpSegment segment) {
+        SimEvent timeout = segment.lossDetected();
+        if (connection.isQuic()) {
+            Loss loss = new Loss(segment, segment.sentNs, segment.attempts);
+            undetected.add(loss);
+            timeout = () -> detect(loss);
+        }
+        connection.time().schedule(Math.max(nowNs(), timeoutNs(segment)), timeout);
+    }
+
+    /** Lets an acknowledgement reveal the losses of earlier QUIC packets, whatever their backoff (RFC 9002 §6.1). */
+    void revealLossesBefore(long sentNs, long acknowledgedNs) {
+        if (!undetected.isEmpty()) {
+            connection.time().schedule(acknowledgedNs, (SimEvent) () -> undetected.stream()
+                    .filter(loss -> loss.sentNs() < sentNs)
+                    .sorted(Comparator.comparingLong(loss -> loss.segment().seq))
+                    .toList()
+                    .forEach(this::detect));
+        }
+    }
+
+    private void detect(Loss loss) {
+        if (undetected.remove(loss)) {
+            connection.onLossDetected(loss.segment());
+        }
     }
 
     private long timeoutNs(TcpSegment segment) {
@@ -337,7 +377,7 @@ public final class TcpSender implements SimEvent {
     public void onLossDetected(TcpSegment segment) {
         if (!segment.timedOut && sent <= segment.end()) {
             segment.timedOut = true;
-            connection.time().schedule(Math.max(nowNs(), timeoutNs(segment)), segment.lossDetected());
+            awaitTimeout(segment);
             return;
         }
         if (segment.timedOut
