@@ -59,11 +59,11 @@ final class DhtService implements HostProtocol {
 
     /** An IPNS record that is republished periodically. */
     private static final class Renewal {
-        final LongFunction<KadWish> command;
+        final NamePublication publication;
         long atNs;
 
-        Renewal(LongFunction<KadWish> command, long atNs) {
-            this.command = command;
+        Renewal(NamePublication publication, long atNs) {
+            this.publication = publication;
             this.atNs = atNs;
         }
     }
@@ -115,7 +115,8 @@ final class DhtService implements HostProtocol {
         timer = home.timer(() -> feed(new KadInput.Tick()));
         maintenanceTimer = home.timer(this::runMaintenance);
 
-        queries = new RunningQueries(home, this::feed, () -> machine.members() > 0);
+        queries = new RunningQueries(
+                home, this::feed, () -> machine.members() > 0, options.config().closest());
         store = host.protocolStore(storeName(options.protocols().getFirst()));
     }
 
@@ -414,10 +415,15 @@ final class DhtService implements HostProtocol {
      * Schedules the periodic re-signing and republishing of an IPNS record, replacing any earlier schedule for the
      * name.
      */
-    void renew(PeerId name, LongFunction<KadWish> command) {
+    void renew(PeerId name, NamePublication publication) {
         renewals.put(
                 name,
-                new Renewal(command, host.eventLoop().nowNs() + options.config().republishNs()));
+                new Renewal(
+                        publication, host.eventLoop().nowNs() + options.config().republishNs()));
+    }
+
+    Optional<NamePublication> latestPublication(PeerId name) {
+        return Optional.ofNullable(renewals.get(name)).map(renewal -> renewal.publication);
     }
 
     private void renewDue() {
@@ -426,7 +432,7 @@ final class DhtService implements HostProtocol {
             if (one.atNs <= nowNs) {
                 one.atNs = nowNs + options.config().republishNs();
                 queries.begin(
-                        one.command,
+                        one.publication::signed,
                         event -> {
                             if (event instanceof KadNews.Failed) {
                                 host.incrementCounter("kad-not-republished");

@@ -26,10 +26,14 @@ final class RunningQueries {
     private final LinkLoop home;
     private final Consumer<KadInput> machine;
     private final BooleanSupplier hasNodes;
+    /** The number of nodes that should store a record. */
+    private final int replicas;
+
     private final Map<Long, Query> queries = new LinkedHashMap<>();
     private long nextNumber;
 
-    RunningQueries(LinkLoop home, Consumer<KadInput> machine, BooleanSupplier hasNodes) {
+    RunningQueries(LinkLoop home, Consumer<KadInput> machine, BooleanSupplier hasNodes, int replicas) {
+        this.replicas = replicas;
         this.home = home;
         this.machine = machine;
         this.hasNodes = hasNodes;
@@ -52,7 +56,7 @@ final class RunningQueries {
         return query.number;
     }
 
-    /** A command that can correct itself after all nodes have refused it, from the result of one lookup. */
+    /** A command that can correct itself after some nodes have not stored it, from the result of one lookup. */
     interface Correctable extends LongFunction<KadWish> {
         KadWish lookup();
 
@@ -98,7 +102,7 @@ final class RunningQueries {
         private final Consumer<KadNews> events;
         private final BooleanSupplier repeats;
         private boolean deferred;
-        private boolean answered;
+        private int responses;
         private boolean seeksClosest;
         private boolean lookedUp;
         private boolean corrected;
@@ -133,7 +137,8 @@ final class RunningQueries {
         }
 
         void onEvent(KadNews event) {
-            answered |= event instanceof KadNews.Heard;
+            responses += event instanceof KadNews.Heard ? 1 : 0;
+            boolean answered = responses > 0;
             if (seeksClosest
                     && !answered
                     && event instanceof KadNews.Done done
@@ -148,12 +153,9 @@ final class RunningQueries {
                 defer(RETRY_DELAY_NS);
                 return;
             }
-            if (event instanceof KadNews.Failed failure
-                    && failure.reason() == KadNews.Reason.REFUSED
-                    && !lookedUp
-                    && command instanceof Correctable correctable) {
+            if (!lookedUp && command instanceof Correctable correctable && mayHaveBeenRefused(event)) {
                 lookedUp = true;
-                begin(epochMs -> correctable.lookup(), news -> onLookup(correctable, news, failure), () -> false);
+                begin(epochMs -> correctable.lookup(), news -> onLookup(correctable, news, event), () -> false);
                 return;
             }
             if (event instanceof KadNews.Done || event instanceof KadNews.Failed) {
@@ -162,7 +164,16 @@ final class RunningQueries {
             events.accept(event);
         }
 
-        private void onLookup(Correctable correctable, KadNews event, KadNews.Failed refusal) {
+        /** A node refuses a record by resetting the stream, which looks like any other failure. */
+        private boolean mayHaveBeenRefused(KadNews event) {
+            return switch (event) {
+                case KadNews.Failed failure -> failure.reason() == KadNews.Reason.REFUSED;
+                case KadNews.Done done -> done.peers().size() < Math.min(responses, replicas);
+                default -> false;
+            };
+        }
+
+        private void onLookup(Correctable correctable, KadNews event, KadNews result) {
             if (event instanceof KadNews.Value(Bytes value)) {
                 corrected |= correctable.correct(value);
             } else if ((event instanceof KadNews.Done || event instanceof KadNews.Failed)
@@ -170,7 +181,7 @@ final class RunningQueries {
                 if (corrected) {
                     defer(0);
                 } else {
-                    onEvent(refusal);
+                    onEvent(result);
                 }
             }
         }
