@@ -4,6 +4,8 @@ import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.nio.charset.StandardCharsets;
 import java.util.Locale;
+import java.util.Set;
+import java.util.function.Consumer;
 import java.util.zip.CRC32C;
 
 /**
@@ -13,6 +15,7 @@ import java.util.zip.CRC32C;
 final class AtomicFile {
     private static final String CHECK = "crc32c ";
     private static final int CHECK_BYTES = CHECK.length() + 9;
+    private static final int UNREAD_FILES_MAX = 8;
 
     /** Thrown when a file's content is corrupt. */
     static final class CorruptFileException extends Exception {
@@ -59,6 +62,23 @@ final class AtomicFile {
             return "it is kept as " + aside;
         } catch (IOException e) {
             return "it stays where it is (" + StorageProblem.reason(e) + ")";
+        }
+    }
+
+    /** Renames the file, if it exists, for a manual recovery. At the limit on such files, the newest is replaced. */
+    void keepUnread(Consumer<? super String> warnings) throws IOException {
+        Set<String> names = folder.names();
+        if (names.contains(name)) {
+            String aside = name + ".unread";
+            for (int number = 2; number <= UNREAD_FILES_MAX && names.contains(aside); number++) {
+                aside = name + ".unread-" + number;
+            }
+            folder.rename(name, aside);
+            warnings.accept(path() + " could not be loaded and must be replaced now; it is kept as " + aside + ".");
+        }
+        // An earlier attempt may have renamed the file and failed to sync.
+        if (!names.isEmpty()) {
+            folder.force();
         }
     }
 

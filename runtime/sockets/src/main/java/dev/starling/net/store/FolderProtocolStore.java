@@ -6,6 +6,7 @@ import dev.starling.peer.ProtocolStore;
 import dev.starling.peer.Shelf;
 import dev.starling.peer.journal.Journal;
 import dev.starling.peer.journal.PartialLoad;
+import dev.starling.peer.serving.LateLoad;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.NoSuchFileException;
@@ -22,7 +23,7 @@ import org.jspecify.annotations.Nullable;
  * {@link SegmentLog}, and a {@link FileJournal}. Any thread may change it, and the store's thread writes it.
  */
 @SuppressWarnings("deprecation") // PeerStore.shelf returns the released interface.
-final class FolderProtocolStore implements Shelf, Journal.Source, PartialLoad.OfRecords {
+final class FolderProtocolStore implements Shelf, Journal.Source, PartialLoad.OfRecords, LateLoad.OfProtocol {
     private static final String WHOLE = "whole";
     private static final byte[] HEAD = "starling shelf 1\n".getBytes(StandardCharsets.US_ASCII);
     /** The limit on pending changes while the folder is not writable. Beyond it, the oldest are dropped. */
@@ -33,8 +34,10 @@ final class FolderProtocolStore implements Shelf, Journal.Source, PartialLoad.Of
     private final LogFolder folder;
     private final AtomicFile file;
     private final FileJournal journal;
+    private final RetriedRead<Bytes> blobRead;
+    private final RetriedRead<List<Bytes>> recordsRead;
     private final Runnable changed;
-    private volatile Consumer<? super String> journalWarnings = warning -> {};
+    private volatile Consumer<? super String> laterWarnings = warning -> {};
     private final ReentrantLock lock = new ReentrantLock();
 
     private final List<Bytes> loadedRecords = new ArrayList<>();
@@ -63,26 +66,59 @@ final class FolderProtocolStore implements Shelf, Journal.Source, PartialLoad.Of
         this.folder = folder;
         this.changed = changed;
         file = new AtomicFile(folder, WHOLE);
-        journal = new FileJournal(folder, changed, warning -> journalWarnings.accept(warning));
+        journal = new FileJournal(folder, changed, warning -> laterWarnings.accept(warning));
+        blobRead = new RetriedRead<>(() -> readWhole(laterWarnings));
+        recordsRead = new RetriedRead<>(this::rereadRecords);
     }
 
     /** Loads the stored state. Damaged data is skipped with a warning. */
     void read(Consumer<? super String> warnings) {
-        journalWarnings = warnings;
+        laterWarnings = warnings;
         try {
-            snapshot = readWhole(warnings);
+            snapshot = blobRead.read();
             SegmentLog found = SegmentLog.open(folder, LIMITS, null);
             found.forEach((key, value) -> loadedRecords.add(Bytes.wrap(value)));
             log = found;
+            found.requireReadable();
             SegmentLog.Recovery recovery = found.recovery();
-            if (recovery.gaps() > 0 || recovery.unreadable() > 0 || found.mismatches() > 0) {
+            if (recovery.gaps() > 0 || found.mismatches() > 0) {
                 warnings.accept("some records in " + folder.path() + " were damaged and are left out; the other "
                         + found.size() + " are intact.");
             }
         } catch (IOException e) {
             incomplete = true;
+            recordsRead.markMissed();
             warnings.accept("cannot read " + folder.path() + ": " + StorageProblem.reason(e)
                     + ". Continuing without its content.");
+        }
+    }
+
+    private List<Bytes> rereadRecords() throws IOException {
+        distrust();
+        SegmentLog found = log();
+        found.requireReadable();
+        List<Bytes> records = new ArrayList<>();
+        found.forEach((key, value) -> records.add(Bytes.wrap(value)));
+        return records;
+    }
+
+    @Override
+    public void onLateBlob(LateLoad<Bytes> receiver) {
+        register(blobRead, receiver);
+    }
+
+    @Override
+    public void onLateRecords(LateLoad<List<Bytes>> receiver) {
+        register(recordsRead, receiver);
+    }
+
+    private <T> void register(RetriedRead<T> read, LateLoad<T> receiver) {
+        boolean missed = read.deliverTo((stored, merged) -> receiver.merge(stored, () -> {
+            merged.run();
+            changed.run();
+        }));
+        if (missed) {
+            changed.run();
         }
     }
 
@@ -176,6 +212,16 @@ final class FolderProtocolStore implements Shelf, Journal.Source, PartialLoad.Of
 
     // ---- the store's thread ----
 
+    /** Repeats the failed reads that are due, or that precede a write after a failure of the disk. */
+    void retryReads(long nowNs, boolean atOnce) {
+        blobRead.retry(nowNs, atOnce);
+        recordsRead.retry(nowNs, atOnce);
+    }
+
+    long wakeAtNs() {
+        return Math.min(blobRead.wakeAtNs(), recordsRead.wakeAtNs());
+    }
+
     /** Tests whether any change is pending. */
     boolean isWaiting() {
         lock.lock();
@@ -196,12 +242,19 @@ final class FolderProtocolStore implements Shelf, Journal.Source, PartialLoad.Of
         }
     }
 
-    /** Makes the pending changes durable. After a failure, they are pending again. */
-    void write() throws IOException {
+    /**
+     * Makes the pending changes durable. After a failure, they are pending again.
+     *
+     * @return false if they must wait until the stored snapshot has been read and merged
+     */
+    boolean write() throws IOException {
         Map<Bytes, Boolean> records;
         Bytes whole;
         lock.lock();
         try {
+            if (pendingSnapshot != null && blobRead.holdsWrites()) {
+                return false;
+            }
             records = waiting;
             whole = pendingSnapshot;
             waiting = new LinkedHashMap<>();
@@ -217,6 +270,7 @@ final class FolderProtocolStore implements Shelf, Journal.Source, PartialLoad.Of
             journal.write();
             // The snapshot is written first, because it may hold the only copy of the removed records' content.
             if (whole != null) {
+                blobRead.preserve(file, laterWarnings);
                 Bytes content = Bytes.concat(Bytes.wrap(HEAD), whole);
                 file.replace(Bytes.concat(
                                 content, Bytes.wrap(AtomicFile.checksumLine(content.backingArray(), content.length())))
@@ -225,6 +279,7 @@ final class FolderProtocolStore implements Shelf, Journal.Source, PartialLoad.Of
             }
             writeRecords(records, whole != null);
             done = true;
+            return true;
         } finally {
             if (!done) {
                 requeue(records, whole);
@@ -246,7 +301,7 @@ final class FolderProtocolStore implements Shelf, Journal.Source, PartialLoad.Of
                 log().remove(Bytes.wrap(Hashes.sha256(record.getKey().backingArray())));
             }
         }
-        if (replaced && log().size() == 0 && log().diskBytes() > 0) {
+        if (replaced && log().isKnownEmpty() && log().diskBytes() > 0) {
             deleteLog();
         }
         for (Map.Entry<Bytes, Boolean> record : records.entrySet()) {
@@ -282,7 +337,7 @@ final class FolderProtocolStore implements Shelf, Journal.Source, PartialLoad.Of
     /** Closes a store that is fully written and no longer used. An empty store's folder is deleted. */
     void release(Consumer<? super String> warnings) {
         try {
-            if (writtenSnapshot != null && writtenSnapshot.isEmpty() && log().size() == 0) {
+            if (writtenSnapshot != null && writtenSnapshot.isEmpty() && log().isKnownEmpty()) {
                 deleteLog();
                 folder.delete(WHOLE);
                 if (folder.names().isEmpty()) {

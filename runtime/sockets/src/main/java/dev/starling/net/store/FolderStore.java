@@ -5,6 +5,7 @@ import dev.starling.core.Env;
 import dev.starling.peer.PeerStore;
 import dev.starling.peer.Shelf;
 import dev.starling.peer.journal.PartialLoad;
+import dev.starling.peer.serving.LateLoad;
 import dev.starling.srp.SrpPacket;
 import dev.starling.srp.SrpState;
 import java.util.ArrayList;
@@ -24,7 +25,7 @@ import org.jspecify.annotations.Nullable;
  * Stores a peer's state in a folder without blocking the peer's event loop. Changes enter a bounded queue, and the
  * store's thread commits them in groups: after 64 packets or 50 ms, or immediately when a caller waits for durability.
  */
-public final class FolderStore implements PeerStore, PartialLoad.OfPackets {
+public final class FolderStore implements PeerStore, PartialLoad.OfPackets, LateLoad.OfPeers {
     private static final Pattern SHELF = Pattern.compile("[a-z0-9-]{1,32}");
 
     private final StateWriter writer;
@@ -43,6 +44,7 @@ public final class FolderStore implements PeerStore, PartialLoad.OfPackets {
     private final Condition workAvailable;
     private List<PacketChange> changes = new ArrayList<>();
     private List<Consumer<Boolean>> callbacks = new ArrayList<>();
+    private final List<Runnable> merges = new ArrayList<>();
     private PeersFile.@Nullable Content peers;
     private @Nullable Bytes book;
     private @Nullable String bookProblem;
@@ -97,6 +99,35 @@ public final class FolderStore implements PeerStore, PartialLoad.OfPackets {
     @Override
     public void onLaterLoad(Consumer<List<SrpPacket>> receiver) {
         laterLoads.complete(receiver);
+    }
+
+    @Override
+    public void onLatePeers(LateLoad<SrpState> receiver) {
+        register(
+                writer.peersRead(),
+                (stored, merged) -> receiver.merge(new SrpState(stored.peers(), List.of(), stored.clock()), merged));
+    }
+
+    @Override
+    public void onLatePeerBook(LateLoad<Bytes> receiver) {
+        register(writer.peerStoreRead(), receiver);
+    }
+
+    private <T> void register(RetriedRead<T> read, LateLoad<T> receiver) {
+        if (read.deliverTo((stored, merged) -> receiver.merge(stored, () -> queueMerge(merged)))) {
+            shelfChanged();
+        }
+    }
+
+    /** A confirmation takes effect with the next group, because the current one may have a snapshot from before the merge. */
+    private void queueMerge(Runnable merged) {
+        lock.lock();
+        try {
+            merges.add(merged);
+        } finally {
+            lock.unlock();
+        }
+        shelfChanged();
     }
 
     @Override
@@ -356,6 +387,8 @@ public final class FolderStore implements PeerStore, PartialLoad.OfPackets {
                     // Only close() stops this thread.
                 }
             }
+            merges.forEach(Runnable::run);
+            merges.clear();
             Group group = new Group(changes, peers, book, bookProblem, callbacks, lost, closing, dropped);
             changes = new ArrayList<>();
             callbacks = new ArrayList<>();

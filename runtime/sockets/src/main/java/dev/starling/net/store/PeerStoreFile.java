@@ -44,6 +44,10 @@ final class PeerStoreFile {
                 + ". Continuing without it; new peers are found through the bootstrap peers.");
     }
 
+    AtomicFile file() {
+        return file;
+    }
+
     void write(Bytes snapshot) throws IOException {
         file.replace(encode(snapshot));
     }

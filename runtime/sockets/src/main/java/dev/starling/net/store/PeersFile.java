@@ -61,6 +61,10 @@ final class PeersFile {
         }
     }
 
+    AtomicFile file() {
+        return file;
+    }
+
     void write(Content content) throws IOException {
         file.replace(encode(content));
     }

@@ -131,6 +131,18 @@ final class SegmentLog implements Closeable {
         return readError;
     }
 
+    /** Throws the error of a segment that could not be read. */
+    void requireReadable() throws IOException {
+        if (readError != null) {
+            throw readError;
+        }
+    }
+
+    /** Returns whether all segments have been read and hold no live value. */
+    boolean isKnownEmpty() {
+        return index.isEmpty() && readError == null;
+    }
+
     private void recover(@Nullable Tail distrusted) throws IOException {
         TreeSet<Long> numbers = new TreeSet<>();
         for (String name : folder.names()) {

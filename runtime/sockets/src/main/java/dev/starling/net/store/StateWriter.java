@@ -36,6 +36,8 @@ final class StateWriter {
     private final LogFolder packetsFolder;
     private final PeersFile peersFile;
     private final PeerStoreFile peerStoreFile;
+    private final RetriedRead<PeersFile.Content> peersRead;
+    private final RetriedRead<Bytes> peerStoreRead;
     private final StoreSettings settings;
     private final Consumer<? super String> warnings;
     private final WriteBacklog backlog;
@@ -89,6 +91,8 @@ final class StateWriter {
         this.warnings = warnings;
         peersFile = new PeersFile(root);
         peerStoreFile = new PeerStoreFile(root);
+        peersRead = new RetriedRead<>(() -> peersFile.read(warnings));
+        peerStoreRead = new RetriedRead<>(() -> peerStoreFile.read(warnings));
         backlog = new WriteBacklog(settings.backlogBytes());
         retryAfterNs = settings.retryMinNs();
     }
@@ -99,10 +103,16 @@ final class StateWriter {
         PeersFile.Content known = PeersFile.Content.EMPTY;
         List<SrpPacket> packets = new ArrayList<>();
         try {
-            known = peersFile.read(warnings);
-            storedPeerStore = peerStoreFile.read(warnings);
+            known = peersRead.read();
         } catch (IOException e) {
             failed(e, nowNs);
+        }
+        try {
+            storedPeerStore = peerStoreRead.read();
+        } catch (IOException e) {
+            if (!failing) {
+                failed(e, nowNs);
+            }
         }
         try {
             log = openLog(packets::add, /* last= */ false);
@@ -117,6 +127,14 @@ final class StateWriter {
     /** Returns the peer store snapshot that {@link #open} has read, or no bytes if there was none. */
     Bytes book() {
         return storedPeerStore;
+    }
+
+    RetriedRead<PeersFile.Content> peersRead() {
+        return peersRead;
+    }
+
+    RetriedRead<Bytes> peerStoreRead() {
+        return peerStoreRead;
     }
 
     /** Moves the stored peer store snapshot aside because it is invalid. */
@@ -176,7 +194,7 @@ final class StateWriter {
      * @param peers the known peers, if they have changed
      * @param asked whether a caller waits for durability; the known peers and the peer store are then written too
      * @param last whether this is the final call, which ignores the backoff
-     * @return whether all changes of this and earlier calls are durable
+     * @return whether all changes of this and earlier calls are durable, except for known peers that wait for an unread file
      */
     boolean commit(
             List<PacketChange> changes, PeersFile.@Nullable Content peers, boolean asked, boolean last, long nowNs) {
@@ -186,16 +204,22 @@ final class StateWriter {
             backlog.trim();
             return false;
         }
+        boolean complete = true;
         try {
             checkAtNs = nowNs + CHECK_INTERVAL_NS;
             if (upkeep.renewed()) {
                 reopen();
             }
             writePackets(last);
+            if (!last) {
+                peersRead.retry(nowNs, failing);
+                peerStoreRead.retry(nowNs, failing);
+                protocolStores.forEach(store -> store.retryReads(nowNs, failing));
+            }
             writePeers(asked || last, nowNs);
             for (FolderProtocolStore store : protocolStores) {
                 if (store.isWaiting()) {
-                    store.write();
+                    complete &= store.write();
                 }
             }
         } catch (IOException e) {
@@ -207,7 +231,12 @@ final class StateWriter {
             failing = false;
             warnings.accept("writing to " + root.path() + " works again; what was kept in memory is stored now.");
         }
-        return peersToWrite == null && peerStoreToWrite == null;
+        return complete && !hasPeersToWrite();
+    }
+
+    private boolean hasPeersToWrite() {
+        return (peersToWrite != null && !peersRead.holdsWrites())
+                || (peerStoreToWrite != null && !peerStoreRead.holdsWrites());
     }
 
     private void enqueue(PacketChange change) {
@@ -245,15 +274,17 @@ final class StateWriter {
     }
 
     private void writePeers(boolean atOnce, long nowNs) throws IOException {
-        if ((peersToWrite == null && peerStoreToWrite == null) || !(atOnce || nowNs >= peersDueNs)) {
+        if (!hasPeersToWrite() || !(atOnce || nowNs >= peersDueNs)) {
             return;
         }
-        if (peersToWrite != null) {
+        if (peersToWrite != null && !peersRead.holdsWrites()) {
+            peersRead.preserve(peersFile.file(), warnings);
             peersFile.write(peersToWrite);
             peersWritten = peersToWrite;
             peersToWrite = null;
         }
-        if (peerStoreToWrite != null) {
+        if (peerStoreToWrite != null && !peerStoreRead.holdsWrites()) {
+            peerStoreRead.preserve(peerStoreFile.file(), warnings);
             peerStoreFile.write(peerStoreToWrite);
             peerStoreWritten = peerStoreToWrite;
             peerStoreToWrite = null;
@@ -290,7 +321,11 @@ final class StateWriter {
             return retryAtNs;
         }
         long lookNs = upkeep.equals(FolderRestorer.NONE) ? Env.NEVER : checkAtNs;
-        return peersToWrite == null && peerStoreToWrite == null ? lookNs : Math.min(lookNs, peersDueNs);
+        lookNs = Math.min(lookNs, Math.min(peersRead.wakeAtNs(), peerStoreRead.wakeAtNs()));
+        for (FolderProtocolStore store : protocolStores) {
+            lookNs = Math.min(lookNs, store.wakeAtNs());
+        }
+        return hasPeersToWrite() ? Math.min(lookNs, peersDueNs) : lookNs;
     }
 
     /**
