@@ -6,14 +6,19 @@ import dev.starling.core.Bytes;
 import dev.starling.peer.PeerStore;
 import dev.starling.peer.ProtocolStore;
 import dev.starling.peer.journal.Journal;
+import dev.starling.peer.journal.PartialLoad;
+import dev.starling.peer.serving.LateLoad;
 import java.nio.ByteBuffer;
 import java.time.Duration;
 import java.util.Comparator;
 import java.util.HashMap;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.OptionalLong;
+import java.util.Set;
 import java.util.TreeMap;
+import java.util.concurrent.Executor;
 import java.util.function.LongSupplier;
 import org.jspecify.annotations.Nullable;
 
@@ -42,6 +47,9 @@ final class DocumentJournals {
         /** The quota of all guests, or empty for a document of the local application. */
         OptionalLong bytesMax = OptionalLong.empty();
 
+        /** The quota that applies if the document turns out to be a guest when the list is read late. */
+        OptionalLong requestedBytesMax = OptionalLong.empty();
+
         @Nullable
         Journal journal;
     }
@@ -53,25 +61,54 @@ final class DocumentJournals {
     private final Map<String, Guest> guests = new TreeMap<>();
     private final ProtocolStore list;
     private long guestBytes;
+    /** The documents that the local application has opened while the stored list was unread; otherwise null. */
+    private @Nullable Set<String> adopted;
 
     /**
      * Loads the list of guests.
      *
+     * @param executor merges a list that the store has read late
      * @param onEvicted called for each guest that is removed
      */
-    DocumentJournals(PeerStore store, LongSupplier epochMs, Runnable onEvicted) {
+    DocumentJournals(PeerStore store, LongSupplier epochMs, Executor executor, Runnable onEvicted) {
         this.store = store;
         this.epochMs = epochMs;
         this.onEvicted = onEvicted;
         // This shelf is opened before any guest's, so the store also writes it first.
         list = store.protocolStore(LIST);
-        ByteBuffer in = ByteBuffer.wrap(list.readBlob().backingArray());
-        while (in.remaining() >= ENTRY_BYTES) {
+        load(list.readBlob());
+        if (list instanceof PartialLoad.OfRecords load && load.isIncomplete()) {
+            adopted = new HashSet<>();
+        }
+        if (list instanceof LateLoad.OfProtocol late) {
+            late.onLateBlob((stored, merged) -> executor.execute(() -> {
+                merge(stored);
+                merged.run();
+            }));
+        }
+    }
+
+    private synchronized void merge(Bytes stored) {
+        load(stored);
+        adopted = null;
+        used.forEach((name, use) -> {
+            if (guests.containsKey(name)) {
+                use.bytesMax = use.requestedBytesMax;
+            }
+        });
+        write();
+    }
+
+    private void load(Bytes stored) {
+        ByteBuffer in = ByteBuffer.wrap(stored.backingArray());
+        while (in.remaining() >= ENTRY_BYTES && guests.size() < GUESTS_MAX) {
             byte[] name = new byte[NAME_CHARS];
             in.get(name);
             Guest guest = new Guest(in.getLong(), in.getLong());
-            guests.put(Bytes.wrap(name).text(), guest);
-            guestBytes += guest.bytes;
+            String key = Bytes.wrap(name).text();
+            if ((adopted == null || !adopted.contains(key)) && guests.putIfAbsent(key, guest) == null) {
+                guestBytes += guest.bytes;
+            }
         }
     }
 
@@ -93,6 +130,7 @@ final class DocumentJournals {
         boolean empty = journal.isEmpty();
         synchronized (this) {
             use.journal = journal;
+            use.requestedBytesMax = bytesMax;
             if (bytesMax.isEmpty()) {
                 adopt(name);
             } else if (empty || guests.containsKey(name)) {
@@ -113,6 +151,9 @@ final class DocumentJournals {
         Use use = used.get(name);
         if (use != null) {
             use.bytesMax = OptionalLong.empty();
+        }
+        if (adopted != null) {
+            adopted.add(name);
         }
         Guest guest = guests.remove(name);
         if (guest != null) {

@@ -3,6 +3,7 @@ package dev.starling.documents;
 import dev.starling.core.Bytes;
 import dev.starling.peer.ProtocolStore;
 import dev.starling.peer.journal.Journal;
+import dev.starling.peer.journal.PartialLoad;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
@@ -57,7 +58,8 @@ final class ShelfJournal implements Journal {
 
     @Override
     public boolean isEmpty() {
-        return shelf.readBlob().isEmpty()
+        return !isIncomplete()
+                && shelf.readBlob().isEmpty()
                 && records.isEmpty()
                 && (!(shelf instanceof Source source) || source.journal().isEmpty());
     }
@@ -83,6 +85,10 @@ final class ShelfJournal implements Journal {
         if (shelf instanceof Source source) {
             // The store makes the journal durable before the changes that follow it.
             source.journal().replace(entry);
+            if (isIncomplete()) {
+                // The entry lacks format 1 data, which stays until the document is opened again.
+                return true;
+            }
             if (entry.isEmpty() || !shelf.readBlob().isEmpty() || !records.isEmpty()) {
                 shelf.writeBlob(Bytes.EMPTY);
             }
@@ -117,5 +123,9 @@ final class ShelfJournal implements Journal {
         if (shelf instanceof Source source) {
             source.journal().markRead();
         }
+    }
+
+    private boolean isIncomplete() {
+        return shelf instanceof PartialLoad.OfRecords load && load.isIncomplete();
     }
 }

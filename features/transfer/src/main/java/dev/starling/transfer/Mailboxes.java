@@ -3,6 +3,7 @@ package dev.starling.transfer;
 import dev.starling.admission.AllowList;
 import dev.starling.admission.Refusal;
 import dev.starling.admission.ServicePolicy;
+import dev.starling.core.Bytes;
 import dev.starling.core.Env;
 import dev.starling.core.IpAddress;
 import dev.starling.peer.Peer;
@@ -12,6 +13,7 @@ import dev.starling.peer.link.LoopEnv;
 import dev.starling.peer.link.TextServer;
 import dev.starling.peer.protocol.ProtocolHost;
 import dev.starling.peer.serving.BandwidthLimiter;
+import dev.starling.peer.serving.LateLoad;
 import dev.starling.peer.serving.ServiceMonitor;
 import dev.starling.wormhole.mailbox.MailboxInput;
 import dev.starling.wormhole.mailbox.MailboxLimits;
@@ -61,11 +63,20 @@ public final class Mailboxes implements TextServer {
         env = new LoopEnv<>(host.eventLoop(), this::perform);
         tickTimer = host.eventLoop().timer(() -> handle(new MailboxInput.Tick()));
         persistTimer = host.eventLoop().timer(this::persist);
-        host.eventLoop().execute(() -> {
-            if (!server.restore(shelf.readBlob(), host.eventLoop().nowNs())) {
-                host.incrementCounter("mailboxes-unreadable");
-            }
-        });
+        host.eventLoop().execute(() -> restore(shelf.readBlob()));
+        if (shelf instanceof LateLoad.OfProtocol late) {
+            late.onLateBlob((stored, merged) -> host.eventLoop().execute(() -> {
+                restore(stored);
+                persist();
+                merged.run();
+            }));
+        }
+    }
+
+    private void restore(Bytes snapshot) {
+        if (!server.restore(snapshot, host.eventLoop().nowNs())) {
+            host.incrementCounter("mailboxes-unreadable");
+        }
     }
 
     /**

@@ -32,6 +32,7 @@ import dev.starling.peer.protocol.HostConnection;
 import dev.starling.peer.protocol.HostProtocol;
 import dev.starling.peer.protocol.PeerSearch;
 import dev.starling.peer.protocol.ProtocolHost;
+import dev.starling.peer.serving.LateLoad;
 import dev.starling.reach.Connectivity;
 import java.nio.charset.StandardCharsets;
 import java.time.Duration;
@@ -259,6 +260,11 @@ final class DhtService implements HostProtocol {
     public void begin(ProtocolHost given) {
         List<KadPeer> known = RoutingTableCodec.read(store.readBlob());
         List<Left> left = StoredRecordCodec.read(store.records());
+        if (store instanceof LateLoad.OfProtocol late) {
+            late.onLateBlob((stored, merged) -> restoreLate(new KadInput.Known(RoutingTableCodec.read(stored)), merged));
+            late.onLateRecords(
+                    (stored, merged) -> restoreLate(new KadInput.Kept(StoredRecordCodec.read(stored)), merged));
+        }
         unwatch = Connectivity.onReachabilityChange(host, this::hostChanged);
         updateReachability();
         runMaintenance();
@@ -269,6 +275,16 @@ final class DhtService implements HostProtocol {
             feed(new KadInput.Known(known));
         }
         host.connections().forEach(this::replayIdentify);
+    }
+
+    private void restoreLate(KadInput stored, Runnable merged) {
+        host.eventLoop().execute(() -> {
+            if (!ended) {
+                feed(stored);
+                persistRoutingTable();
+                merged.run();
+            }
+        });
     }
 
     /** Handles a peer that identified itself before this DHT was joined. */

@@ -494,9 +494,10 @@ public final class MailboxServer implements Machine<MailboxInput, MailboxOutput>
     }
 
     /**
-     * Restores a snapshot. Call it before the first input.
+     * Restores a snapshot. Call it once, preferably before the first input. Later, the limits apply, a nameplate that is in use stays with its
+     * clients, and the restored messages of an open mailbox reach a client when it opens the mailbox again.
      *
-     * @return false if the bytes are not a snapshot, in which case the server starts empty
+     * @return false if the bytes are not a snapshot, in which case nothing is restored
      */
     public boolean restore(Bytes snapshot, long nowNs) {
         if (snapshot.isEmpty()) {
@@ -506,14 +507,22 @@ public final class MailboxServer implements Machine<MailboxInput, MailboxOutput>
         if (!(parsed instanceof Map<?, ?> kept) || !(kept.get("mailboxes") instanceof List<?> all)) {
             return false;
         }
+        boolean merging = mailboxes() > 0;
         for (Object one : all) {
             if (one instanceof Map<?, ?> fields
                     && fields.get("space") instanceof String space
                     && fields.get("id") instanceof String id
                     && fields.get("nameplate") instanceof String nameplate) {
-                Mailbox box = new Mailbox(id, nameplate, nowNs);
+                if (merging && !hasRoomFor(fields.get("messages"))) {
+                    refusals++;
+                    continue;
+                }
+                Mailbox box = boxes(space).getOrDefault(id, new Mailbox(id, nameplate, nowNs));
+                bytes -= box.bytes;
                 flags(fields.get("sides"), box.sides);
-                flags(fields.get("claims"), box.claims);
+                if (box.nameplate.equals(nameplate) && named(space, nameplate).isEmpty()) {
+                    flags(fields.get("claims"), box.claims);
+                }
                 messages(fields.get("messages"), box);
                 bytes += box.bytes;
                 spaces.computeIfAbsent(space, name -> new LinkedHashMap<>()).put(id, box);
@@ -522,9 +531,15 @@ public final class MailboxServer implements Machine<MailboxInput, MailboxOutput>
         return true;
     }
 
+    private boolean hasRoomFor(@Nullable Object stored) {
+        Mailbox measured = new Mailbox("", "", 0);
+        messages(stored, measured);
+        return mailboxes() < limits.mailboxes() && bytes + measured.bytes <= limits.bytes();
+    }
+
     private static void flags(@Nullable Object kept, Map<String, Boolean> into) {
         if (kept instanceof Map<?, ?> sides) {
-            sides.forEach((side, flag) -> into.put(String.valueOf(side), Boolean.TRUE.equals(flag)));
+            sides.forEach((side, flag) -> into.putIfAbsent(String.valueOf(side), Boolean.TRUE.equals(flag)));
         }
     }
 

@@ -7,6 +7,7 @@ import dev.starling.peer.Pending;
 import dev.starling.peer.host.Uninterrupted;
 import dev.starling.peer.host.WaitPoint;
 import dev.starling.peer.link.LinkLoop;
+import dev.starling.peer.serving.LateLoad;
 import dev.starling.peerstore.PeerBook;
 import java.time.Duration;
 import java.util.Map;
@@ -42,6 +43,18 @@ final class PeerBookPersister {
 
     /** Restores the snapshot of the previous run. */
     void restore(Bytes snapshot) {
+        merge(snapshot);
+        if (store instanceof LateLoad.OfPeers late) {
+            late.onLatePeerBook((stored, merged) -> home.execute(() -> {
+                merge(stored);
+                changed();
+                write();
+                merged.run();
+            }));
+        }
+    }
+
+    private void merge(Bytes snapshot) {
         PeerStore from = store;
         if (from == null || snapshot.isEmpty()) {
             return;

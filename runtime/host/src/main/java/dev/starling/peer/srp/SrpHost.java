@@ -251,6 +251,7 @@ public final class SrpHost {
             if (store instanceof PartialLoad.OfPackets partial) {
                 partial.onLaterLoad(this::restoreLate);
             }
+            persister.mergeLatePeers(run()::command, this::onLoop);
         }
         for (Endpoint endpoint : options.bootstrapEndpoints()) {
             run().command(new SrpCommand.AddBootstrap(endpoint));

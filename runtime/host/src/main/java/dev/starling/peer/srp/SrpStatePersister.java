@@ -1,9 +1,20 @@
 package dev.starling.peer.srp;
 
+import dev.starling.core.Bytes;
 import dev.starling.peer.PeerStore;
+import dev.starling.peer.serving.LateLoad;
+import dev.starling.srp.SrpCommand;
 import dev.starling.srp.SrpEvent;
 import dev.starling.srp.SrpMachine;
 import dev.starling.srp.SrpPacket;
+import dev.starling.srp.SrpState;
+import java.util.ArrayList;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Objects;
+import java.util.Set;
+import java.util.concurrent.Executor;
+import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
 /** Writes the state changes that the SRP machine reports to the peer's store. Runs on the machine's event loop. */
@@ -31,5 +42,27 @@ final class SrpStatePersister {
         } else if (event instanceof SrpEvent.Connected && connections++ % PEERS_EVERY < 8) {
             store.peers(machine.state().peers(), machine.state().clock());
         }
+    }
+
+    /** Restores the known peers that the store reads after the start, and stores them together with the current ones. */
+    void mergeLatePeers(Consumer<SrpCommand> commands, Executor loop) {
+        if (store instanceof LateLoad.OfPeers late) {
+            late.onLatePeers((earlier, merged) -> {
+                commands.accept(new SrpCommand.Restore(earlier));
+                loop.execute(() -> {
+                    storeWith(earlier);
+                    merged.run();
+                });
+            });
+        }
+    }
+
+    private void storeWith(SrpState earlier) {
+        SrpState current = machine.state();
+        List<SrpState.KnownPeer> peers = new ArrayList<>(current.peers());
+        Set<Bytes> ids = new HashSet<>();
+        peers.forEach(peer -> ids.add(peer.peerId()));
+        earlier.peers().stream().filter(peer -> !ids.contains(peer.peerId())).forEach(peers::add);
+        Objects.requireNonNull(store).peers(peers, Math.max(current.clock(), earlier.clock()));
     }
 }
