@@ -23,8 +23,9 @@ public final class LineLog {
         this.file = file;
     }
 
+    /** Returns true also after a disk error, which the following access then reports. */
     boolean exists() {
-        return Files.exists(file);
+        return !Files.notExists(file);
     }
 
     /** Returns the lines that earlier runs wrote. */

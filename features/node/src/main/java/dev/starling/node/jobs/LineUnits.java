@@ -43,11 +43,12 @@ public final class LineUnits implements WorkUnits {
                 .mapToObj(Integer::toString)
                 .toList();
         Path log = whole.resolveSibling(whole.getFileName() + ".part");
-        if (Files.exists(log) && !beginsLikeLog(log)) {
+        if (!Files.notExists(log) && !beginsLikeLog(log)) {
             throw ResultStore.wouldOverwrite(log);
         }
         part = new LineLog(log);
-        if (Files.exists(whole)) {
+        // Files.exists would take a disk error for absence, and the results would be overwritten.
+        if (!Files.notExists(whole)) {
             List<String> before = Files.readAllLines(whole);
             for (int i = 0; i < before.size(); i++) {
                 results.put(i + 1, before.get(i));

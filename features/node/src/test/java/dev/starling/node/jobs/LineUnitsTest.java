@@ -1,0 +1,20 @@
+package dev.starling.node.jobs;
+
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+
+class LineUnitsTest {
+    @Test
+    void results_whose_existence_cannot_be_checked_do_not_count_as_absent(@TempDir Path inputs, @TempDir Path results)
+            throws IOException {
+        Path input = Files.writeString(inputs.resolve("lines"), "1\n");
+        Path loop = Files.createSymbolicLink(results.resolve("lines"), Path.of("lines"));
+        assertThatThrownBy(() -> LineUnits.of(input, results)).isInstanceOf(IOException.class);
+        assertThatThrownBy(() -> new LineLog(loop).lines()).isInstanceOf(IOException.class);
+    }
+}
