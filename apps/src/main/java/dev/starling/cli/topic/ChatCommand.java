@@ -33,6 +33,7 @@ import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
+import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
@@ -249,17 +250,14 @@ public final class ChatCommand extends CliCommand {
 
     private ChatFiles.Settings transfers() {
         Optional<URI> named = mailbox();
-        createDownloadFolder();
+        createDownloadFolder(into, this::usage);
         return new ChatFiles.Settings(named, settings.timeout());
     }
 
-    private void createDownloadFolder() {
+    static void createDownloadFolder(Path into, Function<String, RuntimeException> usage) {
         Path folder = into.toAbsolutePath();
-        if (Files.isDirectory(folder)) {
-            return;
-        }
-        if (Files.exists(folder)) {
-            throw usage("--into must be a folder, but " + into + " is a file");
+        if (Files.exists(folder) && !Files.isDirectory(folder)) {
+            throw usage.apply("--into must be a folder, but " + into + " is a file");
         }
         try {
             FileSync.createFolders(folder);

@@ -37,9 +37,13 @@ public record Destination(Path path, boolean folder) {
         } catch (TypeConversionException e) {
             throw usage.apply("--output: " + e.getMessage());
         }
+        return of(path, given != null && given.endsWith("/"));
+    }
+
+    static Destination of(Path path, boolean createsFolder) {
         Path whole = path.toAbsolutePath();
-        if (given != null && given.endsWith("/") && !Files.isDirectory(whole)) {
-            if (Files.exists(whole)) {
+        if (createsFolder) {
+            if (Files.exists(whole) && !Files.isDirectory(whole)) {
                 throw new CommandFailed(path + " is not a folder; choose another path with --output");
             }
             try {

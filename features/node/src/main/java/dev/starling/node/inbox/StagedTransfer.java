@@ -155,9 +155,9 @@ record StagedTransfer(Path folder) {
     /** Removes the folder, and its parent if that is then empty. */
     void discard() throws IOException {
         // The record goes first, because it must not claim that deleted data was moved.
-        if (Files.deleteIfExists(record())) {
-            FileSync.folder(folder);
-        }
+        Files.deleteIfExists(record());
+        // An earlier attempt may have deleted the record and failed to sync.
+        FileSync.folder(folder);
         FileTrees.delete(folder);
         Path parent = folder.resolveSibling(".").normalize();
         if (RecordFolder.list(parent).isEmpty()) {

@@ -125,7 +125,13 @@ public record FolderUnits(
 
     @Override
     public void forget(String name) throws IOException {
-        Files.deleteIfExists(resolve(results, name, undecodable));
+        Path file = resolve(results, name, undecodable);
+        Files.deleteIfExists(file);
+        Path parent = file.getParent();
+        // The sync of the result folder does not cover its subfolders.
+        if (parent != null && !parent.equals(results)) {
+            FileSync.folder(parent);
+        }
     }
 
     @Override

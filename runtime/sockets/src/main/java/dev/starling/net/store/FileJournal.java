@@ -271,9 +271,16 @@ final class FileJournal implements Journal {
         length = UNKNOWN;
         if (frames.length > 0) {
             new AtomicFile(folder, NAME).replace(frames);
-        } else if (exists) {
-            folder.delete(NAME);
-            folder.force();
+        } else {
+            if (exists) {
+                folder.delete(NAME);
+            }
+            try {
+                // An earlier attempt may have deleted the file and failed to sync.
+                folder.force();
+            } catch (NoSuchFileException noFolder) {
+                // Nothing has been stored.
+            }
         }
         length = frames.length;
         linked = frames.length > 0;

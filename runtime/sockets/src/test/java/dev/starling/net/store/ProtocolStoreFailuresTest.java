@@ -1,6 +1,7 @@
 package dev.starling.net.store;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import dev.starling.core.Bytes;
 import java.io.IOException;
@@ -125,5 +126,19 @@ class ProtocolStoreFailuresTest {
         assertThat(AnotherThread.call(store::isWaiting)).isFalse();
         store.close();
         assertThat(folder.openFiles()).isZero();
+    }
+
+    @Test
+    void the_deletion_of_a_journal_is_synced_again_after_a_failure() throws IOException {
+        for (int round = 0; round < 16; round++) {
+            FileJournal journal = journalWith(FIRST);
+            journal.replace(Bytes.EMPTY);
+            folder.mode(FaultyFolder.Mode.FORCE_FAILS);
+            assertThatThrownBy(journal::write).isInstanceOf(IOException.class);
+            folder.mode(FaultyFolder.Mode.FINE);
+            journal.write();
+            folder.powerFailure();
+            assertThat(journal().entries()).isEmpty();
+        }
     }
 }

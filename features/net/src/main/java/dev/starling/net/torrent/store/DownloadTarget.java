@@ -96,6 +96,13 @@ public final class DownloadTarget {
                     target + " exists, and the torrent is a " + (listing.folder() ? "folder" : "file")
                             + FileMessages.ELSEWHERE);
         }
+        try {
+            // An earlier run may have ended between giving the download its name and the sync.
+            FileSync.folder(folder.toAbsolutePath());
+        } catch (IOException e) {
+            throw new PeerException(
+                    PeerException.Code.STORAGE, "cannot sync the folder " + folder + ": " + FileProblems.text(e), e);
+        }
         PartialDownloadStore begun =
                 new PartialDownloadStore(torrent, target, files, SeededFiles.locate(target, files.listing()));
         if (begun.isUnfinished()) {
