@@ -462,6 +462,10 @@ final class SegmentLog implements Closeable {
     /** Compacts the oldest segment: copies its live records to the active segment, syncs them, and then deletes it. */
     private void deleteOldest() throws IOException {
         Segment oldest = segments.getFirst();
+        if (oldest.unreadable && canRead(oldest)) {
+            // The error has passed. The caller reopens the log, which indexes the segment's records.
+            requireReadable();
+        }
         forEachLive(oldest, (key, value) -> {
             if (segments.getLast().size + LogRecord.bytes(value.length) > limits.segmentBytes()) {
                 roll();
@@ -478,6 +482,15 @@ final class SegmentLog implements Closeable {
         }
         folder.force();
         segments.removeFirst();
+    }
+
+    private boolean canRead(Segment segment) {
+        try {
+            folder.read(segment.name(), limits.segmentBytes());
+            return true;
+        } catch (IOException stillUnreadable) {
+            return false;
+        }
     }
 
     private void evictOldest() {

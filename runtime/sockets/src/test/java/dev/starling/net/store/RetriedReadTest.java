@@ -1,6 +1,7 @@
 package dev.starling.net.store;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import dev.starling.core.Bytes;
 import dev.starling.core.Env;
@@ -131,5 +132,20 @@ class RetriedReadTest {
         writer.commit(List.of(), PeersFile.Content.EMPTY, true, true, 0);
         assertThat(new PeersFile(disk).read(warnings::add).clock()).isEqualTo(7);
         assertThat(new PeerStoreFile(disk).read(warnings::add)).isEqualTo(OLD);
+    }
+
+    @Test
+    void compaction_does_not_drop_a_segment_that_can_be_read_again() throws IOException {
+        restartWithout(Segment.name(1));
+        try (SegmentLog log = SegmentLog.open(folder, new SegmentLog.Limits(16 << 10, 3), null)) {
+            unreadable.clear();
+            assertThatThrownBy(() -> {
+                        for (int i = 0; i < 100; i++) {
+                            log.remove(log.append(new byte[1000]));
+                        }
+                    })
+                    .isInstanceOf(IOException.class);
+        }
+        assertThat(open().records()).contains(OLD);
     }
 }
