@@ -50,7 +50,8 @@ module dev.starling.host {
             dev.starling.transfer;
     exports dev.starling.peer.journal to
             dev.starling.documents,
-            dev.starling.sockets;
+            dev.starling.sockets,
+            dev.starling.transfer;
     exports dev.starling.peer.link;
     exports dev.starling.peer.listen to
             dev.starling.apps,

@@ -32,8 +32,11 @@ class ResultSyncTest {
         PowerCuts.check(
                 root -> {
                     FileSync.file(Files.writeString(root.resolve("a"), "x"));
-                    Bytes info = Bytes.utf8("d6:lengthi1e4:name1:a12:piece lengthi16384e6:pieces20:" + "h".repeat(20) + "e");
-                    new DownloadTarget(root, null, FileSelection.ALL).open(Metainfo.ofInfo(info, List.of())).close();
+                    Bytes info =
+                            Bytes.utf8("d6:lengthi1e4:name1:a12:piece lengthi16384e6:pieces20:" + "h".repeat(20) + "e");
+                    new DownloadTarget(root, null, FileSelection.ALL)
+                            .open(Metainfo.ofInfo(info, List.of()))
+                            .close();
                 },
                 root -> assertThat(Files.exists(root.resolve("a"))).isTrue());
     }

@@ -41,11 +41,12 @@ public final class Documents {
 
         PeerState(ProtocolHost host, HashRandom random, Optional<PeerStore> peerStore) {
             this.random = random;
-            shelves = peerStore.map(store -> new DocumentJournals(store, host.eventLoop()::epochMs, host.eventLoop()::execute, () -> {
-                host.incrementCounter("documents-forsaken");
-                report("a room that no browser has opened for " + DocumentJournals.GUEST_EXPIRY.toDays()
-                        + " days was removed from the store to free space");
-            }));
+            shelves = peerStore.map(store ->
+                    new DocumentJournals(store, host.eventLoop()::epochMs, host.eventLoop()::execute, () -> {
+                        host.incrementCounter("documents-forsaken");
+                        report("a room that no browser has opened for " + DocumentJournals.GUEST_EXPIRY.toDays()
+                                + " days was removed from the store to free space");
+                    }));
         }
 
         void report(String problem) {

@@ -24,6 +24,7 @@ import dev.starling.peer.Pending;
 import dev.starling.peer.ProtocolStore;
 import dev.starling.peer.Subscription;
 import dev.starling.peer.bootstrap.BootstrapStatus;
+import dev.starling.peer.journal.LateLoad;
 import dev.starling.peer.link.Dialing;
 import dev.starling.peer.link.LinkLoop;
 import dev.starling.peer.link.LoopEnv;
@@ -32,7 +33,6 @@ import dev.starling.peer.protocol.HostConnection;
 import dev.starling.peer.protocol.HostProtocol;
 import dev.starling.peer.protocol.PeerSearch;
 import dev.starling.peer.protocol.ProtocolHost;
-import dev.starling.peer.serving.LateLoad;
 import dev.starling.reach.Connectivity;
 import java.nio.charset.StandardCharsets;
 import java.time.Duration;
@@ -261,7 +261,8 @@ final class DhtService implements HostProtocol {
         List<KadPeer> known = RoutingTableCodec.read(store.readBlob());
         List<Left> left = StoredRecordCodec.read(store.records());
         if (store instanceof LateLoad.OfProtocol late) {
-            late.onLateBlob((stored, merged) -> restoreLate(new KadInput.Known(RoutingTableCodec.read(stored)), merged));
+            late.onLateBlob(
+                    (stored, merged) -> restoreLate(new KadInput.Known(RoutingTableCodec.read(stored)), merged));
             late.onLateRecords(
                     (stored, merged) -> restoreLate(new KadInput.Kept(StoredRecordCodec.read(stored)), merged));
         }

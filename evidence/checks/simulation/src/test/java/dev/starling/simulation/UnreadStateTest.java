@@ -27,7 +27,8 @@ class UnreadStateTest {
                 if (failing) {
                     host.failDisk(1, Duration.ofSeconds(2));
                 }
-                try (Peer peer = world.peer(options -> options.store(folder.store()).listen("/ip4/0.0.0.0/tcp/4001"))) {
+                try (Peer peer =
+                        world.peer(options -> options.store(folder.store()).listen("/ip4/0.0.0.0/tcp/4001"))) {
                     use.accept(peer);
                     world.sleep(Duration.ofSeconds(20));
                 }
@@ -72,7 +73,8 @@ class UnreadStateTest {
             run(world, host, true, peer -> {});
             withStore(world, host, store -> {
                 assertThat(store.load().clock()).isGreaterThanOrEqualTo(700);
-                assertThat(store.loadPeerBook().hex()).contains(other.peerId().bytes().hex());
+                assertThat(store.loadPeerBook().hex())
+                        .contains(other.peerId().bytes().hex());
             });
         }
     }

@@ -43,7 +43,10 @@ public final class LastSeenFile {
                             Instant.ofEpochSecond(Long.parseLong(line.substring(space + 1))));
                 }
             }
-        } catch (NoSuchFileException | CharacterCodingException | IllegalArgumentException | DateTimeException missingOrDamaged) {
+        } catch (NoSuchFileException
+                | CharacterCodingException
+                | IllegalArgumentException
+                | DateTimeException missingOrDamaged) {
             // The next write replaces the file.
         } catch (IOException e) {
             readError = e;

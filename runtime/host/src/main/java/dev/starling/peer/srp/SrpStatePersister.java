@@ -2,7 +2,7 @@ package dev.starling.peer.srp;
 
 import dev.starling.core.Bytes;
 import dev.starling.peer.PeerStore;
-import dev.starling.peer.serving.LateLoad;
+import dev.starling.peer.journal.LateLoad;
 import dev.starling.srp.SrpCommand;
 import dev.starling.srp.SrpEvent;
 import dev.starling.srp.SrpMachine;

@@ -1,7 +1,7 @@
 package dev.starling.net.store;
 
 import dev.starling.core.Env;
-import dev.starling.peer.serving.LateLoad;
+import dev.starling.peer.journal.LateLoad;
 import java.io.IOException;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;

@@ -1,4 +1,4 @@
-package dev.starling.peer.serving;
+package dev.starling.peer.journal;
 
 import dev.starling.core.Bytes;
 import dev.starling.srp.SrpState;
