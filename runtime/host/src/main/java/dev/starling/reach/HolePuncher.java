@@ -241,7 +241,7 @@ final class HolePuncher implements HostProtocol, PartialDisconnectListener {
         /** Whether a direct connection has made further attempts unnecessary, or the relayed one has closed. */
         private boolean over;
 
-        /** Whether the last DCUtR stream has failed, so that an identify push may start again before the backoff has elapsed. */
+        /** Whether the next identify message starts again, because the last attempt came before the first one, or its stream has failed. */
         private boolean interrupted;
 
         Upgrade(HostConnection connection) {
@@ -314,6 +314,8 @@ final class HolePuncher implements HostProtocol, PartialDisconnectListener {
                 over = true;
             } else if (attempt > ATTEMPTS) {
                 retryLater();
+            } else {
+                interrupted = !connection.identified().isDone();
             }
         }
 

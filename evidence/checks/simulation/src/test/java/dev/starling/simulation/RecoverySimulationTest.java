@@ -58,7 +58,8 @@ class RecoverySimulationTest {
             seeds = 2,
             regressions = {
                 "31,partition:client+seed/server@7245+12000,partition:client/seed@25854+7000,partition:server/client@47578+12422",
-                "299,partition:client/server@5910+9000,slow-tasks:client@19176+19021=635,partition:client/server@33795+11000"
+                "299,partition:client/server@5910+9000,slow-tasks:client@19176+19021=635,partition:client/server@33795+11000",
+                "126887365,address-change:client@9460"
             })
     void a_path_that_is_in_use_becomes_direct_again(Simulation simulation) {
         Variety variety = new Variety(simulation);
