@@ -77,7 +77,10 @@ class ResumeSimulationTest {
         });
     }
 
-    @SimulationTest(seeds = 3, faults = FaultKind.CLOCK_JUMP, regressions = "1000062,none")
+    @SimulationTest(
+            seeds = 3,
+            faults = FaultKind.CLOCK_JUMP,
+            regressions = {"1000062,none", "126887399,none"})
     void a_stream_resumes_within_three_seconds_after_a_suspension(Simulation simulation) {
         assertResumes(simulation, ofSeconds(3), node -> {
             Duration length = randomLength(node);

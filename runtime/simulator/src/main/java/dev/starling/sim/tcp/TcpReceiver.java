@@ -100,7 +100,7 @@ public final class TcpReceiver implements SimEvent {
         }
         long atNs = connection.time().nowNs() + connection.wire().oneWayNs(own, from.host.host);
         from.sending.ack(atNs, flight.length, read + window);
-        from.sending.revealLossesBefore(flight.sentNs, atNs);
+        from.sending.revealLossesBefore(flight, atNs);
     }
 
     /** Delivers buffered data while the application is reading. */

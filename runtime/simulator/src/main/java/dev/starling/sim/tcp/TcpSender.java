@@ -27,7 +27,7 @@ public final class TcpSender implements SimEvent {
     private record Loss(TcpSegment segment, long sentNs, int attempt) {}
 
     private final TcpConnection connection;
-    /** The losses of a QUIC connection that wait for their timeouts. */
+    /** The losses that wait for their timeouts. Only a strict world records them. */
     private final Set<Loss> undetected = new LinkedHashSet<>();
 
     private @Nullable Deque<byte[]> written;
@@ -340,7 +340,7 @@ public final class TcpSender implements SimEvent {
 
     private void awaitTimeout(TcpSegment segment) {
         SimEvent timeout = segment.lossDetected();
-        if (connection.isQuic()) {
+        if (connection.wire().isStrict()) {
             Loss loss = new Loss(segment, segment.sentNs, segment.attempts);
             undetected.add(loss);
             timeout = () -> detect(loss);
@@ -348,9 +348,13 @@ public final class TcpSender implements SimEvent {
         connection.time().schedule(Math.max(nowNs(), timeoutNs(segment)), timeout);
     }
 
-    /** Lets an acknowledgement reveal the losses of earlier QUIC packets, whatever their backoff (RFC 9002 §6.1). */
-    void revealLossesBefore(long sentNs, long acknowledgedNs) {
-        if (!undetected.isEmpty()) {
+    /**
+     * Lets an acknowledgement reveal earlier losses, whatever their backoff (RFC 8985, and RFC 9002 §6.1). For TCP, only that of a
+     * retransmission counts, because a kernel sends no new data after a timeout.
+     */
+    void revealLossesBefore(TcpSegment acknowledged, long acknowledgedNs) {
+        if (!undetected.isEmpty() && (connection.isQuic() || acknowledged.attempts > 0)) {
+            long sentNs = acknowledged.sentNs;
             connection.time().schedule(acknowledgedNs, (SimEvent) () -> undetected.stream()
                     .filter(loss -> loss.sentNs() < sentNs)
                     .sorted(Comparator.comparingLong(loss -> loss.segment().seq))
