@@ -11,6 +11,8 @@ import dev.starling.junit.SimulationTest;
 import dev.starling.peer.PeerGroup;
 import dev.starling.peer.Publication;
 import dev.starling.srp.ClusterKeys;
+import java.time.Duration;
+import java.time.Instant;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
@@ -22,11 +24,16 @@ import org.junit.jupiter.api.Tag;
 @Tag("large")
 class GroupSimulationTest {
     private static final ClusterKeys KEYS = ClusterKeys.derive("club", "secret");
+    /** The default lifetime of a message, less the duration of a run. */
+    private static final Duration LIFETIME = Duration.ofHours(12).minusMinutes(6);
 
     /** The messages that each member has received in any of its starts. */
     private final Map<String, Set<String>> received = new TreeMap<>();
 
     private final Map<String, String> authors = new TreeMap<>();
+    /** The time of each publication by its author's wall clock. */
+    private final Map<String, Instant> times = new TreeMap<>();
+
     private int published;
 
     @SimulationTest(
@@ -62,6 +69,11 @@ class GroupSimulationTest {
     }
 
     private void run(Simulation simulation, Node node, PeerGroup group) {
+        // A peer that restarts cannot tell a corrected clock from a long downtime, in which its stored messages expire.
+        Instant expired = simulation.world().clock().instant().minus(LIFETIME);
+        authors.entrySet()
+                .removeIf(message -> message.getValue().equals(node.name())
+                        && times.get(message.getKey()).isBefore(expired));
         Set<String> sinceStart = new HashSet<>();
         group.subscribe(message -> {
             String text = message.text().strip();
@@ -75,6 +87,7 @@ class GroupSimulationTest {
         Operations operations = new Operations(simulation, node);
         while (!simulation.isHealed()) {
             String text = node + " " + published++;
+            times.put(text, simulation.world().clock().instant());
             // Some messages need several packets.
             Publication publication =
                     group.publish(text + " ".repeat(node.random().nextInt(4) == 0 ? 2_000 : 0));
