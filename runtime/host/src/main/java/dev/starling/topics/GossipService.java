@@ -289,11 +289,14 @@ final class GossipService implements HostProtocol, OutboundStream.Listener, Inbo
     }
 
     private void reopenOutbound(PeerId peer) {
-        if (!outbound.containsKey(peer) && identifyByPeer.containsKey(peer)) {
-            host.connections().stream()
-                    .filter(connection -> connection.remote().equals(peer) && connection.isOpen())
-                    .findFirst()
-                    .ifPresent(this::openOutbound);
+        // A connection that has not been identified supports no protocol, and may close before it does.
+        for (HostConnection connection : host.connections()) {
+            if (connection.remote().equals(peer)
+                    && connection.isOpen()
+                    && identifyByPeer.containsKey(peer)
+                    && !outbound.containsKey(peer)) {
+                openOutbound(connection);
+            }
         }
     }
 

@@ -23,7 +23,16 @@ class DocumentSimulationTest {
     private final Set<String> stored = new TreeSet<>();
     private int edits;
 
-    @SimulationTest(seeds = 2)
+    @SimulationTest(
+            seeds = 2,
+            regressions = "20270101035,suspension:ben@3+2602:ben:task:6,suspension:ann@235+2602:ann:receive:1,"
+                    + "suspension:ben@2605+2602:ben:task:1,suspension:ann@6286+2602:ann:task:5,"
+                    + "suspension:ann+ben@8692+2602:ben:task:5,suspension:ann@15803+2602,"
+                    + "suspension:ann+ben@19355+2602:ben:task:5,suspension:ann+ben@24272+2602:ben:task:5,"
+                    + "suspension:ben@29027+2602:ben:task:1,suspension:ann+ben@30631+2602:ann:task:5,"
+                    + "suspension:ann+ben@34248+2602:ann:task:5,suspension:ben@38067+2602:ben:send:1,"
+                    + "suspension:ann@40191+2602:ann:receive:2,suspension:ann@43848+2602:ann:task:5,"
+                    + "suspension:ann+ben@46043+2602:ben:task:5")
     void replicas_converge_within_three_minutes_and_hold_each_stored_edit_once(Simulation simulation) {
         for (String name : List.of("ann", "ben")) {
             simulation.node(name, node -> edit(simulation, node));
