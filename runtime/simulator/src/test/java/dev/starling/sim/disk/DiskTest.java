@@ -11,6 +11,7 @@ import java.nio.file.Path;
 import java.nio.file.StandardCopyOption;
 import java.nio.file.StandardOpenOption;
 import java.time.Duration;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Set;
 import java.util.SplittableRandom;
@@ -142,6 +143,71 @@ class DiskTest {
                     Files.move(force(temporary(file)), file, StandardCopyOption.ATOMIC_MOVE);
                 }))
                 .containsOnly("old", "new");
+    }
+
+    /** Returns the sets of files that a power cut can leave on an unordered disk, which begins with "a/1", "a/2" and two empty folders. */
+    private static Set<String> layouts(String... commands) throws IOException {
+        Set<String> layouts = new TreeSet<>();
+        for (int seed = 0; seed < 50; seed++) {
+            try (SimulatedWorld world = SimulatedWorld.seeded(seed)) {
+                SimulatedHost host = world.newHost("host");
+                Path home = host.folder();
+                for (String folder : List.of("a", "b", "c")) {
+                    Files.createDirectory(home.resolve(folder));
+                }
+                force(Files.writeString(home.resolve("a/1"), "x"));
+                force(Files.writeString(home.resolve("a/2"), "y"));
+                host.reorderDisk();
+                for (String command : commands) {
+                    String[] words = command.split(" ", -1);
+                    switch (words[0]) {
+                        case "move" ->
+                            Files.move(home.resolve(words[1]), home.resolve(words[2]), StandardCopyOption.ATOMIC_MOVE);
+                        case "delete" -> Files.delete(home.resolve(words[1]));
+                        case "sync" -> force(home.resolve(words[1]));
+                        case "wait" -> world.run(Duration.ofSeconds(Long.parseLong(words[1])));
+                        default -> throw new IllegalArgumentException(command);
+                    }
+                }
+                host.crash();
+                List<String> files = new ArrayList<>();
+                for (String name : List.of("a/1", "a/2", "b/1", "c/1")) {
+                    if (Files.exists(home.resolve(name))) {
+                        files.add(name + "=" + Files.readString(home.resolve(name)));
+                    }
+                }
+                layouts.add(String.join(" ", files));
+            }
+        }
+        return layouts;
+    }
+
+    @Test
+    void an_unordered_disk_keeps_the_order_of_changes_only_if_they_share_a_name() throws IOException {
+        assertThat(layouts("delete a/1", "delete a/2")).containsOnly("a/1=x a/2=y", "a/1=x", "a/2=y", "");
+        assertThat(layouts("delete a/2", "move a/1 a/2")).containsOnly("a/1=x a/2=y", "a/1=x", "a/2=x");
+        assertThat(layouts("move a/1 b/1", "move b/1 c/1")).containsOnly("a/1=x a/2=y", "a/2=y b/1=x", "a/2=y c/1=x");
+        assertThat(layouts("move a/1 b/1", "move a/2 a/1")).containsOnly("a/1=x a/2=y", "a/2=y b/1=x", "a/1=y b/1=x");
+    }
+
+    @Test
+    void a_sync_on_an_unordered_disk_covers_the_changes_that_its_folder_depends_on_and_no_others() throws IOException {
+        assertThat(layouts("move a/1 a/2", "move a/2 b/1", "move b/1 c/1", "sync c"))
+                .containsOnly("c/1=x");
+        assertThat(layouts("move a/1 b/1", "sync a")).containsOnly("a/2=y b/1=x");
+        assertThat(layouts("delete a/2", "move a/1 b/1", "sync b")).containsOnly("a/2=y b/1=x", "b/1=x");
+    }
+
+    @Test
+    void an_unordered_disk_writes_its_folders_back_after_thirty_seconds() throws IOException {
+        assertThat(layouts("delete a/1", "wait 1", "delete a/2", "wait 29")).containsOnly("a/2=y", "");
+    }
+
+    @Test
+    void a_deleted_folder_can_take_a_file_with_it_whose_move_was_not_synced() throws IOException {
+        assertThat(layouts("delete a/2", "move a/1 b/1", "delete a", "sync .")).containsOnly("b/1=x", "");
+        assertThat(layouts("delete a/2", "move a/1 b/1", "sync b", "delete a", "sync ."))
+                .containsOnly("b/1=x");
     }
 
     @Test
