@@ -26,6 +26,7 @@ final class Settings {
     final int threads;
     final long shrinkSeconds;
     final boolean keepGoing;
+    final boolean captureLogs;
     final boolean requireSometimes;
     final Set<FaultKind> kinds = EnumSet.allOf(FaultKind.class);
     final List<RunSpec> regressions;
@@ -59,6 +60,7 @@ final class Settings {
         shard = Integer.parseInt(share.group(1));
         shards = Integer.parseInt(share.group(2));
         keepGoing = flag("keep-going", false);
+        captureLogs = flag("capture-logs", true);
         requireSometimes = flag("require-sometimes", annotation.requireSometimes());
         if (annotation.faults().length > 0) {
             kinds.retainAll(List.of(annotation.faults()));

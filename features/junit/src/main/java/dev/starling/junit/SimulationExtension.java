@@ -83,7 +83,7 @@ final class SimulationExtension implements InvocationInterceptor, ParameterResol
         checkAgent(settings);
         LogLines.install();
         Escapes escapes = new Escapes();
-        Runner runner = new Runner(simulation -> invoke(simulation, context, escapes), settings.kinds);
+        Runner runner = new Runner(simulation -> invoke(simulation, context, settings, escapes), settings.kinds);
         Consumer<String> output = text ->
                 System.out.println(context.getRequiredTestClass().getSimpleName() + "." + test.getName() + ": " + text);
         FailureReporter reporter =
@@ -146,9 +146,11 @@ final class SimulationExtension implements InvocationInterceptor, ParameterResol
     }
 
     /** Runs the test method on new instances of its class and of the enclosing classes, between their lifecycle methods. */
-    private static void invoke(Simulation simulation, ExtensionContext context, Escapes escapes) throws IOException {
+    private static void invoke(Simulation simulation, ExtensionContext context, Settings settings, Escapes escapes)
+            throws IOException {
         ExecutableInvoker invoker = context.getExecutableInvoker();
         CURRENT.set(simulation);
+        simulation.log.scope.captureLogs(settings.captureLogs);
         simulation.log.scope.enter();
         List<Object> instances = new ArrayList<>();
         Closeable afterEach = () -> instances

@@ -27,6 +27,7 @@ import org.junit.jupiter.api.extension.ExtendWith;
  *   <li>{@code starling.keep-going=true} continues after a failure, and reports each distinct one.
  *   <li>{@code starling.require-sometimes} overrides {@link #requireSometimes}.
  *   <li>{@code starling.escapes=fail} fails a run in which the Java agent has noticed a real timer, thread or file.
+ *   <li>{@code starling.capture-logs=false} leaves the lines of loggers on the console, and out of the report and the page.
  *   <li>{@code starling.shrink-seconds} limits the real time for shrinking a schedule. The default is 60.
  *   <li>{@code starling.replay} runs one seed, optionally with a given schedule, and writes its page even if it passes.
  *   <li>{@code starling.reports} is the folder for the pages. The default is {@code starling} in the build folder.

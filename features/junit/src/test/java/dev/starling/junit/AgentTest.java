@@ -35,6 +35,9 @@ class AgentTest {
     /** A JVM with the agent that begins with seed 2, fails on escapes, and has no provider for SLF4J. */
     private static String second;
 
+    /** A replay with the agent that does not capture log lines. */
+    private static String uncaptured;
+
     @BeforeAll
     static void runExamples() throws IOException, InterruptedException {
         Manifest manifest = new Manifest();
@@ -51,6 +54,9 @@ class AgentTest {
         withAgent = run(List.of(agent, "-cp", CLASS_PATH, "-Xverify:all"), "Redirected", "Reported");
         withoutAgent =
                 run(List.of("-cp", CLASS_PATH), "Redirected#peers_connect", "Reported#logs", "Reported#diverges");
+        uncaptured = run(
+                List.of(agent, "-cp", CLASS_PATH, "-Dstarling.replay=1,none", "-Dstarling.capture-logs=false"),
+                "Reported#logs");
         second = run(
                 List.of(agent, "-cp", withoutLogback, "-Dstarling.first-seed=2", "-Dstarling.escapes=fail"),
                 "Redirected",
@@ -150,6 +156,24 @@ class AgentTest {
                         .content()
                         .contains(line);
             }
+        }
+    }
+
+    @Test
+    void log_lines_stay_on_the_console_on_request() {
+        for (String line : List.of("from SLF4J", "from the fluent API", "from System.Logger", "from JUL")) {
+            assertThat(uncaptured).containsOnlyOnce(line);
+            assertThat(failures(uncaptured).get("logs")).doesNotContain(line);
+        }
+    }
+
+    @Test
+    void lines_from_outside_a_run_reach_the_console_through_the_filters_of_the_application() {
+        for (String output : List.of(withAgent, withoutAgent)) {
+            for (String logger : List.of("SLF4J", "System.Logger", "JUL", "System.err")) {
+                assertThat(output).containsOnlyOnce(logger + " after the runs");
+            }
+            assertThat(output).containsOnlyOnce("passes the filter").doesNotContain("fails the filter");
         }
     }
 

@@ -1,6 +1,7 @@
 package dev.starling.junit.agent;
 
 import dev.starling.junit.logging.LogLines;
+import dev.starling.junit.scope.RunScope;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
@@ -41,7 +42,7 @@ final class Slf4jHooks {
         Object logger = call.receiver();
         ClassLoader loader = logger.getClass().getClassLoader();
         Class<?> api = Class.forName("org.slf4j.Logger", false, loader);
-        if (!(boolean) api.getMethod(isEnabled).invoke(logger)) {
+        if (RunScope.capturingLogs() == null || !(boolean) api.getMethod(isEnabled).invoke(logger)) {
             return null;
         }
         // The arguments are an optional marker, the format, and then the values, either one by one or as an array.

@@ -51,7 +51,7 @@ final class ConsoleTap extends PrintStream {
         /** A framework writes each event, or each line of it, with one call. */
         @Override
         public void write(byte[] bytes, int offset, int length) {
-            RunScope scope = RunScope.current();
+            RunScope scope = RunScope.capturingLogs();
             if (scope == null || !isLogEvent()) {
                 console.write(bytes, offset, length);
                 return;

@@ -18,10 +18,10 @@ final class JulHandler extends Handler {
 
     private final SimpleFormatter formatter = new SimpleFormatter();
 
-    private record OutsideRuns(@Nullable Filter original) implements Filter {
+    private record NotCaptured(@Nullable Filter original) implements Filter {
         @Override
         public boolean isLoggable(LogRecord record) {
-            return RunScope.current() == null && (original == null || original.isLoggable(record));
+            return RunScope.capturingLogs() == null && (original == null || original.isLoggable(record));
         }
     }
 
@@ -29,8 +29,8 @@ final class JulHandler extends Handler {
         Logger root = Logger.getLogger("");
         List<Handler> handlers = List.of(root.getHandlers());
         for (Handler handler : handlers) {
-            if (handler instanceof ConsoleHandler && !(handler.getFilter() instanceof OutsideRuns)) {
-                handler.setFilter(new OutsideRuns(handler.getFilter()));
+            if (handler instanceof ConsoleHandler && !(handler.getFilter() instanceof NotCaptured)) {
+                handler.setFilter(new NotCaptured(handler.getFilter()));
             }
         }
         if (!handlers.contains(INSTANCE)) {
@@ -40,7 +40,7 @@ final class JulHandler extends Handler {
 
     @Override
     public void publish(LogRecord record) {
-        RunScope scope = RunScope.current();
+        RunScope scope = RunScope.capturingLogs();
         if (scope != null && !isBridged()) {
             LogLines.add(
                     scope,

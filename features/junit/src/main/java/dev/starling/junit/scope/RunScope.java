@@ -33,6 +33,7 @@ public final class RunScope {
     private final Map<String, RandomGenerator> generators = new HashMap<>();
     private final Escapes escapes = new Escapes();
     private boolean usesRealThreads;
+    private boolean capturesLogs = true;
     private long lastReadAtNs;
     private long lastReadAtStep;
     private int clockReads;
@@ -48,6 +49,16 @@ public final class RunScope {
         WeakReference<RunScope> reference = CURRENT.get();
         RunScope scope = reference == null ? null : reference.get();
         return scope != null && scope.context.callerHasTurn() ? scope : null;
+    }
+
+    /** Returns the run that takes the calling thread's log lines, or null if the loggers keep them. */
+    public static @Nullable RunScope capturingLogs() {
+        RunScope scope = current();
+        return scope != null && scope.capturesLogs ? scope : null;
+    }
+
+    public void captureLogs(boolean enabled) {
+        capturesLogs = enabled;
     }
 
     /** Puts the thread that created the world in this scope, together with the tasks that it starts, until {@link #leave}. */
