@@ -18,6 +18,8 @@ import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.logging.Logger;
 import org.slf4j.LoggerFactory;
+import org.slf4j.Marker;
+import org.slf4j.MarkerFactory;
 
 /** Tests whose reports {@code AgentTest} reads. Most of them fail on purpose. */
 class Reported {
@@ -49,8 +51,21 @@ class Reported {
             LoggerFactory.getLogger("example.Shop").atInfo().log("from the fluent API");
             System.getLogger("example.Shop").log(System.Logger.Level.WARNING, "from {0}", "System.Logger");
             Logger.getLogger("example.Shop").info("from JUL");
+            useEveryOverload();
             throw new AssertionError("on purpose");
         });
+    }
+
+    private static void useEveryOverload() {
+        var logger = LoggerFactory.getLogger("example.Shop");
+        Marker marker = MarkerFactory.getMarker("audit");
+        Object array = new String[] {"a", "b"};
+        logger.info("plain 0");
+        logger.info("plain {}", array);
+        logger.info("plain {}{}{}", 1, 2, 3);
+        logger.error(marker, "marked 0");
+        logger.error(marker, "marked {}", array);
+        logger.error(marker, "marked {}{}{}", 1, 2, 3);
     }
 
     @SimulationTest

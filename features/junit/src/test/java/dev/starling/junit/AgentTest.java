@@ -160,6 +160,14 @@ class AgentTest {
     }
 
     @Test
+    void every_overload_of_slf4j_is_formatted_as_without_the_agent() {
+        for (String output : List.of(withAgent, withoutAgent, second)) {
+            assertThat(failures(output).get("logs"))
+                    .contains("plain 0", "plain [a, b]", "plain 123", "marked 0", "marked [a, b]", "marked 123");
+        }
+    }
+
+    @Test
     void log_lines_stay_on_the_console_on_request() {
         for (String line : List.of("from SLF4J", "from the fluent API", "from System.Logger", "from JUL")) {
             assertThat(uncaptured).containsOnlyOnce(line);

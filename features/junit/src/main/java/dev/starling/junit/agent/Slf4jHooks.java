@@ -27,30 +27,43 @@ final class Slf4jHooks {
     static List<Hook> all() {
         List<Hook> hooks = new ArrayList<>();
         for (String level : List.of("Trace", "Debug", "Info", "Warn", "Error")) {
-            String method = level.toLowerCase(Locale.ROOT) + "(";
-            String isEnabled = "is" + level + "Enabled";
-            LOGGERS.forEach(owner -> hooks.add(Hook.inRuns(owner, method, call -> log(call, level, isEnabled))));
+            LOGGERS.forEach(owner -> hooks.addAll(overloads(owner, level)));
             if (!level.equals("Trace") && !level.equals("Debug")) {
-                hooks.add(Hook.inRuns(NO_PROVIDER, method, call -> log(call, level, isEnabled)));
-                hooks.add(Hook.inRuns(NO_PROVIDER, isEnabled, call -> true));
+                hooks.addAll(overloads(NO_PROVIDER, level));
+                hooks.add(Hook.inRuns(NO_PROVIDER, isEnabled(level), call -> true));
             }
         }
         return hooks;
     }
 
-    private static @Nullable Object log(Call call, String level, String isEnabled) throws ReflectiveOperationException {
+    private static String isEnabled(String level) {
+        return "is" + level + "Enabled";
+    }
+
+    /** The parameters are an optional marker, the format, and then nothing, single values or an array of them. */
+    private static List<Hook> overloads(String owner, String level) {
+        List<Hook> hooks = new ArrayList<>();
+        for (String marker : List.of("", "Lorg/slf4j/Marker;")) {
+            for (String rest : List.of(")", "L", "[")) {
+                hooks.add(Hook.inRuns(
+                        owner,
+                        level.toLowerCase(Locale.ROOT) + "(" + marker + "Ljava/lang/String;" + rest,
+                        call -> log(call, level, marker.isEmpty() ? 0 : 1, rest.equals("["))));
+            }
+        }
+        return hooks;
+    }
+
+    private static @Nullable Object log(Call call, String level, int format, boolean varargs)
+            throws ReflectiveOperationException {
         Object logger = call.receiver();
         ClassLoader loader = logger.getClass().getClassLoader();
         Class<?> api = Class.forName("org.slf4j.Logger", false, loader);
-        if (RunScope.capturingLogs() == null || !(boolean) api.getMethod(isEnabled).invoke(logger)) {
+        if (RunScope.capturingLogs() == null || !(boolean) api.getMethod(isEnabled(level)).invoke(logger)) {
             return null;
         }
-        // The arguments are an optional marker, the format, and then the values, either one by one or as an array.
         Object[] all = call.arguments();
-        int format = all.length > 1 && !(all[0] instanceof String) && all[1] instanceof String ? 1 : 0;
-        Object[] values = all.length == format + 2 && all[format + 1] instanceof Object[] array
-                ? array
-                : Arrays.copyOfRange(all, format + 1, all.length);
+        Object[] values = varargs ? (Object[]) all[format + 1] : Arrays.copyOfRange(all, format + 1, all.length);
         Object formatted = Class.forName("org.slf4j.helpers.MessageFormatter", true, loader)
                 .getMethod("arrayFormat", String.class, Object[].class)
                 .invoke(null, all[format] instanceof String text ? text : "null", values);
