@@ -10,6 +10,7 @@ import dev.starling.junit.FaultKind;
 import dev.starling.junit.Node;
 import dev.starling.junit.Simulation;
 import dev.starling.junit.SimulationTest;
+import dev.starling.peer.PeerException;
 import dev.starling.peer.Pending;
 import java.nio.file.Files;
 import java.security.GeneralSecurityException;
@@ -111,6 +112,33 @@ class Redirected {
             LockSupport.parkNanos(Long.MAX_VALUE);
             assertThatThrownBy(() -> Thread.sleep(-1)).isInstanceOf(IllegalArgumentException.class);
             assertThat(simulation.now().toSeconds()).isEqualTo(5);
+        });
+    }
+
+    @SimulationTest
+    void an_interrupt_also_ends_a_wait_in_starling(Simulation simulation) {
+        onNode(simulation, node -> {
+            Duration began = simulation.now();
+            Thread self = Thread.currentThread();
+            simulation.world().spawn("interrupter", self::interrupt);
+            assertThatThrownBy(() -> simulation.world().pending().await(Duration.ofSeconds(10)))
+                    .isInstanceOf(PeerException.class);
+            assertThat(Thread.interrupted()).isTrue();
+            self.interrupt();
+            assertThat(Thread.interrupted()).isTrue();
+            assertThat(simulation.now()).isEqualTo(began);
+        });
+    }
+
+    @SimulationTest
+    void an_early_unpark_ends_the_next_park_and_no_other_wait(Simulation simulation) {
+        onNode(simulation, node -> {
+            Thread self = Thread.currentThread();
+            simulation.world().spawn("waker", () -> LockSupport.unpark(self));
+            SECONDS.sleep(1);
+            LockSupport.parkNanos(SECONDS.toNanos(10));
+            LockSupport.parkNanos(SECONDS.toNanos(2));
+            assertThat(simulation.now().toSeconds()).isEqualTo(3);
         });
     }
 

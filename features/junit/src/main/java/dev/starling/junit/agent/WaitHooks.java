@@ -5,7 +5,6 @@ import dev.starling.junit.scope.Escape;
 import dev.starling.junit.scope.RunScope;
 import dev.starling.peer.PeerException;
 import dev.starling.peer.Pending;
-import dev.starling.sim.handler.SimHandler;
 import java.time.Duration;
 import java.util.List;
 import java.util.Map;
@@ -18,8 +17,8 @@ final class WaitHooks {
     private static final String LOCK_SUPPORT = "java/util/concurrent/locks/LockSupport";
     private static final int NANOS_MAX = 999_999;
 
-    /** A thread that waits in virtual time. The handler is null for the test method. */
-    private record Waiter(RunScope scope, @Nullable SimHandler handler, Pending<Boolean> end, boolean parked) {}
+    /** A thread that waits in virtual time. */
+    private record Waiter(RunScope scope, Pending<Boolean> end, boolean parked) {}
 
     private static final Map<Thread, Waiter> WAITERS = new ConcurrentHashMap<>();
 
@@ -71,32 +70,37 @@ final class WaitHooks {
         if (!caller.isDirect() || call.scope().usesRealThreads() || !call.mayBlock()) {
             return call.report(Escape.WAIT);
         }
-        await(call.scope(), call.scope().world().pending(), Duration.ofNanos(nanos), true);
+        if (!call.scope().permits().remove(Thread.currentThread())) {
+            await(call.scope(), call.scope().world().pending(), Duration.ofNanos(nanos), true);
+        }
         return Hook.DONE;
     }
 
     private static @Nullable Object unpark(Call call) {
-        Waiter waiter = waiter(call, call.argument(0));
-        if (waiter == null || !waiter.parked() || Caller.find() == null) {
+        if (!(call.argument(0) instanceof Thread thread)) {
             return null;
         }
-        waiter.end().complete(true);
-        return Hook.DONE;
+        Waiter waiter = WAITERS.get(thread);
+        if (waiter != null && waiter.scope().equals(call.scope()) && waiter.parked() && Caller.find() != null) {
+            waiter.end().complete(true);
+            return Hook.DONE;
+        }
+        boolean isTask = call.scope().interrupter(thread) != null;
+        Caller caller = isTask ? Caller.find() : null;
+        if (caller != null && caller.isDirect()) {
+            call.scope().permits().add(thread);
+        }
+        return null;
     }
 
     private static @Nullable Object interrupt(Call call) {
-        Waiter waiter = waiter(call, call.receiver());
-        SimHandler handler = waiter == null ? null : waiter.handler();
-        if (handler == null || Caller.find() == null) {
+        Thread thread = (Thread) call.receiver();
+        Runnable interrupter = call.scope().interrupter(thread);
+        if (interrupter == null || thread.equals(Thread.currentThread()) || Caller.find() == null) {
             return null;
         }
-        handler.interrupt();
+        interrupter.run();
         return Hook.DONE;
-    }
-
-    private static @Nullable Waiter waiter(Call call, @Nullable Object candidate) {
-        Waiter waiter = candidate instanceof Thread thread ? WAITERS.get(thread) : null;
-        return waiter != null && waiter.scope().equals(call.scope()) ? waiter : null;
     }
 
     /**
@@ -109,7 +113,7 @@ final class WaitHooks {
         if (thread.isInterrupted()) {
             return;
         }
-        WAITERS.put(thread, new Waiter(scope, SimHandler.current(), end, parked));
+        WAITERS.put(thread, new Waiter(scope, end, parked));
         try {
             var unused = end.await(timeout);
         } catch (PeerException e) {

@@ -4,9 +4,12 @@ import dev.starling.sim.SimulatedWorld;
 import dev.starling.sim.handler.SimHandler;
 import dev.starling.sim.time.ExecutionContext;
 import java.lang.ref.WeakReference;
+import java.util.Collections;
 import java.util.HashMap;
 import java.util.Map;
+import java.util.Set;
 import java.util.SplittableRandom;
+import java.util.WeakHashMap;
 import java.util.random.RandomGenerator;
 import org.jspecify.annotations.Nullable;
 
@@ -31,6 +34,7 @@ public final class RunScope {
     private final ExecutionContext context;
     private final Log log;
     private final Map<String, RandomGenerator> generators = new HashMap<>();
+    private final Set<Thread> permits = Collections.newSetFromMap(new WeakHashMap<>());
     private final Escapes escapes = new Escapes();
     private boolean usesRealThreads;
     private boolean capturesLogs = true;
@@ -86,6 +90,16 @@ public final class RunScope {
     /** Returns whether the caller can wait in virtual time. A listener or an invariant cannot, because it runs on the event loop. */
     public boolean mayBlock() {
         return SimHandler.isHandler() || context.isIdle();
+    }
+
+    /** Returns the action that interrupts a task in virtual time, or null if the thread runs no task of this run. */
+    public @Nullable Runnable interrupter(Thread thread) {
+        return context.interrupter(thread);
+    }
+
+    /** Returns the tasks that have a permit of {@code LockSupport}. The scheduler consumes their real one, because it parks them too. */
+    public Set<Thread> permits() {
+        return permits;
     }
 
     /**

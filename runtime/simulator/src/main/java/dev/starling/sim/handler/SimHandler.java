@@ -159,6 +159,7 @@ public final class SimHandler {
             LockSupport.unpark(thread);
         } else {
             started = true;
+            scheduler.time().context().taskStarted(thread, this::interrupt);
             thread.start();
         }
         while (running) {
@@ -168,6 +169,9 @@ public final class SimHandler {
             }
         }
         scheduler.watchdog().watch(null);
+        if (ended) {
+            scheduler.time().context().taskEnded(thread);
+        }
     }
 
     /**

@@ -26,6 +26,7 @@ public final class ExecutionContext {
     private @Nullable SimProcess process;
     private final HostClock trueClock = new HostClock();
     private final Map<HostClock, String> hostNames = new HashMap<>();
+    private final Map<Thread, Runnable> interrupters = new HashMap<>();
     private boolean recordsOrigins;
 
     /** Returns the context behind {@code SimulatedWorld.clock()}. This keeps it out of the exported API. */
@@ -66,6 +67,19 @@ public final class ExecutionContext {
     public boolean callerHasTurn() {
         Thread running = active;
         return Thread.currentThread().equals(running == null ? creator : running);
+    }
+
+    public void taskStarted(Thread thread, Runnable interrupter) {
+        interrupters.put(thread, interrupter);
+    }
+
+    public void taskEnded(Thread thread) {
+        interrupters.remove(thread);
+    }
+
+    /** Returns the action that interrupts a task in virtual time, or null if the thread runs no task of this simulation. */
+    public @Nullable Runnable interrupter(Thread thread) {
+        return interrupters.get(thread);
     }
 
     /** Returns whether no thread is driving the simulation. */
