@@ -11,6 +11,8 @@ import java.nio.channels.DatagramChannel;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
+import java.util.Timer;
+import java.util.TimerTask;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.Executors;
@@ -24,10 +26,12 @@ import org.slf4j.MarkerFactory;
 /** Tests whose reports {@code AgentTest} reads. Most of them fail on purpose. */
 class Reported {
     private static final AtomicInteger RUNS = new AtomicInteger();
+    private static final Timer TIMER = new Timer(/* isDaemon= */ true);
 
     @SimulationTest
     void escapes(Simulation simulation) {
         onNode(simulation, node -> {
+            awaitSharedTimer();
             var timer = Executors.newSingleThreadScheduledExecutor();
             timer.schedule(() -> {}, 1, TimeUnit.HOURS);
             timer.shutdownNow();
@@ -39,6 +43,20 @@ class Reported {
             assertThat(Files.exists(Path.of("absent"))).isFalse();
             DatagramChannel.open().close();
         });
+    }
+
+    /** The timer's thread is older than the run, and a timeout in virtual time would overtake it. */
+    private static void awaitSharedTimer() throws Exception {
+        CompletableFuture<Boolean> fired = new CompletableFuture<>();
+        TIMER.schedule(
+                new TimerTask() {
+                    @Override
+                    public void run() {
+                        fired.complete(true);
+                    }
+                },
+                100);
+        assertThat(fired.get(1, TimeUnit.MINUTES)).isTrue();
     }
 
     @SimulationTest

@@ -132,7 +132,8 @@ public final class RunScope {
 
     /** Records a call that the simulation does not control. */
     public void report(Escape escape, Caller caller) {
-        usesRealThreads |= escape == Escape.THREAD && caller.initializingClass() == null;
+        // A timer has a thread too, even if that was started before this run.
+        usesRealThreads |= (escape == Escape.THREAD || escape == Escape.TIMER) && caller.initializingClass() == null;
         String location = caller.location();
         if (escapes.add(escape, location)) {
             log.applicationLine(node(), "NOT SIMULATED: " + escape.at(location));
