@@ -26,6 +26,7 @@ final class RunLog implements RunScope.Log {
     private final Optional<EventRecording> events;
     private final Deque<String> last = new ArrayDeque<>();
     private final Deque<String> lastOfStarling = new ArrayDeque<>();
+    private long linesHash;
 
     RunLog(SimulatedWorld world, Optional<Inspector> inspector, Optional<EventRecording> events) {
         this.world = world;
@@ -47,10 +48,16 @@ final class RunLog implements RunScope.Log {
 
     void line(@Nullable String node, String text) {
         String line = named(node, text);
+        linesHash = (linesHash + line.hashCode()) * 0x9e3779b97f4a7c15L;
         inspector.ifPresent(page -> page.log(node, text));
         events.ifPresent(
                 recording -> recording.event(now().toNanos(), () -> "the log line \"" + line + '"', line.hashCode()));
         retain(last, LINES, line);
+    }
+
+    /** Returns a hash of the world's events and of the test's own lines, which also show differences that no packet or timer does. */
+    String trace() {
+        return world.traceHash() + linesHash;
     }
 
     /** A logger's lines are not compared between runs, because libraries log some only once, or with identity hash codes. */

@@ -115,7 +115,7 @@ final class Runner {
                 nodes,
                 new RunResult.Reached(injector.reached(), injector.combinations(), simulation.checks.conditions()),
                 HexFormat.of()
-                        .toHexDigits((failure.isPresent() + simulation.world().traceHash()).hashCode()),
+                        .toHexDigits((failure.isPresent() + simulation.log.trace()).hashCode()),
                 simulation.log.lastLines(),
                 skipped,
                 failure);

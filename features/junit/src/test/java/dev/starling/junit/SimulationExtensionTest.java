@@ -13,6 +13,7 @@ import java.nio.file.Path;
 import java.nio.file.StandardOpenOption;
 import java.time.Duration;
 import java.util.ArrayList;
+import java.util.Collections;
 import java.util.List;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.stream.Collectors;
@@ -31,6 +32,12 @@ class SimulationExtensionTest {
     private static final Duration SECOND = Duration.ofSeconds(1);
     private static final Duration PERIOD = Duration.ofSeconds(20);
     private static final List<Long> SEEDS = new CopyOnWriteArrayList<>();
+
+    /** These stand for the iteration order of {@code Set.of}, which is constant in one JVM. */
+    private static final List<String> TASKS = new CopyOnWriteArrayList<>(List.of("one", "other"));
+
+    private static final List<Duration> SLEEPS =
+            new CopyOnWriteArrayList<>(List.of(Duration.ofMillis(1), Duration.ofMillis(2)));
 
     @TempDir
     private Path reports;
@@ -86,6 +93,17 @@ class SimulationExtensionTest {
         assertThat(run("writes_without_sync", "replay", code)).contains("had the same events");
         assertThat(run("writes_with_sync", "replay", code)).isEmpty();
         assertThat(printed.toString(UTF_8)).contains("DIVERGED", "Set.of");
+    }
+
+    @Test
+    void a_replay_that_fails_in_the_same_way_has_diverged_if_its_events_or_its_log_lines_differ() {
+        String code = after("-Dstarling.replay=", run("depends_on_an_order"));
+        for (List<?> order : List.<List<?>>of(SLEEPS, TASKS)) {
+            assertThat(run("depends_on_an_order", "replay", code)).contains("had the same events");
+            Collections.reverse(order);
+            assertThat(run("depends_on_an_order", "replay", code)).contains("on purpose", "DIVERGED");
+            Collections.reverse(order);
+        }
     }
 
     @Test
@@ -277,6 +295,14 @@ class SimulationExtensionTest {
             SEEDS.add(simulation.seed());
             simulation.node("leaky", node -> node.log("run " + SEEDS.size()));
             simulation.runWithFaults(SECOND);
+        }
+
+        @SimulationTest(seeds = 1)
+        void depends_on_an_order(Simulation simulation) {
+            TASKS.forEach(name -> simulation.world().spawn(name, () -> simulation.log(name)));
+            simulation.world().spawn("sleeper", () -> SLEEPS.forEach(simulation.world()::sleep));
+            simulation.world().run(SECOND);
+            throw new AssertionError("on purpose");
         }
 
         @SimulationTest(seeds = 1)
