@@ -2,7 +2,7 @@ package dev.starling.junit;
 
 import org.jspecify.annotations.Nullable;
 
-/** One operation of a {@link OperationHistory}. Only a completed operation has an output, and one with an unknown outcome never ends. */
+/** One operation of an {@link OperationHistory}. Only a completed operation has an output, and one with an unknown outcome never ends. */
 record HistoryOperation<I>(
         String client,
         I input,

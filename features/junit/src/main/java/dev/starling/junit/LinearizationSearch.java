@@ -119,7 +119,7 @@ final class LinearizationSearch<S, I> {
     private Step<S, ?> apply(S state, I input) {
         steps++;
         return Objects.requireNonNull(
-                model.apply(state, input), "the model returned null instead of a OperationHistory.Step");
+                model.apply(state, input), "the model returned null instead of an OperationHistory.Step");
     }
 
     /** The search at one return. Its entries are the exits of the level before it. */
