@@ -14,6 +14,7 @@ import java.util.concurrent.atomic.AtomicInteger;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.Timeout;
 
 /** Blocking code in virtual time: one at a time, in an order that is the simulation's. */
 class HandlersTest {
@@ -32,6 +33,27 @@ class HandlersTest {
 
     private void log(String what) {
         log.add(simulator.nowNs() / 1_000_000 + " " + what);
+    }
+
+    @Test
+    @Timeout(value = 60, threadMode = Timeout.ThreadMode.SEPARATE_THREAD)
+    void handlers_whose_threads_are_interrupted_leave_the_processors_to_others_and_keep_their_flags() {
+        int count = Runtime.getRuntime().availableProcessors() + 1;
+        List<Thread> threads = new ArrayList<>();
+        List<Boolean> flags = new ArrayList<>();
+        try (SimulatedWorld world = SimulatedWorld.seeded(1)) {
+            for (int i = 0; i < count; i++) {
+                world.spawn("sleeper", () -> {
+                    threads.add(Thread.currentThread());
+                    world.sleep(Duration.ofSeconds(2));
+                    flags.add(Thread.interrupted());
+                });
+            }
+            world.run(Duration.ofSeconds(1));
+            threads.forEach(Thread::interrupt);
+            world.run(Duration.ofSeconds(2));
+        }
+        assertThat(flags).hasSize(count).containsOnly(true);
     }
 
     @Test

@@ -228,13 +228,16 @@ public final class SimHandler {
         }
         lastWait = scheduler.time().context().origin();
         yieldToLoop();
+        boolean interrupted = false;
         while (!running) {
             LockSupport.park(this);
+            // With its flag set, the thread would spin, and keep a carrier from the tasks of every simulation.
+            interrupted |= Thread.interrupted();
         }
         if (abandoned()) {
             throw new Abandoned();
         }
-        if (interruptRequested) {
+        if (interrupted || interruptRequested) {
             interruptRequested = false;
             thread.interrupt();
         }
