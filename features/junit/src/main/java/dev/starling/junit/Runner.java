@@ -114,8 +114,7 @@ final class Runner {
                 injector.began().toMillis(),
                 nodes,
                 new RunResult.Reached(injector.reached(), injector.combinations(), simulation.checks.conditions()),
-                HexFormat.of()
-                        .toHexDigits((failure.isPresent() + simulation.log.trace()).hashCode()),
+                HexFormat.of().toHexDigits((failure.isPresent() + simulation.log.trace()).hashCode()),
                 simulation.log.lastLines(),
                 skipped,
                 failure);

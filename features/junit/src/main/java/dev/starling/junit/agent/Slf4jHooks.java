@@ -59,7 +59,8 @@ final class Slf4jHooks {
         Object logger = call.receiver();
         ClassLoader loader = logger.getClass().getClassLoader();
         Class<?> api = Class.forName("org.slf4j.Logger", false, loader);
-        if (RunScope.capturingLogs() == null || !(boolean) api.getMethod(isEnabled(level)).invoke(logger)) {
+        if (RunScope.capturingLogs() == null
+                || !(boolean) api.getMethod(isEnabled(level)).invoke(logger)) {
             return null;
         }
         Object[] all = call.arguments();
