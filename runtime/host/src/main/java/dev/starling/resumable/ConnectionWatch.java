@@ -28,6 +28,9 @@ final class ConnectionWatch {
     /** The longest probe timeout, because a measured round trip may have included an outage. */
     private static final long PROBE_TIMEOUT_MAX_NS = 2 * SECOND;
 
+    /** The number of rounds with little data after which the queue of a path counts as empty. */
+    private static final int DRAINED_ROUNDS = 3;
+
     final HostConnection connection;
     private final Traffic traffic;
     private long receiveCount;
@@ -37,6 +40,11 @@ final class ConnectionWatch {
     private long heartbeatNs;
     private long testNs;
     private boolean silent;
+    /** Whether bulk data has revoked a verdict of silence whose test is still unanswered. */
+    private boolean revoked;
+
+    private long dataNs;
+    private int roundsSinceBulk;
     /** The time of the last round in which the connection was of interest. */
     private long usedNs;
     /** The time of the last round in which the connection carried a stream. */
@@ -59,6 +67,7 @@ final class ConnectionWatch {
     /** Updates the verdict at the start of a round. */
     void update(long nowNs) {
         gapNs = 0;
+        revoked &= testing;
         if (traffic.receiveCount() != receiveCount) {
             receiveCount = traffic.receiveCount();
             gapNs = nowNs - heardNs;
@@ -79,9 +88,23 @@ final class ConnectionWatch {
      *
      * @return the time for which nothing had arrived before
      */
-    long onBulkData() {
+    long onBulkData(long nowNs) {
+        revoked |= silent;
         silent = false;
+        dataNs = nowNs;
+        roundsSinceBulk = 0;
         return gapNs;
+    }
+
+    /**
+     * Records that a little data has arrived in this round. If that continues without a response to the test, the bulk data was only the
+     * backlog of an outage, and the opposite direction is still in its backoff.
+     */
+    void onSparseData(long nowNs) {
+        if (revoked && nowNs != dataNs && ++roundsSinceBulk >= DRAINED_ROUNDS) {
+            markSilent(nowNs);
+        }
+        dataNs = nowNs;
     }
 
     /** A few bytes do not revoke this verdict, because after an outage one direction may work while the other is still in its backoff. */

@@ -105,7 +105,9 @@ final class PeerPath {
         if (current != null && current.relayLimit().isEmpty()) {
             ConnectionWatch watch = keeper.watch(current);
             if (attachment.newBytes() >= BULK_BYTES) {
-                allowFor(watch.onBulkData(), nowNs);
+                allowFor(watch.onBulkData(nowNs), nowNs);
+            } else if (attachment.newBytes() > 0) {
+                watch.onSparseData(nowNs);
             }
             heartbeat = watch.expectHeartbeats(nowNs, slackNs);
             silent = watch.isSilent();

@@ -68,7 +68,7 @@ class ResumeSimulationTest {
                                 side.node.name().equals("client") && side.isAlive() && !side.finished && !side.failed));
     }
 
-    @SimulationTest(seeds = 4, faults = FaultKind.CLOCK_JUMP)
+    @SimulationTest(seeds = 4, faults = FaultKind.CLOCK_JUMP, regressions = "20270101057,none")
     void a_stream_resumes_within_three_seconds_after_an_outage(Simulation simulation) {
         assertResumes(simulation, ofSeconds(3), node -> {
             Duration length = randomLength(node);
