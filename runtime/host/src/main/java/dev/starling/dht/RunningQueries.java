@@ -166,11 +166,8 @@ final class RunningQueries {
 
         /** A node refuses a record by resetting the stream, which looks like any other failure. */
         private boolean mayHaveBeenRefused(KadNews event) {
-            return switch (event) {
-                case KadNews.Failed failure -> failure.reason() == KadNews.Reason.REFUSED;
-                case KadNews.Done done -> done.peers().size() < Math.min(responses, replicas);
-                default -> false;
-            };
+            return (event instanceof KadNews.Failed failure && failure.reason() == KadNews.Reason.REFUSED)
+                    || (event instanceof KadNews.Done done && done.peers().size() < Math.min(responses, replicas));
         }
 
         private void onLookup(Correctable correctable, KadNews event, KadNews result) {
