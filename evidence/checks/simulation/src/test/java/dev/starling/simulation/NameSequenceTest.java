@@ -70,7 +70,7 @@ class NameSequenceTest {
     void the_last_of_several_overlapping_publications_wins() {
         Peer peer = client();
         for (int i = 0; i < 3; i++) {
-            var unused = Dht.on(peer).publishName(name, "/ipns/example.org/outdated" + i);
+            Dht.on(peer).publishName(name, "/ipns/example.org/outdated" + i);
         }
         publish(peer, LATEST);
         world.run(ofMinutes(1));
