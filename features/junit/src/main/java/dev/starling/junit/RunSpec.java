@@ -33,6 +33,10 @@ record RunSpec(long seed, @Nullable List<Fault> faults, boolean search, String t
                             + "\" is not a replay code; it must begin with a seed, as in 17,search or 17,outage:alice@5000+2000");
         }
         String trace = parts.getLast().startsWith(TRACE) ? parts.removeLast().substring(TRACE.length()) : "";
+        if (!trace.matches("([0-9a-f]{8})?")) {
+            throw new IllegalArgumentException("the trace \"" + trace
+                    + "\" must have eight hexadecimal digits; copy the whole replay code, or remove its trace");
+        }
         long seed = Long.parseLong(parts.removeFirst());
         if (parts.isEmpty() || parts.equals(List.of("search"))) {
             return new RunSpec(seed, null, !parts.isEmpty(), trace);

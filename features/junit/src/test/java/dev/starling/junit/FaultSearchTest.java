@@ -231,6 +231,12 @@ final class FaultSearchTest {
     }
 
     @Test
+    void a_truncated_trace_is_refused_and_not_reported_as_a_divergence() {
+        assertThat(RunSpec.parse("1,none,trace=00582f98").trace()).isEqualTo("00582f98");
+        assertThatThrownBy(() -> RunSpec.parse("1,none,trace=00582")).hasMessageContaining("\"00582\"");
+    }
+
+    @Test
     void a_malformed_step_is_refused_with_the_valid_forms() {
         for (String step : List.of("a:sync:1", "a:disk:0", "a:disk", "")) {
             assertThatThrownBy(() -> RunSpec.parse("1,kill:a@0+1:" + step))
