@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.starling.junit.Node;
 import dev.starling.junit.Simulation;
+import dev.starling.peer.PeerStatus;
 import java.time.Duration;
 import java.util.Map;
 import java.util.TreeMap;
@@ -20,10 +21,27 @@ final class Baseline {
 
     /** Requires that no connection, stream or reserved memory is left once the nodes have noticed that they are alone. */
     static void check(Simulation simulation) {
+        check(simulation, () -> {});
+    }
+
+    /** Also requires that no SRP link to another member is left. */
+    static void checkGroups(Simulation simulation) {
+        check(simulation, () -> {
+            for (Node node : simulation.nodes()) {
+                assertThat(node.peer().orElseThrow().status().links())
+                        .as("the SRP links of %s", node)
+                        .allMatch(PeerStatus.Link::indexed);
+            }
+        });
+    }
+
+    /** Also requires that assertions about a feature's own slots and counters pass. */
+    static void check(Simulation simulation, Runnable assertions) {
         simulation.log("all nodes go offline, to check their resources");
         simulation.nodes().forEach(node -> node.host().disconnect(RELEASE.multipliedBy(2)));
         simulation.eventually("all resources are released", RELEASE, () -> {
             simulation.world().run(STEP);
+            assertions.run();
             for (Node node : simulation.nodes()) {
                 node.peer().ifPresent(peer -> {
                     assertThat(peer.connections())

@@ -4,6 +4,7 @@ import dev.starling.junit.Node;
 import dev.starling.node.contact.ContactLink;
 import dev.starling.node.host.ProfileHost;
 import dev.starling.node.profile.Contacts;
+import dev.starling.peer.Peer;
 import dev.starling.reach.Ticket;
 import java.nio.file.Path;
 import java.util.HashMap;
@@ -40,7 +41,11 @@ final class ContactBook {
 
     /** Opens the node's peer, at each start of its program. */
     ProfileHost open(Node node) {
-        ProfileHost host = new ProfileHost(node.openPeer(), () -> of(node), notice -> {});
+        return open(node, node.openPeer());
+    }
+
+    ProfileHost open(Node node, Peer peer) {
+        ProfileHost host = new ProfileHost(peer, () -> of(node), notice -> {});
         hosts.put(node, host);
         return host;
     }

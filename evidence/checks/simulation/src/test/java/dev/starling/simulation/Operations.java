@@ -7,10 +7,12 @@ import dev.starling.junit.Simulation;
 import dev.starling.net.StateFolder;
 import dev.starling.peer.Peer;
 import dev.starling.peer.PeerException;
+import dev.starling.peer.PeerOptions;
 import dev.starling.peer.Pending;
 import dev.starling.peer.World;
 import java.time.Duration;
 import java.util.Optional;
+import java.util.function.Consumer;
 import java.util.function.Function;
 
 /** Runs blocking operations in a node's task, and checks that they keep their timeouts. */
@@ -64,10 +66,15 @@ final class Operations {
 
     /** Opens the node's peer with a state folder on its disk. */
     static Peer openWithState(Node node) {
+        return node.openPeer(withState(node));
+    }
+
+    /** Opens a state folder on the node's disk, and returns the option that gives it to a peer. */
+    static Consumer<PeerOptions> withState(Node node) {
         StateFolder folder = StateFolder.open(node.folder(), warning -> {
             node.log(warning);
             assertThat(warning).doesNotContain("bug in Starling");
         });
-        return node.openPeer(options -> options.store(folder.store()));
+        return options -> options.store(folder.store());
     }
 }

@@ -16,12 +16,26 @@ import java.util.stream.IntStream;
  */
 final class Variety {
     private final Simulation simulation;
+    private final boolean varies;
 
     Variety(Simulation simulation) {
+        this(simulation, /* varies= */ true);
+    }
+
+    private Variety(Simulation simulation, boolean varies) {
         this.simulation = simulation;
+        this.varies = varies;
+    }
+
+    /** Always takes the first option and the default peer, so that a test with stored replay codes can share a varied workload. */
+    static Variety none(Simulation simulation) {
+        return new Variety(simulation, /* varies= */ false);
     }
 
     <T> T oneOf(String name, List<T> options) {
+        if (!varies) {
+            return options.getFirst();
+        }
         RandomGenerator random = simulation.world().simulator().random("variety of " + name, 0);
         T chosen = options.get(random.nextInt(options.size()));
         simulation.log(name + ": " + chosen);
@@ -49,6 +63,9 @@ final class Variety {
 
     /** Opens a node's peer with options that must not change the behaviour of any feature. */
     Peer openPeer(Node node, Consumer<PeerOptions> more) {
+        if (!varies) {
+            return node.openPeer(more);
+        }
         List<String> security = oneOf("security of " + node, List.of(List.of("noise", "tls"), List.of("tls", "noise")));
         boolean fixedWindows = chooses("fixed windows of " + node);
         boolean onlyTcp = oneOf("only TCP at " + node, List.of(false, false, true));
