@@ -7,10 +7,8 @@ import dev.starling.encoding.PeerId;
 import dev.starling.peer.DrainReport;
 import dev.starling.peer.Peer;
 import dev.starling.peer.PeerException;
-import java.io.Closeable;
 import java.io.IOException;
 import java.nio.ByteBuffer;
-import java.nio.channels.DatagramChannel;
 import java.time.Duration;
 import java.util.concurrent.atomic.AtomicBoolean;
 import org.jspecify.annotations.Nullable;
@@ -26,7 +24,7 @@ final class UdpForwarder implements Forwarder {
     private final RemoteService service;
     private final UdpTunnels tunnels;
     private final TunnelContext context;
-    private final UdpPort port;
+    private final UdpSockets.Port port;
     private final Splices lifetime;
     private final UdpClients clients;
     private final AtomicBoolean checking = new AtomicBoolean();
@@ -47,26 +45,28 @@ final class UdpForwarder implements Forwarder {
                 MemoryShare.UNLIMITED,
                 DatagramDrop.EXPIRED,
                 reason -> tunnels.countDrop("not-connected"));
-        DatagramChannel channel = LocalSockets.bindUdp(local);
-        Closeable opened = channel;
         try {
-            port = new UdpPort(channel);
-            opened = port;
-            lifetime = new Splices(peer, context.events(), this::close);
-        } catch (IOException | PeerException e) {
-            LocalSockets.close(opened);
-            throw new PeerException(PeerException.Code.CLOSED, "cannot forward " + local + ": " + e.getMessage(), e);
+            port = tunnels.sockets().bind(local);
+        } catch (IOException e) {
+            throw cannotForward(local, e);
         }
+        try {
+            lifetime = new Splices(peer, context.events(), this::close);
+        } catch (PeerException e) {
+            LocalSockets.close(port);
+            throw cannotForward(local, e);
+        }
+    }
+
+    private static PeerException cannotForward(TunnelAddress local, Exception cause) {
+        return new PeerException(
+                PeerException.Code.CLOSED, "cannot forward " + local + ": " + cause.getMessage(), cause);
     }
 
     @Override
     public void start() {
         tunnels.add(this);
-        // A selector would occupy the carrier of a virtual thread.
-        Thread.ofPlatform()
-                .daemon()
-                .name("forward " + service.name())
-                .start(() -> tunnels.runGuarded(this::readRequests));
+        tunnels.sockets().startReader("forward " + service.name(), () -> tunnels.runGuarded(this::readRequests));
     }
 
     boolean leadsTo(PeerId remote) {
@@ -218,7 +218,7 @@ final class UdpForwarder implements Forwarder {
                 tunnels.signal(service.peerId(), UdpPacket.Type.CLOSE, session);
             }
         }
-        port.close();
+        LocalSockets.close(port);
         lifetime.close();
     }
 }

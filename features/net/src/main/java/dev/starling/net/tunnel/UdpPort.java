@@ -2,7 +2,6 @@ package dev.starling.net.tunnel;
 
 import dev.starling.core.IpAddress;
 import dev.starling.net.udp.ReplySockets;
-import java.io.Closeable;
 import java.io.IOException;
 import java.net.SocketAddress;
 import java.nio.ByteBuffer;
@@ -18,7 +17,7 @@ import java.util.List;
 import java.util.function.BiConsumer;
 
 /** The local port of a UDP tunnel. One thread receives, and any thread may send or close. */
-final class UdpPort implements Closeable {
+final class UdpPort implements UdpSockets.Port {
     /** The number of datagrams that are read from one socket before the others have their turn. */
     private static final int TURN_DATAGRAMS = 64;
 
@@ -42,12 +41,14 @@ final class UdpPort implements Closeable {
         });
     }
 
-    TunnelAddress address() {
+    @Override
+    public TunnelAddress address() {
         return address;
     }
 
     /** Waits for datagrams, without a limit if the timeout is 0, and passes on those that have arrived. */
-    void receive(long timeoutMs, BiConsumer<Flow, ByteBuffer> sink) throws IOException {
+    @Override
+    public void receive(long timeoutMs, BiConsumer<Flow, ByteBuffer> sink) throws IOException {
         List<DatagramChannel> ready = new ArrayList<>();
         try {
             selector.select(key -> ready.add((DatagramChannel) key.channel()), timeoutMs);
@@ -72,7 +73,8 @@ final class UdpPort implements Closeable {
     }
 
     /** Sends a datagram without blocking, and returns false if it was dropped. */
-    boolean send(ByteBuffer payload, Flow to) {
+    @Override
+    public boolean send(ByteBuffer payload, Flow to) {
         try {
             return sockets.from(to.destination()).send(payload.duplicate(), to.client()) == payload.remaining();
         } catch (IOException e) {
@@ -80,7 +82,8 @@ final class UdpPort implements Closeable {
         }
     }
 
-    boolean isOpen() {
+    @Override
+    public boolean isOpen() {
         return selector.isOpen();
     }
 

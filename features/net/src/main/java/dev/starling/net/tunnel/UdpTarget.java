@@ -10,9 +10,6 @@ import java.net.PortUnreachableException;
 import java.net.SocketAddress;
 import java.nio.ByteBuffer;
 import java.nio.channels.ClosedSelectorException;
-import java.nio.channels.DatagramChannel;
-import java.nio.channels.SelectionKey;
-import java.nio.channels.Selector;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.Comparator;
@@ -42,19 +39,19 @@ final class UdpTarget implements Subscription {
     private static final class Session {
         final Caller caller;
         final int id;
-        final DatagramChannel channel;
+        final UdpSockets.TargetSocket<Session> socket;
         final SocketAddress target;
         /** The source that the target sees. The socket reports a wildcard address after an empty datagram. */
         final SocketAddress source;
 
         long usedNs;
 
-        Session(Caller caller, int id, DatagramChannel channel, SocketAddress target) {
+        Session(Caller caller, int id, UdpSockets.TargetSocket<Session> socket, SocketAddress target) {
             this.caller = caller;
             this.id = id;
-            this.channel = channel;
+            this.socket = socket;
             this.target = target;
-            source = channel.socket().getLocalSocketAddress();
+            source = socket.localAddress();
         }
     }
 
@@ -63,7 +60,7 @@ final class UdpTarget implements Subscription {
     private final UdpTunnels tunnels;
     private final TunnelContext context;
     private final Predicate<PeerId> allowed;
-    private final Selector selector;
+    private final UdpSockets.Poller<Session> poller;
 
     private final ReentrantLock lock = new ReentrantLock();
     private final Map<PeerId, Caller> callers = new LinkedHashMap<>();
@@ -80,7 +77,7 @@ final class UdpTarget implements Subscription {
         this.allowed = allowed;
         addresses = new TargetAddresses(target, tunnels.host);
         try {
-            selector = Selector.open();
+            poller = tunnels.sockets().openPoller();
         } catch (IOException e) {
             throw new PeerException(PeerException.Code.BUSY, "cannot expose " + target + ": " + e.getMessage(), e);
         }
@@ -88,8 +85,7 @@ final class UdpTarget implements Subscription {
 
     void start() {
         tunnels.add(name, this);
-        // A selector would occupy the carrier of a virtual thread.
-        Thread.ofPlatform().daemon().name("expose " + name).start(this::readResponses);
+        tunnels.sockets().startReader("expose " + name, this::readResponses);
     }
 
     private void locked(Runnable action) {
@@ -111,7 +107,7 @@ final class UdpTarget implements Subscription {
             return false;
         }
         locked(() -> {
-            if (selector.isOpen()) {
+            if (poller.isOpen()) {
                 write(
                         caller(remote, principal),
                         request.session(),
@@ -162,7 +158,7 @@ final class UdpTarget implements Subscription {
         callers.put(remote, caller);
         reports.add(connection::open);
         // The reading thread now needs a timeout.
-        selector.wakeup();
+        poller.wakeup();
         return caller;
     }
 
@@ -189,11 +185,7 @@ final class UdpTarget implements Subscription {
     private void send(Session session, Request request) throws IOException {
         int bytes = request.payload().remaining();
         touch(session);
-        if (bytes == 0) {
-            // The JDK sends no empty datagram on a connected socket.
-            session.channel.disconnect();
-        }
-        if (session.channel.send(request.payload().duplicate(), session.target) != bytes) {
+        if (!session.socket.send(request.payload())) {
             tunnels.countDrop("unsent");
             return;
         }
@@ -219,16 +211,15 @@ final class UdpTarget implements Subscription {
                     .ifPresent(this::evictFrom);
         }
         SocketAddress target = addresses.current();
-        DatagramChannel channel;
+        UdpSockets.TargetSocket<Session> socket;
         try {
-            channel = LocalSockets.connectUdp(target);
+            socket = poller.connect(target);
         } catch (IOException e) {
             addresses.failed(target);
             throw e;
         }
-        Session session = new Session(caller, id, channel, target);
-        channel.register(selector, SelectionKey.OP_READ, session);
-        selector.wakeup();
+        Session session = new Session(caller, id, socket, target);
+        socket.register(session);
         sessionCount++;
         return session;
     }
@@ -275,9 +266,7 @@ final class UdpTarget implements Subscription {
         if (session.caller.sessions().remove(session.id, session)) {
             sessionCount--;
             unanswered.remove(session);
-            LocalSockets.close(session.channel);
-            // The descriptor is released at the next selection.
-            selector.wakeup();
+            LocalSockets.close(session.socket);
         }
     }
 
@@ -292,11 +281,10 @@ final class UdpTarget implements Subscription {
         long sweptNs = tunnels.nowNs();
         try {
             while (true) {
-                selector.select(connections() == 0 ? 0 : tunnels.refreshIntervalNs() / 1_000_000);
-                for (SelectionKey key : List.copyOf(selector.selectedKeys())) {
-                    tunnels.runGuarded(() -> locked(() -> read((Session) key.attachment(), buffer)));
+                long timeoutMs = connections() == 0 ? 0 : tunnels.refreshIntervalNs() / 1_000_000;
+                for (Session session : poller.select(timeoutMs)) {
+                    tunnels.runGuarded(() -> locked(() -> read(session, buffer)));
                 }
-                selector.selectedKeys().clear();
                 if (tunnels.nowNs() - sweptNs >= tunnels.refreshIntervalNs()) {
                     sweptNs = tunnels.nowNs();
                     tunnels.runGuarded(() -> locked(this::sweep));
@@ -311,8 +299,8 @@ final class UdpTarget implements Subscription {
 
     private void read(Session session, ByteBuffer buffer) {
         try {
-            for (int turn = 0; turn < TURN_DATAGRAMS && session.channel.isOpen(); turn++) {
-                if (!session.target.equals(session.channel.receive(buffer.clear()))) {
+            for (int turn = 0; turn < TURN_DATAGRAMS; turn++) {
+                if (!session.socket.receive(buffer.clear())) {
                     return;
                 }
                 unanswered.remove(session);
@@ -387,7 +375,7 @@ final class UdpTarget implements Subscription {
         tunnels.remove(name, this);
         locked(() -> {
             List.copyOf(callers.values()).forEach(caller -> remove(caller, failure));
-            LocalSockets.close(selector);
+            LocalSockets.close(poller);
         });
     }
 }

@@ -52,6 +52,7 @@ final class UdpTunnels {
 
     private final AtomicInteger sessionIds = new AtomicInteger();
     private volatile @Nullable PeerDatagramSocket socket;
+    private volatile UdpSockets sockets = new SystemUdpSockets();
     private volatile long sessionTimeoutNs = SESSION_TIMEOUT.toNanos();
 
     UdpTunnels(Peer peer, AccessServer access) {
@@ -104,6 +105,15 @@ final class UdpTunnels {
 
     long sessionTimeoutNs() {
         return sessionTimeoutNs;
+    }
+
+    UdpSockets sockets() {
+        return sockets;
+    }
+
+    /** Lets a test replace the local sockets, before the first tunnel starts. */
+    void setSockets(UdpSockets value) {
+        sockets = value;
     }
 
     /** Lets a test shorten the lifetime of unused sessions. */
