@@ -32,6 +32,7 @@ class ConnectSimulationTest {
         });
         simulation.runWithFaults(ofSeconds(20));
         simulation.eventually("the client is connected", ofSeconds(30), () -> connected);
+        Baseline.check(simulation);
     }
 
     @SimulationTest(
@@ -55,6 +56,7 @@ class ConnectSimulationTest {
         });
         simulation.runWithFaults(ofMinutes(2));
         simulation.eventually("the last dial has ended", ofMinutes(2), () -> connected);
+        Baseline.check(simulation);
     }
 
     @SimulationTest(
@@ -75,6 +77,7 @@ class ConnectSimulationTest {
                 .excludeFaults(FaultKind.values());
         simulation.runWithFaults(ofSeconds(45));
         simulation.eventually("the client is connected", ofSeconds(90), () -> connected);
+        Baseline.check(simulation);
     }
 
     private static void awaitReachable(Simulation simulation, Node server) {

@@ -27,6 +27,7 @@ class PrivateChatSimulationTest {
 
     private final ContactBook contacts = new ContactBook();
     private final Map<Node, User> users = new HashMap<>();
+    private boolean stopped;
 
     /** What the test knows about a node's user. */
     private final class User implements PrivateChat.Listener {
@@ -113,17 +114,21 @@ class PrivateChatSimulationTest {
                 () -> users.values().stream()
                         .allMatch(user ->
                                 user.written.size() >= MESSAGES && user.hasEverything() && user.undelivered == 0));
+        stopped = true;
+        Baseline.check(simulation);
     }
 
     /** Opens and closes the chat during the faults, beside the background service in some seeds. */
     private void chatNowAndThen(Simulation simulation, Node node) {
-        ProfileHost host = contacts.open(node);
-        if ((simulation.seed() + node.name().charAt(0)) % 3 == 0) {
+        Variety variety = new Variety(simulation);
+        ProfileHost host = contacts.open(node, variety.openPeer(node));
+        if (variety.oneOf("service at " + node, List.of(false, false, true))) {
             startService(simulation, node, host);
         }
         User user = users.get(node);
         Operations operations = new Operations(simulation, node);
-        while (true) {
+        int rounds = variety.oneOf("mean rounds of a chat at " + node, List.of(1, 4, 12));
+        while (!stopped) {
             user.open(simulation).ifPresent(chat -> {
                 try (chat) {
                     do {
@@ -132,7 +137,7 @@ class PrivateChatSimulationTest {
                         }
                         operations.pause(ofSeconds(2));
                         user.undelivered = simulation.isHealed() ? chat.undelivered() : -1;
-                    } while (simulation.isHealed() || node.random().nextInt(4) > 0);
+                    } while (simulation.isHealed() ? !stopped : node.random().nextInt(rounds) > 0);
                 }
             });
             operations.pause(ofSeconds(3));
@@ -195,6 +200,7 @@ class PrivateChatSimulationTest {
                 "the reader has all messages",
                 ofMinutes(3),
                 () -> users.get(reader.contact).written.size() == MESSAGES && reader.hasEverything());
+        Baseline.check(simulation);
     }
 
     private static void writeAndQuit(Simulation simulation, User user, boolean waits) {
@@ -242,5 +248,6 @@ class PrivateChatSimulationTest {
         assertThat(chats.get(ben).undelivered()).isOne();
         assertThat(users.get(ann).shown).isEmpty();
         assertThat(users.get(ben).shown).isEmpty();
+        Baseline.check(simulation);
     }
 }

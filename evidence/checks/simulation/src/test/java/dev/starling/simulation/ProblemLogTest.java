@@ -223,5 +223,6 @@ class ProblemLogTest {
             }
         });
         simulation.sometimes("a problem is logged", logs.stream().anyMatch(log -> !log.isEmpty()));
+        Baseline.check(simulation);
     }
 }

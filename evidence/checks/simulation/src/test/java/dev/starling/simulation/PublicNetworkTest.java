@@ -234,6 +234,7 @@ class PublicNetworkTest {
         simulation.node("client", client);
         simulation.runWithFaults(ofSeconds(30));
         simulation.eventually("the content arrives", ofMinutes(2), () -> fetched[0]);
+        Baseline.check(simulation);
     }
 
     // ---- two homes

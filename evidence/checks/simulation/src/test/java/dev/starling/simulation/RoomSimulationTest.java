@@ -32,8 +32,10 @@ class RoomSimulationTest {
     private static final byte AWARENESS = 1;
 
     private final Map<Node, Page> pages = new LinkedHashMap<>();
+    private final Map<Node, BrowserRooms> servers = new LinkedHashMap<>();
     private final List<String> typed = new ArrayList<>();
     private long clients;
+    private boolean stopped;
 
     @SimulationTest(seeds = 2)
     void all_pages_get_each_edit_once_and_show_exactly_the_visitors_that_are_present(Simulation simulation) {
@@ -54,12 +56,16 @@ class RoomSimulationTest {
                         .containsOnlyKeys(present);
             });
         });
+        stopped = true;
+        Baseline.check(simulation, () -> servers.forEach((node, rooms) ->
+                assertThat(rooms.browserCount()).as("the browsers at %s", node).isZero()));
     }
 
     private void serve(Simulation simulation, Node node, BrowserRooms rooms) {
         Page page = pages.computeIfAbsent(node, key -> new Page(++clients, simulation));
         Session session = new Session(rooms, page);
-        while (true) {
+        servers.put(node, rooms);
+        while (!stopped) {
             session.exchange();
             if (!simulation.isHealed() && node.random().nextInt(12) == 0) {
                 typed.add(node + " " + typed.size());
@@ -72,6 +78,7 @@ class RoomSimulationTest {
             }
             simulation.world().sleep(ofMillis(250));
         }
+        session.visit.onClose();
     }
 
     /** The state of a page with Yjs and y-websocket. */

@@ -19,6 +19,7 @@ import dev.starling.node.profile.TunnelDeclaration;
 import dev.starling.node.profile.WatchedContacts;
 import dev.starling.peer.PeerException;
 import dev.starling.reach.Ticket;
+import java.time.Duration;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
@@ -32,6 +33,7 @@ class UpSimulationTest {
     private final Map<String, ProfileHost> hosts = new HashMap<>();
     private final Map<String, String> outcomes = new HashMap<>();
     private List<TunnelDeclaration> declared = List.of(tunnel("kept", "nobody"), tunnel("old", "laptop"));
+    private boolean stopped;
 
     private static TunnelDeclaration tunnel(String name, String allowed) {
         return new TunnelDeclaration(name, TunnelAddress.parse("22"), List.of(allowed), false);
@@ -45,6 +47,7 @@ class UpSimulationTest {
                 "both sides have a connection",
                 ofMinutes(6),
                 () -> isConnected("desktop", "laptop") && isConnected("laptop", "desktop"));
+        Baseline.check(simulation);
     }
 
     @SimulationTest(seeds = 2)
@@ -56,6 +59,8 @@ class UpSimulationTest {
         simulation.runWithFaults(ofSeconds(30));
         Map<String, String> expected = Map.of("kept", "granted", "old", "NOT_FOUND", "new", "RESET");
         simulation.eventually("the laptop sees the new tables", ofMinutes(3), () -> outcomes.equals(expected));
+        stopped = true;
+        Baseline.check(simulation);
     }
 
     private boolean isConnected(String from, String to) {
@@ -78,11 +83,13 @@ class UpSimulationTest {
     }
 
     private void up(Simulation simulation, Node node, String name, boolean probing) {
-        ProfileHost host = new ProfileHost(node.openPeer(), () -> Contacts.of(contacts), notice -> {});
+        Variety variety = new Variety(simulation);
+        ProfileHost host = new ProfileHost(variety.openPeer(node), () -> Contacts.of(contacts), notice -> {});
+        host.resumeTimeout(variety.oneOf("resume timeout of " + node, List.of(Duration.ZERO, ofSeconds(20), ProfileHost.RESUME_TIMEOUT)));
         hosts.put(name, host);
         ContactLinks links = new ContactLinks(simulation.world(), host, ofSeconds(10), Map.of());
         DeclaredServices services = new DeclaredServices(host, ofSeconds(10), new Changes(node));
-        while (true) {
+        while (!stopped) {
             Contacts current = host.refresh();
             services.update(declared, List.of(), current);
             links.update(current);
