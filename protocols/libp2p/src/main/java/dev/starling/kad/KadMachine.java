@@ -96,6 +96,8 @@ public final class KadMachine implements Machine<KadInput, KadOutput> {
      */
     private long joinedNs = Env.NEVER;
 
+    private long nextSweepNs = Long.MIN_VALUE;
+
     private long nextAnnouncementNs;
     private long reconnectBackoffNs = RECONNECT_NS;
     private @Nullable Query maintenanceQuery;
@@ -305,6 +307,10 @@ public final class KadMachine implements Machine<KadInput, KadOutput> {
     // ---- inbound requests
 
     private void onRequest(KadInput.Asked asked) {
+        // A server that has met no other server never refreshes, but expired records must not use up its limits.
+        if (joinedNs == Env.NEVER && env().nowNs() >= nextSweepNs) {
+            sweep(env().nowNs());
+        }
         try {
             Optional<KadMessage> answer = requestHandler.handle(
                     asked, selfPeer(), env().nowNs(), env().epochMs(), left -> env().out(new KadOutput.Keep(left)));
@@ -435,10 +441,15 @@ public final class KadMachine implements Machine<KadInput, KadOutput> {
         }
     }
 
-    private void refresh(long nowNs) {
-        timers.set(Timer.REFRESH, nowNs + config.refreshNs());
+    private void sweep(long nowNs) {
+        nextSweepNs = nowNs + config.refreshNs();
         values.sweep(nowNs);
         providers.sweep(nowNs);
+    }
+
+    private void refresh(long nowNs) {
+        timers.set(Timer.REFRESH, nowNs + config.refreshNs());
+        sweep(nowNs);
         long sinceNs = nowNs - config.refreshNs();
         joinedNs = Math.min(joinedNs, nowNs);
         probe(table.notSeenSince(sinceNs));
