@@ -1,15 +1,18 @@
 package dev.starling.simulation;
 
+import static java.nio.charset.StandardCharsets.UTF_8;
 import static java.time.Duration.ofMinutes;
 import static java.time.Duration.ofSeconds;
 import static org.assertj.core.api.Assertions.assertThat;
 
-import dev.starling.junit.FaultKind;
 import dev.starling.junit.Node;
 import dev.starling.junit.Simulation;
 import dev.starling.junit.SimulationTest;
+import dev.starling.peer.Peer;
 import dev.starling.peer.PeerGroup;
+import dev.starling.peer.PeerStatus;
 import dev.starling.peer.Publication;
+import dev.starling.peer.PublishOptions;
 import dev.starling.srp.ClusterKeys;
 import java.time.Duration;
 import java.time.Instant;
@@ -34,7 +37,11 @@ class GroupSimulationTest {
     /** The time of each publication by its author's wall clock. */
     private final Map<String, Instant> times = new TreeMap<>();
 
+    /** The correct time at the start of the run. */
+    private Instant epoch = Instant.EPOCH;
+
     private int published;
+    private boolean stopped;
 
     @SimulationTest(
             seeds = 2,
@@ -45,17 +52,10 @@ class GroupSimulationTest {
             })
     void every_stored_message_reaches_every_member_within_five_minutes_after_the_faults(Simulation simulation) {
         ClusterKeys keys = simulation.seed() % 2 == 0 ? KEYS : KEYS.strict();
+        epoch = simulation.world().clock().instant().minus(simulation.now());
         for (String name : List.of("ann", "ben", "cat")) {
-
             received.put(name, new TreeSet<>());
-            Node member = simulation.node(
-                    name,
-                    node -> run(simulation, node, Operations.openWithState(node).joinGroup(keys)));
-            if (keys.isStrict()) {
-                // An author whose clock is far behind writes messages that have already expired, and that look like
-                // replays.
-                member.excludeFaults(FaultKind.CLOCK_JUMP);
-            }
+            simulation.node(name, node -> run(simulation, node, Operations.openWithState(node).joinGroup(keys)));
         }
         simulation.runWithFaults(ofMinutes(1));
         simulation.eventually(
@@ -66,6 +66,58 @@ class GroupSimulationTest {
                                         && !authors.get(text).equals(member)))
                         .as("missing at %s", member)
                         .isEmpty()));
+        Baseline.checkGroups(simulation);
+    }
+
+    /** Messages expire during both periods. The longer one also outlasts many renewals of each membership. */
+    @SimulationTest(seeds = 2)
+    void members_that_come_and_go_hear_each_other_again_and_all_caches_expire(Simulation simulation) {
+        Variety variety = new Variety(simulation);
+        ClusterKeys keys = variety.chooses("strict") ? KEYS.strict() : KEYS;
+        Duration ttl = variety.oneOf("lifetime", List.of(ofSeconds(10), ofSeconds(25)));
+        int fanout = variety.between("fanout", 1, 3);
+        List<Node> members = variety.nodes("member", 2, 4, node -> {
+            Peer peer = node.openPeer(options -> options.srp(srp -> srp.relay(srp.relay().fanout(fanout))));
+            while (!stopped) {
+                visit(simulation, node, peer.joinGroup(keys), ttl);
+            }
+        });
+        members.forEach(member -> received.put(member.name(), new TreeSet<>()));
+        simulation.runWithFaults(ofSeconds(40), ofMinutes(15));
+        simulation.eventually("each member hears the others", ofMinutes(5), () -> received.forEach((member, texts) ->
+                assertThat(texts).as("the new messages at %s", member).hasSize(members.size() - 1)));
+        stopped = true;
+        // The nodes are still connected, so they could keep a message alive by passing it back and forth.
+        simulation.eventually("all messages have expired", ttl.plusMinutes(2), () -> {
+            simulation.world().run(ofSeconds(5));
+            for (Node node : simulation.nodes()) {
+                PeerStatus status = node.peer().orElseThrow().status();
+                assertThat(status.cachePackets()).as("the cached packets of %s", node).isZero();
+                assertThat(status.cacheBytes()).as("the cached bytes of %s", node).isZero();
+            }
+        });
+        Baseline.checkGroups(simulation);
+    }
+
+    /** Publishes short-lived messages, and may leave the group during the faults. */
+    private void visit(Simulation simulation, Node node, PeerGroup group, Duration ttl) {
+        group.subscribe(message -> {
+            if (message.text().startsWith("healed")) {
+                received.get(node.name()).add(message.text().substring(0, message.text().indexOf(':')));
+            }
+        });
+        while (!stopped) {
+            String text = (simulation.isHealed() ? "healed " : "") + node + ": " + published++
+                    + " ".repeat(node.random().nextInt(4) == 0 ? 2_000 : 0);
+            group.publish(PublishOptions.DEFAULT.ttl(ttl), text.getBytes(UTF_8));
+            new Operations(simulation, node).pause(ofSeconds(10));
+            if (!simulation.isHealed() && node.random().nextInt(4) == 0) {
+                node.log("leaves the group");
+                group.leave();
+                new Operations(simulation, node).pause(ofSeconds(3));
+                return;
+            }
+        }
     }
 
     private void run(Simulation simulation, Node node, PeerGroup group) {
@@ -96,7 +148,12 @@ class GroupSimulationTest {
                     .flatMap(id -> id)
                     .isPresent()) {
                 node.log("published " + text);
-                authors.put(text, node.name());
+                // A strict group cannot tell a message that had expired when it was written from a replay.
+                boolean backdated = group.keys().isStrict() && times.get(text).isBefore(epoch.minus(LIFETIME));
+                simulation.sometimes("a message has expired when it is written", backdated);
+                if (!backdated) {
+                    authors.put(text, node.name());
+                }
             }
             operations.pause(ofSeconds(20));
         }

@@ -5,7 +5,6 @@ import static java.time.Duration.ofSeconds;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.starling.core.Bytes;
-import dev.starling.junit.FaultKind;
 import dev.starling.junit.Node;
 import dev.starling.junit.Simulation;
 import dev.starling.junit.SimulationTest;
@@ -33,10 +32,7 @@ class KeyRotationSimulationTest {
     @SimulationTest(seeds = 2)
     void the_keys_of_the_owner_reach_exactly_the_members_that_it_names(Simulation simulation) {
         Variety variety = new Variety(simulation);
-        // An author whose clock is far behind writes messages that have already expired.
-        Node owner = simulation
-                .node("owner", node -> rotate(simulation, node, join(node), NEXT))
-                .excludeFaults(FaultKind.CLOCK_JUMP);
+        Node owner = simulation.node("owner", node -> rotate(simulation, node, join(node), NEXT));
         Bytes ownerKey = owner.identity().publicKey();
         members.addAll(variety.nodes(
                 "member",
@@ -57,6 +53,7 @@ class KeyRotationSimulationTest {
                 "the members have the new keys",
                 ofMinutes(5),
                 () -> assertThat(informed).containsAll(members));
+        Baseline.checkGroups(simulation);
     }
 
     private static PeerGroup join(Node node) {
