@@ -21,6 +21,7 @@ import dev.starling.node.jobs.UnitListener;
 import dev.starling.node.jobs.WorkUnits;
 import dev.starling.peer.Peer;
 import dev.starling.peer.PeerException;
+import dev.starling.peer.PeerOptions;
 import dev.starling.peer.World;
 import dev.starling.programs.jobs.Job;
 import dev.starling.programs.jobs.JobOptions;
@@ -36,7 +37,10 @@ import java.nio.file.Path;
 import java.nio.file.StandardOpenOption;
 import java.time.Duration;
 import java.util.ArrayList;
+import java.util.LinkedHashMap;
 import java.util.List;
+import java.util.Map;
+import java.util.function.Consumer;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.Tag;
 
@@ -45,6 +49,7 @@ class JobSimulationTest {
     private static final int UNITS = 12;
 
     private final List<String> problems = new ArrayList<>();
+    private final Map<Node, Volunteer> volunteers = new LinkedHashMap<>();
     private int done;
     private String address = "";
     private boolean finished;
@@ -52,12 +57,26 @@ class JobSimulationTest {
     @SimulationTest(regressions = "1,unordered-disk:owner@0,crash:owner@5732+100", seeds = 2)
     void an_interrupted_job_resumes_and_ends_with_every_result_within_ten_minutes_after_the_faults(
             Simulation simulation) throws IOException {
+        run(simulation, Variety.none(simulation));
+    }
+
+    @SimulationTest(seeds = 2)
+    void a_job_ends_with_any_quorum_although_volunteers_return_their_units(Simulation simulation) throws IOException {
+        run(simulation, new Variety(simulation));
+    }
+
+    private void run(Simulation simulation, Variety variety) throws IOException {
+        List<String> names = List.of("ann", "ben", "cat").subList(0, variety.oneOf("volunteers", List.of(2, 1, 3)));
+        JobOptions usual = JobOptions.of("doubling").cores(variety.oneOf("cores of the owner", List.of(0, 0, 1)));
+        JobOptions settings = names.size() == 1 || variety.chooses("fixed quorum")
+                ? usual.quorum(variety.between("quorum", 1, names.size()))
+                : usual;
         boolean lines = simulation.seed() % 2 == 0;
         Programs programs = new Doubling(simulation.world());
         simulation.seedNode().excludeFaults(FaultKind.values());
         Node owner = simulation.node("owner", NatKind.OPEN, node -> {
             try {
-                compute(node, programs, lines);
+                compute(node, programs, settings, lines);
             } catch (IOException | PeerException e) {
                 // The command exits after a disk error, and its user starts it again.
                 node.log(e.toString());
@@ -66,30 +85,38 @@ class JobSimulationTest {
         });
         writeInputs(owner.folder().resolve("in"), lines);
         simulation.eventually("the job has begun", ofSeconds(1), () -> !address.isEmpty());
-        for (String name : List.of("ann", "ben")) {
-            simulation.node(
-                    name,
-                    node -> Volunteer.on(
-                            node.register(
-                                    simulation.world().peer(node.identity(), options -> options.bootstrap(address))),
-                            programs,
-                            new VolunteerOptions(1, 1 << 30, Duration.ofHours(1)),
-                            job -> {}));
+        for (String name : names) {
+            simulation.node(name, node -> volunteer(simulation, variety, node, programs));
         }
         simulation.sometimes("the owner stops halfway", () -> !owner.isRunning() && done > 0 && !finished);
-        simulation.nodes().stream()
-                .skip(2)
-                .forEach(node ->
-                        node.excludeFaults(FaultKind.CRASH_DURING_WRITE, FaultKind.DISK_FULL, FaultKind.DISK_ERROR));
         simulation.runWithFaults(ofSeconds(30));
         simulation.eventually("the job has ended", ofMinutes(10), () -> finished);
         assertThat(results(owner.folder().resolve("out")))
                 .containsExactlyInAnyOrderElementsOf(IntStream.range(0, UNITS)
                         .mapToObj(unit -> "" + 2 * unit)
                         .toList());
+        Baseline.check(simulation, () -> volunteers.forEach((node, volunteer) ->
+                assertThat(volunteer.runningUnits()).as("the running units of %s", node).isZero()));
     }
 
-    private void compute(Node node, Programs programs, boolean lines) throws IOException {
+    /** A volunteer uses its disk only if its peer has a state folder. */
+    private void volunteer(Simulation simulation, Variety variety, Node node, Programs programs) {
+        int cores = variety.between("cores of " + node, 1, 3);
+        Consumer<PeerOptions> state = variety.chooses("state of " + node) ? Operations.withState(node) : options -> {};
+        Peer peer = node.register(simulation.world().peer(node.identity(), options -> state.accept(options.bootstrap(address))));
+        Volunteer volunteer = Volunteer.on(peer, programs, new VolunteerOptions(cores, 1 << 30, Duration.ofHours(1)), job -> {});
+        volunteers.put(node, volunteer);
+        boolean returnsUnits = variety.chooses(node + " returns units");
+        Operations operations = new Operations(simulation, node);
+        while (returnsUnits && !simulation.isHealed()) {
+            operations.pause(ofSeconds(4));
+            volunteer.cores(0);
+            operations.pause(ofSeconds(1));
+            volunteer.cores(cores);
+        }
+    }
+
+    private void compute(Node node, Programs programs, JobOptions settings, boolean lines) throws IOException {
         finished = false;
         problems.clear();
         Path in = node.folder().resolve("in");
@@ -100,7 +127,7 @@ class JobSimulationTest {
             DistributedUnits units = new DistributedUnits(store, new Listener(node));
             Peer peer = node.openPeer(options -> options.listen("/ip4/0.0.0.0/tcp/4001"));
             Job job = Jobs.on(peer, programs)
-                    .prepare(new byte[1], units, JobOptions.of("doubling").cores(0));
+                    .prepare(new byte[1], units, settings);
             units.recall(job);
             job.begin();
             address = peer.addresses().getFirst().toString();
