@@ -34,7 +34,7 @@ class ResumeSimulationTest {
             seeds = 3,
             excludedFaults = {FaultKind.CRASH, FaultKind.CRASH_DURING_WRITE, FaultKind.KILL})
     void no_byte_is_lost_or_repeated_and_no_stream_fails_while_both_processes_run(Simulation simulation) {
-        start(simulation, /* bulk= */ true, /* mayFail= */ false);
+        start(simulation, new Variety(simulation), /* bulk= */ true, /* mayFail= */ false);
         simulation.world().at(simulation.now().plusSeconds(20), () -> {
             if (simulation.seed() % 2 == 0) {
                 simulation.seedNode().crash(ofSeconds(5));
@@ -57,7 +57,7 @@ class ResumeSimulationTest {
 
     @SimulationTest(seeds = 2, regressions = "26350759,kill:client@5221+3634,one-way-partition:server/seed@11022+1500")
     void a_stream_whose_other_side_has_crashed_fails_and_never_ends_cleanly(Simulation simulation) {
-        start(simulation, /* bulk= */ false, /* mayFail= */ true);
+        start(simulation, Variety.none(simulation), /* bulk= */ false, /* mayFail= */ true);
         simulation.runWithFaults(ofSeconds(45));
         finishing = true;
         simulation.eventually(
@@ -114,7 +114,7 @@ class ResumeSimulationTest {
     /** Disturbs one side of an idle or a busy stream, and measures the time until new data has passed in both directions. */
     private void assertResumes(Simulation simulation, Duration limit, Consumer<Node> disturbance) {
         simulation.world().latency(ofMillis(10), ofMillis(30));
-        List<Node> nodes = start(simulation, /* bulk= */ false, /* mayFail= */ false);
+        List<Node> nodes = start(simulation, Variety.none(simulation), /* bulk= */ false, /* mayFail= */ false);
         RandomGenerator random = simulation.world().random();
         talking = random.nextBoolean();
         simulation.runWithFaults(ofMillis(random.nextLong(5_000, 20_000)));
@@ -132,16 +132,16 @@ class ResumeSimulationTest {
         assertThat(took).isLessThanOrEqualTo(limit);
     }
 
-    private List<Node> start(Simulation simulation, boolean bulk, boolean mayFail) {
+    private List<Node> start(Simulation simulation, Variety variety, boolean bulk, boolean mayFail) {
         Node server = simulation.node(
                 "server",
-                node -> ResumableStreams.on(node.openPeer())
+                node -> ResumableStreams.on(variety.openPeer(node))
                         .handle(
                                 PROTOCOL,
                                 ofHours(1),
                                 stream -> new Side(simulation, node, stream, bulk, mayFail).run()));
         Node client = simulation.node("client", node -> {
-            Peer peer = node.openPeer();
+            Peer peer = variety.openPeer(node);
             ResumableStreams streams = ResumableStreams.on(peer);
             Operations operations = new Operations(simulation, node);
             do {

@@ -29,9 +29,10 @@ class RpcSimulationTest {
     @SimulationTest(seeds = 2)
     void a_call_runs_at_most_once_keeps_its_timeout_and_succeeds_within_a_minute_after_the_faults(
             Simulation simulation) {
+        Variety variety = new Variety(simulation);
         Node server = simulation.node(
                 "server",
-                node -> ECHO.serve(node.openPeer(), caller -> true, (request, call) -> {
+                node -> ECHO.serve(variety.openPeer(node), caller -> true, (request, call) -> {
                     if (!executed.add(request)) {
                         repeated.add(request);
                     }
@@ -39,7 +40,7 @@ class RpcSimulationTest {
                     return request;
                 }));
         simulation.node("client", node -> {
-            Peer peer = node.openPeer();
+            Peer peer = variety.openPeer(node);
             Operations operations = new Operations(simulation, node);
             while (!recovered) {
                 String request = "request " + requests++;

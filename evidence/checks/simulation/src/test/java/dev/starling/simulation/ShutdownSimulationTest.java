@@ -33,7 +33,6 @@ class ShutdownSimulationTest {
             RpcMethod.of("/store/1.0.0", RpcCodec.text(), RpcCodec.text());
     private static final String SINK = "/sink/1.0.0";
     private static final Duration TIMEOUT = ofSeconds(20);
-    private static final int CALLERS = 3;
 
     private final Set<String> begun = new HashSet<>();
     private final Set<String> stored = new HashSet<>();
@@ -46,10 +45,12 @@ class ShutdownSimulationTest {
 
     @SimulationTest(seeds = 2)
     void draining_and_cancelling_leak_nothing_and_lose_no_acknowledged_work(Simulation simulation) {
-        Node server = simulation.node("server", node -> serve(simulation, node));
+        Variety variety = new Variety(simulation);
+        int callers = variety.between("callers", 1, 4);
+        Node server = simulation.node("server", node -> serve(simulation, variety, node));
         simulation.node("client", node -> {
-            Peer peer = node.openPeer();
-            for (int i = 0; i < CALLERS; i++) {
+            Peer peer = variety.openPeer(node);
+            for (int i = 0; i < callers; i++) {
                 simulation.world().spawn("caller", () -> call(simulation, node, peer, server));
             }
         });
@@ -65,10 +66,10 @@ class ShutdownSimulationTest {
         Baseline.check(simulation);
     }
 
-    private void serve(Simulation simulation, Node node) {
+    private void serve(Simulation simulation, Variety variety, Node node) {
         World world = simulation.world();
         while (true) {
-            Peer peer = node.openPeer();
+            Peer peer = variety.openPeer(node);
             peer.handle(SINK, Stream::read);
             Set<String> running = new HashSet<>();
             do {

@@ -33,9 +33,10 @@ class StreamSimulationTest {
 
     @SimulationTest(seeds = 2)
     void bytes_arrive_once_and_in_order_and_a_truncation_never_looks_like_the_end(Simulation simulation) {
+        Variety variety = new Variety(simulation);
         Node server = startServer(simulation);
         simulation.node("client", node -> {
-            Peer peer = node.openPeer();
+            Peer peer = variety.openPeer(node);
             Operations operations = new Operations(simulation, node);
             while (!recovered) {
                 boolean healed = simulation.isHealed();
@@ -91,7 +92,7 @@ class StreamSimulationTest {
     private Node startServer(Simulation simulation) {
         return simulation.node(
                 "server",
-                node -> node.openPeer().handle(PROTOCOL, stream -> {
+                node -> new Variety(simulation).openPeer(node).handle(PROTOCOL, stream -> {
                     handlers++;
                     try {
                         int number = ByteBuffer.wrap(stream.readExactly(Integer.BYTES))

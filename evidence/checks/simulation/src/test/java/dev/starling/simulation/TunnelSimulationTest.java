@@ -21,7 +21,9 @@ import dev.starling.peer.Stream;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.file.Path;
+import java.time.Duration;
 import java.util.HashSet;
+import java.util.List;
 import java.util.Objects;
 import java.util.Optional;
 import java.util.Set;
@@ -38,16 +40,18 @@ class TunnelSimulationTest {
     @SimulationTest(seeds = 2)
     void concurrent_connections_carry_their_own_bytes_and_work_within_two_minutes_after_the_faults(
             Simulation simulation) {
-        start(simulation);
+        Variety variety = new Variety(simulation);
+        int users = variety.between("users", 1, 4);
+        start(simulation, variety, users);
         simulation.runWithFaults(ofSeconds(45));
-        simulation.eventually("both tasks have a working connection", ofMinutes(2), () -> recovered.size() == 2);
+        simulation.eventually("all tasks have a working connection", ofMinutes(2), () -> recovered.size() == users);
         Baseline.check(simulation);
         assertThat(Objects.requireNonNull(exposure).connections()).isZero();
     }
 
     @SimulationTest(seeds = 2, regressions = "129")
     void a_removed_contact_loses_its_open_and_its_new_connections_at_the_next_poll(Simulation simulation) {
-        Node desktop = start(simulation);
+        Node desktop = start(simulation, Variety.none(simulation), 2);
         simulation.world().at(ofMillis(desktop.random().nextLong(5_000, 25_000)), () -> {
             simulation.sometimes("a connection is open at the removal", exposure != null && exposure.connections() > 0);
             simulation.log("the laptop is removed from the contacts");
@@ -61,13 +65,17 @@ class TunnelSimulationTest {
                 () -> removalNoticed && exposure != null && exposure.connections() == 0);
     }
 
-    private Node start(Simulation simulation) {
-        Node desktop = simulation.node("desktop", node -> expose(simulation, node));
+    private Node start(Simulation simulation, Variety variety, int users) {
+        boolean abandons = variety.chooses("users abandon connections");
+        Node desktop = simulation.node("desktop", node -> expose(simulation, variety, node));
         Node laptop = simulation.node("laptop", node -> {
             RemoteService service =
-                    Tunnels.on(node.openPeer()).service(Multiaddr.parse("/p2p/" + desktop.peerId()), "echo");
-            simulation.world().spawn("second user", () -> use(simulation, node, service, 1));
-            use(simulation, node, service, 0);
+                    Tunnels.on(variety.openPeer(node)).service(Multiaddr.parse("/p2p/" + desktop.peerId()), "echo");
+            for (int number = 1; number < users; number++) {
+                int user = number;
+                simulation.world().spawn("other user", () -> use(simulation, node, service, user, abandons));
+            }
+            use(simulation, node, service, 0, abandons);
         });
         writeContacts(desktop, "laptop = \"" + laptop.peerId() + "\"\n");
         return desktop;
@@ -81,12 +89,12 @@ class TunnelSimulationTest {
         }
     }
 
-    private void expose(Simulation simulation, Node node) {
+    private void expose(Simulation simulation, Variety variety, Node node) {
         Path file = node.folder().resolve("contacts.toml");
         WatchedContacts watched = new WatchedContacts(Optional.of(file), () -> Contacts.readFile(file), node::log);
-        Tunnels tunnels = Tunnels.on(node.openPeer());
+        Tunnels tunnels = Tunnels.on(variety.openPeer(node));
         // The connections of a crashed caller stay open for this long.
-        tunnels.resumeTimeout(ofSeconds(20));
+        tunnels.resumeTimeout(variety.oneOf("resume timeout", List.of(ofSeconds(20), ofSeconds(2), Duration.ZERO)));
         Exposure service = tunnels.serve("echo", this::echo, caller -> false);
         exposure = service;
         while (true) {
@@ -106,7 +114,7 @@ class TunnelSimulationTest {
         }
     }
 
-    private void use(Simulation simulation, Node node, RemoteService service, int user) {
+    private void use(Simulation simulation, Node node, RemoteService service, int user, boolean abandons) {
         Operations operations = new Operations(simulation, node);
         while (!recovered.contains(user)) {
             boolean healed = simulation.isHealed();
@@ -118,6 +126,13 @@ class TunnelSimulationTest {
                     stream.write(data);
                     assertThat(stream.readExactly(data.length)).isEqualTo(data);
                     operations.pause(ofSeconds(2));
+                }
+                if (abandons && !healed && node.random().nextBoolean()) {
+                    stream.write(new byte[100]);
+                    if (node.random().nextBoolean()) {
+                        stream.reset();
+                    }
+                    continue;
                 }
                 stream.closeWrite();
                 assertThat(stream.read()).isEmpty();
