@@ -133,6 +133,7 @@ class InboxSimulationTest {
         simulation.runWithFaults(ofSeconds(10));
         simulation.eventually("the sender is refused", ofMinutes(2), () -> refused.contains(laptop));
         assertThat(SampleFolder.isOn(desktop)).isFalse();
+        Baseline.check(simulation);
     }
 
     private static long bytesIn(Path inbox) throws IOException {
@@ -161,7 +162,7 @@ class InboxSimulationTest {
 
     /** Starts the inbox again after a failure, as a service manager would. */
     private void receive(Simulation simulation, Node node) {
-        ProfileHost host = contacts.open(node);
+        ProfileHost host = contacts.open(node, new Variety(simulation).openPeer(node));
         while (true) {
             try {
                 inbox = new Inbox(
@@ -215,7 +216,7 @@ class InboxSimulationTest {
 
     /** Repeats the command after each failure and each restart, as a user would. */
     private void send(Simulation simulation, Node node, Node desktop) {
-        contacts.open(node);
+        contacts.open(node, new Variety(simulation).openPeer(node));
         Delivery.Listener listener = new Delivery.Listener() {
             @Override
             public void waiting(Delivery.Wait why, String detail) {

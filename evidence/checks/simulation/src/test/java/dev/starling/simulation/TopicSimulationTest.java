@@ -5,10 +5,12 @@ import static java.time.Duration.ofSeconds;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.starling.encoding.PeerId;
+import dev.starling.gossipsub.GossipConfig;
 import dev.starling.junit.FaultKind;
 import dev.starling.junit.Node;
 import dev.starling.junit.Simulation;
 import dev.starling.junit.SimulationTest;
+import dev.starling.peer.Peer;
 import dev.starling.sim.NatKind;
 import dev.starling.topics.Gossip;
 import dev.starling.topics.Topic;
@@ -30,12 +32,15 @@ class TopicSimulationTest {
     @SimulationTest(seeds = 2)
     void messages_arrive_at_most_once_and_all_members_hear_each_other_within_two_minutes_after_the_faults(
             Simulation simulation) {
-        NAMES.forEach(name -> simulation.node(name, node -> join(simulation, node, 6)));
+        Variety variety = new Variety(simulation);
+        int members = variety.between("members", 2, NAMES.size());
+        int paths = members * (members - 1);
+        NAMES.subList(0, members).forEach(name -> simulation.node(name, node -> join(simulation, variety, node, paths)));
         simulation.runWithFaults(ofMinutes(1));
         simulation.eventually(
                 "each member hears the others",
                 ofMinutes(2),
-                () -> assertThat(workingPaths).hasSize(6));
+                () -> assertThat(workingPaths).hasSize(paths));
         Baseline.check(simulation);
     }
 
@@ -46,17 +51,38 @@ class TopicSimulationTest {
             regressions = "184,none")
     void a_restart_with_a_corrected_clock_does_not_silence_an_author(Simulation simulation) {
         simulation.seedNode().excludeFaults(FaultKind.values());
-        simulation.node("ann", node -> join(simulation, node, 2));
-        simulation.node("ben", NatKind.OPEN, node -> join(simulation, node, 2)).excludeFaults(FaultKind.values());
+        simulation.node("ann", node -> join(simulation, Variety.none(simulation), node, 2));
+        simulation.node("ben", NatKind.OPEN, node -> join(simulation, Variety.none(simulation), node, 2)).excludeFaults(FaultKind.values());
         simulation.runWithFaults(ofMinutes(3));
         simulation.eventually(
                 "each member hears the other",
                 ofMinutes(3),
                 () -> assertThat(workingPaths).hasSize(2));
+        Baseline.check(simulation);
     }
 
-    private void join(Simulation simulation, Node node, int paths) {
-        Topic topic = Gossip.on(node.openPeer()).topic("news");
+    private void join(Simulation simulation, Variety variety, Node node, int paths) {
+        Peer peer = variety.openPeer(node);
+        Gossip gossip = variety.chooses("no flood publishing at " + node)
+                ? Gossip.on(peer, GossipConfig.DEFAULT.floodPublish(false))
+                : Gossip.on(peer);
+        boolean leaves = variety.chooses(node + " leaves");
+        Topic topic = subscribe(simulation, node, gossip);
+        while (workingPaths.size() < paths) {
+            new Operations(simulation, node).pause(ofSeconds(5));
+            String text = node + " " + authors.size() + (simulation.isHealed() ? " healed" : "");
+            authors.put(text, node.peerId());
+            topic.publish(text);
+            if (leaves && !simulation.isHealed() && node.random().nextInt(5) == 0) {
+                topic.close();
+                new Operations(simulation, node).pause(ofSeconds(2));
+                topic = subscribe(simulation, node, gossip);
+            }
+        }
+    }
+
+    private Topic subscribe(Simulation simulation, Node node, Gossip gossip) {
+        Topic topic = gossip.topic("news");
         Set<String> received = new HashSet<>();
         topic.subscribe(message -> {
             assertThat(received.add(message.text()))
@@ -69,11 +95,6 @@ class TopicSimulationTest {
                 workingPaths.add(message.text().substring(0, 3) + " to " + node);
             }
         });
-        while (workingPaths.size() < paths) {
-            new Operations(simulation, node).pause(ofSeconds(5));
-            String text = node + " " + authors.size() + (simulation.isHealed() ? " healed" : "");
-            authors.put(text, node.peerId());
-            topic.publish(text);
-        }
+        return topic;
     }
 }
