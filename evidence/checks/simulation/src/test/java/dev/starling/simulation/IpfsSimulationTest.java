@@ -59,7 +59,7 @@ class IpfsSimulationTest {
 
     @SimulationTest(seeds = 2, regressions = "227639619,crash:getter@2202+1400:getter:send:1")
     void a_folder_is_found_and_arrives_intact_after_the_faults(Simulation simulation) throws IOException {
-        download(simulation);
+        download(simulation, Variety.none(simulation));
         Baseline.check(simulation);
     }
 
@@ -74,26 +74,28 @@ class IpfsSimulationTest {
             })
     void downloads_survive_crashes_and_disk_faults(Simulation simulation) throws IOException {
         simulation.seedNode().excludeFaults(FaultKind.values());
-        download(simulation);
+        download(simulation, new Variety(simulation));
         SampleFolder.cutPower(simulation);
     }
 
     @SimulationTest(seeds = 2)
     void a_domain_leads_through_linked_data_to_a_provider_that_only_a_router_knows(Simulation simulation) {
+        Variety variety = new Variety(simulation);
+        ImportProfile profile = variety.oneOf("profile", List.of(ImportProfile.values()));
         byte[] content = new byte[300_000];
         new SplittableRandom(simulation.seed()).nextBytes(content);
         AtomicReference<Peer> provider = new AtomicReference<>();
         IpfsOptions direct = IpfsOptions.defaults().withoutDht();
         simulation.node("provider", node -> {
-            provider.set(node.openPeer());
-            Cid file = Ipfs.on(provider.get(), direct).add(Source.file(content), ImportProfile.UNIXFS_V0_2015);
+            provider.set(variety.openPeer(node));
+            Cid file = Ipfs.on(provider.get(), direct).add(Source.file(content), profile);
             Bytes metadata = Bytes.utf8("{\"image\":{\"/\":\"" + file + "\"}}");
             Cid inline = Cid.v1(Cid.DAG_JSON, new Multihash(Multihash.IDENTITY, metadata));
             simulation.world().dns().txtRecords("_dnslink.site.example", "dnslink=/ipfs/" + inline);
         });
         List<URI> routers = List.of(URI.create("http://127.0.0.1:1"));
         simulation.node("reader", node -> {
-            Ipfs ipfs = Ipfs.on(node.openPeer(), direct.http(routerFor(provider), routers, List.of()));
+            Ipfs ipfs = Ipfs.on(variety.openPeer(node), direct.http(routerFor(provider), routers, List.of()));
             // Each round outlasts the cached record, so name servers are asked during the faults and after them.
             while (!verified) {
                 boolean healed = simulation.isHealed();
@@ -106,6 +108,7 @@ class IpfsSimulationTest {
         });
         simulation.runWithFaults(ofSeconds(70));
         simulation.eventually("the file is read", ofMinutes(5), () -> verified);
+        Baseline.check(simulation);
     }
 
     /** Returns an HTTP client whose only server is a delegated router that knows the provider's current addresses. */
@@ -166,15 +169,15 @@ class IpfsSimulationTest {
         return Bytes.wrap(out.toByteArray());
     }
 
-    private void download(Simulation simulation) throws IOException {
+    private void download(Simulation simulation, Variety variety) throws IOException {
         simulation.world().bandwidth(simulation.seed() % 4 == 0 ? 200_000 : 600_000, 32 << 10);
         folder.writeTo(simulation.node("provider", node -> {
-            Ipfs ipfs = Ipfs.on(node.openPeer(), IpfsOptions.defaults().onWarning(node::log));
+            Ipfs ipfs = Ipfs.on(variety.openPeer(node), IpfsOptions.defaults().onWarning(node::log));
             root = retry(simulation, node, () -> ipfs.add(IpfsFiles.source(SampleFolder.on(node))));
         }));
         simulation.eventually("the folder is added", ofSeconds(5), () -> root != null);
         Node getter = simulation.node("getter", node -> {
-            Ipfs ipfs = Ipfs.on(node.openPeer());
+            Ipfs ipfs = Ipfs.on(variety.openPeer(node));
             retry(simulation, node, () -> {
                 if (!SampleFolder.isOn(node)) {
                     GetResult result = ipfs.get(IpfsPath.of(root), IpfsFiles.destination(SampleFolder.on(node)));

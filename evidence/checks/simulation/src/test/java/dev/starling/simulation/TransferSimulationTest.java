@@ -62,11 +62,14 @@ class TransferSimulationTest {
 
     /** Sends the folder again after each failure, as a user would. */
     private void send(Simulation simulation, Node node, Node receiver) {
-        Transfers transfers = Transfers.on(node.openPeer());
+        Variety variety = new Variety(simulation);
+        int words = variety.between("words of the code", 2, 4);
+        boolean direct = variety.chooses("direct connections to the sender");
+        Transfers transfers = Transfers.on(variety.openPeer(node));
         while (!SampleFolder.isOn(receiver)) {
             try (OutgoingTransfer transfer = transfers.sendFiles(
                     FolderContents.of(SampleFolder.on(node)),
-                    options -> simulation.seedServices().configureTransfer(options.onStatus(node::log)))) {
+                    options -> simulation.seedServices().configureTransfer(options.codeWords(words).acceptDirectConnections(direct).onStatus(node::log)))) {
                 code = transfer.code();
                 node.log("the code is " + code);
                 transfer.await();
@@ -94,7 +97,9 @@ class TransferSimulationTest {
 
     /** Tries the sender's latest code until the folder is there. */
     private void receive(Simulation simulation, Node node) {
-        Transfers transfers = Transfers.on(node.openPeer());
+        Variety variety = new Variety(simulation);
+        boolean direct = variety.chooses("direct connections to the receiver");
+        Transfers transfers = Transfers.on(variety.openPeer(node));
         Operations operations = new Operations(simulation, node);
         while (!SampleFolder.isOn(node)) {
             operations.pause(ofSeconds(1));
@@ -102,7 +107,7 @@ class TransferSimulationTest {
                 continue;
             }
             try (IncomingTransfer transfer = transfers.receive(
-                    code, options -> simulation.seedServices().configureTransfer(options.onStatus(node::log)))) {
+                    code, options -> simulation.seedServices().configureTransfer(options.acceptDirectConnections(direct).onStatus(node::log)))) {
                 killAfterFirstPiece(simulation, node, transfer);
                 Store store = DownloadFolder.at(SampleFolder.on(node));
                 Duration limit = simulation.isHealed()
