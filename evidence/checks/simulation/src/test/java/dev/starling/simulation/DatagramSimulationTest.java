@@ -68,7 +68,8 @@ class DatagramSimulationTest {
 
         /** Measures for how long the monotonic clock has stood still. Only the node's own tasks can read it. */
         void observeSleep() {
-            Duration slept = simulation.now().minus(simulation.world().elapsed()).minus(clockLag);
+            Duration slept =
+                    simulation.now().minus(simulation.world().elapsed()).minus(clockLag);
             if (slept.isPositive()) {
                 clockLag = clockLag.plus(slept);
                 // The other side measures the travel time again.
@@ -133,7 +134,8 @@ class DatagramSimulationTest {
     }
 
     private void play(Simulation simulation, Variety variety, Node node, String otherName) {
-        Duration maxDelay = variety.oneOf("maximum delay of " + node, List.of(ofMillis(500), ofMillis(100), ofSeconds(2)));
+        Duration maxDelay =
+                variety.oneOf("maximum delay of " + node, List.of(ofMillis(500), ofMillis(100), ofSeconds(2)));
         PeerDatagramSocket socket = PeerDatagramSocket.bind(variety.openPeer(node), "/game/1.0.0", maxDelay);
         Player player = new Player(simulation);
         int start = node.starts();

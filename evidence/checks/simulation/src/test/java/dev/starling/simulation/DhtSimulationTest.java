@@ -91,7 +91,10 @@ class DhtSimulationTest {
         Map<Node, Dht> tables = new HashMap<>();
         List<Node> servers = new ArrayList<>();
         for (int number = variety.between("servers", 1, 3); number > 0; number--) {
-            servers.add(simulation.node("server" + number, NatKind.OPEN, node -> tables.put(node, join(simulation, node, servers, config))));
+            servers.add(simulation.node(
+                    "server" + number,
+                    NatKind.OPEN,
+                    node -> tables.put(node, join(simulation, node, servers, config))));
         }
         Node provider = simulation.node("provider", NatKind.OPEN, node -> {
             provided = false;
@@ -99,7 +102,9 @@ class DhtSimulationTest {
             tables.put(node, dht);
             Operations operations = new Operations(simulation, node);
             for (Multihash content : List.of(CONTENT, WITHDRAWN)) {
-                while (operations.attempt("provide", TIMEOUT, dht.startProviding(content)::await).isEmpty()) {
+                while (operations
+                        .attempt("provide", TIMEOUT, dht.startProviding(content)::await)
+                        .isEmpty()) {
                     operations.pause(ofSeconds(2));
                 }
             }
@@ -109,7 +114,8 @@ class DhtSimulationTest {
         });
         simulation.runWithFaults(ofMinutes(1), ofMinutes(10));
         simulation.eventually("one record is withdrawn", ofMinutes(3), () -> provided);
-        Node reader = simulation.node("reader", NatKind.OPEN, node -> tables.put(node, join(simulation, node, servers, config)));
+        Node reader = simulation.node(
+                "reader", NatKind.OPEN, node -> tables.put(node, join(simulation, node, servers, config)));
         simulation.world().run(life);
         simulation.eventually("each server has only the renewed record", ofMinutes(3), () -> {
             assertRecords(servers, tables, 1);
@@ -126,7 +132,8 @@ class DhtSimulationTest {
             simulation.world().run(ofSeconds(4));
             // A lone server removes expired records when it gets a request.
             assertThatThrownBy(() -> tables.get(reader).findProviders(CONTENT).await(TIMEOUT))
-                    .isInstanceOfSatisfying(PeerException.class, e -> assertThat(e.code()).isEqualTo(PeerException.Code.NOT_FOUND));
+                    .isInstanceOfSatisfying(
+                            PeerException.class, e -> assertThat(e.code()).isEqualTo(PeerException.Code.NOT_FOUND));
             assertRecords(servers, tables, 0);
         });
         Baseline.check(simulation);
@@ -137,7 +144,14 @@ class DhtSimulationTest {
         long lifeNs = life.toNanos();
         return KadConfig.DEFAULT
                 .every(lifeNs, lifeNs / 2)
-                .store(new KadConfig.Store(lifeNs, lifeNs, usual.valueBytesMax(), usual.valuesOfSender(), usual.providersMax(), recordsOfProvider, usual.providersOfKey()));
+                .store(new KadConfig.Store(
+                        lifeNs,
+                        lifeNs,
+                        usual.valueBytesMax(),
+                        usual.valuesOfSender(),
+                        usual.providersMax(),
+                        recordsOfProvider,
+                        usual.providersOfKey()));
     }
 
     private static Dht join(Simulation simulation, Node node, List<Node> servers, KadConfig config) {
@@ -145,13 +159,21 @@ class DhtSimulationTest {
                 .filter(server -> !server.equals(node))
                 .map(server -> "/ip4/" + server.host().ip() + "/tcp/4001/p2p/" + server.peerId())
                 .toList();
-        Peer peer = node.register(simulation.world().peer(node.identity(), options -> options.srp(false).listen("/ip4/0.0.0.0/tcp/4001").bootstrap(bootstrap)));
+        Peer peer = node.register(simulation
+                .world()
+                .peer(
+                        node.identity(),
+                        options -> options.srp(false)
+                                .listen("/ip4/0.0.0.0/tcp/4001")
+                                .bootstrap(bootstrap)));
         DhtOptions.Mode mode = servers.contains(node) ? DhtOptions.Mode.SERVER : DhtOptions.Mode.CLIENT;
         return Dht.on(peer, DhtOptions.forProtocolPrefix("/test").mode(mode).config(config));
     }
 
     private static void assertRecords(List<Node> servers, Map<Node, Dht> tables, int count) {
-        servers.forEach(server -> assertThat(tables.get(server).status().kept()).as("the records on %s", server).isEqualTo(count));
+        servers.forEach(server -> assertThat(tables.get(server).status().kept())
+                .as("the records on %s", server)
+                .isEqualTo(count));
     }
 
     private void write(Simulation simulation, Node node) {

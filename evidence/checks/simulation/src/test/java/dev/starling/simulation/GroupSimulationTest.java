@@ -55,7 +55,9 @@ class GroupSimulationTest {
         epoch = simulation.world().clock().instant().minus(simulation.now());
         for (String name : List.of("ann", "ben", "cat")) {
             received.put(name, new TreeSet<>());
-            simulation.node(name, node -> run(simulation, node, Operations.openWithState(node).joinGroup(keys)));
+            simulation.node(
+                    name,
+                    node -> run(simulation, node, Operations.openWithState(node).joinGroup(keys)));
         }
         simulation.runWithFaults(ofMinutes(1));
         simulation.eventually(
@@ -77,23 +79,31 @@ class GroupSimulationTest {
         Duration ttl = variety.oneOf("lifetime", List.of(ofSeconds(10), ofSeconds(25)));
         int fanout = variety.between("fanout", 1, 3);
         List<Node> members = variety.nodes("member", 2, 4, node -> {
-            Peer peer = node.openPeer(options -> options.srp(srp -> srp.relay(srp.relay().fanout(fanout))));
+            Peer peer = node.openPeer(
+                    options -> options.srp(srp -> srp.relay(srp.relay().fanout(fanout))));
             while (!stopped) {
                 visit(simulation, node, peer.joinGroup(keys), ttl);
             }
         });
         members.forEach(member -> received.put(member.name(), new TreeSet<>()));
         simulation.runWithFaults(ofSeconds(40), ofMinutes(15));
-        simulation.eventually("each member hears the others", ofMinutes(5), () -> received.forEach((member, texts) ->
-                assertThat(texts).as("the new messages at %s", member).hasSize(members.size() - 1)));
+        simulation.eventually(
+                "each member hears the others",
+                ofMinutes(5),
+                () -> received.forEach((member, texts) ->
+                        assertThat(texts).as("the new messages at %s", member).hasSize(members.size() - 1)));
         stopped = true;
         // The nodes are still connected, so they could keep a message alive by passing it back and forth.
         simulation.eventually("all messages have expired", ttl.plusMinutes(2), () -> {
             simulation.world().run(ofSeconds(5));
             for (Node node : simulation.nodes()) {
                 PeerStatus status = node.peer().orElseThrow().status();
-                assertThat(status.cachePackets()).as("the cached packets of %s", node).isZero();
-                assertThat(status.cacheBytes()).as("the cached bytes of %s", node).isZero();
+                assertThat(status.cachePackets())
+                        .as("the cached packets of %s", node)
+                        .isZero();
+                assertThat(status.cacheBytes())
+                        .as("the cached bytes of %s", node)
+                        .isZero();
             }
         });
         Baseline.checkGroups(simulation);
@@ -103,7 +113,8 @@ class GroupSimulationTest {
     private void visit(Simulation simulation, Node node, PeerGroup group, Duration ttl) {
         group.subscribe(message -> {
             if (message.text().startsWith("healed")) {
-                received.get(node.name()).add(message.text().substring(0, message.text().indexOf(':')));
+                received.get(node.name())
+                        .add(message.text().substring(0, message.text().indexOf(':')));
             }
         });
         while (!stopped) {

@@ -95,16 +95,21 @@ class JobSimulationTest {
                 .containsExactlyInAnyOrderElementsOf(IntStream.range(0, UNITS)
                         .mapToObj(unit -> "" + 2 * unit)
                         .toList());
-        Baseline.check(simulation, () -> volunteers.forEach((node, volunteer) ->
-                assertThat(volunteer.runningUnits()).as("the running units of %s", node).isZero()));
+        Baseline.check(
+                simulation,
+                () -> volunteers.forEach((node, volunteer) -> assertThat(volunteer.runningUnits())
+                        .as("the running units of %s", node)
+                        .isZero()));
     }
 
     /** A volunteer uses its disk only if its peer has a state folder. */
     private void volunteer(Simulation simulation, Variety variety, Node node, Programs programs) {
         int cores = variety.between("cores of " + node, 1, 3);
         Consumer<PeerOptions> state = variety.chooses("state of " + node) ? Operations.withState(node) : options -> {};
-        Peer peer = node.register(simulation.world().peer(node.identity(), options -> state.accept(options.bootstrap(address))));
-        Volunteer volunteer = Volunteer.on(peer, programs, new VolunteerOptions(cores, 1 << 30, Duration.ofHours(1)), job -> {});
+        Peer peer = node.register(
+                simulation.world().peer(node.identity(), options -> state.accept(options.bootstrap(address))));
+        Volunteer volunteer =
+                Volunteer.on(peer, programs, new VolunteerOptions(cores, 1 << 30, Duration.ofHours(1)), job -> {});
         volunteers.put(node, volunteer);
         boolean returnsUnits = variety.chooses(node + " returns units");
         Operations operations = new Operations(simulation, node);
@@ -126,8 +131,7 @@ class JobSimulationTest {
             ResultStore store = new ResultStore(files, new Journal(files.journal()));
             DistributedUnits units = new DistributedUnits(store, new Listener(node));
             Peer peer = node.openPeer(options -> options.listen("/ip4/0.0.0.0/tcp/4001"));
-            Job job = Jobs.on(peer, programs)
-                    .prepare(new byte[1], units, settings);
+            Job job = Jobs.on(peer, programs).prepare(new byte[1], units, settings);
             units.recall(job);
             job.begin();
             address = peer.addresses().getFirst().toString();

@@ -57,8 +57,11 @@ class RoomSimulationTest {
             });
         });
         stopped = true;
-        Baseline.check(simulation, () -> servers.forEach((node, rooms) ->
-                assertThat(rooms.browserCount()).as("the browsers at %s", node).isZero()));
+        Baseline.check(
+                simulation,
+                () -> servers.forEach((node, rooms) -> assertThat(rooms.browserCount())
+                        .as("the browsers at %s", node)
+                        .isZero()));
     }
 
     private void serve(Simulation simulation, Node node, BrowserRooms rooms) {

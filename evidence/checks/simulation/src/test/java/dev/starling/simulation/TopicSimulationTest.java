@@ -35,7 +35,8 @@ class TopicSimulationTest {
         Variety variety = new Variety(simulation);
         int members = variety.between("members", 2, NAMES.size());
         int paths = members * (members - 1);
-        NAMES.subList(0, members).forEach(name -> simulation.node(name, node -> join(simulation, variety, node, paths)));
+        NAMES.subList(0, members)
+                .forEach(name -> simulation.node(name, node -> join(simulation, variety, node, paths)));
         simulation.runWithFaults(ofMinutes(1));
         simulation.eventually(
                 "each member hears the others",
@@ -52,7 +53,9 @@ class TopicSimulationTest {
     void a_restart_with_a_corrected_clock_does_not_silence_an_author(Simulation simulation) {
         simulation.seedNode().excludeFaults(FaultKind.values());
         simulation.node("ann", node -> join(simulation, Variety.none(simulation), node, 2));
-        simulation.node("ben", NatKind.OPEN, node -> join(simulation, Variety.none(simulation), node, 2)).excludeFaults(FaultKind.values());
+        simulation
+                .node("ben", NatKind.OPEN, node -> join(simulation, Variety.none(simulation), node, 2))
+                .excludeFaults(FaultKind.values());
         simulation.runWithFaults(ofMinutes(3));
         simulation.eventually(
                 "each member hears the other",

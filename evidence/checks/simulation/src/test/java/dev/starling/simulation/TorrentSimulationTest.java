@@ -60,13 +60,18 @@ class TorrentSimulationTest {
         if (simulation.now().compareTo(PEER_LIFETIME) > 0) {
             Node late = simulation.node("late", node -> share(simulation, variety, node, true));
             folder.watch(simulation, late);
-            simulation.eventually("a renewed announce leads a new peer to a seeder", REDISCOVERY, () -> SampleFolder.isOn(late));
+            simulation.eventually(
+                    "a renewed announce leads a new peer to a seeder", REDISCOVERY, () -> SampleFolder.isOn(late));
         }
         // A silent BitTorrent connection is closed after three minutes, which is all the time that the baseline allows.
         simulation.nodes().forEach(node -> node.host().disconnect(ofMinutes(1)));
         simulation.world().run(ofSeconds(30));
-        Baseline.check(simulation, () -> running.forEach((node, download) ->
-                assertThat(download.progress().peers()).as("the peers of %s", node).isZero()));
+        Baseline.check(
+                simulation,
+                () -> running.forEach(
+                        (node, download) -> assertThat(download.progress().peers())
+                                .as("the peers of %s", node)
+                                .isZero()));
     }
 
     @SimulationTest(
@@ -90,7 +95,8 @@ class TorrentSimulationTest {
         simulation.seedNode().excludeFaults(FaultKind.values());
         simulation.node("tracker", NatKind.OPEN, node -> {
             announcing.clear();
-            tracker = TrackerServer.open(simulation.world(), Endpoint.parse("0.0.0.0:6969")).listenAddress();
+            tracker = TrackerServer.open(simulation.world(), Endpoint.parse("0.0.0.0:6969"))
+                    .listenAddress();
         });
         simulation.eventually("the tracker listens", ofSeconds(1), () -> tracker != null);
         // BitTorrent has no relays, so one side of each connection must be public.
@@ -107,13 +113,15 @@ class TorrentSimulationTest {
                 simulation.node("magnet", node -> share(simulation, variety, node, true))));
         downloaders.addAll(variety.nodes("other", 0, 1, node -> share(simulation, variety, node, false)));
         downloaders.forEach(node -> folder.watch(simulation, node));
-        simulation.invariant("the seeders are among the peers", () -> running.forEach((node, download) -> {
-            TorrentDownload.Progress progress = download.progress();
-            assertThat(progress.seeders()).isBetween(0, progress.peers());
-            if (progress.seeders() > 0) {
-                introduced.add(node);
-            }
-        }));
+        simulation.invariant(
+                "the seeders are among the peers",
+                () -> running.forEach((node, download) -> {
+                    TorrentDownload.Progress progress = download.progress();
+                    assertThat(progress.seeders()).isBetween(0, progress.peers());
+                    if (progress.seeders() > 0) {
+                        introduced.add(node);
+                    }
+                }));
         simulation.runWithFaults(FAULTS, occasional);
         // A restarted tracker learns of the seeder only at its next regular announce.
         Duration took = simulation.eventually("the downloads that can find the seeder complete", ofMinutes(6), () -> {
@@ -121,9 +129,13 @@ class TorrentSimulationTest {
                     .filteredOn(node -> announcing.contains(seeder) || introduced.contains(node))
                     .allMatch(SampleFolder::isOn);
         });
-        simulation.sometimes("a download waits for the seeder's next announce", !downloaders.stream().allMatch(SampleFolder::isOn));
+        simulation.sometimes(
+                "a download waits for the seeder's next announce",
+                !downloaders.stream().allMatch(SampleFolder::isOn));
         simulation.eventually(
-                "all downloads complete", REDISCOVERY.minus(took), () -> downloaders.stream().allMatch(SampleFolder::isOn));
+                "all downloads complete",
+                REDISCOVERY.minus(took),
+                () -> downloaders.stream().allMatch(SampleFolder::isOn));
     }
 
     /** Downloads and then seeds, and starts again after a failure of the disk. */
@@ -146,7 +158,10 @@ class TorrentSimulationTest {
                             simulation.world(), metainfo.magnet().toString(), target.getParent(), settings)
                     : TorrentDownload.start(simulation.world(), torrentFile, target.getParent(), settings)) {
                 running.put(node, download);
-                if (cancels && downloads && download.whenComplete().await(ofSeconds(2)).isEmpty() && !simulation.isHealed()) {
+                if (cancels
+                        && downloads
+                        && download.whenComplete().await(ofSeconds(2)).isEmpty()
+                        && !simulation.isHealed()) {
                     node.log("cancels the download");
                     cancels = false;
                     continue;

@@ -69,7 +69,11 @@ class TransferSimulationTest {
         while (!SampleFolder.isOn(receiver)) {
             try (OutgoingTransfer transfer = transfers.sendFiles(
                     FolderContents.of(SampleFolder.on(node)),
-                    options -> simulation.seedServices().configureTransfer(options.codeWords(words).acceptDirectConnections(direct).onStatus(node::log)))) {
+                    options -> simulation
+                            .seedServices()
+                            .configureTransfer(options.codeWords(words)
+                                    .acceptDirectConnections(direct)
+                                    .onStatus(node::log)))) {
                 code = transfer.code();
                 node.log("the code is " + code);
                 transfer.await();
@@ -107,7 +111,11 @@ class TransferSimulationTest {
                 continue;
             }
             try (IncomingTransfer transfer = transfers.receive(
-                    code, options -> simulation.seedServices().configureTransfer(options.acceptDirectConnections(direct).onStatus(node::log)))) {
+                    code,
+                    options -> simulation
+                            .seedServices()
+                            .configureTransfer(
+                                    options.acceptDirectConnections(direct).onStatus(node::log)))) {
                 killAfterFirstPiece(simulation, node, transfer);
                 Store store = DownloadFolder.at(SampleFolder.on(node));
                 Duration limit = simulation.isHealed()

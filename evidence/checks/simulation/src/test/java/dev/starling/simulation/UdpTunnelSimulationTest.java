@@ -74,7 +74,9 @@ class UdpTunnelSimulationTest {
         if (ending == Ending.REVOKED) {
             exposure.allow(caller -> false);
             revoked = true;
-            assertThat(exposure.connections()).as("the connections after the revocation").isZero();
+            assertThat(exposure.connections())
+                    .as("the connections after the revocation")
+                    .isZero();
             simulation.world().run(ofSeconds(3));
         }
         stopped = true;
@@ -83,13 +85,17 @@ class UdpTunnelSimulationTest {
         }
         simulation.eventually("all sessions have ended", timeout.plusSeconds(10), () -> {
             assertThat(exposure.connections()).as("the exposed connections").isZero();
-            assertThat(sockets.get(desktop).held()).as("the target's reader and sockets").isOne();
+            assertThat(sockets.get(desktop).held())
+                    .as("the target's reader and sockets")
+                    .isOne();
             assertThat(forwardings.values()).allMatch(forwarding -> forwarding.connections() == 0);
         });
         exposure.close();
         forwardings.values().forEach(Forwarding::close);
         Baseline.check(simulation);
-        sockets.forEach((node, local) -> assertThat(local.held()).as("the readers and sockets of %s", node).isZero());
+        sockets.forEach((node, local) -> assertThat(local.held())
+                .as("the readers and sockets of %s", node)
+                .isZero());
     }
 
     /** Exposes an echo server that sometimes stops during the faults. */
@@ -97,9 +103,13 @@ class UdpTunnelSimulationTest {
         Tunnels tunnels = Tunnels.on(peer);
         Map<InetSocketAddress, Client> sessions = new HashMap<>();
         MemoryUdpSockets local = MemoryUdpSockets.install(simulation.world(), tunnels, timeout, (source, payload) -> {
-            assertThat(revoked).withFailMessage("a revoked caller has reached the server").isFalse();
+            assertThat(revoked)
+                    .withFailMessage("a revoked caller has reached the server")
+                    .isFalse();
             Client client = checkIntactAndNew(payload, served).client();
-            assertThat(sessions.computeIfAbsent(source, first -> client)).as("the client of a session").isEqualTo(client);
+            assertThat(sessions.computeIfAbsent(source, first -> client))
+                    .as("the client of a session")
+                    .isEqualTo(client);
             assertThat(exposure.callerAt(source)).contains(client.node().peerId());
         });
         sockets.put(node, local);
@@ -120,7 +130,8 @@ class UdpTunnelSimulationTest {
             byte[] payload = new byte[node.random().nextInt(5) == 0 ? 3_000 : 64];
             node.random().nextBytes(payload);
             Client client = new Client(node, 1 + node.random().nextInt(clients));
-            requests.add(new Request(client, ByteBuffer.wrap(payload).putInt(0, requests.size()), simulation.isHealed()));
+            requests.add(
+                    new Request(client, ByteBuffer.wrap(payload).putInt(0, requests.size()), simulation.isHealed()));
             sockets.get(node).sendFrom(client.port(), payload.clone());
             new Operations(simulation, node).pause(ofMillis(500));
             if (!simulation.isHealed() && node.random().nextInt(40) == 0) {
@@ -140,7 +151,9 @@ class UdpTunnelSimulationTest {
 
     private Request checkIntactAndNew(byte[] payload, Set<Integer> seen) {
         int number = ByteBuffer.wrap(payload).getInt();
-        assertThat(ByteBuffer.wrap(payload)).as("datagram %d", number).isEqualTo(requests.get(number).payload());
+        assertThat(ByteBuffer.wrap(payload))
+                .as("datagram %d", number)
+                .isEqualTo(requests.get(number).payload());
         assertThat(seen.add(number)).as("datagram %d is new", number).isTrue();
         return requests.get(number);
     }

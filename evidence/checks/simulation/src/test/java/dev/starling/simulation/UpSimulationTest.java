@@ -85,7 +85,8 @@ class UpSimulationTest {
     private void up(Simulation simulation, Node node, String name, boolean probing) {
         Variety variety = new Variety(simulation);
         ProfileHost host = new ProfileHost(variety.openPeer(node), () -> Contacts.of(contacts), notice -> {});
-        host.resumeTimeout(variety.oneOf("resume timeout of " + node, List.of(Duration.ZERO, ofSeconds(20), ProfileHost.RESUME_TIMEOUT)));
+        host.resumeTimeout(variety.oneOf(
+                "resume timeout of " + node, List.of(Duration.ZERO, ofSeconds(20), ProfileHost.RESUME_TIMEOUT)));
         hosts.put(name, host);
         ContactLinks links = new ContactLinks(simulation.world(), host, ofSeconds(10), Map.of());
         DeclaredServices services = new DeclaredServices(host, ofSeconds(10), new Changes(node));
