@@ -96,8 +96,6 @@ public final class KadMachine implements Machine<KadInput, KadOutput> {
      */
     private long joinedNs = Env.NEVER;
 
-    private long nextSweepNs = Long.MIN_VALUE;
-
     private long nextAnnouncementNs;
     private long reconnectBackoffNs = RECONNECT_NS;
     private @Nullable Query maintenanceQuery;
@@ -125,8 +123,7 @@ public final class KadMachine implements Machine<KadInput, KadOutput> {
         table = new RoutingTable(selfKey, config, counted);
         values = new ValueStore(selfKey, config.store());
         providers = new ProviderStore(selfKey, config.store(), config.table().networkInAll());
-        requestHandler =
-                new RequestHandler(table, values, providers, validators, config.closest(), this::reachable, counted);
+        requestHandler = new RequestHandler(table, values, providers, validators, config, this::reachable, counted);
         size = new NetworkSizeEstimator(config.closest());
         requests = new PendingRequests(config.search().patienceNs());
     }
@@ -307,10 +304,6 @@ public final class KadMachine implements Machine<KadInput, KadOutput> {
     // ---- inbound requests
 
     private void onRequest(KadInput.Asked asked) {
-        // A server that has met no other server never refreshes, but expired records must not use up its limits.
-        if (joinedNs == Env.NEVER && env().nowNs() >= nextSweepNs) {
-            sweep(env().nowNs());
-        }
         try {
             Optional<KadMessage> answer = requestHandler.handle(
                     asked, selfPeer(), env().nowNs(), env().epochMs(), left -> env().out(new KadOutput.Keep(left)));
@@ -441,15 +434,9 @@ public final class KadMachine implements Machine<KadInput, KadOutput> {
         }
     }
 
-    private void sweep(long nowNs) {
-        nextSweepNs = nowNs + config.refreshNs();
-        values.sweep(nowNs);
-        providers.sweep(nowNs);
-    }
-
     private void refresh(long nowNs) {
         timers.set(Timer.REFRESH, nowNs + config.refreshNs());
-        sweep(nowNs);
+        requestHandler.sweep(nowNs);
         long sinceNs = nowNs - config.refreshNs();
         joinedNs = Math.min(joinedNs, nowNs);
         probe(table.notSeenSince(sinceNs));

@@ -49,6 +49,9 @@ final class RequestHandler {
     /** Kubo sends all its records for one node in a single run, and does not repeat those that a reset has discarded. */
     private final RateTable<PeerId> addProviderRates;
 
+    private final long sweepIntervalNs;
+    private long nextSweepNs = Long.MIN_VALUE;
+
     /**
      * Creates the handler.
      *
@@ -59,7 +62,7 @@ final class RequestHandler {
             ValueStore values,
             ProviderStore providers,
             Validators validators,
-            int closest,
+            KadConfig config,
             UnaryOperator<KadPeer> reachable,
             Predicate<IpAddress> counted) {
         addProviderRates = RateTable.perSecond(
@@ -69,8 +72,16 @@ final class RequestHandler {
         this.values = values;
         this.providers = providers;
         this.validators = validators;
-        this.closest = closest;
+        closest = config.closest();
+        sweepIntervalNs = config.refreshNs();
         this.reachable = reachable;
+    }
+
+    /** Removes the expired records. */
+    void sweep(long nowNs) {
+        nextSweepNs = nowNs + sweepIntervalNs;
+        values.sweep(nowNs);
+        providers.sweep(nowNs);
     }
 
     /**
@@ -83,6 +94,10 @@ final class RequestHandler {
     Optional<KadMessage> handle(
             KadInput.Asked inbound, KadPeer self, long nowNs, long epochMs, Consumer<? super Left> persist)
             throws RejectedRequestException {
+        // A server that has met no other server never refreshes, but expired records must not use up its limits.
+        if (nowNs > nextSweepNs) {
+            sweep(nowNs);
+        }
         KadMessage request = inbound.question();
         if (request.key().isEmpty()) {
             throw new RejectedRequestException("no-key");
