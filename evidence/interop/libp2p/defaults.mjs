@@ -64,14 +64,18 @@ async function whole (listener, since, bytes) {
 
 const LISTEN = { tcp: '/tcp/0', ws: '/tcp/0/ws', wss: '/tcp/0/tls/ws', quic: '/udp/0/quic-v1' }
 
-/** js-libp2p allows itself one ping at a time, and its connection monitor pings every ten seconds. */
-async function pinged (from, peer, count) {
+/**
+ * js-libp2p allows itself one ping at a time, and its connection monitor pings every ten seconds. If the monitor's ping is the
+ * second one, js-libp2p aborts the connection.
+ */
+async function pinged (from, peer, count, dial) {
   for (let tries = 0; ; tries++) {
     try {
       return await from.call('ping', { peer, count })
     } catch (error) {
       if (tries === 20 || !/Too many outbound/.test(error.message)) throw error
       await new Promise(resolve => setTimeout(resolve, 500))
+      await dial()
     }
   }
 }
@@ -86,15 +90,16 @@ export async function eitherWay (title, dialing, listening, transport, pem, chec
   const listen = '/ip4/127.0.0.1' + LISTEN[transport]
   const listener = await listening('listener', { ...both, listen: [listen] }).ready()
   const dialer = await dialing('dialer', { ...both, listen: [] }).ready()
+  const dial = to => dialer.call('dial', { addr: to.addrs[0] })
   const connect = async () => {
     const since = listener.now
-    await dialer.call('dial', { addr: listener.addrs[0] })
+    await dial(listener)
     await listener.heardSince(since, 'connection', ({ state }) => state === 'open')
   }
   if (!await named('connected', connect)) return
   for (const [from, to] of [[dialer, listener], [listener, dialer]]) {
     const peer = to.peerId
-    await named(`ping by the ${from.name} (${from.kind})`, () => pinged(from, peer, 3))
+    await named(`ping by the ${from.name} (${from.kind})`, () => pinged(from, peer, 3, () => dial(listener)))
     await named(`30 streams at once by the ${from.name}`, async () => {
       const streams = async (...within) => {
         const { same } = await from.call('parallel', { peer, streams: 30, bytes: 50_000 }, ...within)
@@ -128,7 +133,7 @@ export async function eitherWay (title, dialing, listening, transport, pem, chec
     const address = listener.addrs[0].replace(/\/p2p\/[^/]+$/, '')
     const again = await listening('listener', { ...both, listen: [address] }).ready()
     await dialer.call('dial', { addr: address })
-    await pinged(dialer, again.peerId)
+    await pinged(dialer, again.peerId, 1, () => dial(again))
   })
 }
 

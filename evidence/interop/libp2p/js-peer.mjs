@@ -65,11 +65,14 @@ async function record (peerId) {
 }
 
 async function pings (connection, { count = 1, intervalMs = 0 }) {
+  // The library's ping never returns if its connection ends before the response.
+  const closed = new AbortController()
+  connection.addEventListener('close', event => closed.abort(event.error ?? new Error('the connection was closed')), { once: true })
   const rttMs = []
   for (let i = 0; i < count; i++) {
     if (i > 0 && intervalMs > 0) await new Promise(resolve => setTimeout(resolve, intervalMs))
     const since = performance.now()
-    await node.services.ping.ping(connection.remotePeer)
+    await node.services.ping.ping(connection.remotePeer, { signal: closed.signal }).catch(error => { throw closed.signal.reason ?? error })
     rttMs.push(performance.now() - since)
   }
   return { rttMs }
