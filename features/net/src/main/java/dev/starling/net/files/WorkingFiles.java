@@ -50,9 +50,9 @@ final class WorkingFiles implements Closeable {
     WorkingFiles(Path target, Listing listing, int pieceBytes) throws IOException {
         part = part(target);
         record = record(target);
-        boolean recorded = Files.exists(record, NOFOLLOW_LINKS);
+        boolean recorded = FileTrees.exists(record);
         // Browsers also use the suffix ".part".
-        if (Files.isSymbolicLink(part) || (Files.exists(part) && !recorded)) {
+        if (Files.isSymbolicLink(part) || (FileTrees.exists(part) && !recorded)) {
             throw foreign(part);
         }
         if (recorded && !Files.isRegularFile(record, NOFOLLOW_LINKS)) {
@@ -117,7 +117,7 @@ final class WorkingFiles implements Closeable {
         all.flip();
         byte[] shape = listingHash(listing, pieceBytes);
         boolean same = all.limit() >= HEAD_BYTES && all.slice(0, HEAD_BYTES).equals(ByteBuffer.wrap(shape));
-        boolean begun = Files.exists(part);
+        boolean begun = FileTrees.exists(part);
         if (same && begun) {
             // Padding adds at most one piece for each file.
             long pieces = Math.ceilDiv(listing.bytes(), pieceBytes)
@@ -197,8 +197,8 @@ final class WorkingFiles implements Closeable {
      *
      * @throws PeerException with STORAGE if something has taken the target's name since the download began
      */
-    static void checkVacant(Path target) {
-        if (Files.exists(target, NOFOLLOW_LINKS)) {
+    static void checkVacant(Path target) throws IOException {
+        if (FileTrees.exists(target)) {
             throw new PeerException(
                     PeerException.Code.STORAGE,
                     target + " was created during the download, and is not"
@@ -257,7 +257,7 @@ final class WorkingFiles implements Closeable {
     @Override
     public void close() throws IOException {
         try (channel) {
-            if (channel.isOpen() && !Files.exists(part)) {
+            if (channel.isOpen() && !FileTrees.exists(part)) {
                 Files.deleteIfExists(record);
             }
         }

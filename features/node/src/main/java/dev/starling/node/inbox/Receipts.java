@@ -1,5 +1,6 @@
 package dev.starling.node.inbox;
 
+import dev.starling.net.disk.FileTrees;
 import dev.starling.core.Bytes;
 import dev.starling.encoding.PeerId;
 import dev.starling.net.disk.FileSync;
@@ -16,7 +17,7 @@ final class Receipts {
     }
 
     boolean contains(PeerId sender, Bytes id) throws IOException {
-        return RecordFolder.exists(folder.resolve(sender.toString()).resolve(id.hex()));
+        return FileTrees.exists(folder.resolve(sender.toString()).resolve(id.hex()));
     }
 
     void add(PeerId sender, Bytes id) throws IOException {

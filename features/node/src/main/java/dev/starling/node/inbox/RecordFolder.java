@@ -54,14 +54,4 @@ final class RecordFolder {
             throw e.getCause();
         }
     }
-
-    /** Returns whether a file exists. Unlike {@link Files#exists}, it does not take a disk error for absence. */
-    static boolean exists(Path file) throws IOException {
-        try {
-            Files.getLastModifiedTime(file, LinkOption.NOFOLLOW_LINKS);
-            return true;
-        } catch (NoSuchFileException missing) {
-            return false;
-        }
-    }
 }

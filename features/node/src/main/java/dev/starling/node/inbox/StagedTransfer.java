@@ -106,7 +106,7 @@ record StagedTransfer(Path folder) {
     }
 
     boolean hasCompleteData() throws IOException {
-        return RecordFolder.exists(data());
+        return FileTrees.exists(data());
     }
 
     /** Starts or continues a delivery, and returns the store for its pieces. */

@@ -1,5 +1,6 @@
 package dev.starling.node.inbox;
 
+import dev.starling.net.disk.FileTrees;
 import static java.nio.charset.StandardCharsets.UTF_8;
 
 import dev.starling.core.Bytes;
@@ -77,7 +78,7 @@ record StagingArea(Path inbox, String tag) {
         List<Path> folders = folders();
         Path last = folders.getLast().resolve(key);
         return new StagedTransfer(
-                RecordFolder.exists(last) ? last : folders.getFirst().resolve(key));
+                FileTrees.exists(last) ? last : folders.getFirst().resolve(key));
     }
 
     /** Returns the staged transfers. */

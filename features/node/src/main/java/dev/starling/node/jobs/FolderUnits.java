@@ -1,5 +1,6 @@
 package dev.starling.node.jobs;
 
+import dev.starling.net.disk.FileTrees;
 import dev.starling.net.disk.FileSync;
 import dev.starling.net.disk.TemporaryPath;
 import dev.starling.peer.PeerException;
@@ -135,12 +136,12 @@ public record FolderUnits(
     }
 
     @Override
-    public boolean has(String name) {
-        return Files.isRegularFile(resolve(results, name, undecodable));
+    public boolean has(String name) throws IOException {
+        return FileTrees.isRegularFile(resolve(results, name, undecodable));
     }
 
     @Override
-    public Optional<Path> foreignFile(String name, Journal journal) {
+    public Optional<Path> foreignFile(String name, Journal journal) throws IOException {
         return !journal.hasWritten(name) && has(name)
                 ? Optional.of(resolve(results, name, undecodable))
                 : Optional.empty();

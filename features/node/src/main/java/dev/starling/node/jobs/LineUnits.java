@@ -1,5 +1,6 @@
 package dev.starling.node.jobs;
 
+import dev.starling.net.disk.FileTrees;
 import dev.starling.net.disk.FileSync;
 import dev.starling.node.input.LineInput;
 import dev.starling.peer.PeerException;
@@ -160,11 +161,11 @@ public final class LineUnits implements WorkUnits {
     }
 
     @Override
-    public Optional<Path> foreignFile(String name, Journal journal) {
+    public Optional<Path> foreignFile(String name, Journal journal) throws IOException {
         // A run in which every unit failed leaves only placeholders, and nothing in the journal.
         String stored = results.getOrDefault(Integer.parseInt(name), MISSING);
         boolean foreign =
-                !journal.hasWrittenAny() && !stored.equals(MISSING) && !stored.isEmpty() && Files.exists(whole);
+                !journal.hasWrittenAny() && !stored.equals(MISSING) && !stored.isEmpty() && FileTrees.exists(whole);
         return foreign ? Optional.of(whole) : Optional.empty();
     }
 

@@ -1,5 +1,6 @@
 package dev.starling.node.jobs;
 
+import dev.starling.net.disk.FileTrees;
 import dev.starling.net.disk.FileSync;
 import dev.starling.peer.PeerException;
 import java.io.IOException;
@@ -37,14 +38,14 @@ public final class ResultFolder implements AutoCloseable {
     public static ResultFolder open(Path folder, String program, WorkUnits units) throws IOException {
         FileSync.createFolders(folder);
         Path file = folder.resolve(RECORD);
-        boolean resumed = Files.exists(file);
-        if (!resumed) {
-            units.names().stream().filter(units::has).findFirst().ifPresent(name -> {
+        boolean resumed = FileTrees.exists(file);
+        for (String name : units.names()) {
+            if (!resumed && units.has(name)) {
                 throw new PeerException(
                         PeerException.Code.STORAGE,
                         folder + " has files that are not results of this program and would be" + " overwritten ("
                                 + name + "): name another folder with --out");
-            });
+            }
         }
         FileChannel record =
                 FileChannel.open(file, StandardOpenOption.CREATE, StandardOpenOption.READ, StandardOpenOption.WRITE);

@@ -26,10 +26,10 @@ public interface WorkUnits {
     void forget(String name) throws IOException;
 
     /** Returns whether a result is stored for the unit. */
-    boolean has(String name);
+    boolean has(String name) throws IOException;
 
     /** Returns the file that holds the unit's stored result, if no run of this job has written it. */
-    Optional<Path> foreignFile(String name, Journal journal);
+    Optional<Path> foreignFile(String name, Journal journal) throws IOException;
 
     /** Returns the path of the {@link Journal}. */
     Path journal();

@@ -1,5 +1,6 @@
 package dev.starling.node.jobs;
 
+import org.assertj.core.api.ThrowingConsumer;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import java.io.IOException;
@@ -30,7 +31,7 @@ class FolderUnitsTest {
             units.store(name, units.input(name));
         }
 
-        assertThat(units.names()).hasSize(3).allMatch(units::has);
+        assertThat(units.names()).hasSize(3).allSatisfy((ThrowingConsumer<String>) name -> assertThat(units.has(name)).isTrue());
         assertThat(Files.readString(file(results, "gr%FCn"))).isEqualTo("1");
         assertThat(Files.readString(file(results, "gr%E4n"))).isEqualTo("2");
         assertThat(Files.readString(results.resolve("gr%FCn"))).isEqualTo("3");

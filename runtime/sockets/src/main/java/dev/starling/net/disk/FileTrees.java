@@ -1,5 +1,10 @@
 package dev.starling.net.disk;
 
+import java.nio.file.attribute.BasicFileAttributes;
+import java.nio.file.NoSuchFileException;
+import java.nio.file.FileSystemException;
+import java.util.Optional;
+import dev.starling.net.errno.Errno;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.file.Files;
@@ -12,9 +17,30 @@ import java.util.stream.Stream;
 public final class FileTrees {
     private FileTrees() {}
 
+    /** Returns whether a file, a folder or a link exists. Unlike {@link Files#exists}, it does not take a disk error for absence. */
+    public static boolean exists(Path path) throws IOException {
+        return attributes(path, LinkOption.NOFOLLOW_LINKS).isPresent();
+    }
+
+    /** Like {@link Files#isRegularFile}, but throws on a disk error. */
+    public static boolean isRegularFile(Path path) throws IOException {
+        return attributes(path).filter(BasicFileAttributes::isRegularFile).isPresent();
+    }
+
+    private static Optional<BasicFileAttributes> attributes(Path path, LinkOption... options) throws IOException {
+        try {
+            return Optional.of(Files.readAttributes(path, BasicFileAttributes.class, options));
+        } catch (FileSystemException e) {
+            if (e instanceof NoSuchFileException || Errno.of(e) == Errno.ENOTDIR) {
+                return Optional.empty();
+            }
+            throw e;
+        }
+    }
+
     /** Deletes a file or a folder, if it exists, without following links. */
     public static void delete(Path top) throws IOException {
-        if (!Files.exists(top, LinkOption.NOFOLLOW_LINKS)) {
+        if (!exists(top)) {
             return;
         }
         List<Path> all;
