@@ -62,6 +62,9 @@ public final class RemoteService {
     /** The connection of the last granted access request, if the service is a UDP port. */
     private volatile @Nullable Connection udpGrant;
 
+    /** Null unless the other side is a foreign program. */
+    private @Nullable TcpPreference tcpPreference;
+
     private long verifiedNs;
     private final AtomicLong attempts = new AtomicLong();
     private long failedAttempt;
@@ -193,6 +196,8 @@ public final class RemoteService {
             if (connection == null || !isCurrent(connection)) {
                 connection = establish(beganNs);
                 verifiedNs = nowNs();
+            } else {
+                connection = preferTcp(connection);
             }
             checked = connection;
             return connection;
@@ -268,13 +273,18 @@ public final class RemoteService {
             delegation = null;
             return establish(beganNs);
         }
-        Connection connection = starling ? preferDirect(first) : TcpPreference.apply(dialer, preferDirect(first));
+        tcpPreference = starling ? null : new TcpPreference();
+        Connection connection = preferTcp(preferDirect(first));
         ProtocolHost.of(dialer).protect(peerId(), Tunnels.protocol(name), true);
         if (connection.relayed()) {
             context.events()
                     .accept(new TunnelEvent(TunnelEvent.Kind.RELAYED, name, peerId(), describeRelay(connection)));
         }
         return connection;
+    }
+
+    private Connection preferTcp(Connection connection) {
+        return tcpPreference == null ? connection : tcpPreference.apply(dialer, connection);
     }
 
     private Connection preferDirect(Connection first) {

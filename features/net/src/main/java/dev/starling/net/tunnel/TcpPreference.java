@@ -22,14 +22,20 @@ final class TcpPreference {
     /** Other tunnels to the same peer may still be checking their access on the QUIC connection. */
     private static final Duration CLOSE_DELAY = Duration.ofSeconds(2);
 
-    private TcpPreference() {}
+    /** A dial can delay a new stream by its timeout, so the attempts become rare if TCP is blocked. */
+    private static final Duration RETRY_DELAY = Duration.ofMinutes(5);
 
-    /** Returns a TCP connection to the same peer, or else the given connection. */
-    static Connection apply(Peer peer, Connection connection) {
+    private static final int IMMEDIATE_ATTEMPTS = 2;
+
+    private int attempts;
+    private long attemptedNs;
+
+    /** Returns a TCP connection to the same peer, or else the given connection. A later call repeats a dial that has failed. */
+    Connection apply(Peer peer, Connection connection) {
         if (connection.relayed() || !connection.remoteAddress().has(MultiaddrProtocol.QUIC_V1)) {
             return connection;
         }
-        Connection tcp = existingTcp(peer, connection).orElseGet(() -> dialTcp(peer, connection));
+        Connection tcp = existingTcp(peer, connection).orElseGet(() -> dialIfDue(peer, connection));
         if (tcp.number() != connection.number()) {
             closeLater(peer, connection, tcp);
         }
@@ -52,6 +58,16 @@ final class TcpPreference {
                     }
                 })
                 .at(loop.nowNs() + CLOSE_DELAY.toNanos()));
+    }
+
+    private Connection dialIfDue(Peer peer, Connection quic) {
+        LinkLoop loop = ProtocolHost.of(peer).eventLoop();
+        if (attempts >= IMMEDIATE_ATTEMPTS && loop.nowNs() - attemptedNs < RETRY_DELAY.toNanos()) {
+            return quic;
+        }
+        attempts++;
+        attemptedNs = loop.nowNs();
+        return dialTcp(peer, quic);
     }
 
     private static Connection dialTcp(Peer peer, Connection connection) {
