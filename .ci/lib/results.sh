@@ -9,12 +9,14 @@ source_version() {
   echo "$commit${changes:++changes-$(git hash-object --stdin <<<"$changes" | cut -c 1-7)}"
 }
 
+refuse_results() { refuse "$RESULTS cannot be written. Check its permissions and the free space."; }
+
 # Both tiers build in the checkout, so only one run can use it at a time.
 open_results() {
   RESULTS=target/ci/$tier
-  mkdir -p "$RESULTS" && exec 6>target/ci/lock || refuse "$RESULTS cannot be written."
+  mkdir -p "$RESULTS" && exec 6>target/ci/lock || refuse_results
   flock -n 6 || refuse 'another run is using this checkout. Wait for it, or use another clone.'
-  grep -qsxF "$VERSION" "$RESULTS/version" || { rm -f "$RESULTS"/* && echo "$VERSION" >"$RESULTS/version"; }
+  grep -qsxF "$VERSION" "$RESULTS/version" || { rm -f "$RESULTS"/* && echo "$VERSION" >"$RESULTS/version"; } || refuse_results
 }
 
 log_of() { echo "$RESULTS/${1/\//.}.log"; }
@@ -22,7 +24,7 @@ log_of() { echo "$RESULTS/${1/\//.}.log"; }
 # Makes steps run again. Their failed attempts still count, so that a repetition cannot hide a flaky test.
 reset_results() {
   local id
-  for id in "$@"; do echo 'not-run 0 0 0 0 0' >>"$RESULTS/${id/\//.}.result"; done
+  for id in "$@"; do echo 'not-run 0 0 0 0 0' >>"$RESULTS/${id/\//.}.result" || refuse_results; done
 }
 
 # Prints how many checks passed, failed and were skipped, from the last totals of a log.
