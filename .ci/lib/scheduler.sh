@@ -78,7 +78,8 @@ run_step() { # run_step STEP
   local began=$SECONDS command pid status
   eval "command=(${step_command[$1]})"
   [[ ${step_load[$1]} != idle ]] || command=(chrt --idle 0 "${command[@]}")
-  timeout -k 30 "${step_limit[$1]}" "${command[@]}" >"$(log_of "$1")" 2>&1 </dev/null 6>&- &
+  # `timeout` holds the checkout's lock even if the run is killed. The command does not, because it may leave a daemon behind.
+  timeout -k 30 "${step_limit[$1]}" bash -c 'exec "$@" 6>&-' "$1" "${command[@]}" >"$(log_of "$1")" 2>&1 </dev/null &
   pid=$!
   trap 'kill "$pid" 2>/dev/null; wait "$pid"; exit 143' HUP INT TERM
   wait "$pid"
