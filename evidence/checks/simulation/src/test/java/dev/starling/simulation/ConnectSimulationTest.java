@@ -1,15 +1,22 @@
 package dev.starling.simulation;
 
+import static java.time.Duration.ofMillis;
 import static java.time.Duration.ofMinutes;
 import static java.time.Duration.ofSeconds;
+import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.starling.encoding.Multiaddr;
 import dev.starling.junit.FaultKind;
 import dev.starling.junit.Node;
 import dev.starling.junit.Simulation;
 import dev.starling.junit.SimulationTest;
+import dev.starling.peer.Connection;
 import dev.starling.peer.Peer;
+import dev.starling.peer.PeerException;
+import java.time.Duration;
+import java.util.HashSet;
 import java.util.List;
+import java.util.Set;
 import org.junit.jupiter.api.Tag;
 
 @Tag("large")
@@ -78,6 +85,48 @@ class ConnectSimulationTest {
         simulation.runWithFaults(ofSeconds(45));
         simulation.eventually("the client is connected", ofSeconds(90), () -> connected);
         Baseline.check(simulation);
+    }
+
+    @SimulationTest(seeds = 2)
+    void concurrent_connects_succeed_after_others_were_abandoned_or_closed(Simulation simulation) {
+        Variety variety = new Variety(simulation);
+        Node server = simulation.node("server", node -> variety.openPeer(node).handle("/idle/1.0.0", stream -> {}));
+        int tasks = variety.between("tasks", 1, 3);
+        Duration timeout = variety.oneOf("timeout", List.of(ofSeconds(10), ofMillis(500), ofMillis(50)));
+        Set<String> succeeded = new HashSet<>();
+        List<Node> clients = variety.nodes("client", 1, 2, node -> {
+            Peer peer = variety.openPeer(node);
+            for (int task = 0; task < tasks; task++) {
+                String name = node + " " + task;
+                simulation.world().spawn(name, () -> {
+                    while (!connects(node, peer, server, simulation.isHealed(), timeout)) {
+                        new Operations(simulation, node).pause(ofSeconds(6));
+                    }
+                    succeeded.add(name);
+                });
+            }
+        });
+        simulation.runWithFaults(ofSeconds(20));
+        simulation.eventually(
+                "each task has connected", ofMinutes(2), () -> succeeded.size() == clients.size() * tasks);
+        Baseline.check(simulation);
+    }
+
+    /** Returns true for a working connection after the faults. Before that, the caller is impatient and closes its connection. */
+    private static boolean connects(Node node, Peer peer, Node server, boolean healed, Duration impatient) {
+        try {
+            Connection connection = peer.connect(server.peerId(), healed ? ofSeconds(30) : impatient);
+            assertThat(connection.remote()).isEqualTo(server.peerId());
+            if (healed) {
+                connection.ping(ofSeconds(10));
+            } else {
+                connection.close();
+            }
+            return healed;
+        } catch (PeerException e) {
+            node.log(e.code() + ": " + e.getMessage());
+            return false;
+        }
     }
 
     private static void awaitReachable(Simulation simulation, Node server) {

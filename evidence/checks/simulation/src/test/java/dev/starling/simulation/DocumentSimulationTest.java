@@ -10,6 +10,7 @@ import dev.starling.junit.FaultKind;
 import dev.starling.junit.Node;
 import dev.starling.junit.Simulation;
 import dev.starling.junit.SimulationTest;
+import java.time.Duration;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
@@ -34,15 +35,27 @@ class DocumentSimulationTest {
                     + "suspension:ann@40191+2602:ann:receive:2,suspension:ann@43848+2602:ann:task:5,"
                     + "suspension:ann+ben@46043+2602:ben:task:5")
     void replicas_converge_within_three_minutes_and_hold_each_stored_edit_once(Simulation simulation) {
-        for (String name : List.of("ann", "ben")) {
-            simulation.node(name, node -> edit(simulation, node));
+        converge(simulation, Variety.none(simulation), ofMinutes(1));
+    }
+
+    @SimulationTest(seeds = 2)
+    void replicas_converge_although_they_are_closed_and_opened_again(Simulation simulation) {
+        converge(simulation, new Variety(simulation), ofSeconds(15));
+    }
+
+    private void converge(Simulation simulation, Variety variety, Duration period) {
+        List<String> names = List.of("ann", "ben", "cat").subList(0, variety.between("replicas", 2, 3));
+        for (String name : names) {
+            simulation.node(name, node -> edit(simulation, variety, node));
         }
-        simulation.runWithFaults(ofMinutes(1));
+        simulation.runWithFaults(period);
         simulation.eventually("the replicas are equal and complete", ofMinutes(3), () -> {
-            assertThat(words("ann"))
-                    .isEqualTo(words("ben"))
-                    .doesNotHaveDuplicates()
-                    .containsAll(stored);
+            List<String> first = words("ann");
+            assertThat(first).doesNotHaveDuplicates().containsAll(stored);
+            names.stream()
+                    .skip(1)
+                    .forEach(name ->
+                            assertThat(words(name)).as("the words of %s", name).isEqualTo(first));
         });
         Baseline.check(simulation);
     }
@@ -59,7 +72,7 @@ class DocumentSimulationTest {
             })
     void a_lone_replica_keeps_its_stored_edits_on_a_failing_disk(Simulation simulation) {
         simulation.seedNode().excludeFaults(FaultKind.values());
-        Node ann = simulation.node("ann", node -> edit(simulation, node));
+        Node ann = simulation.node("ann", node -> edit(simulation, Variety.none(simulation), node));
         simulation.runWithFaults(ofSeconds(30));
         simulation.eventually(
                 "storing works again",
@@ -76,11 +89,12 @@ class DocumentSimulationTest {
                 .withLock(document -> document.text("text").toString().lines().toList());
     }
 
-    private void edit(Simulation simulation, Node node) {
+    private void edit(Simulation simulation, Variety variety, Node node) {
         replicas.remove(node.name());
-        OpenDocument replica = Documents.on(Operations.openWithState(node))
-                .onProblem(node::log)
-                .open("notes", "secret");
+        boolean closes = variety.chooses(node + " closes");
+        Documents documents =
+                Documents.on(variety.openPeer(node, Operations.withState(node))).onProblem(node::log);
+        OpenDocument replica = documents.open("notes", "secret");
         replicas.put(node.name(), replica);
         while (!simulation.isHealed()) {
             String word = node.name() + edits++;
@@ -92,6 +106,13 @@ class DocumentSimulationTest {
                 stored.add(word);
             }
             new Operations(simulation, node).pause(ofSeconds(4));
+            if (closes && !simulation.isHealed() && node.random().nextInt(3) == 0) {
+                node.log("closes the document and opens it again");
+                replicas.remove(node.name());
+                replica.close();
+                replica = documents.open("notes", "secret");
+                replicas.put(node.name(), replica);
+            }
         }
     }
 }
