@@ -2,7 +2,6 @@ package dev.starling.junit.agent;
 
 import dev.starling.junit.scope.RunScope;
 import java.lang.reflect.InvocationHandler;
-import java.util.Objects;
 import java.util.function.BiConsumer;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
@@ -27,8 +26,11 @@ record Hook(String owner, String method, Supplier<@Nullable InvocationHandler> h
 
     /** Returns a hook for a method, which applies only to the threads of a run. */
     static Hook inRuns(String owner, String method, Action action) {
-        InvocationHandler handler = (receiver, unused, arguments) ->
-                action.apply(new Call(Objects.requireNonNull(RunScope.current()), receiver, arguments));
+        InvocationHandler handler = (receiver, unused, arguments) -> {
+            // A task that is waking the event loop can lose its turn at any moment.
+            RunScope scope = RunScope.current();
+            return scope == null ? null : action.apply(new Call(scope, receiver, arguments));
+        };
         return new Hook(owner, method, () -> RunScope.current() == null ? null : handler);
     }
 

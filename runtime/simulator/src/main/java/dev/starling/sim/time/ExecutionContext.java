@@ -5,6 +5,7 @@ import java.time.Clock;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.CopyOnWriteArrayList;
 import org.jspecify.annotations.Nullable;
 
@@ -26,7 +27,9 @@ public final class ExecutionContext {
     private @Nullable SimProcess process;
     private final HostClock trueClock = new HostClock();
     private final Map<HostClock, String> hostNames = new HashMap<>();
-    private final Map<Thread, Runnable> interrupters = new HashMap<>();
+    /** The agent also reads this on a task that has just passed its turn to the event loop. */
+    private final Map<Thread, Runnable> interrupters = new ConcurrentHashMap<>();
+
     private boolean recordsOrigins;
 
     /** Returns the context behind {@code SimulatedWorld.clock()}. This keeps it out of the exported API. */
