@@ -59,7 +59,7 @@ final class FaultMix {
         return combine(victim, kind -> switch (kind) {
             case CRASH -> 16;
             case KILL -> 6;
-            case PAUSE -> step == Step.POINT ? 16 : 2;
+            case PAUSE -> step == Step.POINT ? 32 : 2;
             case OUTAGE, PARTITION -> 2;
             case ONE_WAY_PARTITION, CONNECTION_RESET, SUSPENSION -> 1;
             case DISK_ERROR, DISK_FULL -> step == Step.DISK ? 3 : LEFT_OUT;

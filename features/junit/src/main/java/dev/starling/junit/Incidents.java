@@ -49,7 +49,12 @@ final class Incidents {
 
     /** Draws an incident that is meant to begin at a step. */
     Incident drawAbrupt(Node victim, Step step) {
-        return draw(mix.drawAbrupt(victim, step), dice.logUniform(50, periodMs / (dice.chance(0.3) ? 3 : 15)));
+        List<FaultKind> kinds = mix.drawAbrupt(victim, step);
+        // A pause at a fault point does harm only if it outlasts a lease or a timeout.
+        if (step == Step.POINT && kinds.contains(FaultKind.PAUSE)) {
+            return draw(kinds, dice.logUniform(periodMs / 20, periodMs / 2));
+        }
+        return draw(kinds, dice.logUniform(50, periodMs / (dice.chance(0.3) ? 3 : 15)));
     }
 
     boolean canHit(Node node) {

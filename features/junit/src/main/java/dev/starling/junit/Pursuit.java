@@ -1,5 +1,6 @@
 package dev.starling.junit;
 
+import dev.starling.sim.step.Step;
 import java.util.Optional;
 import org.jspecify.annotations.Nullable;
 
@@ -25,8 +26,11 @@ final class Pursuit implements SiteFaults.Strategy {
 
     @Override
     public Optional<Incident> at(CodeSites.Visit visit) {
-        interestMax = Math.max(interestMax, visit.interest());
-        double preference = StrictMath.pow(visit.interest() / interestMax, selectivity);
+        // A fault point must not make faults at the unmarked sites rarer.
+        if (visit.step() != Step.POINT) {
+            interestMax = Math.max(interestMax, visit.interest());
+        }
+        double preference = StrictMath.pow(Math.min(1, visit.interest() / interestMax), selectivity);
         if (strikes == STRIKES_MAX
                 || !dice.chance(
                         0.9 * preference * visit.rarity() * (visit.node().isStarting() ? 0.1 : 1))) {

@@ -243,4 +243,26 @@ final class FaultSearchTest {
                     .hasMessageContainingAll('"' + step + '"', "send, receive, task, disk, point");
         }
     }
+
+    @Test
+    @Tag("large")
+    void each_default_campaign_stalls_a_task_at_its_fault_point_for_longer_than_a_lease() {
+        List<RunResult> results = search(300, ALL, simulation -> {
+            simulation.node("holder", node -> {
+                while (true) {
+                    Duration expiry = simulation.now().plusSeconds(3);
+                    simulation.world().faultPoint("lease checked");
+                    simulation.sometimes("expired", simulation.now().compareTo(expiry) > 0);
+                    simulation.world().sleep(SECOND);
+                }
+            });
+            simulation.runWithFaults(PERIOD);
+        });
+        for (int first = 0; first < results.size(); first += 100) {
+            assertThat(results.subList(first, first + 100).stream()
+                            .filter(run -> run.reached().conditions().getOrDefault("expired", false))
+                            .count())
+                    .isGreaterThanOrEqualTo(3);
+        }
+    }
 }
