@@ -4,6 +4,7 @@ import java.util.Comparator;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.OptionalLong;
 import java.util.concurrent.CompletionService;
 import java.util.concurrent.ExecutionException;
@@ -53,18 +54,23 @@ final class Campaign {
             throw new TestAbortedException(
                     coverage.runs == 0 ? "this shard has no seeds" : "an assumption has skipped every seed");
         }
-        if (settings.requireSometimes
-                && failures.isEmpty()
-                && !coverage.unreachedConditions().isEmpty()) {
-            throw new AssertionError(
-                    "None of " + coverage.runs + " runs reached the conditions " + coverage.unreachedConditions()
-                            + ". Run more seeds, change the workload, or set starling.require-sometimes to false.");
-        }
         return failures.values().stream()
                 .sorted(Comparator.comparingLong(Found::index))
                 .map(Found::result)
                 .limit(settings.keepGoing ? Long.MAX_VALUE : 1)
                 .toList();
+    }
+
+    /** Returns an error if all runs have passed without reaching a condition that the test requires. */
+    Optional<AssertionError> missedConditions() {
+        boolean noCall = settings.expectsConditions && !coverage.hasConditions();
+        List<String> unreached = settings.requireSometimes ? coverage.unreachedConditions() : List.of();
+        if (!failures.isEmpty() || (!noCall && unreached.isEmpty())) {
+            return Optional.empty();
+        }
+        return Optional.of(new AssertionError("None of " + coverage.runs + " runs reached "
+                + (noCall ? "a call of Simulation.sometimes" : "the conditions " + unreached)
+                + ". Run more seeds, change the workload, or set starling.require-sometimes to false."));
     }
 
     private void work() {

@@ -33,6 +33,10 @@ final class Coverage {
         run.forEach((name, reached) -> totals.merge(name, reached ? 1L : 0L, Long::sum));
     }
 
+    boolean hasConditions() {
+        return !conditions.isEmpty();
+    }
+
     List<String> unreachedConditions() {
         return conditions.entrySet().stream()
                 .filter(entry -> entry.getValue() == 0)

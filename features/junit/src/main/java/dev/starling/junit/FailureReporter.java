@@ -76,9 +76,9 @@ final class FailureReporter {
             return "";
         }
         return spec.trace().equals(replayed.trace())
-                ? "\nThe replay had the same events as the original run."
+                ? "\nThe replay had the same events as the original run, up to that run's failure."
                 : "\nThe replay has DIVERGED from the original run. That is expected if you have changed the application, the test, Starling or the faults."
-                        + " Otherwise the test depends on something that differs between JVMs, such as the order of Set.of and Map.of, or a hash table with enum keys.";
+                        + " Otherwise the test depends on something that differs between JVMs, such as the order of Set.of and Map.of, a hash table with enum keys, or the time zone.";
     }
 
     private RunResult confirm(RunResult found) {

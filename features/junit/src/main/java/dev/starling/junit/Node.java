@@ -48,7 +48,7 @@ public final class Node {
     private @Nullable Peer peer;
     private int starts;
     private Duration started = Duration.ZERO;
-    private long damagedWrites;
+    private int reportedLosses;
     private int pendingRestarts;
 
     Node(Simulation simulation, String name, NatKind nat, Program program) {
@@ -175,14 +175,16 @@ public final class Node {
     }
 
     private void logRestart() {
-        long before = damagedWrites;
-        damagedWrites =
-                host.counters().getOrDefault("lost-write", 0L) + host.counters().getOrDefault("torn-write", 0L);
-        log("restarts"
-                + (damagedWrites == before
-                        ? ""
-                        : "; its disk has lost or torn " + (damagedWrites - before)
-                                + " of the changes that were not synced"));
+        log("restarts");
+        List<String> lost = host.lostChanges();
+        if (lost.size() > reportedLosses) {
+            // The name of a temporary file can differ between runs, so this line is not part of the trace.
+            simulation.log.applicationLine(
+                    name(),
+                    "the power cut has lost " + String.join(", ", lost.subList(reportedLosses, lost.size())),
+                    /* problem= */ true);
+            reportedLosses = lost.size();
+        }
     }
 
     void start() {

@@ -7,26 +7,23 @@ import dev.starling.sim.SimulatedWorld;
 import dev.starling.sim.time.ExecutionContext;
 import java.math.BigDecimal;
 import java.time.Duration;
-import java.util.ArrayDeque;
-import java.util.ArrayList;
-import java.util.Deque;
+import java.util.HexFormat;
 import java.util.List;
 import java.util.Optional;
 import org.jspecify.annotations.Nullable;
 
 /** Passes the peers, log lines and faults of one run to its optional observers, and retains the last lines for a report. */
 final class RunLog implements RunScope.Log {
-    private static final int LINES = 20;
-    private static final int STARLING_LINES = 3;
     private static final int LOGGED_CHARACTERS_MAX = 300;
 
     final RunScope scope;
     private final SimulatedWorld world;
     private final Optional<Inspector> inspector;
     private final Optional<EventRecording> events;
-    private final Deque<String> last = new ArrayDeque<>();
-    private final Deque<String> lastOfStarling = new ArrayDeque<>();
+    private final LogExcerpt excerpt = new LogExcerpt();
     private long linesHash;
+    private String awaitedTrace = "";
+    private boolean sawAwaitedTrace;
 
     RunLog(SimulatedWorld world, Optional<Inspector> inspector, Optional<EventRecording> events) {
         this.world = world;
@@ -49,31 +46,46 @@ final class RunLog implements RunScope.Log {
     void line(@Nullable String node, String text) {
         String line = named(node, text);
         linesHash = (linesHash + line.hashCode()) * 0x9e3779b97f4a7c15L;
+        compareTrace();
         inspector.ifPresent(page -> page.log(node, text));
         events.ifPresent(
                 recording -> recording.event(now().toNanos(), () -> "the log line \"" + line + '"', line.hashCode()));
-        retain(last, LINES, line);
+        excerpt.add(stamped(line), /* problem= */ false);
     }
 
     /** Returns a hash of the world's events and of the test's own lines, which also show differences that no packet or timer does. */
     String trace() {
-        return world.traceHash() + linesHash;
+        return HexFormat.of().toHexDigits((world.traceHash() + linesHash).hashCode());
+    }
+
+    /** Compares the trace with the given one after each event. This excludes an {@link EventRecording}. */
+    void awaitTrace(String trace) {
+        awaitedTrace = trace;
+        world.simulator().trace().onEvent((timeNs, description, hash) -> compareTrace());
+    }
+
+    private void compareTrace() {
+        sawAwaitedTrace |= !awaitedTrace.isEmpty() && awaitedTrace.equals(trace());
+    }
+
+    boolean sawAwaitedTrace() {
+        return sawAwaitedTrace;
     }
 
     /** A logger's lines are not compared between runs, because libraries log some only once, or with identity hash codes. */
     @Override
-    public void applicationLine(@Nullable String node, String text) {
+    public void applicationLine(@Nullable String node, String text, boolean problem) {
         inspector.ifPresent(page -> page.log(node, text));
         // The frames of a stack trace can arrive one by one, and would displace all other lines.
         if (!text.startsWith("\t")) {
-            retain(last, LINES, named(node, headline(text)));
+            excerpt.add(stamped(named(node, headline(text))), problem);
         }
     }
 
     /** The page does not get these lines, because the inspector records the peers' warnings itself. */
     @Override
     public void starlingLine(@Nullable String node, String text) {
-        retain(lastOfStarling, STARLING_LINES, named(node, headline(text)));
+        excerpt.addOfStarling(stamped(named(node, headline(text))));
     }
 
     private static String named(@Nullable String node, String text) {
@@ -87,23 +99,15 @@ final class RunLog implements RunScope.Log {
 
     void fault(String text, List<String> nodes, Duration duration) {
         inspector.ifPresent(page -> page.fault(text, nodes, now(), duration));
-        retain(last, LINES, "FAULT " + text);
+        excerpt.add(stamped("FAULT " + text), /* problem= */ false);
     }
 
-    private void retain(Deque<String> lines, int max, String line) {
-        if (lines.size() == max) {
-            lines.removeFirst();
-        }
-        lines.add(timed(now().toMillis(), line));
+    private String stamped(String line) {
+        return timed(now().toMillis(), line);
     }
 
     List<String> lastLines() {
-        List<String> lines = new ArrayList<>(last);
-        if (!lastOfStarling.isEmpty()) {
-            lines.add("Starling's own log ends with:");
-            lines.addAll(lastOfStarling);
-        }
-        return List.copyOf(lines);
+        return excerpt.lines();
     }
 
     /** Returns a line of a report. Control characters are replaced, so that the text cannot affect a terminal. */

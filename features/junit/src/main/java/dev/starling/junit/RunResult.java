@@ -10,7 +10,7 @@ import java.util.Set;
  *
  * @param faultsBeganMs the time to which the starts of the faults are relative
  * @param nodes the nodes with their NATs, for people
- * @param trace a hash of the run's events, of the test's own log lines, and of whether it has failed
+ * @param trace a hash of the run's events and of the test's own log lines. If a replay has passed, it ends at the original failure.
  * @param skipped whether a JUnit assumption has ended the run
  */
 record RunResult(

@@ -4,7 +4,6 @@ import dev.starling.inspector.Inspector;
 import dev.starling.sim.NatKind;
 import dev.starling.sim.SimulatedWorld;
 import java.time.Duration;
-import java.util.HexFormat;
 import java.util.List;
 import java.util.Objects;
 import java.util.Optional;
@@ -71,6 +70,9 @@ final class Runner {
         events.ifPresent(world.simulator().trace()::onEvent);
         Optional<Inspector> inspector = atEnd.map(callback -> Inspector.of(world));
         Simulation simulation = new Simulation(world, spec, kinds, new RunLog(world, inspector, events));
+        if (events.isEmpty() && !spec.trace().isEmpty()) {
+            simulation.log.awaitTrace(spec.trace());
+        }
         RunResult result = execute(simulation);
         try {
             inspector.ifPresent(page -> atEnd.orElseThrow().accept(result, page));
@@ -114,7 +116,9 @@ final class Runner {
                 injector.began().toMillis(),
                 nodes,
                 new RunResult.Reached(injector.reached(), injector.combinations(), simulation.checks.conditions()),
-                HexFormat.of().toHexDigits((failure.isPresent() + simulation.log.trace()).hashCode()),
+                failure.isEmpty() && simulation.log.sawAwaitedTrace()
+                        ? simulation.spec.trace()
+                        : simulation.log.trace(),
                 simulation.log.lastLines(),
                 skipped,
                 failure);

@@ -1,6 +1,7 @@
 package dev.starling.junit;
 
 import java.nio.file.Path;
+import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.EnumSet;
 import java.util.List;
@@ -8,6 +9,7 @@ import java.util.Locale;
 import java.util.Optional;
 import java.util.Set;
 import java.util.SplittableRandom;
+import java.util.TreeSet;
 import java.util.function.Function;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
@@ -28,12 +30,17 @@ final class Settings {
     final boolean keepGoing;
     final boolean captureLogs;
     final boolean requireSometimes;
+    /** Only the annotation says that this test has conditions, because the property applies to all tests. */
+    final boolean expectsConditions;
+
+    final boolean failOnEscapes;
     final Set<FaultKind> kinds = EnumSet.allOf(FaultKind.class);
     final List<RunSpec> regressions;
     final Optional<RunSpec> replay;
     final boolean gradle;
     final Path reports;
     private final Function<String, Optional<String>> properties;
+    private final Set<String> names = new TreeSet<>();
 
     Settings(SimulationTest annotation, Function<String, Optional<String>> properties) {
         this.properties = properties;
@@ -62,6 +69,12 @@ final class Settings {
         keepGoing = flag("keep-going", false);
         captureLogs = flag("capture-logs", true);
         requireSometimes = flag("require-sometimes", annotation.requireSometimes());
+        expectsConditions = requireSometimes && annotation.requireSometimes();
+        failOnEscapes = switch (get("escapes").orElse("warn")) {
+            case "fail" -> true;
+            case "warn" -> false;
+            default -> throw invalid("escapes", "warn or fail");
+        };
         if (annotation.faults().length > 0) {
             kinds.retainAll(List.of(annotation.faults()));
         }
@@ -74,13 +87,18 @@ final class Settings {
                 .toAbsolutePath();
     }
 
-    /** Returns whether a call that the agent reports fails the test. */
-    boolean failOnEscapes() {
-        return switch (get("escapes").orElse("warn")) {
-            case "fail" -> true;
-            case "warn" -> false;
-            default -> throw invalid("escapes", "warn or fail");
-        };
+    /** Returns what the user should know before the first run, which may be all that a killed campaign prints. */
+    List<String> notices() {
+        List<String> notices = new ArrayList<>();
+        notices.addAll(Misspellings.find(
+                System.getProperties().stringPropertyNames(),
+                names.stream().map(name -> "starling." + name).toList()));
+        notices.addAll(Misspellings.find(
+                System.getenv().keySet(), names.stream().map(Settings::variable).toList()));
+        if (replay.isEmpty() && get("first-seed").equals(Optional.of("random"))) {
+            notices.add("the first seed is " + firstSeed);
+        }
+        return notices;
     }
 
     /** Returns the environment variable for a setting. */
@@ -89,6 +107,7 @@ final class Settings {
     }
 
     private Optional<String> get(String name) {
+        names.add(name);
         return properties
                 .apply("starling." + name)
                 .or(() -> Optional.ofNullable(System.getenv(variable(name))))

@@ -86,6 +86,7 @@ final class SimulationExtension implements InvocationInterceptor, ParameterResol
         Runner runner = new Runner(simulation -> invoke(simulation, context, settings, escapes), settings.kinds);
         Consumer<String> output = text ->
                 System.out.println(context.getRequiredTestClass().getSimpleName() + "." + test.getName() + ": " + text);
+        settings.notices().forEach(output);
         FailureReporter reporter =
                 new FailureReporter(context.getRequiredTestClass(), test.getName(), settings, runner, output);
         // All runs use these threads, so that this one can respond to JUnit's timeout.
@@ -99,9 +100,11 @@ final class SimulationExtension implements InvocationInterceptor, ParameterResol
                         .get()
                         .ifPresent(errors::add);
             } else {
-                for (RunResult failed : new Campaign(settings, runner, output).run(workers)) {
+                Campaign campaign = new Campaign(settings, runner, output);
+                for (RunResult failed : campaign.run(workers)) {
                     errors.add(workers.submit(() -> reporter.report(failed)).get());
                 }
+                campaign.missedConditions().ifPresent(errors::add);
             }
         } catch (ExecutionException e) {
             throw Objects.requireNonNullElse(e.getCause(), e);
@@ -114,7 +117,7 @@ final class SimulationExtension implements InvocationInterceptor, ParameterResol
     }
 
     private static void checkAgent(Settings settings) {
-        if (settings.failOnEscapes() && !Escapes.areDetectable()) {
+        if (settings.failOnEscapes && !Escapes.areDetectable()) {
             throw new ExtensionConfigurationException(
                     "starling.escapes is \"fail\", which needs Starling's agent. " + Escapes.howToLoadAgent());
         }
@@ -129,7 +132,7 @@ final class SimulationExtension implements InvocationInterceptor, ParameterResol
             AssertionError extended = new AssertionError(last.getMessage() + "\n" + text, last.getCause());
             extended.setStackTrace(last.getStackTrace());
             errors.add(extended);
-        } else if (settings.failOnEscapes()) {
+        } else if (settings.failOnEscapes) {
             errors.add(new AssertionError(text));
         } else {
             output.accept(text);

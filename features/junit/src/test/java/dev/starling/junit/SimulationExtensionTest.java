@@ -92,7 +92,48 @@ class SimulationExtensionTest {
         assertThat(after("Seed", run("writes_without_sync", "replay", code))).isEqualTo(after("Seed", report));
         assertThat(run("writes_without_sync", "replay", code)).contains("had the same events");
         assertThat(run("writes_with_sync", "replay", code)).isEmpty();
+        assertThat(printed.toString(UTF_8)).contains("had the same events").doesNotContain("DIVERGED");
+        assertThat(run("records_its_seed", "replay", code.replaceAll(",.*,", ",none,")))
+                .isEmpty();
         assertThat(printed.toString(UTF_8)).contains("DIVERGED", "Set.of");
+    }
+
+    @Test
+    void a_report_shows_the_warnings_and_lost_writes_that_later_lines_have_displaced() {
+        assertThat(run("fails_long_after_its_cause"))
+                .containsSubsequence(
+                        "healthy 29",
+                        "Earlier warnings, errors and lost writes (the last 2 of 2)",
+                        "cannot store: java.io.IOException: outer, caused by java.io.IOException: inner",
+                        "the power cut has lost",
+                        "the rename of new to state")
+                .doesNotContain("healthy 0");
+    }
+
+    @Test
+    void a_misspelled_setting_and_a_random_first_seed_are_printed_before_the_campaign() {
+        List<String> names = List.of("starling.requireSometimes", "starling.repaly", "starling.unrelated");
+        names.forEach(name -> System.setProperty(name, "1"));
+        try {
+            assertThat(run("records_its_seed", "first-seed", "random", "threads", "1"))
+                    .isEmpty();
+        } finally {
+            names.forEach(System::clearProperty);
+        }
+        assertThat(printed.toString(UTF_8))
+                .containsSubsequence(
+                        "did you mean starling.replay?",
+                        "did you mean starling.require-sometimes?",
+                        "the first seed is " + SEEDS.getLast(),
+                        "runs passed")
+                .doesNotContain("unrelated");
+    }
+
+    @Test
+    void a_test_that_requires_conditions_fails_if_it_never_marks_one() {
+        assertThat(run("marks_no_condition")).contains("None of 1 runs reached a call of Simulation.sometimes");
+        assertThat(run("marks_no_condition", "require-sometimes", "false")).isEmpty();
+        assertThat(run("records_its_seed", "require-sometimes", "true")).isEmpty();
     }
 
     @Test
@@ -252,6 +293,35 @@ class SimulationExtensionTest {
             simulation.runWithFaults(PERIOD);
             simulation.eventually(
                     "it recovers", SECOND, () -> assertThat("still broken").isEmpty());
+        }
+
+        @SimulationTest(seeds = 1, requireSometimes = true)
+        void marks_no_condition(Simulation simulation) {
+            simulation.world().run(SECOND);
+        }
+
+        @SimulationTest
+        void fails_long_after_its_cause(Simulation simulation) {
+            Node writer = simulation.node("writer", node -> {
+                if (node.starts() == 1) {
+                    System.getLogger("example")
+                            .log(
+                                    System.Logger.Level.WARNING,
+                                    "cannot store",
+                                    new IOException("outer", new IOException("inner")));
+                    Files.move(
+                            Files.createFile(node.folder().resolve("new")),
+                            node.folder().resolve("state"));
+                    node.crash(SECOND);
+                }
+                for (int line = 0; line < 30; line++) {
+                    node.log("healthy " + line);
+                }
+            });
+            writer.excludeFaults(FaultKind.values());
+            simulation.seedNode().excludeFaults(FaultKind.values());
+            simulation.runWithFaults(PERIOD);
+            assertThat(writer.folder().resolve("state")).exists();
         }
 
         @SimulationTest(seeds = 1, regressions = "99")

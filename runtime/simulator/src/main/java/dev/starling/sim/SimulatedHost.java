@@ -189,6 +189,11 @@ public final class SimulatedHost {
         disk().fullUntil(endNs(duration));
     }
 
+    /** Describes for people what power cuts have lost or torn on the disk, oldest first, such as "the rename of a to b". */
+    public List<String> lostChanges() {
+        return disk == null ? List.of() : disk.lostChanges();
+    }
+
     /** Makes a fraction of the disk's reads, writes and syncs fail with "Input/output error". */
     public void failDisk(double fraction, Duration duration) {
         if (!(fraction >= 0 && fraction <= 1)) {

@@ -60,7 +60,7 @@ final class ConsoleTap extends PrintStream {
                     .replaceAll("")
                     .stripTrailing();
             if (!text.isEmpty()) {
-                scope.log().applicationLine(scope.node(), text);
+                scope.log().applicationLine(scope.node(), text, /* problem= */ false);
             }
         }
 

@@ -2,12 +2,14 @@ package dev.starling.junit.logging;
 
 import dev.starling.junit.scope.RunScope;
 import java.util.Arrays;
+import java.util.Set;
 import java.util.regex.Pattern;
 import org.jspecify.annotations.Nullable;
 
 /** Formats a logger's line, and passes it to the log of a run. */
 public final class LogLines {
     private static final Pattern STARLING = Pattern.compile("dev\\.starling\\.(\\w+|documents\\.Documents)");
+    private static final Set<String> PROBLEM_LEVELS = Set.of("WARN", "WARNING", "ERROR", "SEVERE");
 
     private LogLines() {}
 
@@ -36,17 +38,17 @@ public final class LogLines {
                 new StringBuilder(level + " " + logger.substring(logger.lastIndexOf('.') + 1) + ": " + text);
         if (thrown != null) {
             line.append(": ").append(thrown);
+            if (thrown.getCause() != null) {
+                line.append(", caused by ").append(thrown.getCause());
+            }
             Arrays.stream(thrown.getStackTrace())
                     .limit(3)
                     .forEach(frame -> line.append("\n  at ").append(frame));
-            if (thrown.getCause() != null) {
-                line.append("\n  caused by ").append(thrown.getCause());
-            }
         }
         if (STARLING.matcher(logger).matches()) {
             scope.log().starlingLine(scope.node(), line.toString());
         } else {
-            scope.log().applicationLine(scope.node(), line.toString());
+            scope.log().applicationLine(scope.node(), line.toString(), PROBLEM_LEVELS.contains(level));
         }
     }
 }

@@ -20,7 +20,8 @@ import org.jspecify.annotations.Nullable;
 public final class RunScope {
     /** The destination of the lines that the run's code logs. The node is null for the test's own code. */
     public interface Log {
-        void applicationLine(@Nullable String node, String text);
+        /** Adds a line. A report shows a problem even if many other lines follow it. */
+        void applicationLine(@Nullable String node, String text, boolean problem);
 
         void starlingLine(@Nullable String node, String text);
     }
@@ -136,7 +137,7 @@ public final class RunScope {
         usesRealThreads |= (escape == Escape.THREAD || escape == Escape.TIMER) && caller.initializingClass() == null;
         String location = caller.location();
         if (escapes.add(escape, location)) {
-            log.applicationLine(node(), "NOT SIMULATED: " + escape.at(location));
+            log.applicationLine(node(), "NOT SIMULATED: " + escape.at(location), /* problem= */ false);
         }
     }
 

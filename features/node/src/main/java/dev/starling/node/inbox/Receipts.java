@@ -1,9 +1,9 @@
 package dev.starling.node.inbox;
 
-import dev.starling.net.disk.FileTrees;
 import dev.starling.core.Bytes;
 import dev.starling.encoding.PeerId;
 import dev.starling.net.disk.FileSync;
+import dev.starling.net.disk.FileTrees;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;

@@ -1,11 +1,11 @@
 package dev.starling.node.inbox;
 
-import dev.starling.net.disk.FileTrees;
 import static java.nio.charset.StandardCharsets.UTF_8;
 
 import dev.starling.core.Bytes;
 import dev.starling.encoding.PeerId;
 import dev.starling.identity.Hashes;
+import dev.starling.net.disk.FileTrees;
 import dev.starling.transfer.Listing;
 import java.io.IOException;
 import java.nio.file.AccessDeniedException;

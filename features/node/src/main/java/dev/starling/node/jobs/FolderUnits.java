@@ -1,7 +1,7 @@
 package dev.starling.node.jobs;
 
-import dev.starling.net.disk.FileTrees;
 import dev.starling.net.disk.FileSync;
+import dev.starling.net.disk.FileTrees;
 import dev.starling.net.disk.TemporaryPath;
 import dev.starling.peer.PeerException;
 import java.io.IOException;

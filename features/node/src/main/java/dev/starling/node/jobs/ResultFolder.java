@@ -1,7 +1,7 @@
 package dev.starling.node.jobs;
 
-import dev.starling.net.disk.FileTrees;
 import dev.starling.net.disk.FileSync;
+import dev.starling.net.disk.FileTrees;
 import dev.starling.peer.PeerException;
 import java.io.IOException;
 import java.math.BigInteger;
@@ -10,7 +10,6 @@ import java.nio.channels.FileChannel;
 import java.nio.channels.FileLock;
 import java.nio.channels.OverlappingFileLockException;
 import java.nio.charset.StandardCharsets;
-import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.StandardOpenOption;
 import java.util.regex.Matcher;

@@ -1,12 +1,12 @@
 package dev.starling.node.jobs;
 
-import org.assertj.core.api.ThrowingConsumer;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import java.io.IOException;
 import java.net.URI;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import org.assertj.core.api.ThrowingConsumer;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.condition.EnabledOnOs;
 import org.junit.jupiter.api.condition.OS;
@@ -31,7 +31,8 @@ class FolderUnitsTest {
             units.store(name, units.input(name));
         }
 
-        assertThat(units.names()).hasSize(3).allSatisfy((ThrowingConsumer<String>) name -> assertThat(units.has(name)).isTrue());
+        assertThat(units.names()).hasSize(3).allSatisfy((ThrowingConsumer<String>)
+                name -> assertThat(units.has(name)).isTrue());
         assertThat(Files.readString(file(results, "gr%FCn"))).isEqualTo("1");
         assertThat(Files.readString(file(results, "gr%E4n"))).isEqualTo("2");
         assertThat(Files.readString(results.resolve("gr%FCn"))).isEqualTo("3");

@@ -9,6 +9,7 @@ import java.nio.ByteBuffer;
 import java.nio.file.FileSystemException;
 import java.nio.file.Path;
 import java.nio.file.attribute.FileTime;
+import java.util.ArrayList;
 import java.util.Collections;
 import java.util.List;
 import java.util.NavigableMap;
@@ -36,6 +37,7 @@ public final class Disk {
     private final DiskFileSystem fileSystem = new DiskFileSystem(this);
     private final Runnable beforeChange;
     private final FolderJournal journal;
+    private final List<String> lostChanges = new ArrayList<>();
     private long inodes;
     private int generation;
     private long fullUntilNs;
@@ -96,14 +98,26 @@ public final class Disk {
         generation++;
         interruptUntilNs = 0;
         if (powerLoss) {
-            for (int lost = journal.losePower(random); lost > 0; lost--) {
+            for (String lost : journal.losePower(random)) {
                 effects.accept("lost-write");
+                lostChanges.add(lost);
             }
-            root.walk(inode -> {
-                inode.data.syncUntil(time.nowNs() - WRITEBACK_NS);
-                inode.data.losePower(random, effects);
-            });
+            root.walk("", this::losePower);
         }
+    }
+
+    private void losePower(String name, Inode inode) {
+        List<String> damage = new ArrayList<>();
+        inode.data.syncUntil(time.nowNs() - WRITEBACK_NS);
+        inode.data.losePower(random, damage::add);
+        damage.forEach(effects);
+        if (!damage.isEmpty()) {
+            lostChanges.add("unsynced data of " + name);
+        }
+    }
+
+    public List<String> lostChanges() {
+        return List.copyOf(lostChanges);
     }
 
     /** Returns a number that changes when the host's process ends. */
@@ -196,7 +210,10 @@ public final class Disk {
 
     /** Sets or removes a folder's entry. */
     void setEntry(Inode folder, String name, @Nullable Inode inode) {
-        journal.append(List.of(new FolderJournal.Name(folder, name)), replace(folder, name, inode));
+        journal.append(
+                (inode == null ? "the deletion of " : "the creation of ") + name,
+                List.of(new FolderJournal.Name(folder, name)),
+                replace(folder, name, inode));
     }
 
     /** Moves an entry in one transaction. */
@@ -204,7 +221,9 @@ public final class Disk {
         Runnable restoreTarget = replace(toFolder, toName, fromFolder.entries.get(fromName));
         Runnable restoreSource = replace(fromFolder, fromName, null);
         journal.append(
-                List.of(new FolderJournal.Name(fromFolder, fromName), new FolderJournal.Name(toFolder, toName)), () -> {
+                "the rename of " + fromName + " to " + toName,
+                List.of(new FolderJournal.Name(fromFolder, fromName), new FolderJournal.Name(toFolder, toName)),
+                () -> {
                     restoreSource.run();
                     restoreTarget.run();
                 });

@@ -19,7 +19,7 @@ final class FolderJournal {
     /** An entry of a folder. */
     record Name(Inode folder, String name) {}
 
-    private record Transaction(long position, long timeNs, List<Name> names, Runnable undo) {}
+    private record Transaction(long position, long timeNs, String description, List<Name> names, Runnable undo) {}
 
     private final VirtualTime time;
     private final Deque<Transaction> pending = new ArrayDeque<>();
@@ -38,9 +38,9 @@ final class FolderJournal {
         return position + 1;
     }
 
-    void append(List<Name> names, Runnable undo) {
+    void append(String description, List<Name> names, Runnable undo) {
         commitUpTo(0);
-        pending.add(new Transaction(++position, time.nowNs(), names, undo));
+        pending.add(new Transaction(++position, time.nowNs(), description, names, undo));
     }
 
     void sync(Inode inode) {
@@ -52,15 +52,15 @@ final class FolderJournal {
         }
     }
 
-    /** Undoes some of the pending transactions, and returns their number. */
-    int losePower(RandomGenerator random) {
+    /** Undoes some of the pending transactions, and returns their descriptions. */
+    List<String> losePower(RandomGenerator random) {
         commitUpTo(0);
         if (ordered) {
             commitUpTo(position - random.nextInt(pending.size() + 1));
         } else {
             commit(transaction -> random.nextBoolean());
         }
-        int lost = pending.size();
+        List<String> lost = pending.stream().map(Transaction::description).toList();
         while (!pending.isEmpty()) {
             pending.removeLast().undo().run();
         }

@@ -9,7 +9,7 @@ import java.util.List;
 import java.util.Set;
 import java.util.SortedMap;
 import java.util.TreeMap;
-import java.util.function.Consumer;
+import java.util.function.BiConsumer;
 
 /** A file, a folder or a symbolic link. Permissions are stored, but not enforced. */
 final class Inode {
@@ -38,9 +38,9 @@ final class Inode {
         permissions = PosixFilePermissions.fromString(type == Type.FILE ? "rw-r--r--" : "rwxr-xr-x");
     }
 
-    /** Visits this inode and all below it. */
-    void walk(Consumer<Inode> visitor) {
-        visitor.accept(this);
-        entries.values().forEach(entry -> entry.walk(visitor));
+    /** Visits this inode and all below it, each with its name in its folder. */
+    void walk(String name, BiConsumer<String, Inode> visitor) {
+        visitor.accept(name, this);
+        entries.forEach((entryName, entry) -> entry.walk(entryName, visitor));
     }
 }
