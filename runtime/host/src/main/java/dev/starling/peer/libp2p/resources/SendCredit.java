@@ -36,7 +36,7 @@ public final class SendCredit {
 
     /** Returns whether a writer with this many bytes should proceed. */
     public boolean isAvailable(int wanted) {
-        return credit >= Math.min(wanted, Math.min(WAKE_BYTES, (creditMax + 1) / 2))
+        return credit >= Math.min(wanted, Math.clamp((creditMax + 1) / 2, 1, WAKE_BYTES))
                 && (!refused || unsentBytes <= GUARANTEED_BYTES / 2);
     }
 
