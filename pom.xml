@@ -918,6 +918,7 @@ version=${project.version}
       <id>bench</id>
       <modules>
         <module>evidence/bench</module>
+        <module>evidence/bench/requests</module>
       </modules>
     </profile>
     <profile>

@@ -67,6 +67,15 @@ compile_driver() {
   mv "$fresh" "$classes" || abort "$classes cannot be written"
 }
 
+# build_benchmarks MODULE: compiles a module of the profile `bench` with Maven, unless it is up to date. Its target/classpath lists its dependencies.
+build_benchmarks() {
+  local stamp=$ROOT/$1/target/built
+  outdated "$stamp" "$ROOT/pom.xml" "$ROOT"/{{protocols,runtime,features}/*,"$1"}/{pom.xml,src/main} || return 0
+  : >"$WORK/built"
+  maven -Pbench -pl "$1" -am -Dmaven.test.skip=true compile || abort 'the benchmarks do not build'
+  mv "$WORK/built" "$stamp"
+}
+
 # run_driver JAVA_ARGUMENT…: runs a JVM with DRIVER_CLASSPATH and the access that Netty needs.
 run_driver() {
   "$JAVA" -XX:+UseSerialGC --enable-native-access=ALL-UNNAMED --sun-misc-unsafe-memory-access=allow -cp "$DRIVER_CLASSPATH" "$@"
