@@ -64,7 +64,7 @@ public final class PeerHttpRequest {
      * @throws IllegalArgumentException if the target does not begin with a slash
      */
     public static PeerHttpRequest to(PeerId server, String target) {
-        return to(Multiaddr.parse("/p2p/" + server), target);
+        return to(Multiaddr.of(server), target);
     }
 
     /**

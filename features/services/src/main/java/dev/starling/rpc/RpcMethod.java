@@ -117,7 +117,7 @@ public final class RpcMethod<Q, R> {
      * {@link #call(Peer, Multiaddr, Object, Duration)}.
      */
     public R call(Peer peer, PeerId server, Q request, Duration timeout) {
-        return call(peer, Multiaddr.parse("/p2p/" + server), request, timeout);
+        return call(peer, Multiaddr.of(server), request, timeout);
     }
 
     /**
@@ -139,7 +139,7 @@ public final class RpcMethod<Q, R> {
 
     /** Starts {@link #call(Peer, PeerId, Object, Duration)} without blocking. See {@link #callAsync(Peer, Multiaddr, Object, Duration)}. */
     public Pending<R> callAsync(Peer peer, PeerId server, Q request, Duration timeout) {
-        return callAsync(peer, Multiaddr.parse("/p2p/" + server), request, timeout);
+        return callAsync(peer, Multiaddr.of(server), request, timeout);
     }
 
     /**

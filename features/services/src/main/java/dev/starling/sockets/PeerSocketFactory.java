@@ -43,7 +43,7 @@ public final class PeerSocketFactory extends SocketFactory {
      * @param protocol a protocol id such as {@code /x/grpc}
      */
     public static PeerSocketFactory of(Peer peer, PeerId server, String protocol) {
-        return of(peer, Multiaddr.parse("/p2p/" + server), protocol);
+        return of(peer, Multiaddr.of(server), protocol);
     }
 
     /**

@@ -90,8 +90,7 @@ final class PieceExchange {
     /** Downloads a piece from another receiver. The caller verifies it. */
     byte[] fetch(LoopbackPolicy machine, PeerId from, List<Multiaddr> addresses, Bytes id, int piece, int length) {
         List<Multiaddr> whole = addresses.stream()
-                .map(address ->
-                        address.peerId().isPresent() ? address : address.encapsulate(Multiaddr.parse("/p2p/" + from)))
+                .map(address -> address.peerId().isPresent() ? address : address.encapsulate(Multiaddr.of(from)))
                 .toList();
         if (whole.isEmpty()) {
             throw new PeerException(

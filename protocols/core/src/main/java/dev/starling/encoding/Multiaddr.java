@@ -121,6 +121,11 @@ public final class Multiaddr implements Comparable<Multiaddr> {
         return new Multiaddr(components);
     }
 
+    /** Returns the address {@code /p2p/ID}, which names a peer without a location. */
+    public static Multiaddr of(PeerId id) {
+        return new Multiaddr(List.of(new Component(MultiaddrProtocol.P2P, id.bytes())));
+    }
+
     /**
      * Decodes the binary form of an address.
      *
@@ -318,7 +323,7 @@ public final class Multiaddr implements Comparable<Multiaddr> {
             }
             return this;
         }
-        return encapsulate(new Multiaddr(List.of(new Component(MultiaddrProtocol.P2P, id.bytes()))));
+        return encapsulate(of(id));
     }
 
     /**

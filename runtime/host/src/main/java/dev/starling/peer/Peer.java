@@ -215,7 +215,7 @@ public interface Peer extends AutoCloseable {
      * looked up in the peer store, at the relays that both peers use, and in any DHT that this peer has joined.
      */
     default Connection connect(PeerId peer, Duration timeout) {
-        return connect(Multiaddr.parse("/p2p/" + peer), timeout);
+        return connect(Multiaddr.of(peer), timeout);
     }
 
     /**

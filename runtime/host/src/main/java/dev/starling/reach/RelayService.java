@@ -366,7 +366,7 @@ public final class RelayService implements HostProtocol {
                     .toList();
             // rust-libp2p rejects a reservation that lists no address.
             List<Multiaddr> named = own.isEmpty()
-                    ? List.of(Multiaddr.parse("/p2p/" + self))
+                    ? List.of(Multiaddr.of(self))
                     : AddressSelection.fit(own, RESERVATION_ADDRESSES_MAX, RESERVATION_ADDRESS_BYTES_MAX);
             RelayMessage granted = RelayMessage.granted(
                     Reservation.granted(
