@@ -1,0 +1,78 @@
+package dev.starling.reach;
+
+import dev.starling.encoding.Multiaddr;
+import dev.starling.encoding.MultiaddrProtocol;
+import dev.starling.identify.IdentifyMessage;
+import dev.starling.peer.Connection;
+import dev.starling.peer.Pending;
+import dev.starling.peer.host.WaitPoint;
+import dev.starling.peer.protocol.HostConnection;
+import dev.starling.peer.protocol.OpenedStream;
+import dev.starling.peer.protocol.StreamUse;
+import dev.starling.peer.protocol.Traffic;
+import java.lang.reflect.Proxy;
+import java.time.Duration;
+import java.util.ArrayDeque;
+import java.util.Deque;
+import java.util.function.BooleanSupplier;
+
+/** An identified connection of a {@link ScriptedHost}. The test plays the remote end of its streams. */
+final class ScriptedConnection {
+    /** The streams that the host has opened, and that the test has not answered. */
+    final Deque<StreamUse<?>> streams = new ArrayDeque<>();
+
+    final HostConnection api;
+    private final ManualLoop loop;
+    boolean open = true;
+
+    ScriptedConnection(ManualLoop loop, long number, Multiaddr remote, boolean outbound, IdentifyMessage identify) {
+        this.loop = loop;
+        Traffic traffic = new Traffic(loop);
+        traffic.onSilence(() -> {});
+        Pending<Connection.Identified> identified = new Pending<>(new NoWaiting());
+        identified.complete(new Connection.Identified(identify, /* recordVerified= */ false));
+        api = (HostConnection) Proxy.newProxyInstance(
+                getClass().getClassLoader(),
+                new Class<?>[] {HostConnection.class},
+                (proxy, method, arguments) -> switch (method.getName()) {
+                    case "number" -> number;
+                    case "remote" -> remote.peerId().orElseThrow();
+                    case "remoteAddress" -> remote.withoutPeerId().orElseThrow();
+                    case "relayed" -> remote.has(MultiaddrProtocol.P2P_CIRCUIT);
+                    case "outbound" -> outbound;
+                    case "isOpen" -> open;
+                    case "loop" -> loop;
+                    case "activityMonitor" -> traffic;
+                    case "identified" -> identified;
+                    case "supportsProtocol" -> identify.protocols().contains((String) arguments[0]);
+                    case "equals" -> arguments[0] instanceof Connection other && other.number() == number;
+                    case "open" -> {
+                        streams.add((StreamUse<?>) arguments[1]);
+                        yield ScriptedHost.inert(OpenedStream.class);
+                    }
+                    default -> throw new UnsupportedOperationException(method.getName());
+                });
+    }
+
+    /** Completes the oldest stream with the result of its state machine. */
+    @SuppressWarnings("unchecked") // The test knows the stream's protocol.
+    <R> void respond(R result) {
+        ((StreamUse<R>) streams.getFirst()).result().ready(result);
+        endStream(StreamUse.DONE);
+    }
+
+    void endStream(String code) {
+        streams.removeFirst().result().ended(code, "the reason for " + code);
+        loop.runDue();
+    }
+
+    private static final class NoWaiting implements WaitPoint {
+        @Override
+        public boolean await(BooleanSupplier done, Duration timeout) {
+            return done.getAsBoolean();
+        }
+
+        @Override
+        public void signal() {}
+    }
+}
