@@ -114,7 +114,9 @@ class ScenarioCommandsTest {
         assertThat(again.exitCode()).as(again.err()).isZero();
         assertThat(again.lines().getLast()).contains("\"exact\":true");
         List<String> lines = Files.readAllLines(file);
-        Files.write(file, lines.stream().filter(line -> !line.contains("add")).toList());
+        Files.write(
+                file,
+                lines.stream().filter(line -> !line.contains("\"do\":\"add\"")).toList());
         Result changed = new Cli().call("testbed", "replay", file.toString());
         assertThat(changed.exitCode()).isEqualTo(1);
         assertThat(changed.out()).contains("not the same");
