@@ -196,12 +196,15 @@ final class HolePuncher implements HostProtocol, PartialDisconnectListener {
     public void identified(HostConnection connection, Identified identified) {
         offered = candidateAddresses();
         Upgrade before = upgrades.get(connection.remote());
-        if (!connection.relayed()
-                || connection.outbound()
-                || (before != null && !before.interrupted && before.connection.number() >= connection.number())) {
+        if (!connection.relayed() || connection.outbound()) {
             return;
         }
-        replaceUpgrade(connection).begin(identified.message().listenAddresses());
+        List<Multiaddr> listenAddresses = identified.message().listenAddresses();
+        if (before == null || before.interrupted || before.connection.number() < connection.number()) {
+            replaceUpgrade(connection).begin(listenAddresses);
+        } else if (before.connection.equals(connection)) {
+            before.onPush(listenAddresses);
+        }
     }
 
     /** Restarts hole punching because the direct connection to this peer has failed. */
@@ -237,6 +240,7 @@ final class HolePuncher implements HostProtocol, PartialDisconnectListener {
     private final class Upgrade {
         private final HostConnection connection;
         private boolean dialing;
+        private List<Multiaddr> knownAddresses = List.of();
 
         /** Whether a direct connection has made further attempts unnecessary, or the relayed one has closed. */
         private boolean over;
@@ -263,13 +267,34 @@ final class HolePuncher implements HostProtocol, PartialDisconnectListener {
 
         /** Dials the peer's own addresses first, because a public peer needs no hole punch. */
         void begin(List<Multiaddr> listenAddresses) {
-            List<Multiaddr> open = isDone() ? List.of() : toBeDialed(listenAddresses, connection);
+            List<Multiaddr> open = takeNew(listenAddresses);
             if (open.isEmpty()) {
                 punch(1);
                 return;
             }
             dialing = true;
             after(DIRECT_HEAD_START_NS, this::endHeadStart);
+            dial(open);
+        }
+
+        /** A peer may announce its public address only after AutoNAT has confirmed it. A hole punch would not reach js-libp2p there. */
+        void onPush(List<Multiaddr> listenAddresses) {
+            List<Multiaddr> open = takeNew(listenAddresses);
+            if (!open.isEmpty()) {
+                dial(open);
+            }
+        }
+
+        /** Returns the addresses to dial among those that the previous identify message did not have. */
+        private List<Multiaddr> takeNew(List<Multiaddr> listenAddresses) {
+            List<Multiaddr> added = listenAddresses.stream()
+                    .filter(address -> !knownAddresses.contains(address))
+                    .toList();
+            knownAddresses = listenAddresses;
+            return isDone() ? List.of() : toBeDialed(added, connection);
+        }
+
+        private void dial(List<Multiaddr> open) {
             host().connectDirectly(connection.remote(), open, false, DIRECT_DIAL_TIMEOUT, new ProtocolHost.Answer() {
                 @Override
                 public void connected(HostConnection direct) {

@@ -11,6 +11,7 @@ import dev.starling.dcutr.HolePunchPlan;
 import dev.starling.dcutr.HolePunchStream;
 import dev.starling.encoding.Multiaddr;
 import dev.starling.encoding.PeerId;
+import dev.starling.peer.Connection;
 import dev.starling.peer.link.LoopEnv;
 import dev.starling.peer.protocol.StreamUse;
 import java.nio.ByteBuffer;
@@ -144,6 +145,18 @@ final class HolePuncherTest {
         host.loop.run(ofMinutes(1));
         assertThat(circuit.streams).isEmpty();
         assertThat(host.counted).containsExactly("punch-not-needed");
+    }
+
+    @Test
+    void an_address_that_a_peer_announces_later_is_dialed_once() {
+        ScriptedConnection circuit = acceptCircuit();
+        Connection.Identified push =
+                new Connection.Identified(ScriptedHost.identify(List.of(REMOTE)), /* recordVerified= */ false);
+        puncher.identified(circuit.api, push);
+        puncher.identified(circuit.api, push);
+        host.loop.runDue();
+        assertThat(host.dials).extracting(ScriptedHost.Dial::addresses).containsExactly(List.of(REMOTE));
+        assertThat(circuit.streams).as("the hole punches").hasSize(1);
     }
 
     @Test

@@ -75,12 +75,8 @@ final class ScriptedHost {
         return protocol;
     }
 
-    List<Multiaddr> advertised() {
-        return external.values().stream().flatMap(List::stream).toList();
-    }
-
-    ScriptedConnection open(Multiaddr remote, boolean outbound, List<Multiaddr> listening, String... supported) {
-        IdentifyMessage identify = new IdentifyMessage(
+    static IdentifyMessage identify(List<Multiaddr> listening, String... supported) {
+        return new IdentifyMessage(
                 Optional.empty(),
                 listening,
                 List.of(supported),
@@ -88,7 +84,15 @@ final class ScriptedHost {
                 Optional.empty(),
                 Optional.empty(),
                 Optional.empty());
-        ScriptedConnection connection = new ScriptedConnection(loop, ++numbers, remote, outbound, identify);
+    }
+
+    List<Multiaddr> advertised() {
+        return external.values().stream().flatMap(List::stream).toList();
+    }
+
+    ScriptedConnection open(Multiaddr remote, boolean outbound, List<Multiaddr> listening, String... supported) {
+        ScriptedConnection connection =
+                new ScriptedConnection(loop, ++numbers, remote, outbound, identify(listening, supported));
         if (find(connection.api.remote()).isEmpty()) {
             protocols.forEach(protocol -> protocol.connected(connection.api.remote()));
         }
