@@ -8,6 +8,7 @@ import dev.starling.encoding.Multiaddr;
 import dev.starling.encoding.PeerId;
 import dev.starling.holepunch.PathSignallingStream;
 import dev.starling.peer.PeerException;
+import dev.starling.peer.libp2p.stream.Supersedable;
 import dev.starling.peer.link.LinkLoop;
 import dev.starling.peer.protocol.HostConnection;
 import dev.starling.peer.protocol.OpenedStream;
@@ -189,9 +190,14 @@ final class LivenessProbe {
             timer.at(Env.NEVER);
             connection.activityMonitor().silent(false);
             monitor.probeEnded(connection);
-            if (!found) {
-                spare.forEach(HostConnection::close);
-            }
+            spare.forEach(this::closeIfRedundant);
+        }
+    }
+
+    /** A second connection is redundant only if the probed one has survived. An application may have received it already. */
+    private void closeIfRedundant(HostConnection second) {
+        if (connection.isOpen()) {
+            Supersedable.close(second);
         }
     }
 
@@ -252,8 +258,8 @@ final class LivenessProbe {
                     public void connected(HostConnection another) {
                         monitor.endRedial(remote());
                         host.incrementCounter("way-found-again");
-                        if (over && !found) {
-                            another.close();
+                        if (over) {
+                            closeIfRedundant(another);
                         } else {
                             spare.add(another);
                         }
@@ -297,7 +303,7 @@ final class LivenessProbe {
         if (!found) {
             // Open streams may still recover, but no new ones start on this connection.
             found = true;
-            connection.close();
+            Supersedable.close(connection);
             monitor.onResponsive(other);
             if (!connection.relayed()) {
                 monitor.lostDirect(remote());

@@ -66,6 +66,15 @@ final class EstablishedConnections {
         return null;
     }
 
+    /** Returns the connection for a new stream. It is the requested one, unless that is relayed or superseded and there is a better one. */
+    HostedConnection forNewStreams(HostedConnection requested) {
+        HostedConnection better = requested.relayed() || requested.isSuperseded() ? direct(requested.remote()) : null;
+        if (better == null && requested.isSuperseded()) {
+            better = open(requested.remote());
+        }
+        return better == null ? requested : better;
+    }
+
     /** Returns an open direct connection to a peer, or null. */
     @Nullable
     HostedConnection direct(PeerId peer) {

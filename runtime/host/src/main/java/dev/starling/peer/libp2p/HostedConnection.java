@@ -16,6 +16,7 @@ import dev.starling.peer.libp2p.buffer.AdmissionQueue;
 import dev.starling.peer.libp2p.buffer.LazyQueue;
 import dev.starling.peer.libp2p.resources.ConnectionResources;
 import dev.starling.peer.libp2p.stream.DatagramCarrier;
+import dev.starling.peer.libp2p.stream.Supersedable;
 import dev.starling.peer.link.Link;
 import dev.starling.peer.link.LinkHandler;
 import dev.starling.peer.link.LinkLoop;
@@ -48,7 +49,7 @@ import org.jspecify.annotations.Nullable;
  * methods of {@link Connection} may be called from any thread. It reports its lifecycle to the host through
  * {@link ConnectionLifecycleListener}, on the link's event loop.
  */
-final class HostedConnection implements HostConnection, LinkHandler, DatagramCarrier {
+final class HostedConnection implements HostConnection, LinkHandler, DatagramCarrier, Supersedable {
     private final Libp2pHost host;
     private final long number;
     private final Link link;
@@ -75,6 +76,7 @@ final class HostedConnection implements HostConnection, LinkHandler, DatagramCar
 
     private volatile boolean open = true;
     private volatile boolean over;
+    private volatile boolean superseded;
     private final AtomicBoolean usageReportPending = new AtomicBoolean();
     private boolean sentAll;
     private boolean handling;
@@ -352,7 +354,8 @@ final class HostedConnection implements HostConnection, LinkHandler, DatagramCar
         closeCode = code;
         closeReason = lost == 0 ? reason : reason + "; " + lost + " bytes that were written have not been delivered";
         over = true;
-        open = false;
+        // An application whose stream fails may connect again at once, and must not get this connection.
+        markClosing();
         host.observers().connectionEnded(this, code, closeReason);
         streams.connectionClosed(code, closeReason);
         remoteIdentify.failIfMissing(PeerException.Code.CLOSED, "the connection is closed: " + closeReason);
@@ -410,6 +413,18 @@ final class HostedConnection implements HostConnection, LinkHandler, DatagramCar
             stream.connectionLost(ConnectionResources.CODE, refusal.reason());
         }
         return stream;
+    }
+
+    /** Returns why an application can open no stream, or null if it can. */
+    @Nullable
+    PeerException closedException() {
+        if (closeCode == null && !gracefulClose.begun()) {
+            return null;
+        }
+        return new PeerException(
+                PeerException.Code.CLOSED,
+                "the connection with " + remote()
+                        + (closeCode == null ? " is being closed" : " is closed: " + closeReason));
     }
 
     /** Records an identify message from the remote peer, either the first one or a push. */
@@ -532,35 +547,7 @@ final class HostedConnection implements HostConnection, LinkHandler, DatagramCar
 
     @Override
     public Stream open(Duration timeout, String... protocols) {
-        List<String> list = List.of(protocols);
-        if (list.isEmpty()) {
-            throw new PeerException(PeerException.Code.PROTOCOL, "name at least one protocol, such as /echo/1.0.0");
-        }
-        HostedConnection direct = host.directReplacement(this);
-        if (direct != null) {
-            return direct.open(timeout, protocols);
-        }
-        HostedStream stream = PendingStreamOpens.await(() -> requestStream(list), loop(), list, timeout);
-        host.observers().streamOpened(this, stream.number());
-        return host.inFlight().claim(stream);
-    }
-
-    private Pending<HostedStream> requestStream(List<String> list) {
-        Pending<HostedStream> pending = new Pending<>(host.waitPoint());
-        loop().execute(() -> {
-            if (closeCode != null || gracefulClose.begun()) {
-                pending.fail(new PeerException(
-                        PeerException.Code.CLOSED,
-                        "the connection with " + remote()
-                                + (closeCode == null ? " is being closed" : " is closed: " + closeReason)));
-                return;
-            }
-            Refusal refusal = streams.requestOpen(list, scope -> new OpenRequest.ForApplication(pending, scope));
-            if (refusal != null) {
-                pending.fail(new PeerException(PeerException.Code.BUSY, refusal.reason()));
-            }
-        });
-        return pending;
+        return StreamOpener.open(this, List.of(protocols), timeout);
     }
 
     @Override
@@ -588,6 +575,16 @@ final class HostedConnection implements HostConnection, LinkHandler, DatagramCar
     public void close() {
         markClosing();
         loop().execute(this::beginGracefulClose);
+    }
+
+    @Override
+    public void supersede() {
+        superseded = true;
+        close();
+    }
+
+    boolean isSuperseded() {
+        return superseded;
     }
 
     @Override

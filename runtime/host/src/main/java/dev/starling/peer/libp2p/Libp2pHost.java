@@ -568,13 +568,8 @@ public final class Libp2pHost implements AutoCloseable {
         }
     }
 
-    /**
-     * Returns the direct connection that new streams should use instead of a relayed one, or null if there is no such
-     * connection.
-     */
-    @Nullable
-    HostedConnection directReplacement(HostedConnection connection) {
-        return connection.relayed() ? swarm.connections().direct(connection.remote()) : null;
+    HostedConnection forNewStreams(HostedConnection requested) {
+        return swarm.connections().forNewStreams(requested);
     }
 
     /** Delivers an event to the listeners. May be called on any event loop. */

@@ -4,14 +4,10 @@ import dev.starling.core.Sparse;
 import dev.starling.peer.PeerException;
 import dev.starling.peer.Pending;
 import dev.starling.peer.libp2p.resources.ConnectionResources;
-import dev.starling.peer.link.LinkLoop;
 import dev.starling.resources.StreamScope;
 import dev.starling.util.CloseCode;
-import java.time.Duration;
 import java.util.List;
 import java.util.Map;
-import java.util.Optional;
-import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -65,43 +61,6 @@ final class PendingStreamOpens {
                 pending.fail(new PeerException(cause(code), reason));
             case OpenRequest.ForProtocol(MachineStream<?> stream, StreamScope scope) ->
                 stream.connectionLost(code, reason);
-        }
-    }
-
-    /** Blocks until a stream is open. The request is repeated if its negotiation times out before the caller does. */
-    static HostedStream await(
-            Supplier<Pending<HostedStream>> request, LinkLoop clock, List<String> protocols, Duration timeout) {
-        long startNs = clock.nowNs();
-        Duration remaining = timeout;
-        while (true) {
-            try {
-                return await(request.get(), protocols, remaining, timeout);
-            } catch (PeerException e) {
-                remaining = timeout.minusNanos(clock.nowNs() - startNs);
-                if (e.code() != PeerException.Code.TIMEOUT || !remaining.isPositive()) {
-                    throw e;
-                }
-            }
-        }
-    }
-
-    /** Waits for one request. A stream that opens after the timeout is reset. */
-    private static HostedStream await(
-            Pending<HostedStream> pending, List<String> protocols, Duration remaining, Duration timeout) {
-        try {
-            Optional<HostedStream> stream = pending.await(remaining);
-            if (stream.isPresent()) {
-                return stream.get();
-            }
-            PeerException timedOut = StreamExceptions.notOpened(protocols, timeout);
-            pending.fail(timedOut);
-            // The stream may have opened at this very moment.
-            return pending.await(Duration.ZERO).orElseThrow(() -> timedOut);
-        } catch (PeerException e) {
-            if (e.code() == PeerException.Code.INTERRUPTED && !pending.fail(e)) {
-                pending.onValue(HostedStream::reset);
-            }
-            throw e;
         }
     }
 
